@@ -102,6 +102,19 @@ fn what_a_crash_let_through_unsynced_is_not_there_to_be_lost() {
 }
 
 #[test]
+fn no_other_damage_undoes_an_unsynced_write() {
+    for (other, result) in [(1, Err(NothingWritten)), (3, Ok(()))] {
+        let mut disk = disk();
+        put(&mut disk, 0, &[1; 16]);
+        put(&mut disk, 16, &[other; 16]);
+        disk.write(0, &[2; 16]);
+        disk.crash(|_| Fate::Kept);
+        assert_eq!(disk.cut_off(0, 0, 0), Err(NothingWritten));
+        assert_eq!(disk.misdirect(0, 1, 1), result);
+    }
+}
+
+#[test]
 fn a_misdirected_write_hits_another_record() {
     let mut disk = disk();
     put(&mut disk, 0, &[1; 16]);

@@ -83,6 +83,9 @@ impl Disk {
             return Err(NothingWritten);
         }
         let (content, other_content) = (self.content(zone, record), self.content(zone, other));
+        if self.undoes_unsynced(zone, other, &content) {
+            return Err(NothingWritten);
+        }
         self.durable.write(self.zones[zone].offset(other), &content);
         self.restore(zone, record);
         self.compare(zone, record, content);
@@ -205,6 +208,15 @@ impl Disk {
         if self.zones[zone].links[record as usize].synced { Ok((zone, record)) } else { Err(NothingWritten) }
     }
 
+    /// Whether the record would look with this content as if a crash had lost its last write, which was not synced. A replica
+    /// could not tell that from an intact disk.
+    fn undoes_unsynced(&self, zone: usize, record: u32, content: &[u8]) -> bool {
+        let records = &self.zones[zone];
+        let Links { written, synced, before, .. } = records.links[record as usize];
+        let as_before = before != NONE && records.before[before as usize..].starts_with(content);
+        written && !synced && (as_before || content.iter().all(|byte| *byte == 0))
+    }
+
     /// The durable content of a record.
     fn content(&self, zone: usize, record: u32) -> Vec<u8> {
         let records = &self.zones[zone];
@@ -219,7 +231,7 @@ impl Disk {
         let right = self.content(zone, record);
         let mut content = right.clone();
         change(&mut content[..self.zones[zone].links[record as usize].end as usize]);
-        if content == right {
+        if content == right || self.undoes_unsynced(zone, record, &content) {
             return Err(NothingWritten);
         }
         self.durable.write(self.zones[zone].offset(record), &content);

@@ -54,6 +54,8 @@ pub(in crate::invariants) struct CorruptionDetection {
     damaged: [Option<u64>; REPLICAS_MAX],
     reading: [Reading; REPLICAS_MAX],
     crashed: ReplicaSet,
+    /// The highest view that a replica was in before a restart. It may have named it to others, and lost it with its disk.
+    view_before_restart: u64,
 }
 
 impl Invariant for CorruptionDetection {
@@ -67,6 +69,7 @@ impl Invariant for CorruptionDetection {
         self.others.clear();
         self.damaged = [None; REPLICAS_MAX];
         self.crashed = ReplicaSet::default();
+        self.view_before_restart = 0;
         for reading in &mut self.reading {
             reading.event = 0;
         }
@@ -84,6 +87,7 @@ impl Invariant for CorruptionDetection {
             Observation::Loaded { op, content } => content_fits(context, op, content),
             Observation::Crashed => {
                 self.crashed.insert(id);
+                self.view_before_restart = self.view_before_restart.max(context.me.view);
                 None
             }
             Observation::Loading => {
@@ -102,7 +106,8 @@ impl Invariant for CorruptionDetection {
                 None
             }
             Observation::Recovered { view, last_normal, .. } => {
-                never_entered(context, view.max(last_normal)).or_else(|| self.recovered(context))
+                never_entered(context, view.max(last_normal), self.view_before_restart)
+                    .or_else(|| self.recovered(context))
             }
             Observation::Misread { zone, record } => {
                 if reading.event != event {
@@ -190,11 +195,11 @@ impl CorruptionDetection {
 }
 
 /// Rule 7.
-fn never_entered(context: &Context<'_>, view: u64) -> Option<Box<Violation>> {
+fn never_entered(context: &Context<'_>, view: u64, before_restart: u64) -> Option<Box<Violation>> {
     let (id, me) = (context.id, context.me);
     // After the loss of its disk, the others tell it which views there are.
-    let others = if me.replaced { &context.cluster_view.replicas[..] } else { &[] };
-    let highest = others.iter().map(|replica| replica.view).fold(me.view.max(me.voted), u64::max);
+    let others = context.cluster_view.replicas.iter().map(|replica| replica.view).chain([before_restart]);
+    let highest = others.filter(|_| me.replaced).fold(me.view.max(me.voted), u64::max);
     if !me.damaged || view <= highest {
         return None;
     }

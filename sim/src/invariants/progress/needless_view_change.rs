@@ -18,7 +18,7 @@
 //! 3. A backup that receives its primary's messages does not ask for another view. It receives them if both replicas have been
 //!    up, unpaused, sound, linked and normal in the same view for two view change timeouts. If clocks are compared, every
 //!    replica has to be synchronized. Not owed after the primary has stepped down, or after one of the two has found that the
-//!    primary commits nothing.
+//!    primary commits nothing. Not owed while a replica is in a later view: it cannot return, so the others have to follow.
 //! 4. A replica that has left for a view gives it `view_change_timeout` to start before it asks for the next one, unless
 //!    another replica is there already or has asked for it. Not owed if its conditions have changed since it left.
 //!
@@ -184,7 +184,9 @@ impl NeedlessViewChange {
         if !self.owed || quiet <= self.patience || !contented || !well(me) || !well(led) {
             return None;
         }
-        if !cluster_view.linked(id, primary) {
+        if !cluster_view.linked(id, primary)
+            || cluster_view.replicas.iter().any(|state| state.up && state.view > me.view)
+        {
             return None;
         }
         context.violation_with(
@@ -394,6 +396,9 @@ mod tests {
         ] {
             quiet(Some((id, what))).ok(1, O::ViewChangeWanted { view: 1 });
         }
+        let mut script = quiet(Some((2, O::Restarted)));
+        script.ok(2, O::ViewChangeStarted { view: 1 });
+        script.ok(1, O::ViewChangeWanted { view: 1 });
         let mut script = quiet(None);
         script.ok(0, cut_off(0b111));
         script.ok(1, O::ViewChangeWanted { view: 1 });
