@@ -552,6 +552,14 @@ bugs! {
         "a replica whose primary works does not help those that have left its view to leave the next one",
         caught by ["liveness"], from "found here by combined",
         in "byzantine_start_view" [];
+    DeposedPrimaryNotTold "deposed-primary-not-told":
+        "replicas that wait for a new primary do not tell an old one, which keeps a member that they need in its view",
+        caught by ["liveness"], from "found here by combined",
+        in "reconfiguration" [];
+    StateDurableBeforeView "state-durable-before-view":
+        "a replica makes the state of a later view durable before that view, and passes it on under its old view after a crash",
+        caught by ["log_consistency"], from "found here by combined",
+        in "combined" [];
 }
 
 /// The bugs that are switched on in a replica.

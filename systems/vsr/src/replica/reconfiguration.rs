@@ -205,9 +205,12 @@ impl<P: Parts> Vsr<P> {
 
     /// Answers a member of an earlier view: a primary, or a voter with a newer configuration. This replica has left
     /// that view because of a membership that may be out of date. If `from` counts this replica as a member, or is
-    /// about to, `from` has to follow it.
+    /// about to, `from` has to follow it. A backup that hears its primary leaves this to the primary; a former member cannot
+    /// tell whether there is one.
     pub(crate) fn answer_earlier_view(&self, env: &mut Env<'_, Self>, from: ReplicaId) {
-        if self.status != Status::Normal && !self.membership.is_fixed() {
+        let unled =
+            (self.own_vote > self.view || self.is_outsider()) && !self.bugs.on(PlantedBug::DeposedPrimaryNotTold);
+        if (self.status != Status::Normal || unled) && !self.membership.is_fixed() {
             self.send(env, from, self.entered(Rc::from([])));
         }
     }

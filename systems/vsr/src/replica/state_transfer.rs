@@ -225,9 +225,28 @@ impl<P: Parts> Vsr<P> {
         }
         self.transfer.install(chunk.last.op, self.bugs);
         env.cancel_timer(STATE_TIMER);
+        if !self.enters_late() {
+            self.enter_view_of(env, &checkpoint);
+        }
         self.journal.checkpoints.put(checkpoint);
         self.write_disk(env);
         Ok(())
+    }
+
+    /// Enters the view of the state that is being transferred: what a later view has committed must not be acknowledged in this
+    /// one. The view has to be durable no later than the state, or a restart would find the state without it.
+    fn enter_view_of(&mut self, env: &mut Env<'_, Self>, checkpoint: &Checkpoint) {
+        let first = self.transfer.under_way.as_ref().and_then(|transfer| transfer.first.as_ref());
+        // Where replicas may lie, the peer's view is only a claim, but that of the last entry is proven.
+        let view = checkpoint.proof.as_ref().map_or(first.map_or(0, |first| first.view), |proof| proof.view);
+        if view > self.view && !self.bugs.on(PlantedBug::StateOfLaterView) {
+            self.enter(env, view, Rc::from([]));
+        }
+    }
+
+    /// Whether a planted bug lets the replica enter the view of a state only when the state is durable.
+    fn enters_late(&self) -> bool {
+        self.bugs.on(PlantedBug::StateDurableBeforeView) || self.bugs.on(PlantedBug::OlderCheckpointCoversState)
     }
 
     /// Installs the state, once it is durable and the superblock names it.
@@ -248,17 +267,11 @@ impl<P: Parts> Vsr<P> {
         let Checkpoint { last: Base { op, hash: entry, .. }, state, .. } = *checkpoint;
         env.observe(Observation::StateInstalled { op, entry, state, last: self.log.last_op() });
         self.install_membership(env, membership, committed, op);
-        let transfer = std::mem::take(&mut self.transfer).under_way;
         self.log_sessions();
-        // What a later view has committed must not be acknowledged in this view. Where replicas may lie, the peer's
-        // view is only a claim, but that of the last entry is proven.
-        let view = match &checkpoint.proof {
-            Some(proof) => proof.view,
-            None => transfer.and_then(|transfer| transfer.first).map_or(0, |first| first.view),
-        };
-        if view > self.view && !self.bugs.on(PlantedBug::StateOfLaterView) {
-            self.enter(env, view, Rc::from([]));
+        if self.enters_late() {
+            self.enter_view_of(env, checkpoint);
         }
+        self.transfer = StateTransfer::default();
         if self.status == Status::Normal {
             self.take_pending(env);
             self.execute_committed(env);
