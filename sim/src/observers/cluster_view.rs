@@ -75,7 +75,7 @@ pub struct ReplicaView {
     /// Whether its disk was replaced by an empty one, and it has neither voted nor acknowledged anything since.
     pub replaced: bool,
     /// Whether it has reported a loss and acknowledged nothing since.
-    lost: bool,
+    pub lost: bool,
     /// The configurations in its log, in order.
     pub configurations: Vec<Configuration>,
     /// The replicas whose messages reach it.

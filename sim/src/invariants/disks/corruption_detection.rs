@@ -107,7 +107,7 @@ impl Invariant for CorruptionDetection {
             }
             Observation::Recovered { view, last_normal, .. } => {
                 never_entered(context, view.max(last_normal), self.view_before_restart)
-                    .or_else(|| self.recovered(context))
+                    .or_else(|| self.recovered(context, last_normal))
             }
             Observation::Misread { zone, record } => {
                 if reading.event != event {
@@ -175,9 +175,10 @@ impl CorruptionDetection {
         )
     }
 
-    fn recovered(&self, context: &Context<'_>) -> Option<Box<Violation>> {
+    fn recovered(&self, context: &Context<'_>, last_normal: u64) -> Option<Box<Violation>> {
         let (id, me) = (context.id, context.me);
-        let (_, op, entry) = me.acknowledged.filter(|_| me.damaged)?;
+        // A later view may have given it a shorter log. If it had reported its own as lost, there was nothing to truncate.
+        let (_, op, entry) = me.acknowledged.filter(|(view, ..)| me.damaged && !(me.lost && last_normal > *view))?;
         let held = me.entry(op).map(|held| held.entry);
         if held == Some(entry) || self.damaged[id.index()].is_some_and(|damaged| damaged <= op) {
             return None;

@@ -8,7 +8,7 @@
 //!    next one. Each configuration is appended only after the previous one is committed.
 //!    A single member may also join or leave at once, if the quorums before and after have a replica in common.
 //! 4. The members that a change adds have the committed log of the primary that starts it. Not owed where a configuration
-//!    is in force only once it is applied: the primary started the change earlier.
+//!    is in force only once it is applied: the primary started the change earlier. Damage to their disks may have taken it since.
 //! 5. A replica that reports the n-th change of the membership names the members that this change has led to.
 //! 6. A replica that says it was removed has been a member, and is none under the last configuration that it has committed.
 //!
@@ -21,7 +21,7 @@
 //! Checked if the membership can change: if some replicas are not initial members, and otherwise from the first
 //! configuration in a log on. Not checked: whose messages made a replica decide; what it does not report.
 
-use crate::base::ids::{ReplicaId, ReplicaSet};
+use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::config::membership::{Configuration, quorum};
 use crate::config::spec::{Cluster, Config};
 use crate::invariants::support::{Context, Invariant, Violation, kinds};
@@ -29,19 +29,25 @@ use crate::protocol::observation::{Observation, Status};
 
 /// The invariant's name.
 pub const NAME: &str = "reconfiguration_safety";
-const INTERESTS: u128 =
-    kinds::COMMITTED | kinds::VIEW_STARTED | kinds::CONFIGURATION_APPENDED | kinds::RECONFIGURED | kinds::RETIRED;
+const INTERESTS: u128 = kinds::DAMAGED
+    | kinds::COMMITTED
+    | kinds::VIEW_STARTED
+    | kinds::CONFIGURATION_APPENDED
+    | kinds::RECONFIGURED
+    | kinds::RETIRED;
 
 #[derive(Clone, Debug)]
 pub(in crate::invariants) struct ReconfigurationSafety {
     /// Whether the membership can change in this run.
     active: bool,
     cluster: Cluster,
+    /// The highest op that each replica had acknowledged when it found damage. A primary cannot know of that.
+    before_damage: [u64; REPLICAS_MAX],
 }
 
 impl Default for ReconfigurationSafety {
     fn default() -> Self {
-        ReconfigurationSafety { active: false, cluster: Config::default().cluster }
+        ReconfigurationSafety { active: false, cluster: Config::default().cluster, before_damage: [0; REPLICAS_MAX] }
     }
 }
 
@@ -53,6 +59,7 @@ impl Invariant for ReconfigurationSafety {
 
     fn reset(&mut self, config: &Config, _: ReplicaSet) {
         self.cluster.clone_from(&config.cluster);
+        self.before_damage = [0; REPLICAS_MAX];
         self.active = config.cluster.size() < config.cluster.replicas;
     }
 
@@ -67,7 +74,12 @@ impl Invariant for ReconfigurationSafety {
             Observation::Reconfigured { epoch, members } => reported(context, epoch, members),
             Observation::ConfigurationAppended { op, old, new } => {
                 self.active = true;
-                appended(context, &self.cluster, &Configuration { op, old, new })
+                appended(context, &self.cluster, &self.before_damage, &Configuration { op, old, new })
+            }
+            Observation::Damaged { .. } => {
+                let highest = &mut self.before_damage[context.id.index()];
+                *highest = context.me.acknowledged?.1.max(*highest);
+                None
             }
             Observation::Retired { .. } => retired(context),
             _ => None,
@@ -159,7 +171,12 @@ fn at_once(cluster: &Cluster, next: &Configuration, before: &Configuration) -> b
 }
 
 /// Rules 3 and 4.
-fn appended(context: &Context<'_>, cluster: &Cluster, next: &Configuration) -> Option<Box<Violation>> {
+fn appended(
+    context: &Context<'_>,
+    cluster: &Cluster,
+    before_damage: &[u64],
+    next: &Configuration,
+) -> Option<Box<Violation>> {
     let (id, me, cluster_view) = (context.id, context.me, context.cluster_view);
     let before = cluster_view.configuration(me);
     if !next.follows(&before) && !at_once(cluster, next, &before) {
@@ -189,7 +206,9 @@ fn appended(context: &Context<'_>, cluster: &Cluster, next: &Configuration) -> O
     }
     let caught_up = |added: ReplicaId| {
         let state = cluster_view.replicas.get(added.index());
-        state.is_some_and(|state| state.acknowledged.map_or(0, |acknowledged| acknowledged.1) >= me.commit)
+        state.is_some_and(|state| {
+            state.acknowledged.map_or(0, |acknowledged| acknowledged.1).max(before_damage[added.index()]) >= me.commit
+        })
     };
     let late = next.new.without(next.old).iter().find(|added| !caught_up(*added))?;
     context.violation_with(
