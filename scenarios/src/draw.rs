@@ -38,6 +38,12 @@ impl Draw {
         min + self.below(max - min + 1)
     }
 
+    /// A number from `min`, which is more than 0, to below `min` × 2^`doublings`. Each doubling is equally likely.
+    pub fn magnitude(&mut self, min: u64, doublings: u64) -> u64 {
+        let from = min << self.below(doublings);
+        from + self.below(from)
+    }
+
     /// True with a probability of `percent` %.
     pub fn chance(&mut self, percent: u64) -> bool {
         self.below(100) < percent

@@ -41,7 +41,7 @@ impl Palette {
     /// Whether `what` is allowed without a change.
     pub fn allows(&self, what: &ActionKind) -> bool {
         match what {
-            ActionKind::Branch { .. } => true,
+            ActionKind::Branch { .. } | ActionKind::Heal => true,
             ActionKind::Lie(lie) => self.all_lies().any(|rule| *rule == (lie.kind, lie.field, lie.how)),
             what => self.faults.contains(&what.fault()) || self.system_faults.contains(&what.fault()),
         }
@@ -103,7 +103,8 @@ impl Palette {
         random_what(fault, self, draw, config)
     }
 
-    fn random_what(&self, draw: &mut Draw, config: &Config) -> Option<ActionKind> {
+    /// A random fault with random parameters; `None` only if nothing is allowed.
+    pub fn random_what(&self, draw: &mut Draw, config: &Config) -> Option<ActionKind> {
         if self.faults.is_empty() {
             return None;
         }
@@ -161,6 +162,7 @@ fn random_what(fault: Fault, palette: &Palette, draw: &mut Draw, config: &Config
         Fault::Wipe => ActionKind::Wipe { target, down: duration },
         Fault::Starvation => ActionKind::Starve { target, duration },
         Fault::Branch => ActionKind::Branch { draws: draw.below(1 << 16) as u16 },
+        Fault::Heal => ActionKind::Heal,
         Fault::Twins => ActionKind::Twins { side: ReplicaSet(draw.below(1 << replicas) as u8), duration },
         Fault::CrashMidway => ActionKind::CrashMidway { target, effects: draw.below(6) as u8, down: duration },
         Fault::PowerLoss => ActionKind::PowerLoss { down: duration },

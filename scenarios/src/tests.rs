@@ -56,7 +56,8 @@ fn every_fault_is_in_some_palette() {
     for slot in 0..ActionKind::COUNT as u8 {
         let fault = decode_action(&std::array::from_fn(|byte| if byte == 1 { slot } else { 0 })).what.fault();
         // A system has it, and adds it to the palettes.
-        let of_a_system = matches!(fault, Fault::Transfer | Fault::Wipe | Fault::Starvation | Fault::Branch);
+        let of_a_system =
+            matches!(fault, Fault::Transfer | Fault::Wipe | Fault::Starvation | Fault::Branch | Fault::Heal);
         let drawn = scenarios().any(|scenario| scenario.palette.faults.contains(&fault));
         assert!(drawn || of_a_system, "no palette has {fault:?}");
     }

@@ -1,10 +1,10 @@
 //! Worlds of all systems behind one type, so that what runs cases is compiled once, and the simulator once for each system.
 
-use crate::observers::coverage::Goal;
+use crate::observers::coverage::{Goal, Moment};
 use crate::observers::outcomes::Outcomes;
 use crate::observers::trace::Trace;
 use crate::protocol::property::Met;
-use crate::{Branch, Case, Outcome, System, Time, World};
+use crate::{Branch, Case, Outcome, System, World};
 
 /// A world of some system. Each method is the one of [`World`] with the same name.
 pub trait Runner {
@@ -24,8 +24,8 @@ pub trait Runner {
     fn pause_before(&mut self, event: u64, pause: fn());
     /// The slots of the coverage map that the last run reached, each once.
     fn reached(&self) -> &[u32];
-    /// When the last run reached each of them.
-    fn times(&self) -> &[Time];
+    /// When and where the last run reached each of them.
+    fn moments(&self) -> &[Moment];
     /// [`World::record_output`].
     fn record_output(&mut self, printed: fn() -> String);
     /// [`World::trace`].
@@ -60,8 +60,8 @@ impl<S: System> Runner for World<S> {
     fn reached(&self) -> &[u32] {
         self.coverage().reached()
     }
-    fn times(&self) -> &[Time] {
-        self.coverage().times()
+    fn moments(&self) -> &[Moment] {
+        self.coverage().moments()
     }
     fn record_output(&mut self, printed: fn() -> String) {
         World::record_output(self, printed);

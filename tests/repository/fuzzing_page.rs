@@ -82,6 +82,10 @@ fn actions() -> String {
         let input: Vec<u8> = (0..2_000).map(|_| draw.below(256) as u8).collect();
         for action in codec::decode(&input).actions {
             let value = serde_json::to_value(action.what).expect("an action");
+            if let Some(name) = value.as_str() {
+                kinds.insert(name.to_string(), format!("none: `what = \"{name}\"`"));
+                continue;
+            }
             let (name, fields) = value.as_object().and_then(|kind| kind.iter().next()).expect("one key");
             let fields = fields.as_object().expect("fields").keys().map(|field| format!("`{field}`"));
             kinds.insert(name.clone(), fields.collect::<Vec<_>>().join(", "));

@@ -4,11 +4,11 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use scenarios::Scenario;
-use sim::observers::coverage::Goal;
+use sim::observers::coverage::{Goal, Moment};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Note;
 use sim::protocol::property::{Met, declared};
-use sim::{Branch, Bug, Case, Observation, Outcome, OwnInvariant, Property, Runner, Seen, System, Time};
+use sim::{Branch, Bug, Case, Observation, Outcome, OwnInvariant, Property, Runner, Seen, System};
 
 use crate::base::error::{Error, suggestion};
 use crate::base::{format, printed};
@@ -203,7 +203,7 @@ pub fn runs_ended() -> u64 {
 }
 
 /// How many states of earlier runs a search keeps. Its mutator stays with one of them for a while.
-const SNAPSHOTS: usize = 4;
+const SNAPSHOTS: usize = 16;
 
 /// Runs cases of one system, one after another.
 pub struct Engine {
@@ -283,9 +283,9 @@ impl Engine {
         self.runner.reached()
     }
 
-    /// When the last run reached each of these slots.
-    pub fn times(&self) -> &[Time] {
-        self.runner.times()
+    /// When and where the last run reached each of these slots.
+    pub fn moments(&self) -> &[Moment] {
+        self.runner.moments()
     }
 
     /// How many events the last run simulated: all but those before the snapshot that it continued from.

@@ -40,7 +40,7 @@ pub fn run(target: &str, input: &[u8]) {
     let ran = with_entry(target, |entry| {
         entry.run(input, counters::publish);
         with_mutator(target, |mutator| {
-            mutator.saw(input, entry.engine.reached(), entry.engine.times(), entry.engine.simulated());
+            mutator.saw(input, entry.engine.reached(), entry.engine.moments(), entry.engine.simulated());
         });
     });
     ran.unwrap_or_else(|error| panic!("{error}"));

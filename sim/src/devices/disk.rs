@@ -77,6 +77,14 @@ impl Disk {
         self.cache.pending().len()
     }
 
+    /// The zones in which the writes of the cache begin: a bit for each of the first seven, and one for all other places.
+    pub fn pending_zones(&self) -> u8 {
+        self.cache.pending().iter().fold(0, |zones, write| {
+            let zone = self.zones.iter().position(|zone| write.offset.wrapping_sub(zone.start) < zone.length);
+            zones | 1 << zone.map_or(7, |zone| zone.min(7))
+        })
+    }
+
     /// Makes the oldest `count` writes of the cache durable, after a successful sync.
     pub fn sync(&mut self, count: usize) {
         for i in 0..count.min(self.pending()) {
@@ -140,7 +148,7 @@ impl Disk {
         }
         self.durable.write(write.offset, self.cache.bytes(write));
         if !self.wrong.is_empty() {
-            self.written_over(write);
+            self.written_over(write, synced);
         }
     }
 }

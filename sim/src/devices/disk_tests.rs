@@ -106,6 +106,7 @@ fn no_other_damage_undoes_an_unsynced_write() {
     for (other, result) in [(1, Err(NothingWritten)), (3, Ok(()))] {
         let mut disk = disk();
         put(&mut disk, 0, &[1; 16]);
+        disk.flip_bits(0, 0, 0, 1).unwrap();
         put(&mut disk, 16, &[other; 16]);
         disk.write(0, &[2; 16]);
         disk.crash(|_| Fate::Kept);

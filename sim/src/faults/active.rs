@@ -97,6 +97,11 @@ impl Faults {
         &self.effects
     }
 
+    /// Whether a task of some replica gets no processor time.
+    pub fn starves(&self) -> bool {
+        self.active.iter().any(|active| matches!(active.what, ActionKind::Starve { .. }))
+    }
+
     /// Whether no fault is active.
     pub fn is_empty(&self) -> bool {
         self.active.is_empty()

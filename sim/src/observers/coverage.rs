@@ -15,9 +15,10 @@
 //! 9. properties that the system states in its source: each that was reached, and each step of a number; and the kinds of
 //!    its custom observations;
 //! 10. how the replicas' logs are related to each other (see `logs.rs`);
-//! 11. messages that arrive late: after a newer one, or although the sender or the receiver has changed its view since.
+//! 11. messages that arrive late: after a newer one, or although the sender or the receiver has changed its view since;
+//! 12. steps: what a replica did within one event, and which writes were unsynced then or in a crash (see `steps.rs`).
 //!
-//! The cost of an observation is constant: a few nanoseconds for a message, about twenty for a step of a replica. All
+//! The cost of an observation is constant: a few nanoseconds for a message, about twenty for a change of a replica. All
 //! replicas' words are recomputed only when the committed log or the highest view grows.
 
 use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
@@ -31,71 +32,22 @@ use crate::protocol::observation::{
 };
 use crate::protocol::property::{progress, step};
 
-use words::{DOWN, GROUPS, coarse, fine, groups, phase};
+use regions::{CLUSTERS, EFFECTS, FAULTS, LATE, LIES, LOGS, OUTCOMES, PROPERTIES, REPLICAS, TRANSITIONS};
+use steps::Step;
+use words::{DOWN, GROUPS, acting, coarse, fine, groups, phase};
 
 pub use goal::{Goal, MET};
+pub use regions::{GOAL, MAP_SIZE, REGIONS, Region, STEPS, WAYPOINT_SLOTS, WAYPOINTS_MAX, slot_of_waypoint, waypoint};
 pub use waypoints::{WAYPOINTS, Waypoint};
 
 mod goal;
 mod logs;
+mod regions;
+mod steps;
 mod waypoints;
 mod words;
 
-/// The number of slots of the map.
-pub const MAP_SIZE: usize = 65_536;
-
-/// The region of a class in the map.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Region {
-    /// The name of the class, as printed.
-    pub name: &'static str,
-    /// The first slot.
-    pub start: u32,
-    /// The number of slots.
-    pub size: u32,
-    /// Whether keys are hashed into it, so that two may share a slot.
-    pub hashed: bool,
-}
-
-const fn region(name: &'static str, start: u32, end: u32) -> Region {
-    Region { name, start, size: end - start, hashed: true }
-}
-
-const CLUSTERS: Region = Region { hashed: false, ..region("cluster states", 0, 16_384) };
-const TRANSITIONS: Region = region("replica transitions", 16_384, 27_648);
-const REPLICAS: Region = region("replica states", 27_648, 35_840);
-const OUTCOMES: Region = Region { hashed: false, ..region("message outcomes", 35_840, 39_936) };
-const FAULTS: Region = region("faults by phase", 39_936, 44_032);
-const LIES: Region = region("lies told", 44_032, 46_080);
-const EFFECTS: Region = region("cause and effect", 46_080, 57_088);
-const HOW_FAR: Region = Region { hashed: false, ..region("how far", 57_088, 59_136) };
-const PROPERTIES: Region = region("properties", 59_136, 60_160);
-const LOGS: Region = region("relations of logs", 60_160, 64_256);
-const LATE: Region = Region { hashed: false, ..region("late messages", 64_256, 65_536) };
-
-/// The regions of the map, in order and without gaps. Reports list their numbers in this order, so new ones go to the end.
-pub const REGIONS: [Region; 11] =
-    [CLUSTERS, TRANSITIONS, REPLICAS, OUTCOMES, FAULTS, LIES, EFFECTS, HOW_FAR, PROPERTIES, LOGS, LATE];
-
-/// The slots of each waypoint.
-pub const WAYPOINT_SLOTS: u32 = 64;
-/// How many waypoints there may be.
-pub const WAYPOINTS_MAX: usize = (HOW_FAR.size / WAYPOINT_SLOTS) as usize;
-/// The progress toward the goal of a search counts as the last waypoint.
-pub const GOAL: usize = WAYPOINTS_MAX - 1;
-
-/// The waypoint that a slot belongs to, as its place in [`WAYPOINTS`], and the step of it that the slot stands for.
-pub fn waypoint(slot: u32) -> Option<(usize, u32)> {
-    let place = slot.checked_sub(HOW_FAR.start)?;
-    (place < HOW_FAR.size).then_some(((place / WAYPOINT_SLOTS) as usize, place % WAYPOINT_SLOTS))
-}
-
-/// The slot of a step of the waypoint at this place.
-pub fn slot_of_waypoint(place: usize, step: u32) -> u32 {
-    HOW_FAR.start + place as u32 * WAYPOINT_SLOTS + step.min(WAYPOINT_SLOTS - 1)
-}
-
-/// The kinds of observations that reach no slot.
+/// The kinds of observations that count only as a part of a step.
 const IGNORED: u128 = kinds::SENT
     | kinds::SKIPPED
     | kinds::HEALED
@@ -139,6 +91,17 @@ struct Cause {
     followed: u128,
 }
 
+/// When and where a run reached a slot.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Moment {
+    /// The time of the run.
+    pub at: Time,
+    /// The replica that the observation was about, if any.
+    pub replica: Option<ReplicaId>,
+    /// The faults that were injected until then. Damage to a disk counts ten times, since it uses up the damage budget.
+    pub faults: u16,
+}
+
 /// The slots of the map that one run reached.
 #[derive(Clone, Debug)]
 pub struct Coverage {
@@ -147,16 +110,18 @@ pub struct Coverage {
     /// What the search tries to reach.
     pub(crate) goal: Option<Goal>,
     reached: Vec<u32>,
-    /// When each of them was reached.
-    times: Vec<Time>,
-    now: Time,
+    /// When and where each of them was reached.
+    moments: Vec<Moment>,
+    now: Moment,
+    step: Step,
     bits: Box<[u64; MAP_SIZE / 64]>,
     liars: ReplicaSet,
     /// Whether the replicas' words are computed.
     started: bool,
     /// The replicas' fine words.
     words: [u32; REPLICAS_MAX],
-    /// The number of replicas in each group, and the cluster's state that follows from it: a bit for each group.
+    /// The number of replicas in each group, and the cluster's state that follows from it: a bit for each group, and
+    /// whether none, one or several are down.
     members: [u8; GROUPS],
     cluster: u32,
     /// How the logs are related.
@@ -187,8 +152,9 @@ impl Default for Coverage {
             counted: true,
             goal: None,
             reached: Vec::new(),
-            times: Vec::new(),
-            now: 0,
+            moments: Vec::new(),
+            now: Moment::default(),
+            step: Step::default(),
             bits: Box::new([0; MAP_SIZE / 64]),
             liars: ReplicaSet::default(),
             started: false,
@@ -218,7 +184,8 @@ impl Coverage {
         for slot in self.reached.drain(..) {
             self.bits[slot as usize / 64] = 0;
         }
-        self.times.clear();
+        self.moments.clear();
+        (self.now, self.step) = Default::default();
         self.liars = liars;
         self.started = false;
         self.words = [NO_WORD; REPLICAS_MAX];
@@ -240,14 +207,26 @@ impl Coverage {
     /// Counts one observation. `cluster_view` has applied it already.
     #[inline]
     pub fn observe(&mut self, seen: &Seen, cluster_view: &ClusterView) {
-        if self.counted && !seen.what.is_one_of(IGNORED) {
-            self.take_in(seen, cluster_view);
+        if self.counted {
+            self.step.observe(seen);
+            if !seen.what.is_one_of(IGNORED) {
+                self.take_in(seen, cluster_view);
+            }
+        }
+    }
+
+    /// A replica has handled this event, or crashes in it. `unsynced` returns a bit for each zone of its disk with unsynced writes.
+    #[inline]
+    pub(crate) fn step_ends(&mut self, id: ReplicaId, at: Time, event: u64, unsynced: impl FnOnce() -> u8) {
+        if let Some(step) = self.step.word(event, unsynced) {
+            (self.now.at, self.now.replica) = (at, Some(id));
+            self.hashed(STEPS, step ^ u64::from(acting(self.words[id.index()])));
         }
     }
 
     fn take_in(&mut self, seen: &Seen, cluster_view: &ClusterView) {
         use Observation as O;
-        self.now = seen.at;
+        (self.now.at, self.now.replica) = (seen.at, seen.who.replica());
         match seen.what {
             O::Delivered { kind, .. } => {
                 if let Some(id) = seen.who.replica() {
@@ -269,9 +248,10 @@ impl Coverage {
                 }
             }
             O::Injected { fault } => {
+                self.now.faults = self.now.faults.saturating_add(if fault.damages() { 10 } else { 1 });
                 let role = self.fault(fault as u32, seen, cluster_view);
                 self.cause((1 + fault as u32) << 4 | role);
-                self.step(seen, cluster_view);
+                self.update(seen, cluster_view);
             }
             O::Lied { kind, field, how, class } => {
                 let lie = (class as u32) << 24 | (kind as u32) << 16 | (field as u32) << 8 | how as u32;
@@ -288,12 +268,15 @@ impl Coverage {
             O::Appended { op, .. } => {
                 if let Some(id) = seen.who.replica() {
                     self.appended(id, op, cluster_view);
-                    self.step(seen, cluster_view);
-                    self.relate_logs(cluster_view);
+                    self.update(seen, cluster_view);
+                    // A log that is being loaded counts when it is complete.
+                    if !cluster_view.replicas[id.index()].loading {
+                        self.relate_logs(cluster_view);
+                    }
                 }
             }
             O::Committed { op, .. } => {
-                self.step(seen, cluster_view);
+                self.update(seen, cluster_view);
                 // The first replica that commits it.
                 if op == cluster_view.committed.len() as u64 {
                     self.relate_logs(cluster_view);
@@ -329,9 +312,9 @@ impl Coverage {
         &self.reached
     }
 
-    /// When the run reached each of these slots.
-    pub fn times(&self) -> &[Time] {
-        &self.times
+    /// When and where the run reached each of these slots.
+    pub fn moments(&self) -> &[Moment] {
+        &self.moments
     }
 
     /// Counts a rare observation: it changes the replica's state, and is an effect of recent faults and lies.
@@ -381,7 +364,7 @@ impl Coverage {
             if moves {
                 self.moved[id.index()] = self.sent;
             }
-            self.step(seen, cluster_view);
+            self.update(seen, cluster_view);
             if moves || matches!(seen.what, O::Truncated { .. } | O::StateInstalled { .. } | O::Recovered { .. }) {
                 self.relate_logs(cluster_view);
             }
@@ -404,10 +387,10 @@ impl Coverage {
     }
 
     /// Updates one replica's word after an observation that may have changed its state.
-    fn step(&mut self, seen: &Seen, cluster_view: &ClusterView) {
+    fn update(&mut self, seen: &Seen, cluster_view: &ClusterView) {
         let before = self.cluster;
         if !self.started || cluster_view.view_max != self.view_max || cluster_view.committed.len() != self.committed {
-            self.step_all(cluster_view);
+            self.update_all(cluster_view);
         } else if let Some(id) = seen.who.replica() {
             self.make_words(id, cluster_view);
         }
@@ -417,7 +400,7 @@ impl Coverage {
     }
 
     /// Recomputes all replicas' words, after the committed log or the highest view has grown.
-    fn step_all(&mut self, cluster_view: &ClusterView) {
+    fn update_all(&mut self, cluster_view: &ClusterView) {
         for (index, replica) in cluster_view.replicas.iter().enumerate() {
             for op in self.committed as u64 + 1..=cluster_view.committed.len() as u64 {
                 if let (Some(own), Some(committed)) = (replica.entry(op), cluster_view.committed_at(op))
@@ -485,9 +468,10 @@ impl Coverage {
             for (group, members) in self.members.iter_mut().enumerate() {
                 *members = *members + (joined >> group & 1) as u8 - (left >> group & 1) as u8;
             }
-            self.cluster =
-                (0..).zip(&self.members).fold(0, |key, (group, members)| key | u32::from(*members > 0) << group);
-            self.cluster |= u32::from(self.members[DOWN] > 1) << GROUPS;
+            let there = (0..)
+                .zip(&self.members[DOWN + 1..])
+                .fold(0, |key, (group, members)| key | u32::from(*members > 0) << group);
+            self.cluster = 3 * there + u32::from(self.members[DOWN].min(2));
         }
     }
 
@@ -564,7 +548,7 @@ impl Coverage {
         if self.bits[word] & bit == 0 {
             self.bits[word] |= bit;
             self.reached.push(slot);
-            self.times.push(self.now);
+            self.moments.push(self.now);
         }
     }
 }

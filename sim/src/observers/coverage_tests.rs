@@ -1,5 +1,6 @@
 //! Tests of the coverage map.
 
+use super::regions::HOW_FAR;
 use super::*;
 use crate::config::spec::Cluster;
 use crate::protocol::lie::{Field, How, LieClass};
@@ -46,7 +47,7 @@ fn the_regions_fill_the_map_without_overlap() {
         end += region.size;
     }
     assert_eq!(end as usize, MAP_SIZE);
-    const { assert!(1 << (GROUPS + 1) <= CLUSTERS.size, "a bit for each group, and one more") };
+    const { assert!(3 << (GROUPS - 1) <= CLUSTERS.size, "none, one or several down, and a bit for each other group") };
     assert!(ROLES * OUTCOME_COUNT * MessageKind::ALL.len() as u32 <= OUTCOMES.size);
     assert!(7 * ROLES * MessageKind::ALL.len() as u32 <= LATE.size);
     assert!(WAYPOINTS.len() <= GOAL && MET < WAYPOINT_SLOTS);
@@ -220,4 +221,31 @@ fn a_message_is_late_after_a_newer_one_or_a_change_of_view() {
     let kinds = [late(None, &[1, 0]), late(Some(0), &[0]), late(Some(1), &[0])];
     assert!(kinds.iter().all(|slots| slots.len() == 1), "{kinds:?}");
     assert!(kinds[0] != kinds[1] && kinds[1] != kinds[2] && kinds[2] != kinds[0], "{kinds:?}");
+}
+
+#[test]
+fn a_step_is_what_a_replica_did_in_one_event_and_what_was_unsynced_when_it_promised() {
+    let step = |event: u64, stream: &[(u8, Observation)], unsynced: u8| {
+        let mut coverage = Coverage::default();
+        run(&mut coverage, &mut ClusterView::default(), false, stream);
+        coverage.step_ends(ReplicaId(1), 0, event, || unsynced);
+        coverage.reached().iter().copied().find(|slot| *slot >= STEPS.start)
+    };
+    let sent = |to, kind| (1, O::Sent { to: ReplicaId(to), kind });
+    let (commit, promise) = (sent(0, MessageKind::Commit), (1, O::Acknowledged { view: 0, op: 0, entry: 0 }));
+    assert_eq!(step(0, &[commit], 0), step(0, &[commit, sent(2, MessageKind::Commit)], 1));
+    assert_ne!(step(0, &[commit], 0), step(0, &[commit, sent(0, MessageKind::Prepare)], 0));
+    assert_ne!(step(0, &[promise], 0), step(0, &[promise], 1));
+    assert_eq!(step(1, &[commit], 0), None, "it was observed in another event");
+}
+
+#[test]
+fn a_moment_names_the_replica_and_counts_the_faults_before_it() {
+    let injected = |fault| (0, O::Injected { fault });
+    let stream = [injected(Fault::Pause), injected(Fault::BitFlip), (2, O::Crashed)];
+    let mut coverage = Coverage::default();
+    for _ in 0..2 {
+        run(&mut coverage, &mut ClusterView::default(), false, &stream);
+        assert_eq!(coverage.moments().last(), Some(&Moment { at: 0, replica: Some(ReplicaId(2)), faults: 11 }));
+    }
 }

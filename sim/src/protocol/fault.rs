@@ -144,4 +144,6 @@ faults! {
     Starvation: Crash, keeps disks;
     /// The next part of the plan begins.
     Branch: Plan, keeps disks;
+    /// The heal phase begins early.
+    Heal: Plan, keeps disks;
 }

@@ -13,7 +13,7 @@
 //! the actions of the plan were still there, since otherwise a slow failure would be healed before it shows.
 //!
 //! A plan can have branches as well (`ActionKind::Branch`). A fuzzer changes what comes behind them, and leaves a part before
-//! them that many plans share. If the system can be copied, the world keeps the state of some recent runs at their branches, as
+//! them that many plans share. If the system can be copied, the world keeps the state of some recent runs at their last branch, as
 //! snapshots, and a run that is the same up to there continues from it. Its outcome is that of the whole run, digest
 //! included.
 //!
@@ -106,7 +106,7 @@ impl<S: System> Snapshot<S> {
 }
 
 impl<S: System> World<S> {
-    /// From now on, keeps the state of runs at the last `most` branches of their plans that were passed.
+    /// From now on, keeps the state of up to `most` recent runs at the last branch of their plans.
     pub fn keep_snapshots(&mut self, most: usize) {
         self.snapshots.most = most;
     }
@@ -153,12 +153,14 @@ impl<S: System> World<S> {
         true
     }
 
-    /// A branch of the plan begins: keeps a snapshot, if there are to be any and the system can be copied.
+    /// A branch of the plan begins: keeps a snapshot, if there are to be any and the system can be copied. A search changes
+    /// what comes behind the last branch; snapshots at earlier ones would only displace those that are in use.
     // A copy of the core takes 32 KiB of the stack, which the function that handles every event must not reserve.
     #[inline(never)]
     pub(crate) fn branch_begins(&mut self, action: u16) {
         let branch = usize::from(action);
         if let Some(case) = &self.snapshots.case
+            && !case.actions[branch + 1..].iter().any(|action| matches!(action.what, ActionKind::Branch { .. }))
             && self.core.violation.is_none()
             && self.twin.is_none()
             && let (Some(replicas), Some(left)) = (copy(&self.replicas, S::copy), copy(&self.left, S::copy_durable))

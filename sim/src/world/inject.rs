@@ -4,7 +4,7 @@
 //! No action begins in the heal phase. This phase begins at `heal_at`, or earlier when nothing is left to wait for:
 //! all requests are answered, all changes of the membership are done or refused, all actions with a fixed time (and
 //! those whose trigger has fired) are carried out, and a short grace period has passed. Faults that are still active
-//! then end early.
+//! then end early. The action `Heal` begins it at once.
 
 use crate::base::ids::{DISKS_MAX, ReplicaId, ReplicaSet};
 use crate::base::random::Domain;
@@ -42,6 +42,8 @@ pub(crate) enum Effect {
     Starve { target: ReplicaId, span: Time },
     /// The next part of the plan begins, behind this action.
     Branch { action: u16 },
+    /// The heal phase begins.
+    Heal,
 }
 
 impl<S: System> Core<S> {
@@ -213,6 +215,7 @@ impl<S: System> Core<S> {
                 return Ok(Effect::Command { to: self.believed_primary(), command });
             }
             ActionKind::Branch { .. } => return Ok(Effect::Branch { action }),
+            ActionKind::Heal => return Ok(Effect::Heal),
             ActionKind::Starve { .. } => return Ok(self.starve(action, what, target.unwrap_or(ReplicaId(0)))),
             ActionKind::StaleRead { zone, .. } => {
                 let target = target.unwrap_or(ReplicaId(0));
@@ -245,6 +248,8 @@ impl<S: System> Core<S> {
             ActionKind::CrashMidway { .. } if self.effects_left != ALL_EFFECTS => Err(SkipReason::NotAllowed),
             ActionKind::PowerLoss { .. } if !self.survives(self.replicas(), None) => Err(SkipReason::NotAllowed),
             ActionKind::PowerLoss { .. } if self.nodes.iter().all(|node| !node.up) => Err(SkipReason::NoTarget),
+            // The replica was told for how long, so the world cannot end it sooner.
+            ActionKind::Heal if self.faults.starves() => Err(SkipReason::NotAllowed),
             ActionKind::Twins { .. } => match self.lies.liars().next() {
                 Some(liar) if self.nodes[liar.index()].up => Ok(()),
                 Some(_) => Err(SkipReason::NoTarget),

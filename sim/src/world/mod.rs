@@ -2,9 +2,10 @@
 //!
 //! 1. All replicas boot at time 0 and the clients start. Actions are carried out at their times or when their triggers
 //!    fire.
-//! 2. The heal phase begins at `heal_at`, or earlier when nothing is left to wait for (`world/inject.rs`). All faults
-//!    end, including the configured loss of the network; crashed replicas restart; liars stop lying; waiting clients
-//!    send their requests again to all replicas. Wrong clocks stay wrong, unless too few are good (`world/ntp.rs`).
+//! 2. The heal phase begins at `heal_at`, or earlier when nothing is left to wait for (`world/inject.rs`) or an action
+//!    says so. All faults end, including the configured loss of the network; crashed replicas restart; liars stop lying;
+//!    waiting clients send their requests again to all replicas. Wrong clocks stay wrong,
+//!    unless too few are good (`world/ntp.rs`).
 //! 3. In the second half of the heal phase clients send no new requests, so that every request has at least that long.
 //! 4. The run ends when the cluster has converged, when an invariant that is owed is broken, or when the heal phase is
 //!    over; only the last is a violation of liveness.
@@ -34,7 +35,7 @@ use crate::base::panics;
 use crate::base::storage::IoResult;
 use crate::base::time::{MILLISECOND, Time};
 use crate::config::spec::Config;
-use crate::invariants::process::{no_panic, property, resource_limits};
+use crate::invariants::process::{no_panic, resource_limits};
 use crate::invariants::{Checkers, Violation};
 use crate::observers::coverage::{Coverage, Goal};
 use crate::observers::mark::Mark;
@@ -331,6 +332,7 @@ impl<S: System> World<S> {
                 self.core.effects_left = midway.effects;
             }
             self.core.run_code(id, |core| call(replica, &mut Env { id, core }));
+            self.core.step_ends(id);
             if self.core.midway.is_some() {
                 self.crash_midway(id);
             }
@@ -432,6 +434,10 @@ impl<S: System> World<S> {
             }
             Effect::Command { to, command } => self.call(to, |replica, env| replica.admin(env, command)),
             Effect::Branch { action } => self.branch_begins(action),
+            Effect::Heal => {
+                self.core.clients.stop();
+                self.heal();
+            }
             Effect::Starve { target, span } => self.call(target, |replica, env| replica.starve(env, span)),
             Effect::PowerLoss { down } => {
                 for id in (0..self.core.replicas()).map(ReplicaId) {
@@ -448,6 +454,7 @@ impl<S: System> World<S> {
         if let Some(replica) = self.replicas[id.index()].take() {
             self.left[id.index()] = Some(self.core.run_code(id, |_| replica.crash()));
         }
+        self.core.step_ends(id);
         self.core.fall(id);
         self.core.midway.take_if(|midway| midway.target == id);
         self.core.observe(Who::Replica(id), Observation::Crashed);
@@ -551,37 +558,6 @@ impl<S: System> Core<S> {
     /// What the replicas know of the cluster.
     fn spec(&self) -> ClusterSpec {
         ClusterSpec { cluster: self.config.cluster.clone(), keys: *self.keys.replicas(), bugs: self.bugs }
-    }
-
-    /// Runs code of a replica: its panics and its properties are those of the replica.
-    #[inline]
-    fn run_code<T>(&mut self, id: ReplicaId, code: impl FnOnce(&mut Self) -> T) -> T {
-        self.running = Some(id);
-        simulation::listen();
-        let result = code(self);
-        self.take_output();
-        self.running = None;
-        if simulation::end() {
-            self.judge_properties(id);
-        }
-        result
-    }
-
-    /// Observes the properties to which the replica's code came, and judges them.
-    #[inline(never)]
-    fn judge_properties(&mut self, id: ReplicaId) {
-        let mut reports = Vec::new();
-        simulation::take(&mut reports);
-        // What a replica does after it crashed in the middle of an event does not happen.
-        let crashed = self.effects_left == 0;
-        for report in reports.iter().filter(|_| !crashed) {
-            if let Some(what) = self.properties.take_in(report) {
-                self.observe(Who::Replica(id), what);
-            }
-            if report.is_broken() && !self.liars.has(id) {
-                self.broken(property::violation(self.now, self.event, id, report));
-            }
-        }
     }
 }
 

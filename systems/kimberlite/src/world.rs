@@ -3,11 +3,11 @@
 use std::marker::PhantomData;
 
 use derive_where::derive_where;
-use sim::observers::coverage::Goal;
+use sim::observers::coverage::{Goal, Moment};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Trace;
 use sim::protocol::property::Met;
-use sim::{Branch, Case, Outcome, Runner, System, Time, World};
+use sim::{Branch, Case, Outcome, Runner, System, World};
 use vsr::Vsr;
 
 use crate::{Kimberlite, KimberliteParts};
@@ -20,7 +20,7 @@ struct Hermetic<S> {
     goal: Option<Goal>,
     pause: Option<(u64, fn())>,
     reached: Vec<u32>,
-    times: Vec<Time>,
+    moments: Vec<Moment>,
     printed: Option<fn() -> String>,
     trace: Trace,
     outcomes: Outcomes,
@@ -41,7 +41,7 @@ impl<S: System> Runner for Hermetic<S> {
     fn run(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
         let outcome;
         let (goal, pause, printed) = (self.goal.clone(), self.pause, self.printed);
-        (outcome, (self.reached, self.times), self.trace, self.outcomes, self.checks, self.properties) =
+        (outcome, (self.reached, self.moments), self.trace, self.outcomes, self.checks, self.properties) =
             hermetic::run(case.seed, || {
                 let mut world = World::<S>::new();
                 if let Some(goal) = goal {
@@ -54,7 +54,7 @@ impl<S: System> Runner for Hermetic<S> {
                     world.record_output(printed);
                 }
                 let outcome = world.run_branch(case, branch, record);
-                let reached = (world.coverage().reached().to_vec(), world.coverage().times().to_vec());
+                let reached = (world.coverage().reached().to_vec(), world.coverage().moments().to_vec());
                 let trace = world.trace().clone();
                 let (checks, properties) = (world.checkers().checks(), world.properties().to_vec());
                 (outcome, reached, trace, world.outcomes().clone(), checks, properties)
@@ -64,8 +64,8 @@ impl<S: System> Runner for Hermetic<S> {
     fn reached(&self) -> &[u32] {
         &self.reached
     }
-    fn times(&self) -> &[Time] {
-        &self.times
+    fn moments(&self) -> &[Moment] {
+        &self.moments
     }
     fn trace(&self) -> &Trace {
         &self.trace

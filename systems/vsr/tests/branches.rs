@@ -2,7 +2,7 @@
 //! `VOPR_SEEDS` sets from how many plans of each scenario runs branch off.
 
 use scenarios::{Draw, Scenario, ScenarioType};
-use sim::{Action, ActionKind, Case, Plan, When, World};
+use sim::{Action, ActionKind, Case, Observation, Plan, Verdict, When, World};
 use vsr::Vsr;
 
 /// How many plans of each scenario are branched off from.
@@ -49,11 +49,16 @@ fn a_run_that_continues_from_a_snapshot_is_the_whole_run() {
                 let mut actions = begin.clone();
                 let count = draw.below(4);
                 actions.extend(random_actions(&scenario, &mut draw, count));
+                if draw.chance(50) {
+                    actions
+                        .push(Action { when: When::At(draw.below(scenario.config.heal_at)), what: ActionKind::Heal });
+                }
                 let case = case(&scenario, seed, &actions);
                 let (outcome, expected) = (world.run(&case, false), whole.run(&case, false));
                 assert_eq!(outcome, expected, "{} with seed {seed}: {:?}", scenario.name, case.actions);
                 assert_eq!(world.coverage().reached(), whole.coverage().reached(), "{}", scenario.name);
                 assert_eq!(world.outcomes().actions(), whole.outcomes().actions(), "{}", scenario.name);
+                assert_eq!(world.coverage().moments(), whole.coverage().moments(), "{}", scenario.name);
                 runs += 1;
                 resumed_here += u32::from(world.resumed() > 0);
             }
@@ -80,4 +85,36 @@ fn actions_behind_a_branch_wait_for_it() {
     });
     digests.sort_unstable();
     assert_eq!(digests[0], digests[1]);
+}
+
+/// A search mixes the plans that go on from one place with others, which have many branches of their own.
+#[test]
+fn a_run_with_many_branches_does_not_displace_the_snapshot_of_another() {
+    let scenario = ScenarioType::Baseline.create_scenario().of_system::<Vsr>();
+    let branches = [1, 2, 3].map(|at| Action { when: When::At(at), what: ActionKind::Branch { draws: 1 } });
+    let mut world = World::<Vsr>::new();
+    world.keep_snapshots(2);
+    for seed in [1, 2, 1] {
+        world.run(&case(&scenario, seed, &branches), false);
+    }
+    assert!(world.resumed() > 0);
+}
+
+#[test]
+fn an_early_heal_phase_ends_the_workload_and_is_no_violation_in_any_scenario() {
+    let mut world = World::<Vsr>::new();
+    for kind in ScenarioType::ALL {
+        let scenario = kind.create_scenario().of_system::<Vsr>();
+        for seed in 0..plans() {
+            let at = Draw::new(seed.into(), scenario.name).below(scenario.config.heal_at / 2);
+            let heal = Action { when: When::At(at), what: ActionKind::Heal };
+            let verdict = world.run(&case(&scenario, 2 * seed, &[heal]), true).verdict;
+            assert!(!matches!(verdict, Verdict::Violated(_)), "{} with seed {seed}: {verdict:?}", scenario.name);
+            let mut rest = world.trace().recorded().iter().skip_while(|seen| seen.what != Observation::Healed);
+            assert_eq!(rest.next().map(|healed| healed.at), Some(at));
+            // A client whose session is evicted still makes its open request anew.
+            let invoked = rest.any(|seen| matches!(seen.what, Observation::Invoked { .. }));
+            assert!(!invoked || scenario.config.cluster.sessions_max > 0, "{}", scenario.name);
+        }
+    }
 }

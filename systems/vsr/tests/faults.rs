@@ -60,8 +60,8 @@ fn every_fault_changes_some_run() {
     let kinds = (0..ActionKind::COUNT as u8)
         .map(|slot| decode_action(&std::array::from_fn(|byte| if byte == 1 { slot } else { 0 })).what);
     let mut faults: BTreeSet<Fault> = kinds.map(|kind| kind.fault()).collect();
-    // A branch only delays the actions behind it (`branches.rs`).
-    faults.remove(&Fault::Branch);
+    // These order a plan, and no palette has them (`branches.rs`).
+    faults.retain(|fault| !matches!(fault, Fault::Branch | Fault::Heal));
     let idle: Vec<_> = faults.into_iter().filter(|fault| !changes_a_run(*fault, &mut world)).collect();
     // No replica of VSR can hand its leadership over: the view decides who leads. And none has tasks.
     assert_eq!(

@@ -156,7 +156,7 @@ fn the_json_of_a_campaign_is_pinned() {
          collisions_estimated corpus corpus_directory ignored new_in_last_turn properties regions runs runs_per_second \
          saturated seconds states states_estimated target turns violated version violated"
     );
-    assert!(text.contains("\"regions\":[0,0,0,0,0,0,0,0,0,0,0]"), "{text}");
+    assert!(text.contains("\"regions\":[0,0,0,0,0,0,0,0,0,0,0,0]"), "{text}");
     assert_eq!((results.fails, compact::text(&results)), (true, "clock 0 0.00s 0/s VIOLATED liveness\n".to_string()));
 }
 

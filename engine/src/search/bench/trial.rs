@@ -157,6 +157,12 @@ fn random_input(seed: u64) -> Vec<u8> {
 }
 
 impl Trial {
+    /// Whether the case passes without the planted bug. Otherwise, the search has found something else.
+    fn needs_the_bug(&self, case: &Case) -> bool {
+        let correct = Case { bugs: Vec::new(), ..case.clone() };
+        !matches!(Engine::new(self.engine.system()).run(&correct, false).verdict, Verdict::Violated(_))
+    }
+
     fn run(&mut self, case: &Case) -> Next {
         let outcome = self.engine.run(case, false);
         self.runs += 1;
@@ -167,7 +173,7 @@ impl Trial {
             Verdict::Violated(violation) => Some(violation.invariant),
             _ => None,
         };
-        let invariant = invariant.filter(|name| self.caught_by.contains(name));
+        let invariant = invariant.filter(|name| self.caught_by.contains(name) && self.needs_the_bug(case));
         let time = ProcessTime::now().as_duration();
         if invariant.is_none() && self.runs < self.runs_max && time < self.time_max {
             return Next::Continue;
@@ -190,7 +196,7 @@ impl Harness for Trial {
         let case = self.target.case(&self.bugs, input);
         let next = self.run(&case);
         counters::publish(self.engine.reached());
-        self.mutator.saw(input, self.engine.reached(), self.engine.times(), self.engine.simulated());
+        self.mutator.saw(input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
         next
     }
 

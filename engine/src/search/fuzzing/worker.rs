@@ -222,7 +222,7 @@ impl Harness for Worker {
         let case = self.target.case(&self.bugs, input);
         let outcome = self.engine.run(&case, false);
         counters::publish(self.engine.reached());
-        self.mutator.saw(input, self.engine.reached(), self.engine.times(), self.engine.simulated());
+        self.mutator.saw(input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
         for slot in self.engine.reached() {
             if self.runs > self.seeds {
                 if self.states.hit(*slot) {

@@ -1,4 +1,4 @@
-//! Fresh plans, which have nothing to do with earlier ones. No way to draw them suits all bugs, so there are three.
+//! Fresh plans, which have nothing to do with earlier ones. No way to draw them suits all bugs, so there are four.
 //!
 //! Source of [`repeated`]: Groce et al., "Swarm testing", 2012.
 
@@ -6,6 +6,8 @@ use scenarios::{Draw, Scenario};
 use sim::plan::{RECORD_BYTES, Target, codec};
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Plan, ReplicaId};
+
+use super::aimed;
 
 /// An upper bound on the actions of a fresh plan (exclusive).
 const ACTIONS_MAX: u64 = 16;
@@ -16,16 +18,21 @@ const ADDED_MAX: u64 = 4;
 const LYING: u64 = 30;
 /// The percentage of plans whose lies are told in several kinds of messages.
 const COHERENT: u64 = 50;
-/// The percentages of the first two ways.
+/// The percentages of the first two ways, among the plans whose faults are not aimed.
 const MIXED: u64 = 40;
 const REPEATED: u64 = 30;
 
 /// A plan for the scenario, without its number and its seed.
-pub fn plan(scenario: &Scenario, actions_max: usize, draw: &mut Draw) -> Plan {
+pub fn plan(scenario: &Scenario, is_aimed: bool, actions_max: usize, draw: &mut Draw) -> Plan {
     let way = draw.below(100);
     let count = draw.below(if way < MIXED + REPEATED { ACTIONS_MAX } else { ADDED_MAX }).min(actions_max as u64);
     let (bare, liar) = (way < MIXED + REPEATED && draw.chance(50), draw.below(256) as u8);
     let actions = match way {
+        _ if is_aimed => {
+            // While logs are empty, each entry is the first one and the last one.
+            let begin = if draw.chance(50) { 0 } else { draw.between(0, scenario.config.heal_at / 4) };
+            aimed::from(begin, None, scenario, draw)
+        }
         0..MIXED => mixed(scenario, count, draw),
         _ if way < MIXED + REPEATED => repeated(scenario, count, draw),
         // What the scenario does by itself, with little else.
@@ -41,8 +48,8 @@ pub fn plan(scenario: &Scenario, actions_max: usize, draw: &mut Draw) -> Plan {
     }
     if draw.chance(COHERENT) {
         tell_elsewhere(scenario, &mut plan.actions, draw);
-        plan.actions.truncate(actions_max);
     }
+    plan.actions.truncate(actions_max);
     plan
 }
 

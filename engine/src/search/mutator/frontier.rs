@@ -1,4 +1,4 @@
-//! The frontier: for each slot of the coverage map, an input that reached it, and when.
+//! The frontier: for each slot of the coverage map, the input that reached it with the fewest faults, and when.
 //!
 //! A state that few runs have reached is the best place to go on from. A search that begins again at the boot has to
 //! reach it again each time, and mostly does not. So the mutator returns to such a state and goes on from there: it takes the
@@ -12,11 +12,12 @@
 
 use std::rc::Rc;
 
-use sim::Time;
-use sim::observers::coverage::{GOAL, MAP_SIZE, MET, REGIONS, WAYPOINTS_MAX, slot_of_waypoint, waypoint};
+use sim::observers::coverage::{
+    GOAL, MAP_SIZE, MET, Moment, REGIONS, STEPS, WAYPOINTS_MAX, slot_of_waypoint, waypoint,
+};
 
 /// How many plans in a row go on from one place.
-const STAY: u32 = 24;
+const STAY: u32 = 8;
 /// Of a trail, so many places are drawn at random, and the one that was reached least is taken.
 const DRAWN: u32 = 8;
 /// The number of places that count as the newest of a trail.
@@ -25,14 +26,36 @@ const NEWEST: usize = 4;
 const TOWARD: usize = REGIONS.len() + GOAL;
 /// After so many stays on a trail, older ones count half.
 const STAYS_MAX: u64 = 32;
+/// The trail of steps counts so many times: its moments are those at which writes are unsynced.
+const STEPS_WEIGHT: u64 = 4;
 
 /// A moment in the run of an input.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place {
     /// The input.
     pub input: Rc<[u8]>,
-    /// The time of the run.
-    pub at: Time,
+    /// When and where its run reached the slot.
+    pub moment: Moment,
+}
+
+/// What was unusual about a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Novelty {
+    /// Whether it was the first to reach some slot.
+    pub is_new: bool,
+    /// A sum over its slots, to which each adds the more, the fewer runs have reached it.
+    pub rarity: u64,
+}
+
+/// What is known of a slot.
+#[derive(Clone, Copy, Debug, Default)]
+struct Slot {
+    /// How many runs reached it, and how many went on from it.
+    visits: u32,
+    /// The faults before its place.
+    faults: u16,
+    /// The index of its place in its trail.
+    place: u16,
 }
 
 /// The places that reached the slots of one kind.
@@ -58,31 +81,42 @@ struct Current {
 /// The known places.
 #[derive(Debug)]
 pub struct Frontier {
-    /// How many runs reached each slot, and how many went on from it.
-    visits: Vec<u32>,
+    slots: Vec<Slot>,
     trails: [Trail; REGIONS.len() + WAYPOINTS_MAX],
     current: Option<Current>,
 }
 
 impl Default for Frontier {
     fn default() -> Self {
-        Frontier { visits: vec![0; MAP_SIZE], trails: std::array::from_fn(|_| Trail::default()), current: None }
+        Frontier {
+            slots: vec![Slot::default(); MAP_SIZE],
+            trails: std::array::from_fn(|_| Trail::default()),
+            current: None,
+        }
     }
 }
 
 impl Frontier {
-    /// Records that the run of an input reached these slots at these times. Returns the input if one of them is new.
-    pub fn saw(&mut self, input: &[u8], reached: &[u32], times: &[Time]) -> Option<Rc<[u8]>> {
-        let mut shared: Option<Rc<[u8]>> = None;
-        for (slot, at) in reached.iter().zip(times) {
-            let visits = &mut self.visits[*slot as usize];
-            *visits = visits.saturating_add(1);
-            if *visits == 1 {
-                let input = shared.get_or_insert_with(|| Rc::from(input)).clone();
-                self.trails[trail(*slot)].places.push((*slot, Place { input, at: *at }));
+    /// Records that the run of an input reached these slots at these moments.
+    pub fn saw(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment]) -> Novelty {
+        let (mut novelty, slots) = (Novelty::default(), &mut self.slots[..]);
+        for (&number, &moment) in reached.iter().zip(moments) {
+            let slot = &mut slots[number as usize];
+            if slot.visits == 0 || moment.faults < slot.faults {
+                let (places, place) = (&mut self.trails[trail(number)].places, Place { input: input.clone(), moment });
+                if slot.visits == 0 {
+                    (novelty.is_new, slot.place) = (true, places.len() as u16);
+                    places.push((number, place));
+                } else {
+                    places[usize::from(slot.place)].1 = place;
+                }
+                slot.faults = moment.faults;
             }
+            // The first few visits count nearly alike, so that one new slot does not outweigh many rare ones.
+            novelty.rarity += 1_000_000 / (u64::from(slot.visits) + 5);
+            slot.visits = slot.visits.saturating_add(1);
         }
-        shared
+        novelty
     }
 
     /// The place from which the next plan goes on. `below(n)` draws a number below `n`.
@@ -99,7 +133,8 @@ impl Frontier {
                 (trail.stays, trail.successes) = (trail.stays / 2, trail.successes / 2);
             }
         }
-        let weights = self.trails.each_ref().map(Trail::weight);
+        let mut weights = self.trails.each_ref().map(Trail::weight);
+        weights[trail(STEPS.start)] *= STEPS_WEIGHT;
         let all = weights.iter().sum();
         if all == 0 {
             return None;
@@ -116,12 +151,12 @@ impl Frontier {
         };
         let places = &self.trails[number].places;
         // Mostly, those that were found last are the furthest from the start.
-        let newest = below(2) == 0;
+        let newest = below(4) == 0;
         let from = if newest { places.len().saturating_sub(NEWEST) } else { 0 };
         let drawn = (0..DRAWN).map(|_| from + below((places.len() - from) as u64) as usize);
-        let (slot, place) = places[drawn.min_by_key(|index| self.visits[places[*index].0 as usize])?].clone();
+        let (slot, place) = places[drawn.min_by_key(|index| self.slots[places[*index].0 as usize].visits)?].clone();
         let known = places.len();
-        let visits = &mut self.visits[slot as usize];
+        let visits = &mut self.slots[slot as usize].visits;
         *visits = visits.saturating_add(STAY);
         self.current = Some(Current { place: place.clone(), trail: number, known, left: STAY - 1 });
         Some(place)
@@ -152,6 +187,28 @@ fn trail(slot: u32) -> usize {
 mod tests {
     use super::*;
 
+    fn saw(frontier: &mut Frontier, input: &[u8], reached: &[u32], times: &[sim::Time]) -> Novelty {
+        let moments: Vec<_> = times.iter().map(|at| Moment { at: *at, ..Moment::default() }).collect();
+        frontier.saw(&Rc::from(input), reached, &moments)
+    }
+
+    #[test]
+    fn a_slot_is_new_once_and_less_rare_each_time() {
+        let mut frontier = Frontier::default();
+        let [first, second] = [(); 2].map(|()| saw(&mut frontier, b"", &[5], &[0]));
+        assert!(first.is_new && !second.is_new && first.rarity > second.rarity, "{first:?} {second:?}");
+    }
+
+    #[test]
+    fn the_place_of_a_slot_is_the_one_behind_the_fewest_faults() {
+        let mut frontier = Frontier::default();
+        saw(&mut frontier, b"elsewhere", &[4], &[0]);
+        for (input, faults) in [("first", 5), ("fewest", 2), ("as few", 2), ("more", 3)] {
+            frontier.saw(&Rc::from(input.as_bytes()), &[5], &[Moment { faults, ..Moment::default() }]);
+        }
+        assert_eq!(*frontier.pick(|count| count - 1).expect("a place").input, *b"fewest");
+    }
+
     /// Slots of the waypoint at this place.
     fn slots(place: u32) -> u32 {
         let first = (0..MAP_SIZE as u32).find(|slot| waypoint(*slot) == Some((place as usize, 0)));
@@ -162,10 +219,10 @@ mod tests {
     fn the_search_stays_at_a_place_and_then_goes_on_elsewhere() {
         let mut frontier = Frontier::default();
         assert_eq!(frontier.pick(|_| 0), None, "nothing was seen yet");
-        frontier.saw(b"first", &[slots(0)], &[10]);
-        let mut picked: Vec<_> = (0..STAY).map(|_| frontier.pick(|_| 0).expect("a place").at).collect();
-        frontier.saw(b"second", &[slots(0), slots(0) + 1], &[20, 30]);
-        picked.push(frontier.pick(|count| count - 1).expect("another place").at);
+        saw(&mut frontier, b"first", &[slots(0)], &[10]);
+        let mut picked: Vec<_> = (0..STAY).map(|_| frontier.pick(|_| 0).expect("a place").moment.at).collect();
+        saw(&mut frontier, b"second", &[slots(0), slots(0) + 1], &[20, 30]);
+        picked.push(frontier.pick(|count| count - 1).expect("another place").moment.at);
         assert_eq!(picked[..STAY as usize], [10; STAY as usize]);
         assert_eq!(picked[STAY as usize], 30, "the newest place was reached least");
     }
@@ -175,14 +232,14 @@ mod tests {
         let toward_goal = |progress: u32| {
             let mut frontier = Frontier::default();
             // On the way to the goal at time 1, and on each of the first eight waypoints at time 2.
-            frontier.saw(b"goal", &[slot_of_waypoint(GOAL, progress)], &[1]);
-            frontier.saw(b"others", &(0..8).map(|place| slot_of_waypoint(place, 1)).collect::<Vec<_>>(), &[2; 8]);
+            saw(&mut frontier, b"goal", &[slot_of_waypoint(GOAL, progress)], &[1]);
+            saw(&mut frontier, b"others", &(0..8).map(|place| slot_of_waypoint(place, 1)).collect::<Vec<_>>(), &[2; 8]);
             let mut state = 1_u64;
             let mut below = |count: u64| {
                 state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
                 (state >> 33) % count
             };
-            (0..200 * STAY).filter(|_| frontier.pick(&mut below).expect("a place").at == 1).count() as u32 / STAY
+            (0..200 * STAY).filter(|_| frontier.pick(&mut below).expect("a place").moment.at == 1).count() as u32 / STAY
         };
         let (open, met) = (toward_goal(MET / 2), toward_goal(MET));
         assert!((80..140).contains(&open) && met < 50, "{open} and {met} of 200");
@@ -191,19 +248,19 @@ mod tests {
     #[test]
     fn a_trail_that_leads_on_is_followed_more_often() {
         let mut frontier = Frontier::default();
-        frontier.saw(b"both", &[slots(1), slots(2)], &[1, 2]);
+        saw(&mut frontier, b"both", &[slots(1), slots(2)], &[1, 2]);
         let (mut state, mut stays, mut found) = (1_u64, [0; 2], 0);
         for _ in 0..200 * STAY {
             let place = frontier.pick(|count| {
                 state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
                 (state >> 33) % count
             });
-            let on_second = place.expect("a place").at >= 2;
+            let on_second = place.expect("a place").moment.at >= 2;
             stays[usize::from(on_second)] += 1;
             // Only the second waypoint ever gets further.
             if on_second && found < 60 && stays[1] % STAY == 0 {
                 found += 1;
-                frontier.saw(b"further", &[slots(2) + found], &[2 + u64::from(found)]);
+                saw(&mut frontier, b"further", &[slots(2) + found], &[2 + u64::from(found)]);
             }
         }
         assert!(stays[1] > 2 * stays[0], "{stays:?}");

@@ -2,14 +2,14 @@
 //!
 //! libFuzzer's own mutations operate on bytes. They can set a field to any value, but hardly ever add a valid action,
 //! remove one without shifting all that follow, or move one by a small amount. This mutator decodes the input, changes
-//! the plan, and encodes it again. It uses the scenario that the input selects. Actions that it adds are drawn as in
-//! the random runs of that scenario. An action that the scenario replaces by another one (see `Palette::allow`) is
+//! the plan, and encodes it again. It uses the scenario that the input selects. Actions that it adds are aimed (`aimed.rs`)
+//! or drawn as in its random runs. An action that the scenario replaces by another one (see `Palette::allow`) is
 //! replaced before it is changed, so that a small step remains small.
 //!
 //! Mutations search close to known inputs. Most bugs are far from those, but common: a fresh plan of random actions (`fresh.rs`)
 //! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), start from the inputs that got
-//! furthest (`furthest.rs`), change or cross inputs that reached a new state, mostly the newest, or are libFuzzer's own. What led
-//! to new states lately is done more often (`ways.rs`).
+//! furthest (`furthest.rs`), change or cross inputs that reached a new state or many rare ones (`unusual.rs`), or are libFuzzer's
+//! own. What led to new states lately is done more often (`ways.rs`).
 //! `vopr bench bugs --without` measures each part, and docs/guidance.md states the results.
 //!
 //! The output is a pure function of the bytes, libFuzzer's seed, and the earlier inputs and mutations.
@@ -19,6 +19,7 @@ use std::rc::Rc;
 use scenarios::{Choice, Draw, Scenario};
 use serde::{Deserialize, Serialize};
 use sim::base::time::MILLISECOND;
+use sim::observers::coverage::Moment;
 use sim::plan::detail::TIME_UNIT;
 use sim::plan::{RECORD_BYTES, codec};
 use sim::{Action, ActionKind, Plan, Time, When};
@@ -27,11 +28,14 @@ use crate::cases::action_changes::{retarget, shift, step};
 
 use frontier::{Frontier, Place};
 use furthest::Furthest;
+use unusual::Unusual;
 use ways::{Way, Ways};
 
+mod aimed;
 mod fresh;
 mod frontier;
 mod furthest;
+mod unusual;
 mod ways;
 
 /// libFuzzer's own mutation. Takes a buffer, the number of bytes in use and the maximum length, and returns the new
@@ -49,6 +53,12 @@ pub enum Change {
     Continue,
     /// A change of an input that got furthest by some waypoint.
     Furthest,
+    /// A change of a recent input that reached many rare states.
+    Unusual,
+    /// New faults that hit one replica together, when something has just happened there.
+    Aim,
+    /// A heal phase soon after the rare state that a plan goes on from.
+    Heal,
     /// libFuzzer's own mutations of bytes.
     Bytes,
     /// A cross of two plans.
@@ -79,10 +89,13 @@ pub enum Change {
 
 impl Change {
     /// All of them.
-    pub const ALL: [Change; 16] = [
+    pub const ALL: [Change; 19] = [
         Change::Fresh,
         Change::Continue,
         Change::Furthest,
+        Change::Unusual,
+        Change::Aim,
+        Change::Heal,
         Change::Bytes,
         Change::Cross,
         Change::Reseed,
@@ -104,6 +117,9 @@ impl Change {
             Change::Fresh => "fresh",
             Change::Continue => "continue",
             Change::Furthest => "furthest",
+            Change::Unusual => "unusual",
+            Change::Aim => "aim",
+            Change::Heal => "heal",
             Change::Bytes => "bytes",
             Change::Cross => "cross",
             Change::Reseed => "reseed",
@@ -135,10 +151,20 @@ const CHANGES: [(Change, u64); 10] = [
     (Change::Header, 1),
 ];
 
+/// The percentages of fresh plans, of plans that go on from a rare state, and of added actions whose faults are aimed.
+const AIMED_FRESH: u64 = 50;
+const AIMED_CONTINUED: u64 = 80;
+const AIMED_ADDED: u64 = 70;
+/// The percentage of plans that go on from a rare state for only 25 to 800 ms. Most of what follows from it shows by then.
+const HEALED: u64 = 60;
+/// The percentage of changes and crosses that start from an unusual input, not from one that reached a new state.
+const UNUSUAL: u64 = 50;
+/// The percentage of crosses without branches. Behind a branch of the other plan, actions would wait and then happen all at once.
+const UNBRANCHED: u64 = 70;
 /// An upper bound on the random actions behind a rare state (exclusive).
 const FURTHER_MAX: u64 = 4;
 /// The percentage of plans that go on from a rare state by what came last before it.
-const AGAIN: u64 = 40;
+const AGAIN: u64 = 25;
 /// The first time after a rare state, in which half of the new actions with a fixed time happen.
 const SOON: Time = 100 * MILLISECOND;
 /// The percentage of changed plans that also get another seed.
@@ -153,6 +179,7 @@ pub struct Mutator {
     ways: Ways,
     furthest: Furthest,
     frontier: Frontier,
+    unusual: Unusual,
     /// The inputs that reached a new state, in the order in which they were found.
     inputs: Vec<Rc<[u8]>>,
 }
@@ -166,6 +193,7 @@ impl Mutator {
             ways: Ways::default(),
             furthest: Furthest::default(),
             frontier: Frontier::default(),
+            unusual: Unusual::default(),
             inputs: Vec::new(),
         }
     }
@@ -176,16 +204,21 @@ impl Mutator {
         Mutator { without: without.to_vec(), ..self }
     }
 
-    /// Records that an input was run and reached these slots of the coverage map at these times. `events` were simulated.
-    pub fn saw(&mut self, input: &[u8], reached: &[u32], times: &[Time], events: u64) {
+    /// Records that an input was run and reached these slots of the coverage map at these moments. `events` were simulated.
+    pub fn saw(&mut self, input: &[u8], reached: &[u32], moments: &[Moment], events: u64) {
         self.furthest.saw(input, reached);
-        let new = self.frontier.saw(input, reached, times);
-        self.ways.led(new.is_some(), events);
-        self.inputs.extend(new);
+        let input = Rc::from(input);
+        let novelty = self.frontier.saw(&input, reached, moments);
+        self.ways.led(novelty.is_new, events);
+        self.inputs.extend(novelty.is_new.then(|| input.clone()));
+        self.unusual.saw(input, novelty.rarity);
     }
 
-    /// One of the inputs that reached a new state, mostly one of the newest.
+    /// An unusual input, or one that reached a new state: mostly one of the newest.
     fn known(&self, draw: &mut Draw) -> Option<&[u8]> {
+        if self.makes(Change::Unusual) && draw.chance(UNUSUAL) {
+            return self.unusual.pick(draw);
+        }
         let count = self.inputs.len() as u64;
         let place = (count > 0).then(|| draw.below(count).max(draw.below(count)))?;
         Some(&self.inputs[place as usize])
@@ -232,7 +265,7 @@ impl Mutator {
 
     /// Two plans, cut at the boundaries of actions and combined. The header, and with it the scenario, is that of the first.
     fn crossed(first: &[u8], second: &[u8], actions_max: usize, draw: &mut Draw) -> Plan {
-        let (mut plan, other) = (codec::decode(first), codec::decode(second));
+        let (mut plan, other) = (open_ended(first), open_ended(second));
         let mut range = |length: usize| {
             let (a, b) = (draw.below(length as u64 + 1) as usize, draw.below(length as u64 + 1) as usize);
             a.min(b)..a.max(b)
@@ -243,6 +276,9 @@ impl Mutator {
             place.end = place.start;
         }
         plan.actions.splice(place, other.actions[piece].iter().copied());
+        if draw.chance(UNBRANCHED) {
+            plan.actions.retain(|action| !is_branch(action));
+        }
         plan.actions.truncate(actions_max);
         plan
     }
@@ -254,7 +290,8 @@ impl Mutator {
     /// A plan that is independent of all others.
     fn fresh(&self, actions_max: usize, draw: &mut Draw) -> Plan {
         let scenario = self.any_scenario(draw);
-        Plan { scenario, seed: any_seed(draw), ..fresh::plan(self.choice.pick(scenario), actions_max, draw) }
+        let is_aimed = self.makes(Change::Aim) && draw.chance(AIMED_FRESH);
+        Plan { scenario, seed: any_seed(draw), ..fresh::plan(self.choice.pick(scenario), is_aimed, actions_max, draw) }
     }
 
     /// The byte that selects a random scenario of the target.
@@ -264,27 +301,34 @@ impl Mutator {
 
     /// The plan of an input, with other actions and other random decisions from some moment on.
     fn continued(&self, place: &Place, actions_max: usize, draw: &mut Draw) -> Plan {
-        let mut plan = codec::decode(&place.input);
+        let mut plan = open_ended(&place.input);
         let scenario = self.choice.pick(plan.scenario);
         // Encoded times are rounded down. A state of the heal phase cannot be gone on from: there, nothing happens any more.
         let heal_at = scenario.config.heal_at;
-        let begin = if place.at + TIME_UNIT < heal_at { place.at + TIME_UNIT } else { draw.below(heal_at) };
+        let Moment { at, replica, .. } = place.moment;
+        let begin = if at + TIME_UNIT < heal_at { at + TIME_UNIT } else { draw.below(heal_at) };
+        // The new branch would wait for a later one, and miss the state.
+        let is_later = |action: &Action| is_branch(action) && matches!(action.when, When::At(at) if at > begin);
+        if let Some(later) = plan.actions.iter().position(is_later) {
+            plan.actions.truncate(later);
+        }
         let draws = draw.between(1, u16::MAX.into()) as u16;
-        let branch = Action { when: When::At(begin), what: ActionKind::Branch { draws } };
-        let mut further = vec![branch];
+        let mut further = vec![Action { when: When::At(begin), what: ActionKind::Branch { draws } }];
+        further.extend(if self.makes(Change::Aim) && draw.chance(AIMED_CONTINUED) {
+            aimed::from(begin, replica, scenario, draw)
+        } else {
+            scattered(begin, scenario, draw)
+        });
         // What has led to the state may lead on from it.
         if draw.chance(AGAIN) {
             further.extend(last_part(&plan.actions, begin));
         }
-        for _ in 0..draw.below(FURTHER_MAX) {
-            let Some(mut action) = scenario.palette.random_action(draw, &scenario.config) else { break };
-            if let When::At(at) = &mut action.when {
-                // Half of them soon: what is rare may not last.
-                let (left, soon) = (heal_at - begin, draw.chance(50));
-                *at = begin + draw.below(if soon { left.min(SOON) } else { left });
-            }
-            further.push(action);
+        if self.makes(Change::Heal) && draw.chance(HEALED) {
+            further
+                .push(Action { when: When::At(begin + draw.magnitude(25 * MILLISECOND, 5)), what: ActionKind::Heal });
         }
+        // The scenario would wrap these times around.
+        further.retain(|action| !matches!(action.when, When::At(at) if at >= heal_at));
         further.truncate(actions_max);
         plan.actions.truncate(actions_max - further.len());
         plan.actions.extend(further);
@@ -293,7 +337,7 @@ impl Mutator {
 
     /// The plan that an input decodes to, after one or more changes.
     fn changed(&self, input: &[u8], actions_max: usize, draw: &mut Draw) -> Plan {
-        let mut plan = codec::decode(input);
+        let mut plan = open_ended(input);
         loop {
             self.change(&mut plan, draw);
             if !draw.chance(FOLLOWED) {
@@ -313,6 +357,10 @@ impl Mutator {
         let at = draw.below(plan.actions.len().max(1) as u64) as usize;
         let random = |draw: &mut Draw| scenario.palette.random_action(draw, &scenario.config);
         match self.pick(plan.actions.is_empty(), draw) {
+            Change::Add if self.makes(Change::Aim) && draw.chance(AIMED_ADDED) => {
+                let at = draw.below(plan.actions.len() as u64 + 1) as usize;
+                plan.actions.splice(at..at, aimed::reaction(None, scenario, draw));
+            }
             Change::Add => {
                 if let Some(action) = random(draw) {
                     plan.actions.insert(draw.below(plan.actions.len() as u64 + 1) as usize, action);
@@ -348,6 +396,9 @@ impl Mutator {
             | Change::Fresh
             | Change::Continue
             | Change::Furthest
+            | Change::Unusual
+            | Change::Aim
+            | Change::Heal
             | Change::Bytes
             | Change::Cross
             | Change::Reseed => {
@@ -372,9 +423,23 @@ impl Mutator {
     }
 }
 
+/// A few random actions between the time `begin` and the heal phase.
+fn scattered(begin: Time, scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+    let (count, left) = (draw.below(FURTHER_MAX), scenario.config.heal_at - begin);
+    let action = |_| {
+        let mut action = scenario.palette.random_action(draw, &scenario.config)?;
+        if let When::At(at) = &mut action.when {
+            // Half of them soon: what is rare may not last.
+            let within = if draw.chance(50) { left.min(SOON) } else { left };
+            *at = draw.between(begin, begin + within);
+        }
+        Some(action)
+    };
+    (0..count).filter_map(action).collect()
+}
+
 /// The actions behind the last branch of a plan, or all if it has none, for a branch at time `begin`.
 fn last_part(actions: &[Action], begin: Time) -> Vec<Action> {
-    let is_branch = |action: &Action| matches!(action.what, ActionKind::Branch { .. });
     let last = actions.iter().rposition(is_branch);
     let (before, part) = match last {
         Some(last) => (actions[last].when, &actions[last + 1..]),
@@ -385,6 +450,17 @@ fn last_part(actions: &[Action], begin: Time) -> Vec<Action> {
         _ => *action,
     };
     part.iter().map(again).collect()
+}
+
+fn is_branch(action: &Action) -> bool {
+    matches!(action.what, ActionKind::Branch { .. })
+}
+
+/// The plan of an input, without an early heal phase: what is added behind it would not happen.
+fn open_ended(input: &[u8]) -> Plan {
+    let mut plan = codec::decode(input);
+    plan.actions.retain(|action| action.what != ActionKind::Heal);
+    plan
 }
 
 /// Writes a plan to a buffer that is large enough, and returns its length.

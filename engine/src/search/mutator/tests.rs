@@ -112,6 +112,9 @@ fn each_change_affects_only_its_part_of_the_plan() {
                 Change::Fresh
                 | Change::Continue
                 | Change::Furthest
+                | Change::Unusual
+                | Change::Aim
+                | Change::Heal
                 | Change::Bytes
                 | Change::Cross
                 | Change::Reseed => {
@@ -179,8 +182,8 @@ fn crosses_have_the_first_header_and_actions_of_both() {
     assert!(mixed > 200, "{mixed} of 400 are mixed");
     // If crosses are switched off, the actions are always those of one input.
     let mut none = only(Change::Seed);
-    none.saw(&first, &[0], &[0], 1);
-    none.saw(&second, &[1], &[0], 1);
+    none.saw(&first, &[0], &[Moment::default()], 1);
+    none.saw(&second, &[1], &[Moment::default()], 1);
     for seed in 0..100 {
         let actions = codec::decode(&mutated(&mut none, &first, 2048, seed)).actions;
         assert!(actions == ours.actions || actions == theirs.actions, "{actions:?}");
@@ -190,11 +193,19 @@ fn crosses_have_the_first_header_and_actions_of_both() {
 #[test]
 fn changes_start_from_known_inputs_and_mostly_from_new_ones() {
     let inputs = [input(1, 2), input(2, 2), input(3, 2)];
-    let without = [Change::Fresh, Change::Continue, Change::Furthest, Change::Bytes, Change::Reseed, Change::Seed];
+    let without = [
+        Change::Fresh,
+        Change::Continue,
+        Change::Furthest,
+        Change::Unusual,
+        Change::Bytes,
+        Change::Reseed,
+        Change::Seed,
+    ];
     let mut mutator = Mutator::new(&choice()).without(&without);
     for (slot, input) in inputs.iter().enumerate() {
-        mutator.saw(input, &[slot as u32], &[0], 1);
-        mutator.saw(b"nothing new", &[slot as u32], &[0], 1);
+        mutator.saw(input, &[slot as u32], &[Moment::default()], 1);
+        mutator.saw(b"nothing new", &[slot as u32], &[Moment::default()], 1);
     }
     let seeds: Vec<u32> =
         (0..900).map(|seed| codec::decode(&mutated(&mut mutator, &input(4, 2), 2048, seed)).seed).collect();
@@ -214,13 +225,13 @@ fn some_changes_start_from_the_input_that_got_furthest() {
     let furthest = input(2, 2);
     let from_furthest = |without: &[Change]| {
         let mut mutator = Mutator::new(&choice()).without(without);
-        mutator.saw(&furthest, &[slot(3, 2)], &[0], 1);
+        mutator.saw(&furthest, &[slot(3, 2)], &[Moment::default()], 1);
         // Newer inputs, of which none got anywhere.
-        (0..40).for_each(|slot| mutator.saw(&input(10 + u64::from(slot), 2), &[slot], &[0], 1));
+        (0..40).for_each(|slot| mutator.saw(&input(10 + u64::from(slot), 2), &[slot], &[Moment::default()], 1));
         let seed_of = |bytes: &[u8]| codec::decode(bytes).seed;
         (0..400).filter(|seed| seed_of(&mutated(&mut mutator, &[], 2048, *seed)) == seed_of(&furthest)).count()
     };
-    let mut without = vec![Change::Fresh, Change::Continue, Change::Reseed, Change::Seed];
+    let mut without = vec![Change::Fresh, Change::Continue, Change::Unusual, Change::Reseed, Change::Seed];
     let count = from_furthest(&without);
     // Four ways are possible.
     assert!((60..140).contains(&count), "{count} of 400");
@@ -243,4 +254,25 @@ fn the_furthest_input_is_kept_for_each_counter_and_the_later_one_on_a_tie() {
     assert_eq!(furthest.pick(0), Some(&b"short"[..]), "as far, and no longer");
     furthest.saw(b"much longer", &[slot(2, 1), slot(2, 2)]);
     assert_eq!((furthest.pick(2), furthest.pick(3)), (Some(&b"short"[..]), Some(&b"much longer"[..])), "by any number");
+}
+
+#[test]
+fn a_plan_goes_on_from_its_place_and_not_from_a_later_branch_or_heal_phase() {
+    let at = |time, what| Action { when: When::At(time * MILLISECOND), what };
+    let branch = |time| at(time, ActionKind::Branch { draws: 1 });
+    let actions = vec![branch(100), at(201, ActionKind::Heal), branch(900)];
+    let input = codec::encode(&Plan { actions, ..Plan::default() }).into();
+    let place = Place { input, moment: Moment { at: 200 * MILLISECOND, ..Moment::default() } };
+    let healed = |without: &[Change]| {
+        let mutator = Mutator::new(&choice()).without(without);
+        let heals = |seed: &u64| {
+            let actions = mutator.continued(&place, 100, &mut Draw::new(*seed, "on")).actions;
+            let branches: Vec<_> = actions.iter().filter(|it| is_branch(it)).map(|it| it.when).collect();
+            assert_eq!(branches, [When::At(100 * MILLISECOND), When::At(200 * MILLISECOND + TIME_UNIT)]);
+            actions.iter().any(|action| action.what == ActionKind::Heal)
+        };
+        (0..100).filter(heals).count()
+    };
+    assert!((40..80).contains(&healed(&[])));
+    assert_eq!(healed(&[Change::Heal]), 0);
 }

@@ -2,8 +2,8 @@
 //! took.
 //!
 //! No fixed shares suit a whole search: fresh plans lead to most new states at first and to hardly any after a million runs,
-//! when changes of known inputs still do. Events count rather than plans, since a run that continues from a snapshot takes half
-//! as long as others.
+//! when changes of known inputs still do. Events count rather than plans, since a run that continues from a snapshot takes a
+//! fraction of the time of others.
 //!
 //! Source: Lyu et al., "MOPT: Optimized Mutation Scheduling for Fuzzers", 2019.
 
@@ -49,6 +49,16 @@ pub struct Ways {
 }
 
 impl Way {
+    /// What a new state counts if this way led to it. Long plans reach most states, but many bugs show only beside few faults, as
+    /// fresh plans have them, or take many tries at one rare state.
+    fn worth(self) -> u64 {
+        match self {
+            Way::Fresh => 3,
+            Way::Continue => 2,
+            Way::Furthest | Way::Bytes | Way::Cross | Way::Change => 1,
+        }
+    }
+
     /// The part of the mutator that has to be switched on for it.
     pub fn part(self) -> Option<Change> {
         match self {
@@ -69,7 +79,7 @@ impl Ways {
         let weight = |way: Way| {
             let events = self.events[way as usize] + PLANS_BEFORE * events_of_plan;
             let rate = 1_000_000_000_000 * (self.successes[way as usize] + 1) / events;
-            if is_possible(way) { rate } else { 0 }
+            if is_possible(way) { way.worth() * rate } else { 0 }
         };
         let weights = WAYS.map(weight);
         let least = weights.iter().sum::<u64>() / SHARE_MIN;
@@ -118,17 +128,23 @@ mod tests {
     #[test]
     fn what_takes_half_the_events_is_done_twice_as_often() {
         let (mut ways, mut draw) = (Ways::default(), Draw::new(2, "ways"));
-        let led = |way| (true, if way == Way::Continue { 1_000 } else { 2_000 });
+        let led = |way| (true, if way == Way::Cross { 1_000 } else { 2_000 });
         let counts = count(&mut ways, &mut draw, led);
-        let (short, long) = (counts[Way::Continue as usize], counts[Way::Change as usize]);
+        let (short, long) = (counts[Way::Cross as usize], counts[Way::Change as usize]);
         assert!((19..22).contains(&(10 * short / long)), "{counts:?}");
+    }
+
+    #[test]
+    fn with_equal_success_a_way_is_used_by_its_worth() {
+        let counts = count(&mut Ways::default(), &mut Draw::new(3, "ways"), |_| (true, 1_000));
+        assert!((27..34).contains(&(10 * counts[Way::Fresh as usize] / counts[Way::Change as usize])), "{counts:?}");
     }
 
     #[test]
     fn what_leads_to_new_states_is_done_more_often_and_nothing_is_given_up() {
         let (mut ways, mut draw) = (Ways::default(), Draw::new(1, "ways"));
         let mut counts = |fruitful: Way| count(&mut ways, &mut draw, |way| (way == fruitful, 1_000));
-        for fruitful in [Way::Fresh, Way::Change] {
+        for fruitful in [Way::Cross, Way::Change] {
             let counts = counts(fruitful);
             assert!(counts[fruitful as usize] > 30_000, "{counts:?}");
             assert_eq!(counts[Way::Bytes as usize], 0, "it is not possible");

@@ -162,9 +162,16 @@ impl Disk {
     }
 
     /// A write became durable: the bytes that it covers are correct again.
-    pub(super) fn written_over(&mut self, write: Write) {
+    pub(super) fn written_over(&mut self, write: Write, synced: bool) {
         let mut wrong = std::mem::take(&mut self.wrong);
         for wrong in &mut wrong {
+            let records = &mut self.zones[wrong.zone];
+            let (offset, before) = (records.offset(wrong.record), records.links[wrong.record as usize].before);
+            let covered = write.offset < offset + records.record as u64 && offset < write.offset + write.len as u64;
+            if covered && !synced && before != NONE {
+                // Without this write, the replica expects what it wrote before, and not the damage (see `undoes_unsynced`).
+                records.before[before as usize..][..records.record].copy_from_slice(&wrong.right);
+            }
             self.lay_over(wrong, write);
         }
         wrong.retain(|wrong| self.content(wrong.zone, wrong.record) != wrong.right);

@@ -70,6 +70,11 @@ pub(super) fn coarse(fine: u32) -> u32 {
     fine & 0b1101_1101 | view << 8 | log << 10 | 1 << 11 | (fine >> 15 & 3) << 12
 }
 
+/// The part of a fine word that counts with a step: primary, status, whether the log has diverged, and damaged.
+pub(super) fn acting(fine: u32) -> u32 {
+    coarse(fine) & 0b100_1100_1000 | fine & 1 << 5
+}
+
 /// The groups that a replica with this fine word belongs to, one bit each: it is down; it reads its disk; it is not a
 /// member; or its role (primary, backup, changing its view, recovering) combined with whether its view is an old one.
 /// In addition: its log has diverged; the membership changes.
