@@ -143,7 +143,7 @@ impl Scenario {
             marks: file.marks,
             toward,
             palette: Palette::with_lies(Vec::leak(file.palette.faults), Vec::leak(file.palette.lies)),
-            own: Own { script: script.map(|kind| kind.entry().1), rules },
+            own: Own { script: script.map(|kind| kind.entry().1), rules, bare: false },
             lacks: |_| None,
             reads_past_log: false,
         };

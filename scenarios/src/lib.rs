@@ -205,6 +205,8 @@ struct Own {
     script: Option<&'static Entry>,
     /// The rules of a scenario file.
     rules: Vec<rule::Rule>,
+    /// Whether both are left out. The built-in scenario still decides which cluster a seed has.
+    bare: bool,
 }
 
 impl ScenarioType {
@@ -251,7 +253,7 @@ impl Scenario {
             marks: entry.marks.to_vec(),
             toward: None,
             palette: entry.palette,
-            own: Own { script: Some(entry), rules: Vec::new() },
+            own: Own { script: Some(entry), rules: Vec::new(), bare: false },
             lacks: |_| None,
             reads_past_log: false,
         }
@@ -368,6 +370,9 @@ impl Scenario {
 
     fn own_actions(&self, seed: u64, liar: Option<ReplicaId>) -> Vec<Action> {
         let mut actions = Vec::new();
+        if self.own.bare {
+            return actions;
+        }
         if let Some(script) = self.own.script {
             let draw = Draw::new(seed, script.name);
             actions = (script.baseline)(&mut Setup { config: &self.config, liar, draw });

@@ -45,13 +45,13 @@ impl Scenario {
         self
     }
 
-    /// The cluster of the scenario with these faults only, without its script. A run has to show nothing.
+    /// The clusters of the scenario with these faults only, without its script. A run has to show nothing.
     #[must_use]
     pub fn with_only(self, faults: Vec<Fault>) -> Scenario {
         let lies = if faults.contains(&Fault::Lie) { self.palette.lies } else { &[] };
         // A program makes few scenarios, and needs them to its end.
         let palette = Palette::with_lies(faults.leak(), lies);
-        Scenario { palette, marks: Vec::new(), own: Own { script: None, rules: Vec::new() }, ..self }
+        Scenario { palette, marks: Vec::new(), own: Own { bare: true, ..self.own }, ..self }
     }
 
     /// Why the scenario makes no sense for a system; `None` where it does.

@@ -1,7 +1,7 @@
 //! Needles: planted bugs that random search hardly ever finds, since several rare steps lead to them.
 //!
 //! A search is worth what it finds that a loop over seeds does not, and these measure it. Random inputs find none of them within
-//! a median of 20,000 runs. `corpus/needles` has a run that shows each, so all of them can be found.
+//! a median of 20,000 runs. `corpus/needles` has a run that shows each, with a cluster and faults of its target.
 
 use std::path::Path;
 
@@ -23,14 +23,15 @@ const NEEDLES: &[(&str, &str, &str)] = &[
     ("vsr", "crash-loop-wipes-disk", "crash_recovery"),
     ("vsr", "fork-by-hash", "byzantine_leader_race:Crash,Lie,Partition"),
     ("vsr", "hash-chain-not-checked", "corruption_silent_disk_failure:Crash"),
-    ("vsr", "missed-change-ignored", "reconfiguration"),
-    ("vsr", "new-member-leads-twice", "reconfiguration"),
+    ("vsr", "missed-change-ignored", "combined:Crash,CrashMidway,Reconfiguration,TruncatedRecord"),
+    ("vsr", "new-member-leads-twice", "combined:Loss,PowerLoss,Reconfiguration"),
     ("vsr", "old-acknowledgements-count", "commit_stall_detection:Crash"),
     ("vsr", "old-members-lead-on", "combined:BitFlip,Crash,Reconfiguration"),
+    ("vsr", "old-start-view-after-loss", "recovery_corrupt_log:BitFlip,Burst,Crash,Duplication,Partition,PowerLoss"),
     ("vsr", "one-liar-expected", "byzantine_malicious_view_change:Crash,Lie,Partition"),
     ("vsr", "overwritten-unwarned", "crash_during_view_change:Crash,Partition"),
     ("vsr", "promise-on-one-copy", "crash_during_view_change:BitFlip,Crash,DiskSlow,Partition"),
-    ("vsr", "repair-gives-up", "byzantine_invalid_repair_range:Crash,Lie"),
+    ("vsr", "repair-gives-up", "byzantine_invalid_repair_range:Burst,Lie,Loss,Reordering"),
     ("vsr", "rest-of-lost-log-kept", "corruption_silent_disk_failure"),
     ("vsr", "view-led-twice", "crash_during_view_change:Crash,Partition"),
     ("vsr", "vote-not-withdrawn", "primary_abdicate_partition:Crash"),
@@ -82,11 +83,33 @@ mod tests {
     use std::collections::BTreeSet;
     use std::path::Path;
 
-    use sim::Verdict;
+    use sim::{ActionKind, Case, Part, Verdict};
 
     use super::*;
     use crate::cases::kmb::Kmb;
     use crate::cases::systems::{Engine, SystemEntry};
+
+    /// What a case has and no case of the target can have: a cluster with its parts, or some kinds of faults.
+    fn beyond(target: &Target, case: &Case) -> Option<String> {
+        let kind = |case: &Case| (case.config.cluster.replicas, Part::ALL.map(|part| part.is_in(&case.config.cluster)));
+        let mut missing = "its cluster".to_string();
+        for scenario in target.choice.scenarios() {
+            let drawn = (0..32).map(|seed| scenario.random_case(&case.system, &[], seed));
+            for drawn in drawn.filter(|drawn| kind(drawn) == kind(case)) {
+                let scripted = |what: &ActionKind| drawn.actions.iter().any(|own| own.what.fault() == what.fault());
+                let kinds = case.actions.iter().map(|action| action.what);
+                let others: Vec<_> = kinds
+                    .filter(|what| !scenario.palette.allows(what) && !scripted(what))
+                    .map(|what| what.fault())
+                    .collect();
+                if others.is_empty() {
+                    return None;
+                }
+                missing = format!("{others:?}");
+            }
+        }
+        Some(missing)
+    }
 
     #[test]
     fn each_needle_has_a_run_that_shows_it_and_passes_without_it() {
@@ -105,6 +128,8 @@ mod tests {
                 };
                 let bug = system.find_bug(&name).expect("a bug");
                 assert!(bug.caught_by.contains(&violation.invariant), "{name}: {violation:?}");
+                let target = target(system, target_of(system.name, bug)).expect("a target");
+                assert_eq!(beyond(&target, &kmb.case), None, "{name} is searched for where its run cannot happen");
                 let mut correct = kmb.case.clone();
                 correct.bugs.clear();
                 let verdict = engine.run(&correct, false).verdict;
