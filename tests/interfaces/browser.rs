@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::support::{chromium, directory};
 
 /// The time limit for anything that a page does.
-const PATIENCE: Duration = Duration::from_secs(60);
+const PATIENCE: Duration = Duration::from_mins(1);
 
 /// A page in its own browser process.
 pub struct Browser {

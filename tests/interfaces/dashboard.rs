@@ -39,7 +39,7 @@ impl Dashboard {
     /// Sends a raw request and returns the raw response.
     fn send(&self, request: &str) -> String {
         let mut stream = TcpStream::connect(self.address).expect("it listens");
-        stream.set_read_timeout(Some(Duration::from_secs(60))).expect("a timeout");
+        stream.set_read_timeout(Some(Duration::from_mins(1))).expect("a timeout");
         stream.write_all(request.as_bytes()).expect("it takes the request");
         let mut answer = Vec::new();
         // If the request is rejected early, the connection may be reset.
@@ -281,7 +281,7 @@ fn an_open_page_receives_updates() {
     let here = data_directory();
     let dashboard = Dashboard::of(here.path());
     let stream = TcpStream::connect(dashboard.address).expect("it listens");
-    stream.set_read_timeout(Some(Duration::from_secs(60))).expect("a timeout");
+    stream.set_read_timeout(Some(Duration::from_mins(1))).expect("a timeout");
     (&stream).write_all(b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n").expect("it takes the request");
     let mut lines = BufReader::new(stream).lines();
     let mut next = |wanted: &str| lines.find(|line| line.as_ref().is_ok_and(|line| line.contains(wanted))).is_some();

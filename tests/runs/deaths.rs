@@ -195,7 +195,7 @@ const ENDS: [(&str, &str); 4] = [
 ];
 /// The time limit of a page. A case that hangs is ended after ten seconds; the rest is for a busy machine.
 #[cfg(unix)]
-const BOUND: Duration = Duration::from_secs(60);
+const BOUND: Duration = Duration::from_mins(1);
 
 #[cfg(unix)]
 #[test]

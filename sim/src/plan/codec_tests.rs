@@ -93,23 +93,23 @@ fn the_numbers_of_all_entries_are_fixed() {
     kinds.sort_unstable();
     assert!(kinds.iter().zip(0..).all(|((slot, _), place)| *slot == place));
     let kinds: Vec<&str> = kinds.iter().map(|(_, name)| *name).collect();
-    expect_test::expect![[r#"
+    expect_test::expect![[r"
         Burst Partition Isolate Cut Clog Loss
         Delay Duplicate Reorder Crash PowerLoss Pause
         BitFlip LostWrite MisdirectedWrite DiskError DiskSlow DiskFull
         ClockStep ClockDrift ClockFreeze ClientCrash DuplicateRequest Lie
         NoNtp WrongNtp FlippedBits TruncatedRecord ShiftedRecord StaleRead
         Reconfigure Garble CrashMidway Throttle Twins Transfer
-        Wipe Starve Branch Heal"#]]
+        Wipe Starve Branch Heal"]]
     .assert_eq(&lines(&kinds));
-    expect_test::expect![[r#"
+    expect_test::expect![[r"
         Partition Isolate Cut Clog Loss Delay
         Duplicate Reorder Crash PowerLoss Pause BitFlip
         LostWrite MisdirectedWrite DiskError DiskSlow DiskFull ClockStep
         ClockDrift ClockFreeze Burst ClientCrash DuplicateRequest Lie
         NoNtp WrongNtp FlippedBits TruncatedRecord ShiftedRecord StaleRead
         Reconfigure Garble CrashMidway Throttle Twins Transfer
-        Wipe Starve Branch Heal"#]]
+        Wipe Starve Branch Heal"]]
     .assert_eq(&lines(&variants));
     expect_test::expect![[r"
         Sent(Prepare) Sent(PrepareOk) Sent(Commit) Sent(StartViewChange) Sent(DoViewChange) Sent(StartView)

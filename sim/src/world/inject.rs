@@ -131,15 +131,16 @@ impl<S: System> Core<S> {
         let target = self.target(&what, subject);
         let who = if let Some(target) = target { Who::Replica(target) } else { Who::World };
         self.may(&what, target).map_err(|why| (who, why))?;
+        // Only actions that have a target use it.
+        let target = target.unwrap_or(ReplicaId(0));
         match what {
             ActionKind::Crash { down, .. } | ActionKind::Wipe { down, .. } => {
                 self.observe(who, injected);
-                let (target, back) = (target.unwrap_or(ReplicaId(0)), self.now.saturating_add(down.max(MILLISECOND)));
+                let back = self.now.saturating_add(down.max(MILLISECOND));
                 let wipes = matches!(what, ActionKind::Wipe { .. });
                 return Ok(if wipes { Effect::Wipe { target, back } } else { Effect::Crash { target, back } });
             }
             ActionKind::CrashMidway { effects, down, .. } => {
-                let target = target.unwrap_or(ReplicaId(0));
                 self.observe(who, injected);
                 self.midway = Some(Midway { target, effects: effects.into(), down: down.max(MILLISECOND) });
                 if self.running == Some(target) {
@@ -170,7 +171,6 @@ impl<S: System> Core<S> {
             }
             ActionKind::ClockStep { micros, .. } => {
                 self.observe(who, injected);
-                let target = target.unwrap_or(ReplicaId(0));
                 self.clocks[target.index()].step(micros);
                 self.clock_changed(target);
             }
@@ -211,19 +211,18 @@ impl<S: System> Core<S> {
             }
             ActionKind::Transfer { .. } => {
                 self.observe(who, injected);
-                let command = AdminCommand::Transfer { to: target.unwrap_or(ReplicaId(0)) };
+                let command = AdminCommand::Transfer { to: target };
                 return Ok(Effect::Command { to: self.believed_primary(), command });
             }
             ActionKind::Branch { .. } => return Ok(Effect::Branch { action }),
             ActionKind::Heal => return Ok(Effect::Heal),
-            ActionKind::Starve { .. } => return Ok(self.starve(action, what, target.unwrap_or(ReplicaId(0)))),
+            ActionKind::Starve { .. } => return Ok(self.starve(action, what, target)),
             ActionKind::StaleRead { zone, .. } => {
-                let target = target.unwrap_or(ReplicaId(0));
                 let zone = self.damageable(target, zone).map_err(|why| (who, why))?;
                 self.damage_budget.misreading(target, zone);
                 self.begin(action, what, target, who);
             }
-            _ if what.lasts() => self.begin(action, what, target.unwrap_or(ReplicaId(0)), who),
+            _ if what.lasts() => self.begin(action, what, target, who),
             _ => unreachable!("{what:?} has no effect"),
         }
         Ok(Effect::Done)
@@ -322,13 +321,12 @@ impl<S: System> Core<S> {
     /// Damages a disk, if the damage budget allows it.
     fn damage(
         &mut self,
-        target: Option<ReplicaId>,
+        target: ReplicaId,
         zone: u8,
         harm: impl FnOnce(&mut Disk, usize) -> Result<(), NothingWritten>,
         injected: Observation,
     ) -> Result<(), (Who, SkipReason)> {
-        let who = target.map_or(Who::World, Who::Replica);
-        let target = target.unwrap_or(ReplicaId(0));
+        let who = Who::Replica(target);
         let zone = self.damageable(target, zone).map_err(|why| (who, why))?;
         let disk = &mut self.nodes[target.index()].device.disk;
         harm(disk, zone).map_err(|_| (who, SkipReason::NothingWritten))?;

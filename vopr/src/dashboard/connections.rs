@@ -16,7 +16,7 @@ use tokio::time::{Instant, Sleep, sleep};
 /// How long the dashboard waits for a request, at first and after a response. Streams of updates send something more often.
 const REQUEST_WAIT_MAX: Duration = Duration::from_secs(30);
 /// How long a response, or the rest of a request, may take. Failures are replayed for some pages, one after another.
-const RESPONSE_WAIT_MAX: Duration = Duration::from_secs(300);
+const RESPONSE_WAIT_MAX: Duration = Duration::from_mins(5);
 
 /// A listener whose connections close when they are idle.
 pub struct Connections(pub TcpListener);

@@ -19,9 +19,9 @@ const OTHER: &str = "choose another with --output-dir";
 /// The minimum length of a turn, unless the total time is too short for one such turn per target.
 const TURN_MIN: Duration = Duration::from_secs(10);
 /// The maximum length of a turn, which bounds how long the other targets wait.
-const TURN_MAX: Duration = Duration::from_secs(300);
+const TURN_MAX: Duration = Duration::from_mins(5);
 /// The length of a turn if the campaign has no time limit.
-const TURN_ENDLESS: Duration = Duration::from_secs(60);
+const TURN_ENDLESS: Duration = Duration::from_mins(1);
 /// The number of turns per target, if there is enough time.
 const TURNS_EACH: u32 = 4;
 

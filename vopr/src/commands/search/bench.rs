@@ -23,7 +23,7 @@ use engine::search::mutator::Change;
 /// The version of the file of trials.
 const VERSION: u32 = 1;
 /// The budget of a trial if none is given.
-const LIMIT: Duration = Duration::from_secs(60);
+const LIMIT: Duration = Duration::from_mins(1);
 
 /// The arguments of `vopr bench`.
 #[derive(Args)]

@@ -183,9 +183,9 @@ mod tests {
     #[test]
     fn times_are_understood() {
         assert_eq!(parse_duration("90"), Ok(Duration::from_secs(90)));
-        assert_eq!(parse_duration("60s"), Ok(Duration::from_secs(60)));
-        assert_eq!(parse_duration("5m"), Ok(Duration::from_secs(300)));
-        assert_eq!(parse_duration("8h"), Ok(Duration::from_secs(28_800)));
+        assert_eq!(parse_duration("60s"), Ok(Duration::from_mins(1)));
+        assert_eq!(parse_duration("5m"), Ok(Duration::from_mins(5)));
+        assert_eq!(parse_duration("8h"), Ok(Duration::from_hours(8)));
         for wrong in ["", "s", "0", "-1", "1.5s", "5 m", "5x", "99999999999999999999h", "18446744073709551615d", "ä"] {
             assert!(parse_duration(wrong).is_err(), "{wrong}");
         }
