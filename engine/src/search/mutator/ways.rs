@@ -136,7 +136,9 @@ mod tests {
 
     #[test]
     fn with_equal_success_a_way_is_used_by_its_worth() {
-        let counts = count(&mut Ways::default(), &mut Draw::new(3, "ways"), |_| (true, 1_000));
+        let (mut ways, mut draw) = (Ways::default(), Draw::new(3, "ways"));
+        // At first, a way that was tried less counts as less successful.
+        let [_, counts] = [(); 2].map(|()| count(&mut ways, &mut draw, |_| (true, 1_000)));
         assert!((27..34).contains(&(10 * counts[Way::Fresh as usize] / counts[Way::Change as usize])), "{counts:?}");
     }
 
