@@ -2,7 +2,8 @@
 //!
 //! 1. An entry that a replica loads from its disk at a start was appended at that op by a correct replica before.
 //! 2. Its content matches the entry's hash.
-//! 3. A replica that loads less than it acknowledged, or other entries, reports damage at that op or before it.
+//! 3. A replica that loads less than it acknowledged, or other entries, reports damage at that op or before it. Not owed
+//!    if it has reported a loss, and has been normal in a later view than that of its last acknowledgement.
 //! 4. If a scrub read returns a record with other content than was written, the read is not judged, or the record is
 //!    reported.
 //! 5. A scrubber reports no intact record. (After a crash, unsynced copies may be torn, which is no damage.)
