@@ -3,7 +3,7 @@
 //! 1. An entry that a replica loads from its disk at a start was appended at that op by a correct replica before.
 //! 2. Its content matches the entry's hash.
 //! 3. A replica that loads less than it acknowledged, or other entries, reports damage at that op or before it. Not owed
-//!    if it has reported a loss, and has been normal in a later view than that of its last acknowledgement.
+//!    if it had reported a loss before this start, and has been normal in a later view than that of its last acknowledgement.
 //! 4. If a scrub read returns a record with other content than was written, the read is not judged, or the record is
 //!    reported.
 //! 5. A scrubber reports no intact record. (After a crash, unsynced copies may be torn, which is no damage.)
@@ -53,6 +53,8 @@ pub(in crate::invariants) struct CorruptionDetection {
     others: Vec<(u64, EntryHash)>,
     /// The lowest damaged op that each replica has reported during its start.
     damaged: [Option<u64>; REPLICAS_MAX],
+    /// Whether each replica had reported a loss before that start, and not made up for it.
+    lost_before: [bool; REPLICAS_MAX],
     reading: [Reading; REPLICAS_MAX],
     crashed: ReplicaSet,
     /// The highest view that a replica was in before a restart. It may have named it to others, and lost it with its disk.
@@ -69,6 +71,7 @@ impl Invariant for CorruptionDetection {
         self.first.clear();
         self.others.clear();
         self.damaged = [None; REPLICAS_MAX];
+        self.lost_before = [false; REPLICAS_MAX];
         self.crashed = ReplicaSet::default();
         self.view_before_restart = 0;
         for reading in &mut self.reading {
@@ -93,6 +96,7 @@ impl Invariant for CorruptionDetection {
             }
             Observation::Loading => {
                 self.damaged[id.index()] = None;
+                self.lost_before[id.index()] = context.me.lost;
                 None
             }
             Observation::Damaged { op } if !context.me.damaged => context.violation(
@@ -179,7 +183,8 @@ impl CorruptionDetection {
     fn recovered(&self, context: &Context<'_>, last_normal: u64) -> Option<Box<Violation>> {
         let (id, me) = (context.id, context.me);
         // A later view may have given it a shorter log. If it had reported its own as lost, there was nothing to truncate.
-        let (_, op, entry) = me.acknowledged.filter(|(view, ..)| me.damaged && !(me.lost && last_normal > *view))?;
+        let lost = self.lost_before[id.index()];
+        let (_, op, entry) = me.acknowledged.filter(|(view, ..)| me.damaged && !(lost && last_normal > *view))?;
         let held = me.entry(op).map(|held| held.entry);
         if held == Some(entry) || self.damaged[id.index()].is_some_and(|damaged| damaged <= op) {
             return None;
@@ -231,7 +236,7 @@ fn content_fits(context: &Context<'_>, op: u64, found: EntryHash) -> Option<Box<
 mod tests {
     use super::*;
     use crate::invariants::harness::{Script, entry};
-    use crate::protocol::observation::Fault;
+    use crate::protocol::observation::{Fault, Status};
     use Observation as O;
 
     const MISREAD: Observation = O::Misread { zone: 0, record: 4 };
@@ -293,6 +298,27 @@ mod tests {
         let mut script = restarted();
         script.append(1, 1..=2);
         script.caught(1, recovered(2), NAME, rule);
+    }
+
+    #[test]
+    fn a_later_view_excuses_a_shorter_log_only_after_a_loss_at_an_earlier_start() {
+        for earlier in [false, true] {
+            let mut script = restarted();
+            if earlier {
+                script.ok(1, O::Damaged { op: 1 });
+                script.ok(1, recovered(0));
+            }
+            script.ok(1, O::StatusChanged { status: Status::ViewChange, view: 1, primary: false });
+            script.ok(1, O::Loading);
+            script.append(1, 1..=2);
+            script.ok(1, O::Damaged { op: 4 });
+            let recovered = O::Recovered { view: 1, last_normal: 1, op: 2 };
+            if earlier {
+                script.ok(1, recovered);
+            } else {
+                script.caught(1, recovered, NAME, "lost what it had acknowledged without a word");
+            }
+        }
     }
 
     #[test]
