@@ -11,7 +11,7 @@ use crate::config::spec::Cluster;
 use crate::config::workload::{Answer, Code, Operation, OperationKind, Reply, Request};
 use crate::plan::codec::decode_action;
 use crate::plan::{Action, ActionKind, RECORD_BYTES, Target, When};
-use crate::protocol::observation::{EntryHash, Status};
+use crate::protocol::observation::{EntryHash, Fault, Status};
 use crate::world::branch::Onward;
 use crate::world::system::Bug;
 
@@ -289,6 +289,7 @@ impl System for Counter {
     type Durable = ();
     const NAME: &'static str = "counter";
     const VERSION: &'static str = "1";
+    const FAULTS: &'static [Fault] = &[Fault::Starvation];
     const WORKLOAD: Option<OwnWorkload> = Some(OwnWorkload::of::<Sum>());
     const BUGS: &'static [Bug] = &[Bug {
         name: "forgets",
@@ -339,6 +340,20 @@ fn answers_without_positions_are_judged_by_any_order_that_explains_them() {
     let forgetful = Case { bugs: vec!["forgets".to_owned()], ..case };
     let Verdict::Violated(violation) = world.run(&forgetful, false).verdict else { panic!("it passes") };
     assert_eq!((violation.invariant, violation.rule), ("linearizability", "no order explains the answers"));
+}
+
+#[test]
+fn no_early_heal_phase_begins_while_a_task_starves() {
+    let at = |time, what| Action { when: When::At(time * MILLISECOND), what };
+    let case = case(|case| {
+        case.system = Counter::NAME.to_owned();
+        let starve = ActionKind::Starve { target: Target::Primary, duration: 10 * MILLISECOND };
+        case.actions = vec![at(5, starve), at(10, ActionKind::Heal), at(20, ActionKind::Heal)];
+    });
+    let mut world = World::<Counter>::new();
+    world.run(&case, true);
+    let healed = world.trace().recorded().iter().find(|seen| seen.what == Observation::Healed);
+    assert_eq!(healed.map(|seen| seen.at), Some(20 * MILLISECOND));
 }
 
 #[test]
