@@ -159,6 +159,11 @@ impl Benchmark {
         Ok(wanted.iter().filter_map(|key| known.remove(key)).collect())
     }
 
+    /// The folder for violations that need no planted bug.
+    pub fn failures(&self) -> PathBuf {
+        self.directory.join("failures")
+    }
+
     /// The trials in order of their number, so that a benchmark which is stopped early has some trials of every bug.
     fn wanted(&self) -> Vec<Key> {
         let mut wanted = Vec::new();
@@ -253,7 +258,7 @@ impl Benchmark {
         let (settings, cannot) = (&self.settings, cannot("run a search"));
         let mut command = Command::new(std::env::current_exe().map_err(cannot)?);
         command.args(["worker-bench", target, "--system", &settings.system, "--arm", arm.name()]);
-        command.arg("--corpus").arg(corpus);
+        command.arg("--corpus").arg(corpus).arg("--failures").arg(self.failures());
         let mut option = |name: &str, value: String| {
             command.args([name.to_string(), value]);
         };

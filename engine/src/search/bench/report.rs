@@ -182,6 +182,15 @@ impl<'a> Report<'a> {
                 arm.name()
             );
         }
+        let unplanted = self.trials.iter().filter(|trial| trial.found.unplanted > 0).count();
+        if unplanted > 0 {
+            let folder = self.benchmark.failures();
+            let _ = writeln!(
+                text,
+                "violations without a planted bug in {unplanted} of the trials: see {}",
+                folder.display()
+            );
+        }
         if !self.benchmark.arms.contains(&Arm::Guided) {
             return text;
         }

@@ -1,5 +1,6 @@
 //! One trial: a search for one planted bug in a separate process, until the bug is found or the budget is used up.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -10,7 +11,8 @@ use sim::plan::RECORD_BYTES;
 use sim::{Case, Verdict};
 
 use crate::base::error::Error;
-use crate::base::terminal;
+use crate::base::{exit, terminal};
+use crate::cases::kmb::{Kmb, Origin};
 use crate::cases::seeds;
 use crate::cases::systems::{Engine, SystemEntry};
 use crate::search::bench::needles;
@@ -77,6 +79,8 @@ pub struct Options {
     pub runs: Option<u64>,
     /// The directory where libFuzzer keeps its inputs. It begins with those that are there.
     pub corpus: PathBuf,
+    /// The directory for violations that need no planted bug.
+    pub failures: PathBuf,
     /// The changes that are switched off in the mutator.
     pub without: Vec<Change>,
 }
@@ -92,6 +96,9 @@ pub struct Found {
     pub invariant: Option<String>,
     /// How many coverage slots were reached.
     pub states: usize,
+    /// How many rules were broken without the planted bug. A case for each is saved.
+    #[serde(default)]
+    pub unplanted: usize,
 }
 
 struct Trial {
@@ -104,24 +111,14 @@ struct Trial {
     mutator: Mutator,
     slots: Slots,
     runs: u64,
+    failures: PathBuf,
+    /// The invariants and rules that were broken without the planted bug.
+    unplanted: BTreeSet<(&'static str, &'static str)>,
 }
 
 /// Runs a trial and prints its result as a line of JSON.
 pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
-    let (system, bugs) = (options.system, options.bugs.clone());
-    let known = system.bugs.iter().filter(|bug| bugs.iter().any(|name| name == bug.name));
-    let target = needles::target(system, &options.target)?;
-    let mut trial = Trial {
-        engine: Engine::for_search(system),
-        mutator: Mutator::new(&target.choice).without(&options.without),
-        target,
-        caught_by: known.flat_map(|bug| bug.caught_by.iter().copied()).collect(),
-        bugs,
-        runs_max: options.runs.unwrap_or(u64::MAX),
-        time_max: options.cpu_milliseconds.map_or(Duration::MAX, Duration::from_millis),
-        slots: Slots::default(),
-        runs: 0,
-    };
+    let mut trial = Trial::new(options)?;
     if options.arm.is_guided() {
         let seed = seeds::mix(options.seed, "guided", 0) as u32;
         let mut flags = libfuzzer_flags(seed.max(1));
@@ -135,15 +132,15 @@ pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
     }
     loop {
         let seed = seeds::mix(options.seed, "random", trial.runs);
-        let case = match options.arm {
-            Arm::Baselines => {
-                let scenarios = trial.target.choice.scenarios();
-                let picked = Draw::new(seed, "scenario").below(scenarios.len() as u64) as usize;
-                scenarios[picked].random_case(system.name, &trial.bugs, seed)
-            }
-            _ => trial.target.case(&trial.bugs, &random_input(seed)),
+        let next = if options.arm == Arm::Baselines {
+            let scenarios = trial.target.choice.scenarios();
+            let picked = Draw::new(seed, "scenario").below(scenarios.len() as u64) as usize;
+            let case = scenarios[picked].random_case(options.system.name, &trial.bugs, seed);
+            trial.run(&case, |_| Origin::Run { seed, scenario: case.scenario.clone() })
+        } else {
+            trial.run_input(&random_input(seed))
         };
-        if let Next::Leave(code) = trial.run(&case) {
+        if let Next::Leave(code) = next {
             return Ok(code as u8);
         }
     }
@@ -157,23 +154,56 @@ fn random_input(seed: u64) -> Vec<u8> {
 }
 
 impl Trial {
-    /// Whether the case passes without the planted bug. Otherwise, the search has found something else.
-    fn needs_the_bug(&self, case: &Case) -> bool {
-        let correct = Case { bugs: Vec::new(), ..case.clone() };
-        !matches!(Engine::new(self.engine.system()).run(&correct, false).verdict, Verdict::Violated(_))
+    fn new(options: &Options) -> Result<Self, Error> {
+        let (system, bugs) = (options.system, options.bugs.clone());
+        let known = system.bugs.iter().filter(|bug| bugs.iter().any(|name| name == bug.name));
+        let target = needles::target(system, &options.target)?;
+        Ok(Trial {
+            engine: Engine::for_search(system),
+            mutator: Mutator::new(&target.choice).without(&options.without),
+            target,
+            caught_by: known.flat_map(|bug| bug.caught_by.iter().copied()).collect(),
+            bugs,
+            runs_max: options.runs.unwrap_or(u64::MAX),
+            time_max: options.cpu_milliseconds.map_or(Duration::MAX, Duration::from_millis),
+            slots: Slots::default(),
+            runs: 0,
+            failures: options.failures.clone(),
+            unplanted: BTreeSet::new(),
+        })
     }
 
-    fn run(&mut self, case: &Case) -> Next {
+    /// Whether the case passes without the planted bug. Otherwise, the search has found a fault of the system itself or a false
+    /// alarm, and the first case of each rule is saved.
+    fn needs_the_bug(&mut self, case: &Case, origin: Origin) -> std::io::Result<bool> {
+        let (system, mut correct) = (self.engine.system(), case.clone());
+        correct.bugs.retain(|bug| !self.bugs.contains(bug));
+        let outcome = Engine::new(system).run(&correct, false);
+        let Verdict::Violated(violation) = &outcome.verdict else { return Ok(true) };
+        if self.unplanted.insert((violation.invariant, violation.rule)) {
+            Kmb::new(correct, system.version, origin, Some(&outcome)).write_new(&self.failures)?;
+        }
+        Ok(false)
+    }
+
+    fn run_input(&mut self, input: &[u8]) -> Next {
+        let case = self.target.case(&self.bugs, input);
+        self.run(&case, |target| Origin::Fuzz { target: target.name.clone(), input: input.to_vec() })
+    }
+
+    fn run(&mut self, case: &Case, origin: impl FnOnce(&Target) -> Origin) -> Next {
         let outcome = self.engine.run(case, false);
         self.runs += 1;
         for slot in self.engine.reached() {
             self.slots.insert(*slot);
         }
         let invariant = match &outcome.verdict {
-            Verdict::Violated(violation) => Some(violation.invariant),
+            Verdict::Violated(violation) => match self.needs_the_bug(case, origin(&self.target)) {
+                Ok(needs_it) => Some(violation.invariant).filter(|name| needs_it && self.caught_by.contains(name)),
+                Err(_) => return Next::Leave(exit::IO.into()),
+            },
             _ => None,
         };
-        let invariant = invariant.filter(|name| self.caught_by.contains(name) && self.needs_the_bug(case));
         let time = ProcessTime::now().as_duration();
         if invariant.is_none() && self.runs < self.runs_max && time < self.time_max {
             return Next::Continue;
@@ -183,18 +213,18 @@ impl Trial {
             seconds: time.as_secs_f64(),
             invariant: invariant.map(str::to_string),
             states: self.slots.count(),
+            unplanted: self.unplanted.len(),
         };
         match terminal::print_json(&found) {
             Ok(()) => Next::Leave(0),
-            Err(_) => Next::Leave(i32::from(crate::base::exit::IO)),
+            Err(_) => Next::Leave(exit::IO.into()),
         }
     }
 }
 
 impl Harness for Trial {
     fn test(&mut self, input: &[u8]) -> Next {
-        let case = self.target.case(&self.bugs, input);
-        let next = self.run(&case);
+        let next = self.run_input(input);
         counters::publish(self.engine.reached());
         self.mutator.saw(input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
         next
@@ -206,5 +236,41 @@ impl Harness for Trial {
 
     fn mutate(&mut self, data: &mut [u8], size: usize, max: usize, seed: u32, bytes: Option<MutateBytes>) -> usize {
         self.mutator.mutate(data, size, max, seed, bytes)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cases::systems::default_system;
+
+    #[test]
+    fn a_violation_that_needs_no_planted_bug_is_saved_once_and_does_not_end_the_trial() {
+        let (system, failures) = (default_system(), tempfile::tempdir().expect("a folder"));
+        let options = Options {
+            target: "baseline".into(),
+            arm: Arm::Random,
+            system,
+            bugs: vec!["one-liar-expected".into()],
+            seed: 0,
+            cpu_milliseconds: None,
+            runs: None,
+            corpus: PathBuf::new(),
+            failures: failures.path().into(),
+            without: Vec::new(),
+        };
+        let mut trial = Trial::new(&options).expect("a trial");
+        trial.caught_by = sim::invariants::NAMES.to_vec();
+        // Another bug stands for a fault of the system itself.
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../corpus/needles/view-led-twice.kmb");
+        let faulty = Kmb::read(path.as_ref()).expect("a failure").case;
+        let case = Case { bugs: [options.bugs, faulty.bugs.clone()].concat(), ..faulty.clone() };
+        for _ in 0..2 {
+            let next = trial.run(&case, |target| Origin::Run { seed: 0, scenario: target.name.clone() });
+            assert!(matches!(next, Next::Continue));
+        }
+        let files = failures.path().read_dir().expect("a folder").flatten();
+        let saved: Vec<_> = files.map(|file| Kmb::read(&file.path()).expect("a failure").case).collect();
+        assert_eq!(saved, [faulty]);
     }
 }

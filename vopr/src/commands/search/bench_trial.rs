@@ -33,6 +33,9 @@ pub(crate) struct Arguments {
     /// Where libFuzzer keeps its inputs
     #[arg(long)]
     corpus: PathBuf,
+    /// Where violations go that need no planted bug
+    #[arg(long)]
+    failures: PathBuf,
     /// Changes that the mutator is not to make
     #[arg(long)]
     without: Vec<Change>,
@@ -42,7 +45,7 @@ pub(crate) struct Arguments {
 pub(crate) fn run(arguments: Arguments) -> Result<u8, Error> {
     subprocess::end_with_parent();
     let (system, bugs) = arguments.system.resolve()?;
-    let Arguments { target, arm, seed, cpu_milliseconds, runs, corpus, without, .. } = arguments;
-    let options = Options { target, arm, system, bugs, seed, cpu_milliseconds, runs, corpus, without };
+    let Arguments { target, arm, seed, cpu_milliseconds, runs, corpus, failures, without, .. } = arguments;
+    let options = Options { target, arm, system, bugs, seed, cpu_milliseconds, runs, corpus, failures, without };
     trial::run(&options, libfuzzer::drive)
 }
