@@ -1,18 +1,24 @@
-//! The extra counters of libFuzzer: one byte for each slot of the coverage map, in the ELF section that libFuzzer
-//! reads. libFuzzer clears them before each input, and keeps an input if it sets a byte that no input has set before.
+//! The extra counters of libFuzzer: the coverage map in the ELF section that libFuzzer reads. libFuzzer clears them before each
+//! input, and keeps an input if it gives a counter a value that no input has given it before.
+//!
+//! Two slots share a counter, with one bit each: libFuzzer tells the values 1, 2 and 3 apart, and it takes time to read more
+//! counters. So no new slot is missed, and at most one input more is kept for each counter.
 //!
 //! libFuzzer reads this section on Linux only. On other systems, publishing does nothing.
 
 use sim::observers::coverage::MAP_SIZE;
 
+/// The number of counters.
+const COUNT: usize = MAP_SIZE / 2;
+
 #[cfg(target_os = "linux")]
 mod section {
     use std::sync::atomic::AtomicU8;
 
-    use super::MAP_SIZE;
+    use super::COUNT;
 
     #[repr(C, align(64))]
-    pub(super) struct Counters(pub(super) [AtomicU8; MAP_SIZE]);
+    pub(super) struct Counters(pub(super) [AtomicU8; COUNT]);
 
     // Without `used`, the compiler would be free to remove the static. `link_section` counts as unsafe because the
     // linker or the loader may give a section a meaning. Only libFuzzer gives this one a meaning: it reads and clears
@@ -21,15 +27,17 @@ mod section {
     #[allow(unsafe_code)]
     #[used]
     #[unsafe(link_section = "__libfuzzer_extra_counters")]
-    pub(super) static COUNTERS: Counters = Counters([const { AtomicU8::new(0) }; MAP_SIZE]);
+    pub(super) static COUNTERS: Counters = Counters([const { AtomicU8::new(0) }; COUNT]);
 }
 
 /// Reports the slots that a run reached to libFuzzer.
 pub fn publish(slots: &[u32]) {
     #[cfg(target_os = "linux")]
     for slot in slots {
-        section::COUNTERS.0[*slot as usize % MAP_SIZE].store(1, std::sync::atomic::Ordering::Relaxed);
+        use std::sync::atomic::Ordering::Relaxed;
+        let counter = &section::COUNTERS.0[*slot as usize % COUNT];
+        counter.store(counter.load(Relaxed) | 1 << (*slot as usize / COUNT), Relaxed);
     }
     #[cfg(not(target_os = "linux"))]
-    let _ = (slots, MAP_SIZE);
+    let _ = (slots, COUNT);
 }

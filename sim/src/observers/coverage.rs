@@ -50,7 +50,6 @@ mod words;
 /// The kinds of observations that count only as a part of a step.
 const IGNORED: u128 = kinds::SENT
     | kinds::SKIPPED
-    | kinds::HEALED
     | kinds::INVOKED
     | kinds::ANSWERED
     | kinds::ACKNOWLEDGED
@@ -99,6 +98,7 @@ pub struct Moment {
     /// The replica that the observation was about, if any.
     pub replica: Option<ReplicaId>,
     /// The faults that were injected until then. Damage to a disk counts ten times, since it uses up the damage budget.
+    /// In the heal phase, where no fault can follow, this is the largest number.
     pub faults: u16,
 }
 
@@ -261,6 +261,7 @@ impl Coverage {
                 self.cause(1 << 31 | lie >> 16);
                 self.further(Waypoint::Lies);
             }
+            O::Healed => self.now.faults = u16::MAX,
             O::Retried { .. } => {
                 self.further(Waypoint::Retries);
                 self.effect(seen.what.kind() as u32);

@@ -248,4 +248,6 @@ fn a_moment_names_the_replica_and_counts_the_faults_before_it() {
         run(&mut coverage, &mut ClusterView::default(), false, &stream);
         assert_eq!(coverage.moments().last(), Some(&Moment { at: 0, replica: Some(ReplicaId(2)), faults: 11 }));
     }
+    run(&mut coverage, &mut ClusterView::default(), false, &[(0, O::Healed), (2, O::Crashed)]);
+    assert_eq!(coverage.moments().last().map(|moment| moment.faults), Some(u16::MAX), "any other moment is better");
 }

@@ -306,6 +306,11 @@ impl Mutator {
         // Encoded times are rounded down. A state of the heal phase cannot be gone on from: there, nothing happens any more.
         let heal_at = scenario.config.heal_at;
         let Moment { at, replica, .. } = place.moment;
+        // Without its early heal phase, the run is only the same until that began.
+        let at = codec::decode(&place.input).actions.iter().fold(at, |at, action| match *action {
+            Action { when: When::At(healed), what: ActionKind::Heal } => at.min(healed),
+            _ => at,
+        });
         let begin = if at + TIME_UNIT < heal_at { at + TIME_UNIT } else { draw.below(heal_at) };
         // The new branch would wait for a later one, and miss the state.
         let is_later = |action: &Action| is_branch(action) && matches!(action.when, When::At(at) if at > begin);

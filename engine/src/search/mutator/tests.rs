@@ -275,4 +275,8 @@ fn a_plan_goes_on_from_its_place_and_not_from_a_later_branch_or_heal_phase() {
     };
     assert!((40..80).contains(&healed(&[])));
     assert_eq!(healed(&[Change::Heal]), 0);
+
+    let later = Place { moment: Moment { at: 700 * MILLISECOND, ..place.moment }, ..place };
+    let actions = Mutator::new(&choice()).continued(&later, 100, &mut Draw::new(0, "on")).actions;
+    assert_eq!(actions[1].when, When::At(201 * MILLISECOND + TIME_UNIT), "where its heal phase began");
 }

@@ -1,7 +1,7 @@
 //! The layout of the coverage map: a region for each class of states, and the slots of the waypoints.
 
 /// The number of slots of the map.
-pub const MAP_SIZE: usize = 65_536;
+pub const MAP_SIZE: usize = 131_072;
 
 /// The region of a class in the map.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,23 +16,26 @@ pub struct Region {
     pub hashed: bool,
 }
 
-const fn region(name: &'static str, start: u32, end: u32) -> Region {
-    Region { name, start, size: end - start, hashed: true }
+impl Region {
+    /// The region behind this one, into which keys are hashed.
+    const fn next(self, name: &'static str, size: u32) -> Region {
+        Region { name, start: self.start + self.size, size, hashed: true }
+    }
 }
 
-pub(super) const CLUSTERS: Region = Region { hashed: false, ..region("cluster states", 0, 12_288) };
-pub(super) const TRANSITIONS: Region = region("replica transitions", 12_288, 23_552);
-pub(super) const REPLICAS: Region = region("replica states", 23_552, 31_744);
-pub(super) const OUTCOMES: Region = Region { hashed: false, ..region("message outcomes", 31_744, 35_840) };
-pub(super) const FAULTS: Region = region("faults by phase", 35_840, 39_936);
-pub(super) const LIES: Region = region("lies told", 39_936, 41_984);
-pub(super) const EFFECTS: Region = region("cause and effect", 41_984, 52_992);
-pub(super) const HOW_FAR: Region = Region { hashed: false, ..region("how far", 52_992, 55_040) };
-pub(super) const PROPERTIES: Region = region("properties", 55_040, 56_064);
-pub(super) const LOGS: Region = region("relations of logs", 56_064, 60_160);
-pub(super) const LATE: Region = Region { hashed: false, ..region("late messages", 60_160, 61_440) };
+pub(super) const CLUSTERS: Region = Region { name: "cluster states", start: 0, size: 12_288, hashed: false };
+pub(super) const TRANSITIONS: Region = CLUSTERS.next("replica transitions", 24_576);
+pub(super) const REPLICAS: Region = TRANSITIONS.next("replica states", 16_384);
+pub(super) const OUTCOMES: Region = Region { hashed: false, ..REPLICAS.next("message outcomes", 4_096) };
+pub(super) const FAULTS: Region = OUTCOMES.next("faults by phase", 6_144);
+pub(super) const LIES: Region = FAULTS.next("lies told", 2_048);
+pub(super) const EFFECTS: Region = LIES.next("cause and effect", 16_384);
+pub(super) const HOW_FAR: Region = Region { hashed: false, ..EFFECTS.next("how far", 2_048) };
+pub(super) const PROPERTIES: Region = HOW_FAR.next("properties", 1_024);
+pub(super) const LOGS: Region = PROPERTIES.next("relations of logs", 22_400);
+pub(super) const LATE: Region = Region { hashed: false, ..LOGS.next("late messages", 1_280) };
 /// The region of what replicas do within one event.
-pub const STEPS: Region = region("steps", 61_440, 65_536);
+pub const STEPS: Region = LATE.next("steps", 22_400);
 
 /// The regions of the map, in order and without gaps. Reports list their numbers in this order, so new ones go to the end.
 pub const REGIONS: [Region; 12] =
