@@ -560,6 +560,10 @@ bugs! {
         "a replica makes the state of a later view durable before that view, and passes it on under its old view after a crash",
         caught by ["log_consistency"], from "found here by combined",
         in "combined" [];
+    SkippedRequestKeepsMarks "skipped-request-keeps-marks":
+        "a registration stays marked as logged if a request of the old session follows it, so it is refused for ever after an eviction",
+        caught by ["liveness"], from "found here by combined",
+        in "combined" [];
 }
 
 /// The bugs that are switched on in a replica.

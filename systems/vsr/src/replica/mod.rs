@@ -226,6 +226,9 @@ impl<P: Parts> Vsr<P> {
         // A configuration belongs to no session, and changes nothing that clients see.
         let configures = configuration::sets(request).is_some();
         let turn = if configures { Turn::Repeated } else { self.sessions.turn(request) };
+        if matches!(turn, Turn::Repeated | Turn::Over) {
+            self.sessions.skip(client, op);
+        }
         let lenient = self.bugs.on(PlantedBug::KernelAcceptsInvalidCommand);
         let decode = if lenient { Operation::decode_any } else { Operation::decode };
         let operation = if turn == Turn::Execute { decode(&request.payload) } else { None };

@@ -79,6 +79,9 @@ pub trait ClientTable: Clone {
     /// What to do with the request when the log reaches it.
     fn turn(&self, request: &Request) -> Turn;
 
+    /// The log has reached a request of the client at `op` that is not executed: a repeated one, or one of an ended session.
+    fn skip(&mut self, _client: ClientId, _op: u64) {}
+
     /// Records the execution of a request at `op`.
     fn execute(&mut self, request: &Request, answer: Answer, op: u64);
 
@@ -248,6 +251,12 @@ impl ClientTable for Sessions {
             Turn::Repeated
         } else {
             Turn::Execute
+        }
+    }
+
+    fn skip(&mut self, client: ClientId, op: u64) {
+        if !self.bugs.on(PlantedBug::SkippedRequestKeepsMarks) {
+            self.remove_executed_marks(client, op);
         }
     }
 
