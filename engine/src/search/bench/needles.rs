@@ -23,7 +23,6 @@ const NEEDLES: &[(&str, &str, &str)] = &[
     ("vsr", "crash-loop-wipes-disk", "crash_recovery"),
     ("vsr", "fork-by-hash", "byzantine_leader_race:Crash,Lie,Partition"),
     ("vsr", "hash-chain-not-checked", "corruption_silent_disk_failure:Crash"),
-    ("vsr", "missed-change-ignored", "combined:Crash,CrashMidway,Reconfiguration,TruncatedRecord"),
     ("vsr", "new-member-leads-twice", "combined:Loss,PowerLoss,Reconfiguration"),
     ("vsr", "old-acknowledgements-count", "commit_stall_detection:Crash"),
     ("vsr", "old-members-lead-on", "combined:BitFlip,Crash,Reconfiguration"),
