@@ -41,3 +41,21 @@ pub fn publish(slots: &[u32]) {
     #[cfg(not(target_os = "linux"))]
     let _ = (slots, COUNT);
 }
+
+#[cfg(test)]
+#[cfg(target_os = "linux")]
+mod tests {
+    use std::sync::atomic::Ordering::Relaxed;
+
+    use super::*;
+
+    #[test]
+    fn two_slots_of_one_counter_are_told_apart() {
+        let (low, high) = (COUNT as u32 - 1, MAP_SIZE as u32 - 1);
+        let values = [&[low][..], &[high], &[low, high]].map(|slots| {
+            publish(slots);
+            section::COUNTERS.0[COUNT - 1].swap(0, Relaxed)
+        });
+        assert_eq!(values, [1, 2, 3]);
+    }
+}
