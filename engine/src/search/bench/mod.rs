@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use sim::Bug;
 
 use crate::base::error::Error;
+use crate::base::exit;
 use crate::cases::seeds;
 use crate::cases::systems::SystemEntry;
 use crate::search::mutator::Change;
@@ -280,6 +281,13 @@ impl Benchmark {
         let mut child = child.map_err(cannot)?;
         let _stdin = child.stdin.take();
         let output = child.wait_with_output().map_err(cannot)?;
+        if output.status.code() == Some(exit::IO.into()) {
+            let folder = self.failures();
+            return Err(Error::Io(format!(
+                "cannot write to {}; make room and start the benchmark again",
+                folder.display()
+            )));
+        }
         let line = String::from_utf8_lossy(&output.stdout);
         let found = line.lines().next().and_then(|line| serde_json::from_str(line).ok());
         found.ok_or_else(|| {
