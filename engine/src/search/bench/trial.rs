@@ -94,7 +94,7 @@ pub struct Found {
     pub seconds: f64,
     /// The broken invariant; `None` if the budget was used up first.
     pub invariant: Option<String>,
-    /// How many coverage slots were reached.
+    /// How many coverage slots were reached; 0 without guidance.
     pub states: usize,
     /// How many rules were broken without the planted bug. A case for each is saved.
     #[serde(default)]
@@ -159,7 +159,8 @@ impl Trial {
         let known = system.bugs.iter().filter(|bug| bugs.iter().any(|name| name == bug.name));
         let target = needles::target(system, &options.target)?;
         Ok(Trial {
-            engine: Engine::for_search(system),
+            // A search without guidance must not pay for coverage and snapshots, which it does not use.
+            engine: if options.arm.is_guided() { Engine::for_search(system) } else { Engine::without_coverage(system) },
             mutator: Mutator::new(&target.choice).without(&options.without),
             target,
             caught_by: known.flat_map(|bug| bug.caught_by.iter().copied()).collect(),
