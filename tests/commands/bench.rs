@@ -46,6 +46,31 @@ fn a_benchmark_continues_where_it_stopped_and_writes_its_results() {
 }
 
 #[test]
+fn random_trials_end_at_a_ratio_to_the_guided_median_and_are_repeated_for_a_larger_one() {
+    let here = directory();
+    // No run of this target shows the bug, so only a budget ends a trial.
+    let bench = "bench needles --bug view-led-twice --target baseline --trials 1 --runs 1 --random-factor 1000";
+    stdout(&mut vopr(here.path(), &format!("{bench} --arm guided")), 0);
+    let trials = here.path().join("bench/trials.jsonl");
+    let read = || fs::read_to_string(&trials).expect("a file");
+    let found = r#"{"bug":"view-led-twice","arm":"guided","trial":0,"runs":1,"seconds":1e-6,"invariant":"durability","states":1}"#;
+    fs::write(&trials, format!("{}{found}\n", read())).expect("it is written");
+    let last_runs = || {
+        let trial: serde_json::Value = serde_json::from_str(read().lines().last().expect("a line")).expect("a trial");
+        trial["runs"].as_u64().expect("a number")
+    };
+    for _ in 0..2 {
+        let report = json(&mut vopr(here.path(), &format!("{bench} --ratio 5 --format json")), 0);
+        let seconds = &report["bugs"][0]["comparisons"][0]["seconds"];
+        assert!(seconds["ratio"].as_f64() >= Some(5.0) && seconds["ratio_is_lower_bound"] == true, "{seconds}");
+        assert!(last_runs() < 1_000);
+        assert_eq!(read().lines().count(), 4, "one random trial");
+    }
+    assert!(stdout(&mut vopr(here.path(), bench), 0).contains(", >1000.0"));
+    assert_eq!(last_runs(), 1_000);
+}
+
+#[test]
 fn different_settings_are_rejected() {
     let here = directory();
     let bug = &failing().bug;
@@ -56,9 +81,13 @@ fn different_settings_are_rejected() {
     let error = String::from_utf8(refused.stderr).expect("text");
     assert!(error.contains("other settings") && error.lines().count() == 1, "{error}");
     assert_eq!(fs::read(here.path().join("bench/trials.jsonl")).expect("a file"), trials);
-    for wrong in
-        ["bench bugs --bug no-such-bug", "bench bugs --target no_such_target", "bench bugs --trials 0", "bench"]
-    {
+    for wrong in [
+        "bench bugs --bug no-such-bug",
+        "bench bugs --target no_such_target",
+        "bench bugs --trials 0",
+        "bench bugs --arm random --ratio 5",
+        "bench",
+    ] {
         vopr(here.path(), wrong).assert().code(2);
     }
 }

@@ -20,6 +20,7 @@ use crate::base::exit;
 use crate::cases::seeds;
 use crate::cases::systems::SystemEntry;
 use crate::search::mutator::Change;
+use statistics::Time;
 use trial::{Arm, Found};
 
 pub mod needles;
@@ -38,6 +39,9 @@ pub struct Benchmark {
     pub arms: Vec<Arm>,
     /// The number of trials for each pair of bug and arm.
     pub trials: u32,
+    /// A trial without guidance ends after this many times the median CPU time of the guided trials of its bug, which is
+    /// enough to show that ratio.
+    pub ratio: Option<u32>,
     /// The settings that must be the same when a benchmark is continued.
     pub settings: Settings,
     /// The directory of the results.
@@ -91,6 +95,34 @@ pub struct Trial {
     pub found: Found,
 }
 
+impl Trial {
+    /// The CPU time that it took, in seconds.
+    pub fn seconds(&self) -> Time {
+        (self.found.seconds, self.found.invariant.is_some())
+    }
+
+    /// The runs that it took.
+    pub fn runs(&self) -> Time {
+        (self.found.runs as f64, self.found.invariant.is_some())
+    }
+}
+
+/// When a search ends that finds nothing.
+#[derive(Clone, Copy)]
+struct Budget {
+    cpu_milliseconds: Option<u64>,
+    runs: Option<u64>,
+}
+
+impl Budget {
+    /// Whether a search with this budget would not have gone further.
+    fn ends(self, found: &Found) -> bool {
+        found.invariant.is_some()
+            || self.runs.is_some_and(|runs| found.runs >= runs)
+            || self.cpu_milliseconds.is_some_and(|time| (found.seconds * 1000.0).round() >= time as f64)
+    }
+}
+
 /// Serializes seeds as text, because not every JSON reader preserves 64-bit integers.
 mod text {
     use serde::{Deserialize, Deserializer, Serializer, de::Error};
@@ -115,26 +147,64 @@ type Key = (String, Arm, u32);
 impl Benchmark {
     /// Runs the missing trials until all are complete or `stop` is set. Returns all trials in order.
     pub fn run(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Result<Vec<Trial>, Error> {
-        let path = self.directory.join(TRIALS);
-        let (known, file) = self.open(&path)?;
+        let (mut known, mut file) = self.open(&self.directory.join(TRIALS))?;
         let wanted = self.wanted();
-        let missing: Vec<&Key> = wanted.iter().filter(|key| !known.contains_key(key)).collect();
-        if missing.iter().any(|(_, arm, _)| *arm == Arm::Continued) {
+        if wanted.iter().any(|key| key.1 == Arm::Continued && !known.contains_key(key)) {
             let targets: BTreeSet<&String> = self.bugs.iter().map(|(_, target)| target).collect();
             for target in targets.into_iter().filter(|_| !stop.load(Ordering::Relaxed)) {
                 self.search_before(target)?;
             }
         }
-        let state = Mutex::new((known, file, None::<Error>));
-        let (next, done) = (AtomicUsize::new(0), AtomicUsize::new(wanted.len() - missing.len()));
+        let (first, second): (Vec<&Key>, _) = wanted.iter().partition(|key| self.ratio.is_none() || key.1.is_guided());
+        let done = AtomicUsize::new(0);
+        for keys in [first, second] {
+            let budgets = keys.iter().map(|key| (*key, self.budget(key, &known)));
+            // A trial that a smaller ratio has ended is repeated. Its last line in the file counts.
+            let missing: Vec<_> =
+                budgets.filter(|(key, budget)| !known.get(key).is_some_and(|it| budget.ends(&it.found))).collect();
+            done.fetch_add(keys.len() - missing.len(), Ordering::Relaxed);
+            let one_done = || progress(done.fetch_add(1, Ordering::Relaxed) + 1, wanted.len());
+            known.extend(self.run_trials(&missing, &mut file, stop, &one_done)?);
+        }
+        Ok(wanted.iter().filter_map(|key| known.remove(key)).collect())
+    }
+
+    /// The budget of a trial, given the guided trials so far.
+    fn budget(&self, (bug, arm, _): &Key, known: &BTreeMap<Key, Trial>) -> Budget {
+        let Settings { cpu_milliseconds, runs, random_factor, .. } = self.settings;
+        if arm.is_guided() {
+            return Budget { cpu_milliseconds, runs };
+        }
+        let larger = |budget: u64| budget.saturating_mul(random_factor.into());
+        let enough = self.ratio.and_then(|ratio| {
+            let guided = known.range((bug.clone(), Arm::Guided, 0)..(bug.clone(), Arm::Guided, self.trials));
+            let median = statistics::median(&guided.map(|(_, trial)| trial.seconds()).collect::<Vec<_>>())?;
+            Some((median * 1000.0 * f64::from(ratio)).ceil() as u64)
+        });
+        Budget {
+            cpu_milliseconds: cpu_milliseconds.map(larger).into_iter().chain(enough).min(),
+            runs: runs.map(larger),
+        }
+    }
+
+    /// Runs these trials in parallel until `stop` is set, and appends each to the file.
+    fn run_trials(
+        &self,
+        missing: &[(&Key, Budget)],
+        file: &mut File,
+        stop: &AtomicBool,
+        one_done: &(dyn Fn() + Sync),
+    ) -> Result<BTreeMap<Key, Trial>, Error> {
+        let (path, next) = (self.directory.join(TRIALS), AtomicUsize::new(0));
+        let state = Mutex::new((BTreeMap::new(), file, None::<Error>));
         std::thread::scope(|scope| {
             for _ in 0..self.jobs.clamp(1, missing.len().max(1)) {
                 scope.spawn(|| {
-                    while let Some(key) = missing.get(next.fetch_add(1, Ordering::Relaxed)) {
+                    while let Some((key, budget)) = missing.get(next.fetch_add(1, Ordering::Relaxed)) {
                         if stop.load(Ordering::Relaxed) {
                             return;
                         }
-                        let result = self.trial(key);
+                        let result = self.trial(key, *budget);
                         let Ok(mut state) = state.lock() else { return };
                         let (known, file, failure) = &mut *state;
                         // Ctrl-C reaches the trial process as well, so a result that arrives after it is discarded.
@@ -148,16 +218,13 @@ impl Benchmark {
                                 return;
                             }
                         }
-                        progress(done.fetch_add(1, Ordering::Relaxed) + 1, wanted.len());
+                        one_done();
                     }
                 });
             }
         });
-        let (mut known, _, failure) = state.into_inner().map_err(|_| Error::Internal("a thread died".to_string()))?;
-        if let Some(error) = failure {
-            return Err(error);
-        }
-        Ok(wanted.iter().filter_map(|key| known.remove(key)).collect())
+        let (known, _, failure) = state.into_inner().map_err(|_| Error::Internal("a thread died".to_string()))?;
+        failure.map_or(Ok(known), Err)
     }
 
     /// The folder for violations that need no planted bug.
@@ -222,12 +289,13 @@ impl Benchmark {
         fs::create_dir_all(self.directory.join("corpus")).map_err(cannot)?;
         // Only a complete corpus gets its name.
         let corpus = tempfile::tempdir_in(self.directory.join("corpus")).map_err(cannot)?;
-        self.search(target, None, Arm::Guided, self.settings.seed, (None, Some(RUNS_BEFORE)), corpus.path())?;
+        let budget = Budget { cpu_milliseconds: None, runs: Some(RUNS_BEFORE) };
+        self.search(target, None, Arm::Guided, self.settings.seed, budget, corpus.path())?;
         fs::rename(corpus.keep(), folder).map_err(cannot)
     }
 
     /// Runs a trial in a separate process.
-    fn trial(&self, (bug, arm, number): &Key) -> Result<Trial, Error> {
+    fn trial(&self, (bug, arm, number): &Key, budget: Budget) -> Result<Trial, Error> {
         let (settings, cannot) = (&self.settings, cannot("run a trial"));
         // The inputs that libFuzzer keeps are deleted after the trial.
         let corpus = tempfile::tempdir().map_err(cannot)?;
@@ -238,22 +306,19 @@ impl Benchmark {
                 fs::copy(entry.path(), corpus.path().join(entry.file_name())).map_err(cannot)?;
             }
         }
-        let factor = if arm.is_guided() { 1 } else { u64::from(settings.random_factor) };
-        let budget = (settings.cpu_milliseconds, settings.runs);
-        let budget = (budget.0.map(|it| it.saturating_mul(factor)), budget.1.map(|it| it.saturating_mul(factor)));
         let seed = seeds::mix(settings.seed, bug, u64::from(*number));
         let found = self.search(target, Some(bug), *arm, seed, budget, corpus.path())?;
         Ok(Trial { bug: bug.clone(), arm: *arm, number: *number, found })
     }
 
-    /// Searches in a separate process, within so many milliseconds of CPU time and so many runs.
+    /// Searches in a separate process.
     fn search(
         &self,
         target: &str,
         bug: Option<&str>,
         arm: Arm,
         seed: u64,
-        (milliseconds, runs): (Option<u64>, Option<u64>),
+        budget: Budget,
         corpus: &Path,
     ) -> Result<Found, Error> {
         let (settings, cannot) = (&self.settings, cannot("run a search"));
@@ -267,10 +332,10 @@ impl Benchmark {
         if let Some(bug) = bug {
             option("--bug", bug.to_string());
         }
-        if let Some(time) = milliseconds {
+        if let Some(time) = budget.cpu_milliseconds {
             option("--cpu-milliseconds", time.to_string());
         }
-        if let Some(runs) = runs {
+        if let Some(runs) = budget.runs {
             option("--runs", runs.to_string());
         }
         for change in &settings.without {

@@ -1,75 +1,90 @@
-//! The plot of a benchmark, as SVG: the share of trials that have found their bug, over CPU time, with one line for
-//! each arm.
+//! The plot of a benchmark, as SVG: a row for each bug and arm, with a mark at the CPU time of each trial.
+//!
+//! Bugs are not pooled into one curve, since their trials have different budgets.
 
+use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use crate::search::bench::Trial;
+use crate::search::bench::statistics::{Time, median};
 use crate::search::bench::trial::Arm;
 
-/// The size of the plot area and its margins, in pixels.
-const WIDTH: f64 = 640.0;
-const HEIGHT: f64 = 320.0;
-const LEFT: f64 = 56.0;
-const TOP: f64 = 40.0;
-/// The start of the logarithmic time axis, in seconds.
-const START: f64 = 0.001;
+/// The width of the plot area, its margins, and the height of a row, in pixels.
+const WIDTH: f64 = 560.0;
+const LEFT: f64 = 260.0;
+const TOP: f64 = 56.0;
+const ROW: f64 = 10.0;
 /// The colours of the arms. People with any colour vision can tell them apart.
-const COLOURS: [&str; 3] = ["#0072b2", "#d55e00", "#009e73"];
+const COLOURS: [&str; 4] = ["#0072b2", "#d55e00", "#009e73", "#cc79a7"];
 
 /// Draws the plot.
 pub fn svg(arms: &[Arm], trials: &[Trial]) -> String {
-    let end = trials.iter().map(|trial| trial.found.seconds).fold(START * 10.0, f64::max);
-    let x = |seconds: f64| LEFT + WIDTH * (seconds.max(START) / START).ln() / (end / START).ln();
-    let y = |share: f64| TOP + HEIGHT * (1.0 - share);
-    let (width, height) = (LEFT + WIDTH + 24.0, TOP + HEIGHT + 56.0);
+    let bugs: BTreeSet<&str> = trials.iter().map(|trial| trial.bug.as_str()).collect();
+    let power = |seconds: f64| seconds.clamp(1e-3, 1e6).log10();
+    let powers = || trials.iter().map(|trial| power(trial.found.seconds).floor() as i32);
+    let (first, last) = (powers().min().unwrap_or(0), powers().max().unwrap_or(0) + 1);
+    let x = |seconds: f64| LEFT + WIDTH * (power(seconds) - f64::from(first)) / f64::from(last - first);
+    let band = ROW * (arms.len() + 1) as f64;
+    let bottom = TOP + band * bugs.len() as f64;
+    let (width, height) = (LEFT + WIDTH + 32.0, bottom + 28.0);
     let mut svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" font-family=\"sans-serif\" \
          font-size=\"13\">\n<rect width=\"{width}\" height=\"{height}\" fill=\"white\"/>\n\
-         <text x=\"{LEFT}\" y=\"22\">Share of the trials that have found their bug</text>\n"
+         <text x=\"{LEFT}\" y=\"22\">CPU time of each trial (dot: bug found, arrow: not found so far, bar: median)</text>\n"
     );
-    for percent in [0, 25, 50, 75, 100] {
-        let (right, at) = (LEFT + WIDTH, y(f64::from(percent) / 100.0));
-        let _ = writeln!(
-            svg,
-            "<path d=\"M{LEFT} {at:.1}H{right}\" stroke=\"#ddd\"/><text x=\"{:.1}\" y=\"{:.1}\" \
-             text-anchor=\"end\">{percent} %</text>",
-            LEFT - 6.0,
-            at + 4.0
-        );
+    for (index, (arm, colour)) in arms.iter().zip(COLOURS).enumerate() {
+        let at = LEFT + 80.0 * index as f64;
+        let _ = writeln!(svg, r#"<text x="{at}" y="42" fill="{colour}">{}</text>"#, arm.name());
     }
-    let mut second = START;
-    while second <= end * 1.001 {
-        let _ = writeln!(
-            svg,
-            "<path d=\"M{0:.1} {TOP}V{1}\" stroke=\"#ddd\"/><text x=\"{0:.1}\" y=\"{2}\" text-anchor=\"middle\">{second}</text>",
-            x(second),
-            TOP + HEIGHT,
-            TOP + HEIGHT + 18.0
-        );
-        // Rounds to a power of ten that prints in decimal notation.
-        second = format!("{:e}", second * 10.0).parse::<f64>().map_or(f64::INFINITY, |it| (it * 1e6).round() / 1e6);
+    for seconds in (first..=last).map(|power| 10_f64.powi(power)) {
+        let (at, below) = (x(seconds), bottom + 18.0);
+        let _ = writeln!(svg, r##"<path d="M{at:.0} {TOP}V{bottom}" stroke="#ddd"/>"##);
+        let _ = writeln!(svg, r#"<text x="{at:.0}" y="{below}" text-anchor="middle">{seconds} s</text>"#);
     }
-    let _ = writeln!(
-        svg,
-        "<text x=\"{}\" y=\"{}\" text-anchor=\"middle\">CPU time in seconds</text>",
-        LEFT + WIDTH / 2.0,
-        TOP + HEIGHT + 40.0
-    );
-    for (index, arm) in arms.iter().enumerate() {
-        let of_arm = || trials.iter().filter(|trial| trial.arm == *arm);
-        let mut found: Vec<f64> =
-            of_arm().filter(|trial| trial.found.invariant.is_some()).map(|trial| trial.found.seconds).collect();
-        found.sort_by(f64::total_cmp);
-        let all = of_arm().count().max(1) as f64;
-        let mut path = format!("M{LEFT} {:.1}", y(0.0));
-        for (number, seconds) in (1_u32..).zip(&found) {
-            let _ = write!(path, "H{:.1}V{:.1}", x(*seconds), y(f64::from(number) / all));
+    for (index, bug) in bugs.into_iter().enumerate() {
+        let top = TOP + band * index as f64;
+        let (end, middle, name) = (LEFT - 8.0, top + band / 2.0 + 4.0, bug.replace('&', "&amp;").replace('<', "&lt;"));
+        let _ = writeln!(svg, r##"<path d="M{LEFT} {top}h{WIDTH}" stroke="#ddd"/>"##);
+        let _ = writeln!(svg, r#"<text x="{end}" y="{middle}" text-anchor="end">{name}</text>"#);
+        for (index, (arm, colour)) in arms.iter().zip(COLOURS).enumerate() {
+            let own = trials.iter().filter(|trial| trial.bug == bug && trial.arm == *arm);
+            let marks = marks(&own.map(Trial::seconds).collect::<Vec<_>>(), x, top + ROW * (index + 1) as f64);
+            let _ = writeln!(svg, r#"<g fill="{colour}" fill-opacity=".4" stroke="{colour}">{marks}</g>"#);
         }
-        let (colour, right) = (COLOURS[index % COLOURS.len()], LEFT + WIDTH);
-        let _ = writeln!(svg, "<path d=\"{path}H{right}\" fill=\"none\" stroke=\"{colour}\" stroke-width=\"2\"/>");
-        let (at, name) = (TOP + 20.0 + 18.0 * index as f64, arm.name());
-        let _ = writeln!(svg, "<text x=\"{:.1}\" y=\"{at:.1}\" fill=\"{colour}\">{name}</text>", LEFT + 12.0);
     }
-    svg.push_str("</svg>\n");
-    svg
+    svg + "</svg>\n"
+}
+
+/// The marks of one row. The number of trials that found nothing follows them, since their marks often coincide.
+fn marks(times: &[Time], x: impl Fn(f64) -> f64, y: f64) -> String {
+    let mut marks = String::new();
+    for (seconds, found) in times {
+        let _ = match x(*seconds) {
+            at if *found => write!(marks, r#"<circle cx="{at:.0}" cy="{y}" r="3" stroke="none"/>"#),
+            at => write!(marks, r#"<path d="M{at:.0} {y}m0-4 5 4-5 4" fill="none"/>"#),
+        };
+    }
+    if let Some(at) = median(times).map(&x) {
+        let _ = write!(marks, r#"<path d="M{at:.0} {y}m0-6v12" stroke-width="2"/>"#);
+    }
+    if let count @ 1.. = times.iter().filter(|(_, found)| !found).count() {
+        let at = times.iter().map(|(seconds, _)| x(*seconds)).fold(0.0, f64::max) + 9.0;
+        let style = r#"dy="4" font-size="10" fill-opacity="1" stroke="none""#;
+        let _ = write!(marks, r#"<text x="{at:.0}" y="{y}" {style}>{count}</text>"#);
+    }
+    marks
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_row_shows_finds_their_median_and_how_many_trials_found_nothing() {
+        let row = marks(&[(1.0, true), (2.0, true), (3.0, false)], |seconds| seconds * 100.0, 7.0);
+        for part in ["cx=\"100\"", "cx=\"200\"", "M200 7m0-6", "M300 7m0-4", ">1</text>"] {
+            assert!(row.contains(part), "{part}: {row}");
+        }
+        assert_eq!(row.matches("<circle").count(), 2);
+    }
 }

@@ -7,12 +7,14 @@ use serde_json::json;
 
 use crate::base::table::Table;
 use crate::base::terminal;
-use crate::search::bench::statistics::{Time, holm, log_rank, median, superiority};
+use crate::search::bench::statistics::{Time, holm, log_rank, median, median_at_least, superiority};
 use crate::search::bench::trial::Arm;
 use crate::search::bench::{Benchmark, Trial};
 
 /// The significance level: a difference with a smaller p-value counts as real.
 const LEVEL: f64 = 0.05;
+/// The columns of a comparison.
+const COMPARED: [&str; 3] = ["ratio", "p", "A"];
 
 /// The results of one arm for one bug.
 #[derive(Clone, Debug, Serialize)]
@@ -49,6 +51,10 @@ pub struct Difference {
     pub p_corrected: Option<f64>,
     /// The probability that a guided trial is the faster one.
     pub superiority: Option<f64>,
+    /// The median of the other arm over that of the guided one; `null` if the guided median is unknown.
+    pub ratio: Option<f64>,
+    /// Whether the ratio is only a lower bound, since the trials of the other arm ended before their median.
+    pub ratio_is_lower_bound: bool,
 }
 
 /// The results for one bug.
@@ -95,7 +101,7 @@ impl<'a> Report<'a> {
             let comparisons = others.map(|arm| {
                 let other = of(bug.name, *arm);
                 let by = |measure: Measure| difference(&times(&guided, measure), &times(&other, measure));
-                Comparison { with: *arm, seconds: by(seconds), runs: by(runs) }
+                Comparison { with: *arm, seconds: by(Trial::seconds), runs: by(Trial::runs) }
             });
             lines.push(Line {
                 bug: bug.name.to_string(),
@@ -123,7 +129,7 @@ impl<'a> Report<'a> {
     pub fn score(&self, with: Arm, by: fn(&Comparison) -> Difference, corrected: bool) -> Score {
         let mut score = Score::default();
         let all = self.lines.iter().flat_map(|line| &line.comparisons).filter(|comparison| comparison.with == with);
-        for Difference { p, p_corrected, superiority } in all.map(by) {
+        for Difference { p, p_corrected, superiority, .. } in all.map(by) {
             let p = if corrected { p_corrected } else { p };
             let real = p.is_some_and(|p| p < LEVEL);
             match superiority {
@@ -139,7 +145,7 @@ impl<'a> Report<'a> {
     pub fn human(&self) -> String {
         let mut headers = vec!["bug".to_string()];
         headers.extend(self.benchmark.arms.iter().map(|arm| arm.name().to_string()));
-        headers.extend(self.others().flat_map(|_| ["p".to_string(), "A".to_string()]));
+        headers.extend(self.others().flat_map(|_| COMPARED.map(str::to_string)));
         let mut table = Table::new(headers);
         for line in &self.lines {
             table.add_row(std::iter::once(line.bug.clone()).chain(cells(line)));
@@ -220,9 +226,12 @@ impl<'a> Report<'a> {
         let time = settings.cpu_milliseconds.map(|time| format!("{} s of CPU time", time as f64 / 1000.0));
         let runs = settings.runs.map(|runs| format!("{runs} runs"));
         let budget = [time, runs].into_iter().flatten().collect::<Vec<_>>().join(" or ");
-        match settings.random_factor {
-            1 => budget,
-            factor => format!("{budget} ({factor} times that without guidance)"),
+        match (settings.random_factor, self.benchmark.ratio) {
+            (1, None) => budget,
+            (factor, None) => format!("{budget} ({factor} times that without guidance)"),
+            (factor, Some(ratio)) => {
+                format!("{budget} ({factor} times that without guidance, up to {ratio} times the guided median time)")
+            }
         }
     }
 
@@ -231,7 +240,8 @@ impl<'a> Report<'a> {
         let Benchmark { system, trials, settings, .. } = self.benchmark;
         let mut text = format!(
             "# `vopr bench bugs`: {} {}\n\n{trials} trials of each arm, {} each, seed {}. A cell has the median CPU time and \
-             the median number of runs to the find, and the share of trials that found it where not all did.\n\n| bug |",
+             the median number of runs to the find, and the share of trials that found it where not all did. The ratios are \
+             those of these medians to the guided ones.\n\n| bug |",
             system.name,
             system.version,
             self.budget(),
@@ -241,9 +251,9 @@ impl<'a> Report<'a> {
         for arm in &self.benchmark.arms {
             let _ = write!(text, " {} |", arm.name());
         }
-        for with in self.others() {
-            columns += 2;
-            let _ = write!(text, " p ({0}) | A ({0}) |", with.name());
+        for (column, with) in self.others().flat_map(|with| COMPARED.map(|column| (column, with))) {
+            columns += 1;
+            let _ = write!(text, " {column} ({}) |", with.name());
         }
         let _ = writeln!(text, "\n|---|{}", "--:|".repeat(columns - 1));
         for line in &self.lines {
@@ -265,7 +275,7 @@ impl<'a> Report<'a> {
             .collect();
         json!({
             "version": terminal::JSON_VERSION, "command": "bench bugs", "settings": self.benchmark.settings,
-            "trials": self.benchmark.trials, "bugs": self.lines, "scores": scores,
+            "trials": self.benchmark.trials, "ratio": self.benchmark.ratio, "bugs": self.lines, "scores": scores,
         })
     }
 }
@@ -285,7 +295,14 @@ fn cells(line: &Line) -> Vec<String> {
             }
         })
         .collect();
-    for Difference { p, superiority, .. } in line.comparisons.iter().map(|comparison| comparison.seconds) {
+    let ratio = |by: Difference| match by.ratio {
+        Some(ratio) if by.ratio_is_lower_bound => format!(">{:.1}", (ratio * 10.0).floor() / 10.0),
+        Some(ratio) => format!("{ratio:.1}"),
+        None => "-".to_string(),
+    };
+    for comparison in &line.comparisons {
+        let Difference { p, superiority, .. } = comparison.seconds;
+        cells.push(format!("{}, {}", ratio(comparison.seconds), ratio(comparison.runs)));
         cells.push(p.map_or("-".to_string(), |p| if p < 0.001 { "<0.001".to_string() } else { format!("{p:.3}") }));
         cells.push(superiority.map_or("-".to_string(), |share| format!("{share:.2}")));
     }
@@ -293,7 +310,7 @@ fn cells(line: &Line) -> Vec<String> {
 }
 
 /// A measure of the cost of a trial.
-type Measure = fn(&Trial) -> f64;
+type Measure = fn(&Trial) -> Time;
 
 /// The difference of a comparison by one measure.
 type Compared = fn(&Comparison) -> Difference;
@@ -302,20 +319,19 @@ type Compared = fn(&Comparison) -> Difference;
 const MEASURES: [(&str, Compared); 2] =
     [("CPU time", |comparison| comparison.seconds), ("runs", |comparison| comparison.runs)];
 
-fn seconds(trial: &Trial) -> f64 {
-    trial.found.seconds
-}
-
-fn runs(trial: &Trial) -> f64 {
-    trial.found.runs as f64
-}
-
 fn times(trials: &[&Trial], measure: Measure) -> Vec<Time> {
-    trials.iter().map(|trial| (measure(trial), trial.found.invariant.is_some())).collect()
+    trials.iter().map(|trial| measure(trial)).collect()
 }
 
 fn difference(first: &[Time], second: &[Time]) -> Difference {
-    Difference { p: log_rank(first, second), p_corrected: None, superiority: superiority(first, second) }
+    let other = median(second);
+    Difference {
+        p: log_rank(first, second),
+        p_corrected: None,
+        superiority: superiority(first, second),
+        ratio: other.or_else(|| median_at_least(second)).zip(median(first)).map(|(other, guided)| other / guided),
+        ratio_is_lower_bound: other.is_none(),
+    }
 }
 
 fn row(arm: Arm, trials: &[&Trial]) -> Row {
@@ -323,7 +339,7 @@ fn row(arm: Arm, trials: &[&Trial]) -> Row {
         arm,
         trials: trials.len(),
         found: trials.iter().filter(|trial| trial.found.invariant.is_some()).count(),
-        median_seconds: median(&times(trials, seconds)),
-        median_runs: median(&times(trials, runs)),
+        median_seconds: median(&times(trials, Trial::seconds)),
+        median_runs: median(&times(trials, Trial::runs)),
     }
 }

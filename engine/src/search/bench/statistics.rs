@@ -1,34 +1,51 @@
-//! Statistics on two sets of trials. A trial that found nothing is censored: it would have taken longer than its
-//! budget.
-
-use std::cmp::Ordering;
+//! Statistics on two sets of trials. A trial that found nothing is censored: it would have taken longer than it
+//! ran. That differs between trials: arms have different budgets, and equally many runs take different times.
 
 use statrs::distribution::{ChiSquared, ContinuousCDF};
 
 /// The time that a trial took, and whether it found its bug.
 pub type Time = (f64, bool);
 
-/// The median; `None` if at least half of the trials found nothing, because the median is then larger than the budget.
-/// For an even number of trials, this is the greater of the two middle values, because their mean is unknown if one of
-/// them is censored.
+/// The times at which a bug was found, in order, each once.
+fn moments<'a>(times: impl IntoIterator<Item = &'a Time>) -> Vec<f64> {
+    let mut moments: Vec<f64> = times.into_iter().filter(|(_, found)| *found).map(|(time, _)| *time).collect();
+    moments.sort_by(f64::total_cmp);
+    moments.dedup();
+    moments
+}
+
+/// How many trials had not ended before this time.
+fn looking(times: &[Time], at: f64) -> f64 {
+    times.iter().filter(|(time, _)| *time >= at).count() as f64
+}
+
+/// How many trials found their bug at this time.
+fn finding(times: &[Time], at: f64) -> f64 {
+    times.iter().filter(|(time, found)| *found && time.total_cmp(&at).is_eq()).count() as f64
+}
+
+/// The first time by which more than half of the searches find their bug, as Kaplan and Meier estimate it (1958, section
+/// 2); `None` if the trials ended before. Of two middle values this is the greater, because their mean is unknown if one
+/// of them is censored.
 pub fn median(times: &[Time]) -> Option<f64> {
-    let mut found: Vec<f64> = times.iter().filter(|(_, found)| *found).map(|(time, _)| *time).collect();
-    found.sort_by(f64::total_cmp);
-    found.get(times.len() / 2).copied()
+    let mut searching = 1.0;
+    moments(times).into_iter().find(|at| {
+        searching *= 1.0 - finding(times, *at) / looking(times, *at);
+        // A product of exactly one half may be rounded down.
+        searching < 0.5 - 1e-9
+    })
+}
+
+/// A lower bound of the median: what it would be if each censored trial had found its bug in its last run.
+pub fn median_at_least(times: &[Time]) -> Option<f64> {
+    median(&times.iter().map(|(time, _)| (*time, true)).collect::<Vec<_>>())
 }
 
 /// The probability that a trial of the first set is faster than one of the second, where a tie counts as half: Vargha
-/// and Delaney's A. 0.5 means no difference. Two trials that found nothing are a tie.
+/// and Delaney's A. 0.5 means no difference. Two trials are a tie if the one that ended first found nothing.
 pub fn superiority(first: &[Time], second: &[Time]) -> Option<f64> {
-    let score = |a: &Time, b: &Time| match (a.1, b.1) {
-        (true, true) => match a.0.total_cmp(&b.0) {
-            Ordering::Less => 1.0,
-            Ordering::Equal => 0.5,
-            Ordering::Greater => 0.0,
-        },
-        (false, false) => 0.5,
-        (found, _) => f64::from(u8::from(found)),
-    };
+    let sooner = |a: &Time, b: &Time| f64::from(u8::from(a.1 && a.0 <= b.0));
+    let score = |a: &Time, b: &Time| (1.0 + sooner(a, b) - sooner(b, a)) / 2.0;
     let sum: f64 = first.iter().flat_map(|a| second.iter().map(move |b| score(a, b))).sum();
     let pairs = first.len() * second.len();
     (pairs > 0).then(|| sum / pairs as f64)
@@ -37,16 +54,8 @@ pub fn superiority(first: &[Time], second: &[Time]) -> Option<f64> {
 /// The p-value of the log-rank test: the probability of a difference at least this large if both sets were equally
 /// fast.
 pub fn log_rank(first: &[Time], second: &[Time]) -> Option<f64> {
-    let mut moments: Vec<f64> = first.iter().chain(second).filter(|(_, found)| *found).map(|(time, _)| *time).collect();
-    moments.sort_by(f64::total_cmp);
-    moments.dedup();
-    // A trial that found nothing is at risk at every time of an event, because all trials have the same budget.
-    let looking = |times: &[Time], at: f64| times.iter().filter(|(time, found)| !found || *time >= at).count() as f64;
-    let finding = |times: &[Time], at: f64| {
-        times.iter().filter(|(time, found)| *found && time.total_cmp(&at).is_eq()).count() as f64
-    };
     let (mut difference, mut variance) = (0.0, 0.0);
-    for at in moments {
+    for at in moments(first.iter().chain(second)) {
         let (ours, all) = (looking(first, at), looking(first, at) + looking(second, at));
         let found = finding(first, at) + finding(second, at);
         difference += finding(first, at) - found * ours / all;
@@ -116,6 +125,25 @@ mod tests {
         assert_eq!(log_rank(&[(9.0, false)], &[(9.0, false)]), None, "nothing was found");
         let censored = [(9.0, false), (9.0, false), (9.0, false)];
         assert_eq!(log_rank(&first, &censored), log_rank(&first, &second), "how late the others are does not matter");
+    }
+
+    /// The weeks of remission in Freireich's trial of 6-mercaptopurine (1963), on which textbooks show both methods.
+    #[test]
+    fn trials_that_end_early_give_the_published_medians_and_test() {
+        let weeks = |weeks: &[i8]| weeks.iter().map(|it| (f64::from(it.abs()), *it > 0)).collect::<Vec<Time>>();
+        let drug = weeks(&[6, 6, 6, -6, 7, -9, 10, -10, -11, 13, 16, -17, -19, -20, 22, 23, -25, -32, -32, -34, -35]);
+        let placebo = weeks(&[1, 1, 2, 2, 3, 4, 4, 5, 5, 8, 8, 8, 8, 11, 11, 12, 12, 15, 17, 22, 23]);
+        assert_eq!((median(&drug), median(&placebo)), (Some(23.0), Some(8.0)));
+        assert_eq!(median_at_least(&drug), Some(16.0));
+        // Chi-squared is 16.79.
+        let p = log_rank(&drug, &placebo).expect("a value");
+        assert!((p - 4.17e-5).abs() < 1e-7, "{p}");
+    }
+
+    #[test]
+    fn a_trial_says_nothing_about_the_time_after_its_end() {
+        let (short, long) = ([(1.0, false); 10], all(&[2.0, 3.0, 4.0, 5.0, 6.0]));
+        assert_eq!((log_rank(&short, &long), superiority(&short, &long)), (None, Some(0.5)));
     }
 
     #[test]

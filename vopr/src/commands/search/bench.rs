@@ -61,6 +61,9 @@ struct Bugs {
     /// How many times this budget the searches have that are not guided [default: 20 for needles, otherwise 1]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
     random_factor: Option<u32>,
+    /// End a search that is not guided after N times the median CPU time of the guided ones, which shows that ratio
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
+    ratio: Option<u32>,
     /// The method of search (repeatable) [default: guided and random]
     #[arg(long = "arm", value_enum, value_name = "ARM")]
     arms: Vec<Arm>,
@@ -150,6 +153,9 @@ impl Bugs {
         let mut arms = if self.arms.is_empty() { vec![Arm::Guided, Arm::Random] } else { self.arms };
         arms.sort_unstable();
         arms.dedup();
+        if self.ratio.is_some() && !arms.contains(&Arm::Guided) {
+            return Err(Error::usage("--ratio needs guided searches; add --arm guided"));
+        }
         let limit = self.limit.or((self.runs.is_none()).then_some(LIMIT));
         let settings = Settings {
             version: VERSION,
@@ -163,6 +169,15 @@ impl Bugs {
             without: self.without,
         };
         let directory = self.output_dir;
-        Ok(Benchmark { system, bugs, arms, trials: self.trials, settings, directory, jobs: self.jobs })
+        Ok(Benchmark {
+            system,
+            bugs,
+            arms,
+            trials: self.trials,
+            ratio: self.ratio,
+            settings,
+            directory,
+            jobs: self.jobs,
+        })
     }
 }
