@@ -15,6 +15,9 @@ use std::rc::Rc;
 use crate::base::storage::Zone;
 
 mod damage;
+mod sparse;
+
+use sparse::Sparse;
 
 const PAGE_BYTES: usize = 1024;
 /// An access at or past this offset is a bug of the system under test.
@@ -157,9 +160,7 @@ impl Disk {
 #[derive(Debug, Default)]
 struct Pages {
     /// Mostly empty: a log of its own begins at a place of its own.
-    by_number: Vec<Option<Rc<Page>>>,
-    /// The pages that are there.
-    written: Vec<u32>,
+    by_number: Sparse<Option<Rc<Page>>>,
     /// Unused pages of earlier runs.
     free: Vec<Rc<Page>>,
 }
@@ -167,32 +168,22 @@ struct Pages {
 impl Clone for Pages {
     /// The copy has the same pages, and no unused ones.
     fn clone(&self) -> Self {
-        let mut by_number = vec![None; self.by_number.len()];
-        for number in &self.written {
-            by_number[*number as usize].clone_from(&self.by_number[*number as usize]);
-        }
-        Pages { by_number, written: self.written.clone(), free: Vec::new() }
+        Pages { by_number: self.by_number.clone(), free: Vec::new() }
     }
 }
 
 impl Pages {
     fn clear(&mut self) {
-        for number in self.written.drain(..) {
-            if let Some(mut page) = self.by_number[number as usize].take()
-                && Rc::get_mut(&mut page).is_some()
-            {
-                self.free.push(page);
-            }
-        }
+        self.free.extend(self.by_number.drain().flatten().filter(|page| Rc::strong_count(page) == 1));
     }
 
     fn read(&self, mut offset: u64, mut into: &mut [u8]) {
         while !into.is_empty() {
             let (number, start) = (offset as usize / PAGE_BYTES, offset as usize % PAGE_BYTES);
             let (part, rest) = into.split_at_mut(into.len().min(PAGE_BYTES - start));
-            match self.by_number.get(number) {
-                Some(Some(page)) => part.copy_from_slice(&page[start..start + part.len()]),
-                _ => part.fill(0),
+            match &self.by_number[number] {
+                Some(page) => part.copy_from_slice(&page[start..start + part.len()]),
+                None => part.fill(0),
             }
             offset += part.len() as u64;
             into = rest;
@@ -203,19 +194,13 @@ impl Pages {
         while !bytes.is_empty() {
             let (number, start) = (offset as usize / PAGE_BYTES, offset as usize % PAGE_BYTES);
             let (part, rest) = bytes.split_at(bytes.len().min(PAGE_BYTES - start));
-            if self.by_number.len() <= number {
-                self.by_number.resize(number + 1, None);
-            }
-            let Pages { by_number, written, free } = self;
-            let page = by_number[number].get_or_insert_with(|| {
-                written.push(number as u32);
-                match free.pop() {
-                    Some(mut page) => {
-                        Rc::make_mut(&mut page).fill(0);
-                        page
-                    }
-                    None => Rc::new([0; PAGE_BYTES]),
+            let Pages { by_number, free } = self;
+            let page = by_number[number].get_or_insert_with(|| match free.pop() {
+                Some(mut page) => {
+                    Rc::make_mut(&mut page).fill(0);
+                    page
                 }
+                None => Rc::new([0; PAGE_BYTES]),
             });
             Rc::make_mut(page)[start..start + part.len()].copy_from_slice(part);
             offset += part.len() as u64;
@@ -281,7 +266,7 @@ struct ZoneRecords {
     start: u64,
     length: u64,
     record: usize,
-    links: Vec<Links>,
+    links: Sparse<Links>,
     /// The record that was written last.
     newest: u32,
     /// The number of written records.
@@ -305,29 +290,23 @@ struct Links {
     before: u32,
 }
 
-const UNWRITTEN: Links = Links { written: false, synced: false, newer: NONE, older: NONE, end: 0, before: NONE };
+impl Default for Links {
+    fn default() -> Self {
+        Links { written: false, synced: false, newer: NONE, older: NONE, end: 0, before: NONE }
+    }
+}
 
 impl ZoneRecords {
     fn reset(&mut self, zone: &Zone) {
-        let count = zone.length.checked_div(zone.record).unwrap_or(0) as usize;
-        if self.links.len() == count {
-            let mut record = self.newest;
-            for _ in 0..self.written {
-                let older = self.links[record as usize].older;
-                self.links[record as usize] = UNWRITTEN;
-                record = older;
-            }
-        } else {
-            self.links.clear();
-            self.links.resize(count, UNWRITTEN);
-        }
+        let count = zone.length.checked_div(zone.record).unwrap_or(0);
+        self.links.drain();
         self.before.clear();
-        (self.start, self.length, self.record) = (zone.start, zone.record * count as u64, zone.record as usize);
+        (self.start, self.length, self.record) = (zone.start, zone.record * count, zone.record as usize);
         (self.newest, self.written) = (NONE, 0);
     }
 
     fn count(&self) -> u32 {
-        self.links.len() as u32
+        self.length.checked_div(self.record as u64).unwrap_or(0) as u32
     }
 
     fn offset(&self, record: u32) -> u64 {
