@@ -7,12 +7,19 @@ use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
 use crate::plan::Trigger;
 use crate::protocol::kinds;
-use crate::protocol::observation::{Observation, Seen};
+use crate::protocol::observation::{MessageKind, OBSERVATION_KINDS, Observation, Seen};
+
+/// Behind the bits of the kinds of observations, each kind of message has one for being sent and one for being delivered.
+/// Otherwise, an action that waits for a rare message would be looked at for every message.
+const SENT: usize = OBSERVATION_KINDS;
+const DELIVERED: usize = SENT + MessageKind::ALL.len();
+const _: () = assert!(DELIVERED + MessageKind::ALL.len() <= u128::BITS as usize);
 
 /// A waiting action.
 #[derive(Clone, Copy, Debug)]
 struct Armed {
-    watch: Trigger,
+    /// What it waits for, as [`bit`] gives it.
+    watch: u128,
     replica: Option<ReplicaId>,
     /// The number of observations that are still missing.
     left: u8,
@@ -24,7 +31,7 @@ struct Armed {
 #[derive(Clone, Debug, Default)]
 pub struct Triggers {
     armed: Vec<Armed>,
-    /// Bit k is set if an action waits for observations of kind k.
+    /// The bits of all of them.
     mask: u128,
 }
 
@@ -48,22 +55,22 @@ impl Triggers {
 
     /// Lets an action wait for the `count`-th observation, from 1; 0 counts as 1.
     pub fn arm(&mut self, action: u16, watch: Trigger, replica: Option<ReplicaId>, count: u8, delay: Time) {
-        self.armed.push(Armed { watch, replica, left: count.max(1), delay, action });
+        self.armed.push(Armed { watch: bit(watch), replica, left: count.max(1), delay, action });
         self.mask |= bit(watch);
     }
 
     /// Whether an action may wait for an observation of this kind.
     #[inline]
     pub fn care(&self, what: &Observation) -> bool {
-        what.is_one_of(self.mask)
+        self.mask != 0 && self.mask & bit_of(what) != 0
     }
 
     /// Applies one observation. `fire` receives each action whose trigger fires, in the order of the plan.
     pub fn observe(&mut self, seen: &Seen, mut fire: impl FnMut(Fired)) {
         let Some(subject) = seen.who.replica() else { return };
-        let mut fired = false;
+        let (mut fired, bit) = (false, bit_of(&seen.what));
         for armed in &mut self.armed {
-            if armed.replica.is_none_or(|replica| replica == subject) && matches(armed.watch, &seen.what) {
+            if armed.watch == bit && armed.replica.is_none_or(|replica| replica == subject) {
                 armed.left -= 1;
                 if armed.left == 0 {
                     fire(Fired { action: armed.action, delay: armed.delay, subject });
@@ -73,7 +80,7 @@ impl Triggers {
         }
         if fired {
             self.armed.retain(|armed| armed.left > 0);
-            self.mask = self.armed.iter().fold(0, |mask, armed| mask | bit(armed.watch));
+            self.mask = self.armed.iter().fold(0, |mask, armed| mask | armed.watch);
         }
     }
 }
@@ -81,26 +88,25 @@ impl Triggers {
 impl Trigger {
     /// The trigger for observations like this one; `None` if there is none.
     pub fn of(what: &Observation) -> Option<Trigger> {
-        Trigger::ALL.into_iter().find(|watch| matches(*watch, what))
+        Trigger::ALL.into_iter().find(|watch| bit(*watch) == bit_of(what))
     }
 }
 
-/// Whether the observation satisfies the trigger `watch`.
-fn matches(watch: Trigger, what: &Observation) -> bool {
-    use Observation as O;
-    match (watch, what) {
-        (Trigger::Sent(wanted), O::Sent { kind, .. }) | (Trigger::Delivered(wanted), O::Delivered { kind, .. }) => {
-            wanted == *kind
-        }
-        _ => !matches!(watch, Trigger::Sent(_) | Trigger::Delivered(_)) && what.is_one_of(bit(watch)),
+/// The bit of the trigger that an observation satisfies.
+#[inline]
+fn bit_of(what: &Observation) -> u128 {
+    1 << match *what {
+        Observation::Sent { kind, .. } => SENT + kind as usize,
+        Observation::Delivered { kind, .. } => DELIVERED + kind as usize,
+        _ => what.kind(),
     }
 }
 
 /// The kind of observation that `watch` waits for, as a bit.
 fn bit(watch: Trigger) -> u128 {
     match watch {
-        Trigger::Sent(_) => kinds::SENT,
-        Trigger::Delivered(_) => kinds::DELIVERED,
+        Trigger::Sent(kind) => 1 << (SENT + kind as usize),
+        Trigger::Delivered(kind) => 1 << (DELIVERED + kind as usize),
         Trigger::Appended => kinds::APPENDED,
         Trigger::Acknowledged => kinds::ACKNOWLEDGED,
         Trigger::Committed => kinds::COMMITTED,
@@ -124,7 +130,7 @@ fn bit(watch: Trigger) -> u128 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::observation::{MessageKind, Who};
+    use crate::protocol::observation::Who;
 
     fn seen(replica: u8, what: Observation) -> Seen {
         Seen { at: 0, event: 1, who: Who::Replica(ReplicaId(replica)), what }
@@ -158,7 +164,7 @@ mod tests {
         triggers.arm(0, Trigger::Sent(MessageKind::Prepare), None, 1, 0);
         let sent = |kind| seen(0, Observation::Sent { to: ReplicaId(1), kind });
         let delivered = seen(0, Observation::Delivered { from: ReplicaId(1), kind: MessageKind::Prepare });
-        assert_eq!(fired(&mut triggers, &sent(MessageKind::Commit)), []);
+        assert!(!triggers.care(&sent(MessageKind::Commit).what));
         assert_eq!(fired(&mut triggers, &delivered), []);
         assert_eq!(fired(&mut triggers, &sent(MessageKind::Prepare)), [0]);
     }
