@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 use engine::cases::kmb::Kmb;
 use engine::cases::systems::Engine;
 use engine::search::packed::Packed;
-use scenarios::{Choice, FuzzTarget, Scenario, TARGETS};
+use engine::search::targets::Target;
+use scenarios::{Choice, FuzzTarget, TARGETS};
 use sim::{Case, Plan, Verdict, plan::codec};
 
 use crate::support::{Failing, directory, failing, json, json_either_way, stdout, vopr};
@@ -30,14 +31,9 @@ fn seeds(target: &FuzzTarget) -> BTreeMap<String, Vec<u8>> {
     Packed::read(&file).unwrap_or_else(|error| panic!("{error}")).inputs
 }
 
-fn scenarios(target: &FuzzTarget) -> Vec<Scenario> {
-    target.scenarios.iter().map(|kind| kind.create_scenario()).collect()
-}
-
-fn case(scenarios: &[Scenario], bugs: &[String], input: &[u8]) -> Case {
-    let plan = codec::decode(input);
-    let scenario = &scenarios[usize::from(plan.scenario) % scenarios.len()];
-    scenario.planned_case(engine::cases::systems::SYSTEMS[0].name, bugs, &plan)
+/// The target as `vopr fuzz` decodes it. That depends on the faults that the system adds to its scenarios.
+fn decoder(target: &FuzzTarget) -> Target {
+    Target::find(&engine::cases::systems::SYSTEMS[0], target.name, None).expect("a target")
 }
 
 /// Runs the whole corpus on the correct protocol: no input is a finding. Each scenario of a target has an input named
@@ -48,14 +44,14 @@ fn no_input_of_the_corpus_breaks_an_invariant_and_every_scenario_has_one() {
     let mut engine = Engine::new(&engine::cases::systems::SYSTEMS[0]);
     let mut bytes = 0;
     for target in TARGETS {
-        let (seeds, scenarios) = (seeds(target), scenarios(target));
-        for (number, scenario) in (0u8..).zip(&scenarios) {
+        let (seeds, decoder) = (seeds(target), decoder(target));
+        for (number, scenario) in (0u8..).zip(decoder.choice.scenarios()) {
             let plan = Plan { scenario: number, ..Plan::default() };
             assert_eq!(seeds.get(scenario.name), Some(&codec::encode(&plan)), "{}/{}", target.name, scenario.name);
         }
         for (name, input) in seeds {
             bytes += input.len();
-            let verdict = engine.run(&case(&scenarios, &[], &input), false).verdict;
+            let verdict = engine.run(&decoder.case(&[], &input), false).verdict;
             assert!(!matches!(verdict, Verdict::Violated(_)), "{}/{name}: {verdict:?}", target.name);
         }
     }
@@ -108,7 +104,7 @@ fn the_corpus_has_inputs_for_the_fixed_faults() {
         for target in TARGETS {
             let name = file.file_stem().and_then(|stem| stem.to_str()).expect("a name");
             let Some(bytes) = seeds(target).remove(name) else { continue };
-            let case = case(&scenarios(target), &kmb.case.bugs, &bytes);
+            let case = decoder(target).case(&kmb.case.bugs, &bytes);
             assert_eq!(case.scenario, kmb.case.scenario, "{}/{name}", target.name);
             if !kmb.case.bugs.is_empty() {
                 match engine.run(&case, false).verdict {
