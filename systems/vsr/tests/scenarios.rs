@@ -12,7 +12,7 @@ use vsr::Vsr;
 /// of vacuous runs in percent, for each scenario.
 fn run(seeds: u64, case: impl Fn(&Scenario, u64) -> Case) -> Vec<(&'static str, u64)> {
     let mut world = World::<Vsr>::new();
-    let scenarios: Vec<_> = ScenarioType::ALL.iter().map(|kind| kind.create_scenario()).collect();
+    let scenarios: Vec<_> = ScenarioType::ALL.iter().map(|kind| kind.create_scenario().of_system::<Vsr>()).collect();
     let mut vacuous = vec![0; scenarios.len()];
     for seed in 1..=seeds {
         for (scenario, vacuous) in scenarios.iter().zip(&mut vacuous) {
