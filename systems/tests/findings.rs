@@ -154,6 +154,7 @@ fn mistakes_of_adapters_stay_corrected() {
             "omnipaxos" => run::<OmniPaxos>(&kmb),
             "openraft" => run::<OpenRaft>(&kmb),
             "raft" => run::<Raft>(&kmb),
+            "textbook-raft" => run::<TextbookRaft>(&kmb),
             other => panic!("{name}: {other}"),
         };
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");

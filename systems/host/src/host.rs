@@ -15,6 +15,9 @@ use crate::machine::{Machine, Said, asked, command, tell};
 use crate::{Act, Disks, Library, Offers, Planted, Start};
 
 const TICK: TimerId = TimerId(0);
+/// From so many waiting events on, a request that waits already is not queued again. Clients repeat theirs while a disk fails,
+/// and each copy takes a sync, so the replica would stay behind long after the fault. Below, the library gets every copy.
+const BACKLOG: usize = 256;
 
 /// A library as a system under test.
 pub struct Host<L: Library> {
@@ -344,7 +347,10 @@ impl<L: Library> System for Host<L> {
     }
 
     fn request(&mut self, env: &mut Env<'_, Self>, request: Request) {
-        self.enqueue(env, Input::Request(request));
+        let is_same = |input: &Input<_>| matches!(input, Input::Request(waiting) if *waiting == request);
+        if self.inbox.len() < BACKLOG || !self.inbox.iter().any(is_same) {
+            self.enqueue(env, Input::Request(request));
+        }
     }
 
     fn admin(&mut self, env: &mut Env<'_, Self>, command: AdminCommand) {
