@@ -43,7 +43,7 @@ pub fn svg(arms: &[Arm], trials: &[Trial]) -> String {
     }
     for (index, bug) in bugs.into_iter().enumerate() {
         let top = TOP + band * index as f64;
-        let (end, middle, name) = (LEFT - 8.0, top + band / 2.0 + 4.0, bug.replace('&', "&amp;").replace('<', "&lt;"));
+        let (end, middle, name) = (LEFT - 8.0, top + band / 2.0 + 4.0, maud::html! { (bug) }.into_string());
         let _ = writeln!(svg, r##"<path d="M{LEFT} {top}h{WIDTH}" stroke="#ddd"/>"##);
         let _ = writeln!(svg, r#"<text x="{end}" y="{middle}" text-anchor="end">{name}</text>"#);
         for (index, (arm, colour)) in arms.iter().zip(COLOURS).enumerate() {
