@@ -53,16 +53,17 @@ fn random_trials_end_at_a_ratio_to_the_guided_median_and_are_repeated_for_a_larg
     stdout(&mut vopr(here.path(), &format!("{bench} --arm guided")), 0);
     let trials = here.path().join("bench/trials.jsonl");
     let read = || fs::read_to_string(&trials).expect("a file");
-    let found = r#"{"bug":"view-led-twice","arm":"guided","trial":0,"runs":1,"seconds":1e-6,"invariant":"durability","states":1}"#;
+    let found = r#"{"bug":"view-led-twice","arm":"guided","trial":0,"runs":1,"seconds":0.001,"invariant":"durability","states":1}"#;
     fs::write(&trials, format!("{}{found}\n", read())).expect("it is written");
     let last_runs = || {
         let trial: serde_json::Value = serde_json::from_str(read().lines().last().expect("a line")).expect("a trial");
+        assert_eq!(trial["states"], 0, "a random trial does not pay for coverage");
         trial["runs"].as_u64().expect("a number")
     };
     for _ in 0..2 {
-        let report = json(&mut vopr(here.path(), &format!("{bench} --ratio 5 --format json")), 0);
+        let report = json(&mut vopr(here.path(), &format!("{bench} --ratio 50 --format json")), 0);
         let seconds = &report["bugs"][0]["comparisons"][0]["seconds"];
-        assert!(seconds["ratio"].as_f64() >= Some(5.0) && seconds["ratio_is_lower_bound"] == true, "{seconds}");
+        assert!(seconds["ratio"].as_f64() >= Some(50.0) && seconds["ratio_is_lower_bound"] == true, "{seconds}");
         assert!(last_runs() < 1_000);
         assert_eq!(read().lines().count(), 4, "one random trial");
     }
