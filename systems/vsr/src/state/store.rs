@@ -1,19 +1,20 @@
 //! The state machine: a small multi-tenant store with versioned keys and streams. An operation sees only the data of
 //! its own tenant. Reads can name an earlier position (multi-version concurrency control).
 
-use std::collections::BTreeMap;
-
 use sim::{Answer, Operation, OperationKind};
 
 use crate::log::entry::Reader;
 
+/// A tenant, and one of its keys or streams.
+type Place = (u16, u16);
+
 /// The store. Positions are op numbers of the log.
 #[derive(Clone, Debug, Default)]
 pub struct Store {
-    /// (tenant, key) to its versions: (position, value), oldest first.
-    keys: BTreeMap<(u16, u16), Vec<(u64, u64)>>,
-    /// (tenant, stream) to its elements.
-    streams: BTreeMap<(u16, u16), Vec<u64>>,
+    /// The versions of keys: position and value.
+    keys: Table<2>,
+    /// The elements of streams.
+    streams: Table<1>,
 }
 
 impl Store {
@@ -22,20 +23,19 @@ impl Store {
         let tenant = operation.tenant;
         let (version, value) = match operation.kind {
             OperationKind::Put { key, value } => {
-                self.keys.entry((tenant, key)).or_default().push((position, value));
+                self.keys.push((tenant, key), [position, value]);
                 (position, value)
             }
-            OperationKind::Get { key } => self.newest(tenant, key, position),
-            OperationKind::GetAsOf { key, position: asked } => self.newest(tenant, key, asked.min(position)),
+            OperationKind::Get { key } => self.newest((tenant, key), position),
+            OperationKind::GetAsOf { key, position: asked } => self.newest((tenant, key), asked.min(position)),
             OperationKind::Append { stream, value } => {
-                let elements = self.streams.entry((tenant, stream)).or_default();
-                elements.push(value);
-                (elements.len() as u64, value)
+                self.streams.push((tenant, stream), [value]);
+                (self.streams.of((tenant, stream)).len() as u64, value)
             }
             OperationKind::Read { stream, index } => {
                 let found =
-                    usize::try_from(index - 1).ok().and_then(|index| self.streams.get(&(tenant, stream))?.get(index));
-                found.map_or((0, 0), |value| (index, *value))
+                    usize::try_from(index - 1).ok().and_then(|index| self.streams.of((tenant, stream)).get(index));
+                found.map_or((0, 0), |&(_, [value])| (index, value))
             }
             // No client asks for it.
             OperationKind::Own { .. } => (0, 0),
@@ -45,59 +45,71 @@ impl Store {
 
     /// Appends the whole content to `into`. Equal content has equal bytes.
     pub fn encode(&self, into: &mut Vec<u8>) {
-        into.extend_from_slice(&(self.keys.len() as u32).to_le_bytes());
-        for ((tenant, key), versions) in &self.keys {
-            encode_head(into, *tenant, *key, versions.len());
-            for (position, value) in versions {
-                into.extend_from_slice(&position.to_le_bytes());
-                into.extend_from_slice(&value.to_le_bytes());
-            }
-        }
-        into.extend_from_slice(&(self.streams.len() as u32).to_le_bytes());
-        for ((tenant, stream), elements) in &self.streams {
-            encode_head(into, *tenant, *stream, elements.len());
-            for value in elements {
-                into.extend_from_slice(&value.to_le_bytes());
-            }
-        }
+        self.keys.encode(into);
+        self.streams.encode(into);
     }
 
     /// Decodes a store; `None` if the bytes are not one.
     pub fn decode(from: &mut Reader<'_>) -> Option<Store> {
-        let mut store = Store::default();
-        for _ in 0..from.try_u32()? {
-            let (tenant, key, count) = decode_head(from)?;
-            let versions = (0..count).map(|_| Some((from.try_u64()?, from.try_u64()?))).collect::<Option<_>>()?;
-            store.keys.insert((tenant, key), versions);
-        }
-        for _ in 0..from.try_u32()? {
-            let (tenant, stream, count) = decode_head(from)?;
-            let elements = (0..count).map(|_| from.try_u64()).collect::<Option<_>>()?;
-            store.streams.insert((tenant, stream), elements);
-        }
-        Some(store)
+        Some(Store { keys: Table::decode(from)?, streams: Table::decode(from)? })
     }
 
     /// The newest version of a key at or before `position`; zeros if there is none.
-    fn newest(&self, tenant: u16, key: u16, position: u64) -> (u64, u64) {
-        let Some(versions) = self.keys.get(&(tenant, key)) else { return (0, 0) };
-        match versions.partition_point(|(version, _)| *version <= position) {
+    fn newest(&self, key: Place, position: u64) -> (u64, u64) {
+        let versions = self.keys.of(key);
+        match versions.partition_point(|(_, [version, _])| *version <= position) {
             0 => (0, 0),
-            n => versions[n - 1],
+            n => versions[n - 1].1.into(),
         }
     }
 }
 
-fn encode_head(into: &mut Vec<u8>, tenant: u16, place: u16, count: usize) {
-    into.extend_from_slice(&tenant.to_le_bytes());
-    into.extend_from_slice(&place.to_le_bytes());
-    into.extend_from_slice(&(count as u32).to_le_bytes());
-}
+/// Rows of `N` numbers, sorted by place and then oldest first. All are in one list, since each snapshot of a run copies them.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct Table<const N: usize>(Vec<(Place, [u64; N])>);
 
-/// Tenant, key or stream, and the number of elements that follow.
-fn decode_head(from: &mut Reader<'_>) -> Option<(u16, u16, u32)> {
-    let head = from.try_u64()?;
-    Some((head as u16, (head >> 16) as u16, (head >> 32) as u32))
+impl<const N: usize> Table<N> {
+    fn end_of(&self, place: Place) -> usize {
+        self.0.partition_point(|row| row.0 <= place)
+    }
+
+    fn of(&self, place: Place) -> &[(Place, [u64; N])] {
+        &self.0[self.0.partition_point(|row| row.0 < place)..self.end_of(place)]
+    }
+
+    fn push(&mut self, place: Place, numbers: [u64; N]) {
+        self.0.insert(self.end_of(place), (place, numbers));
+    }
+
+    /// The number of places; then of each: tenant, key or stream, the number of rows, and the rows.
+    fn encode(&self, into: &mut Vec<u8>) {
+        let places = self.0.chunk_by(|one, next| one.0 == next.0);
+        into.extend_from_slice(&(places.clone().count() as u32).to_le_bytes());
+        for rows in places {
+            let (tenant, name) = rows[0].0;
+            into.extend_from_slice(&tenant.to_le_bytes());
+            into.extend_from_slice(&name.to_le_bytes());
+            into.extend_from_slice(&(rows.len() as u32).to_le_bytes());
+            for number in rows.iter().flat_map(|row| row.1) {
+                into.extend_from_slice(&number.to_le_bytes());
+            }
+        }
+    }
+
+    fn decode(from: &mut Reader<'_>) -> Option<Self> {
+        let mut table = Self::default();
+        for _ in 0..from.try_u32()? {
+            let head = from.try_u64()?;
+            for _ in 0..head >> 32 {
+                let mut numbers = [0; N];
+                for number in &mut numbers {
+                    *number = from.try_u64()?;
+                }
+                table.push((head as u16, (head >> 16) as u16), numbers);
+            }
+        }
+        Some(table)
+    }
 }
 
 #[cfg(test)]
