@@ -10,6 +10,8 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
+use educe::Educe;
+
 use crate::base::time::Time;
 
 /// The number of keys in the sorted list.
@@ -19,7 +21,8 @@ const SLOT_BITS: u32 = 24;
 const SEQUENCE_BITS: u32 = 40;
 
 /// A queue of events, ordered by time.
-#[derive(Clone, Debug)]
+#[derive(Debug, Educe)]
+#[educe(Clone)]
 pub struct Queue<T> {
     /// The lowest keys, in descending order.
     next: Vec<u128>,

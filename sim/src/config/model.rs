@@ -4,10 +4,13 @@
 //! is tested only for its log may execute this one.) It keeps every write, so a read as of any position is a look-up.
 //! A place is a tenant together with a key or a stream, so tenants never share one.
 
+use educe::Educe;
+
 use crate::config::workload::{Answer, Operation, OperationKind};
 
 /// The places and the versions written to each, in order of version.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub struct Shelf {
     /// (place, index into `versions`), sorted by place.
     places: Vec<(u32, usize)>,
@@ -67,7 +70,8 @@ impl Shelf {
 }
 
 /// The store: keys with versions, and streams, whose elements are versions 1, 2, 3, ...
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub struct Store {
     keys: Shelf,
     streams: Shelf,

@@ -5,6 +5,8 @@
 
 use std::fmt::{self, Debug, Formatter};
 
+use educe::Educe;
+
 use crate::base::ids::ClientId;
 use crate::config::model::Store;
 use crate::config::workload::{Answer, Operation, OperationKind};
@@ -60,7 +62,8 @@ impl<W: Workload> Execute for W {
 }
 
 /// The model of the state machine that clients use in a run.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub struct Model {
     store: Store,
     own: Option<(OwnWorkload, Box<dyn Execute>)>,

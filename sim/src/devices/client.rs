@@ -18,6 +18,8 @@
 
 use std::rc::Rc;
 
+use educe::Educe;
+
 use crate::base::ids::{ClientId, ReplicaId};
 use crate::base::random::{Domain, Keys, MILLION, below};
 use crate::base::time::Time;
@@ -89,7 +91,8 @@ pub enum Accepted {
 }
 
 /// All clients of a run.
-#[derive(Clone, Debug)]
+#[derive(Debug, Educe)]
+#[educe(Clone)]
 pub struct Clients {
     all: Vec<Client>,
     workload: spec::Workload,

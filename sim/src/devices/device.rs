@@ -14,6 +14,8 @@
 
 use std::ops::Range;
 
+use educe::Educe;
+
 use crate::base::ids::ReplicaId;
 use crate::base::random::{Domain, Keys, below};
 use crate::base::storage::{IoId, Zone};
@@ -23,7 +25,8 @@ use crate::devices::disk::{Disk, Fate};
 use crate::faults::active::{Effects, Misread};
 
 /// A disk and its reads and syncs in progress.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub struct Device {
     /// The disk itself.
     pub disk: Disk,

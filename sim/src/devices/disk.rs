@@ -12,6 +12,8 @@
 use std::ops::Range;
 use std::rc::Rc;
 
+use educe::Educe;
+
 use crate::base::storage::Zone;
 
 mod damage;
@@ -30,7 +32,8 @@ const NONE: u32 = u32::MAX;
 type Page = [u8; PAGE_BYTES];
 
 /// A replica's disk.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub struct Disk {
     durable: Pages,
     cache: Cache,
@@ -67,6 +70,11 @@ impl Disk {
         for (records, zone) in self.zones.iter_mut().zip(zones) {
             records.reset(zone);
         }
+    }
+
+    /// Takes over the unused pages of a copy that is never written to.
+    pub(crate) fn take_unused(&mut self, copy: &mut Disk) {
+        self.durable.free.append(&mut copy.durable.free);
     }
 
     /// Writes bytes to the cache.
@@ -170,6 +178,11 @@ impl Clone for Pages {
     fn clone(&self) -> Self {
         Pages { by_number: self.by_number.clone(), free: Vec::new() }
     }
+
+    fn clone_from(&mut self, source: &Self) {
+        self.clear();
+        self.by_number.clone_from(&source.by_number);
+    }
 }
 
 impl Pages {
@@ -202,6 +215,13 @@ impl Pages {
                 }
                 None => Rc::new([0; PAGE_BYTES]),
             });
+            // The copy of a shared page takes an unused one, too. Otherwise, each run from a snapshot would add to these.
+            if Rc::strong_count(page) > 1
+                && let Some(mut copy) = free.pop()
+            {
+                *Rc::make_mut(&mut copy) = **page;
+                *page = copy;
+            }
             Rc::make_mut(page)[start..start + part.len()].copy_from_slice(part);
             offset += part.len() as u64;
             bytes = rest;
@@ -218,7 +238,8 @@ struct Write {
 }
 
 /// The writes that are not durable yet, oldest first.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 struct Cache {
     arena: Vec<u8>,
     writes: Vec<Write>,
@@ -261,7 +282,8 @@ impl Cache {
 }
 
 /// The written records of a zone: the order of their last writes, and their earlier contents.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 struct ZoneRecords {
     start: u64,
     length: u64,

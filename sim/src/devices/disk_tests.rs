@@ -37,6 +37,21 @@ fn reads_see_the_cache_and_a_crash_forgets_it() {
 }
 
 #[test]
+fn snapshots_keep_their_content_and_pages_do_not_pile_up() {
+    let (mut running, mut snapshot) = (disk(), disk());
+    for round in 1..=100 {
+        put(&mut running, 0, &[round; 2]);
+        snapshot.clone_from(&running);
+        running.take_unused(&mut snapshot);
+        put(&mut running, 1, &[0]);
+        assert_eq!(read(&running, 0..2), [round, 0]);
+        running.clone_from(&snapshot);
+        assert_eq!(read(&running, 0..2), [round; 2]);
+        assert_eq!((running.durable.free.len(), snapshot.durable.free.len()), (1, 0));
+    }
+}
+
+#[test]
 fn a_torn_write_keeps_its_first_bytes() {
     let mut disk = disk();
     disk.write(0, b"abcd");

@@ -21,6 +21,8 @@ mod support;
 pub use own::OwnInvariant;
 pub use support::{Context, Invariant, Violation};
 
+use educe::Educe;
+
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::config::own_workload::{Model, OwnWorkload};
@@ -82,7 +84,8 @@ macro_rules! invariants {
         const JUDGED: [Judged; COUNT] = [$(Judged::of::<$module::$type>()),*];
 
         /// The state of all invariants.
-        #[derive(Clone, Debug, Default)]
+        #[derive(Debug, Default, Educe)]
+        #[educe(Clone)]
         struct Each {
             $($module: $module::$type,)*
         }
@@ -214,7 +217,8 @@ impl Default for Counts {
 }
 
 /// All invariants of a run.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub struct Checkers {
     history: History,
     kinds: Counts,

@@ -5,6 +5,8 @@
 //! its messages are changed. Only correct replicas extend the committed log. It reports no violations: contradictory
 //! observations are applied as far as possible, since the run continues after a violation beyond the promise.
 
+use educe::Educe;
+
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::config::membership::Configuration;
@@ -36,7 +38,8 @@ pub struct LogEntry {
 }
 
 /// The state of one replica.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 #[allow(clippy::struct_excessive_bools, reason = "independent facts, each of them a question that a checker asks")]
 pub struct ReplicaView {
     /// Whether the replica is running. Only a crash stops it.
@@ -103,7 +106,8 @@ pub struct CommittedEntry {
 }
 
 /// The state of the cluster.
-#[derive(Clone, Debug)]
+#[derive(Debug, Educe)]
+#[educe(Clone)]
 pub struct ClusterView {
     /// The replicas.
     pub replicas: Vec<ReplicaView>,

@@ -21,6 +21,8 @@
 //! The cost of an observation is constant: a few nanoseconds for a message, about twenty for a change of a replica. All
 //! replicas' words are recomputed only when the committed log or the highest view grows.
 
+use educe::Educe;
+
 use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::config::spec::Config;
@@ -103,7 +105,8 @@ pub struct Moment {
 }
 
 /// The slots of the map that one run reached.
-#[derive(Clone, Debug)]
+#[derive(Debug, Educe)]
+#[educe(Clone)]
 pub struct Coverage {
     /// Whether observations are counted, which takes 6 % of the time of a run.
     pub(crate) counted: bool,

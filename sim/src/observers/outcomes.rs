@@ -3,6 +3,8 @@
 //! The observations do not say which sending belongs to a delivery, or which action of the plan a fault comes from.
 //! Nothing inside a run reads the outcomes, and they are not part of the digest.
 
+use educe::Educe;
+
 use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
 use crate::protocol::observation::SkipReason;
@@ -55,7 +57,8 @@ pub struct Begun {
 }
 
 /// The outcomes of all messages and actions of a run.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub struct Outcomes {
     record: bool,
     /// How many messages were sent.

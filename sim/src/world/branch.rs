@@ -17,6 +17,9 @@
 //! snapshots, and a run that is the same up to there continues from it. Its outcome is that of the whole run, digest
 //! included.
 //!
+//! A snapshot is made in the memory of the one that it displaces, and restored into that of the last run. The standard `derive(Clone)`
+//! has no `clone_from` that keeps allocations, so the parts of the state that have many derive `Clone` with `educe`.
+//!
 //! Left out: random numbers that a system draws by itself instead of through `Env`; these stay those of the case's
 //! seed. Runs that are recorded, and those with twins, are not continued from a snapshot.
 
@@ -67,7 +70,7 @@ struct Snapshot<S: System> {
     case: Rc<Case>,
     /// The number of actions before the branch.
     actions: usize,
-    core: Core<S>,
+    core: Box<Core<S>>,
     replicas: Vec<Option<S>>,
     left: Vec<Option<S::Durable>>,
 }
@@ -138,11 +141,13 @@ impl<S: System> World<S> {
         let fitting = kept.iter().enumerate().filter(|(_, snapshot)| snapshot.fits(&case));
         let Some((index, _)) = fitting.max_by_key(|(_, snapshot)| snapshot.actions) else { return false };
         let snapshot = kept.remove(index);
-        let (Some(replicas), Some(left)) = (copy(&snapshot.replicas, S::copy), copy(&snapshot.left, S::copy_durable))
-        else {
+        if !(copy(&snapshot.replicas, &mut self.replicas, S::copy)
+            && copy(&snapshot.left, &mut self.left, S::copy_durable))
+        {
             return false;
-        };
-        (self.core, self.replicas, self.left, self.twin) = (snapshot.core.clone(), replicas, left, None);
+        }
+        self.twin = None;
+        self.core.clone_from(&snapshot.core);
         self.core.actions.clone_from(&case.actions);
         self.core.outcomes.expect(case.actions.len());
         self.spec = self.core.spec();
@@ -155,7 +160,7 @@ impl<S: System> World<S> {
 
     /// A branch of the plan begins: keeps a snapshot, if there are to be any and the system can be copied. A search changes
     /// what comes behind the last branch; snapshots at earlier ones would only displace those that are in use.
-    // A copy of the core takes 32 KiB of the stack, which the function that handles every event must not reserve.
+    // A new core takes 20 KiB of the stack, which the function that handles every event must not reserve.
     #[inline(never)]
     pub(crate) fn branch_begins(&mut self, action: u16) {
         let branch = usize::from(action);
@@ -163,14 +168,19 @@ impl<S: System> World<S> {
             && !case.actions[branch + 1..].iter().any(|action| matches!(action.what, ActionKind::Branch { .. }))
             && self.core.violation.is_none()
             && self.twin.is_none()
-            && let (Some(replicas), Some(left)) = (copy(&self.replicas, S::copy), copy(&self.left, S::copy_durable))
         {
-            let case = case.clone();
             let kept = &mut self.snapshots.kept;
-            if kept.len() >= self.snapshots.most {
-                kept.remove(0);
+            let oldest = (kept.len() >= self.snapshots.most).then(|| kept.remove(0));
+            let (core, mut replicas, mut left) =
+                oldest.map(|oldest| (Some(oldest.core), oldest.replicas, oldest.left)).unwrap_or_default();
+            if copy(&self.replicas, &mut replicas, S::copy) && copy(&self.left, &mut left, S::copy_durable) {
+                let mut core = core.unwrap_or_else(|| Box::new(Core::new()));
+                Core::clone_from(&mut core, &self.core);
+                for (node, copy) in self.core.nodes.iter_mut().zip(&mut core.nodes) {
+                    node.device.disk.take_unused(&mut copy.device.disk);
+                }
+                kept.push(Snapshot { case: case.clone(), actions: branch, core, replicas, left });
             }
-            kept.push(Snapshot { case, actions: branch, core: self.core.clone(), replicas, left });
         }
         self.next_part(branch);
     }
@@ -187,7 +197,13 @@ impl<S: System> World<S> {
     }
 }
 
-/// Copies of all that are there; `None` if one cannot be copied.
-fn copy<T>(all: &[Option<T>], copy: fn(&T) -> Option<T>) -> Option<Vec<Option<T>>> {
-    all.iter().map(|one| one.as_ref().map_or(Some(None), |one| copy(one).map(Some))).collect()
+/// Copies of all that are there replace the content of `into`. Returns whether each could be copied.
+fn copy<T>(all: &[Option<T>], into: &mut Vec<Option<T>>, copy: impl Fn(&T) -> Option<T>) -> bool {
+    into.resize_with(all.len(), || None);
+    all.iter().zip(into).all(|(one, place)| {
+        // Freed first, so that the copy gets the same memory.
+        *place = None;
+        *place = one.as_ref().and_then(&copy);
+        place.is_some() == one.is_some()
+    })
 }

@@ -8,11 +8,11 @@
 //! the deadline goes back into the queue. Most timers are postponed repeatedly and never run out; postponing costs
 //! nothing.
 //!
-//! Left out: processing time (a replica handles an event in no time), and crashes while a replica handles an event.
+//! Left out: processing time (a replica handles an event in no time).
 
 use std::ops::Range;
 
-use derive_where::derive_where;
+use educe::Educe;
 
 use crate::base::ids::{ClientId, REPLICAS_MAX, ReplicaId, ReplicaSet, TIMERS_MAX, TimerId};
 use crate::base::queue::Queue;
@@ -42,6 +42,7 @@ use crate::protocol::observation::{Observation, Seen, Who};
 use crate::protocol::property::Properties;
 use crate::world::case::Case;
 use crate::world::event::{Event, Split, TWIN};
+use crate::world::inject::Midway;
 use crate::world::system::{BugSet, System};
 
 /// A time after the end of every run.
@@ -59,7 +60,8 @@ struct Timer {
 }
 
 /// The state that the world keeps for one replica.
-#[derive(Clone, Debug)]
+#[derive(Debug, Educe)]
+#[educe(Clone)]
 pub(crate) struct Node<M> {
     pub(crate) up: bool,
     pub(crate) paused: bool,
@@ -77,21 +79,12 @@ pub(crate) struct Node<M> {
     pub(crate) replies: Vec<u64>,
 }
 
-/// A replica that is going to crash while it handles an event.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Midway {
-    pub(crate) target: ReplicaId,
-    /// The number of effects of that event that still happen.
-    pub(crate) effects: u32,
-    /// The time until it restarts.
-    pub(crate) down: Time,
-}
-
 /// `Core::effects_left` of an event without a crash.
 pub(crate) const ALL_EFFECTS: u32 = u32::MAX;
 
 /// The world without the replicas, which access it through `Env`.
-#[derive_where(Clone)]
+#[derive(Educe)]
+#[educe(Clone(bound(false)))]
 #[allow(clippy::struct_excessive_bools, reason = "independent facts about a run")]
 pub struct Core<S: System> {
     pub(crate) now: Time,

@@ -2,7 +2,7 @@
 
 use std::marker::PhantomData;
 
-use derive_where::derive_where;
+use educe::Educe;
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Trace;
@@ -14,7 +14,8 @@ use crate::{Kimberlite, KimberliteParts};
 
 /// What runs the crate, which reads clocks and draws random numbers by itself: each run is inside of `hermetic::run`, on a
 /// thread of its own, in a world of its own.
-#[derive_where(Default)]
+#[derive(Educe)]
+#[educe(Default(bound(false)))]
 struct Hermetic<S> {
     system: PhantomData<S>,
     goal: Option<Goal>,

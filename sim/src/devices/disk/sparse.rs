@@ -2,11 +2,14 @@
 
 use std::ops::{Index, IndexMut};
 
+use educe::Educe;
+
 /// The number of values that are added together.
 const CHUNK: usize = 16;
 
 /// A value for each index; the default one until it is changed.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub(super) struct Sparse<T> {
     /// Where each chunk ends in `values`; 0 if it is not there.
     ends: Vec<u32>,

@@ -8,6 +8,8 @@
 //! Source: "Viewstamped Replication Revisited", section 4.1 (the client table); the user's two client-session bugs.
 //! Not checked: that a request is executed at all (see `liveness`); that the result is correct (see `linearizability`).
 
+use educe::Educe;
+
 use crate::base::ids::{ClientId, ReplicaSet};
 use crate::config::spec::Config;
 use crate::invariants::support::history::Execution;
@@ -18,7 +20,8 @@ use crate::protocol::observation::Observation;
 pub const NAME: &str = "exactly_once";
 const INTERESTS: u128 = kinds::EXECUTED;
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub(in crate::invariants) struct ExactlyOnce {
     /// The op at which each request took effect; 0 if it has not.
     ops: Vec<u64>,

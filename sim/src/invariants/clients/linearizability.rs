@@ -13,6 +13,8 @@
 //! liar may be ahead of every correct replica: rule 3 is then checked when the op is executed. Not checked: requests without a
 //! reply.
 
+use educe::Educe;
+
 use crate::base::ids::ReplicaSet;
 use crate::config::own_workload::Model;
 use crate::config::spec::Config;
@@ -25,7 +27,8 @@ use crate::protocol::observation::{Observation, Seen};
 pub const NAME: &str = "linearizability";
 const INTERESTS: u128 = kinds::EXECUTED | kinds::ANSWERED;
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub(in crate::invariants) struct Linearizability {
     pub(in crate::invariants) model: Model,
     /// Per op, the index of the request that took effect, and the model's answer; op 1 is at index 0.

@@ -8,6 +8,8 @@
 //! Source: the user's invariant of that name (Kimberlite reads as of a position in the log). The versions are those of
 //! the executed writes. Not checked: streams, which have no versions (see `linearizability`).
 
+use educe::Educe;
+
 use crate::base::ids::ReplicaSet;
 use crate::config::model::Shelf;
 use crate::config::spec::Config;
@@ -19,7 +21,8 @@ use crate::protocol::observation::Observation;
 pub const NAME: &str = "mvcc_visibility";
 const INTERESTS: u128 = kinds::EXECUTED;
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub(in crate::invariants) struct MvccVisibility {
     /// The versions of all keys, up to the last op that a correct replica has executed.
     versions: Shelf,

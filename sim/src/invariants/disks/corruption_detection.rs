@@ -18,6 +18,8 @@
 //! `vsr_recovery_safety` has rule 3 for undamaged replicas, without the exception. Not checked: content from other
 //! replicas.
 
+use educe::Educe;
+
 use crate::base::ids::{REPLICAS_MAX, ReplicaSet};
 use crate::config::spec::Config;
 use crate::invariants::support::{Context, Invariant, Violation, kinds, short};
@@ -39,13 +41,15 @@ const INTERESTS: u128 = kinds::APPENDED
 const OP_MAX: u64 = 1 << 20;
 
 /// The records that the current read returned wrong, and those that the scrubber has reported.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 struct Reading {
     event: u64,
     wrong: Vec<(u8, u32)>,
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub(in crate::invariants) struct CorruptionDetection {
     /// The first entry that was appended at each op; 0 if there is none.
     first: Vec<EntryHash>,

@@ -11,6 +11,8 @@
 //! Rule 1 uses what the replica acknowledged, independently of its scrubber. Not checked: that the other zones are
 //! covered completely.
 
+use educe::Educe;
+
 use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::base::words::time;
@@ -37,7 +39,8 @@ const INTERESTS: u128 = scrub_conditions::INTERESTS
 const RECORDS_MAX: u32 = 1 << 20;
 
 /// The records of one zone that a tour has read.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 struct Zone {
     covered: u32,
     /// The records that were read, one bit each, and their number.
@@ -46,7 +49,8 @@ struct Zone {
 }
 
 /// The tours of a replica.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 struct Tours {
     zones: Vec<Zone>,
     /// The zone, first record and number of records of the current read.
@@ -60,7 +64,8 @@ struct Tours {
     completed: Time,
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub(in crate::invariants) struct ScrubCompleteness {
     on: bool,
     tour_max: Time,

@@ -10,6 +10,8 @@
 //! Source: this project's reference protocol, after background scrubbing with a budget of reads per second in storage
 //! systems. Rule 3 is not owed while the disk is slow or failing.
 
+use educe::Educe;
+
 use crate::base::ids::{REPLICAS_MAX, ReplicaSet};
 use crate::base::time::{SECOND, Time};
 use crate::base::words::time;
@@ -23,7 +25,8 @@ const INTERESTS: u128 = kinds::SCRUB_READ | kinds::SCRUB_READ_DONE | kinds::CRAS
 /// The largest read of a scrubber that others can wait for, in entries.
 const ENTRIES_MAX: u64 = 8;
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub(in crate::invariants) struct ScrubRate {
     budget: usize,
     /// Per replica, a ring of the start times of its last reads, as many as the budget allows in a second.

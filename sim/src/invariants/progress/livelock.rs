@@ -10,6 +10,8 @@
 //! Not checked: chains with a liar, a timer or a disk on the way; messages that differ each time, as from a leader that goes
 //! back through the log of another replica; systems whose messages are not encoded (`System::encode`).
 
+use educe::Educe;
+
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::config::spec::Config;
@@ -41,7 +43,8 @@ struct Chain {
 }
 
 /// The chains of a run.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub(in crate::invariants) struct Livelock {
     /// For each message, by its number, the chain that ends with it.
     chains: Vec<Chain>,

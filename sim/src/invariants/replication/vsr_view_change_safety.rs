@@ -15,6 +15,8 @@
 //! quorum may start its view after a later one has started and committed more. Not checked: the logs of liars; rule 2
 //! for views below the highest that a correct primary has started.
 
+use educe::Educe;
+
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::config::spec::Config;
 use crate::invariants::support::{Context, Invariant, Violation, kinds, short};
@@ -24,7 +26,8 @@ use crate::protocol::observation::{EntryHash, Observation};
 pub const NAME: &str = "vsr_view_change_safety";
 const INTERESTS: u128 = kinds::VIEW_STARTED | kinds::COMMITTED | kinds::TRUNCATED;
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub(in crate::invariants) struct ViewChangeSafety {
     /// The views that correct primaries have started, with their primaries, sorted by view.
     started: Vec<(u64, ReplicaId)>,

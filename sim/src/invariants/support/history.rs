@@ -1,6 +1,8 @@
 //! The history that several invariants share: the requests and replies of clients, and the first execution of each
 //! committed op. It reports no violations. It is updated with an observation after the invariants have checked it.
 
+use educe::Educe;
+
 use super::session_history::Sessions;
 use crate::base::ids::{ClientId, ReplicaId};
 use crate::config::workload::{Answer, Operation};
@@ -33,7 +35,8 @@ pub(in crate::invariants) struct Execution {
 }
 
 /// The requests, replies and executions so far.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default, Educe)]
+#[educe(Clone)]
 pub(in crate::invariants) struct History {
     /// All requests, in the order in which they were sent.
     pub asked: Vec<Asked>,
