@@ -41,8 +41,7 @@ use crate::protocol::lie::{Field, How, LieClass};
 use crate::protocol::observation::{Observation, Seen, Who};
 use crate::protocol::property::Properties;
 use crate::world::case::Case;
-use crate::world::event::{Event, Split, TWIN};
-use crate::world::inject::Midway;
+use crate::world::event::{Event, Midway, Split, TWIN};
 use crate::world::system::{BugSet, System};
 
 /// A time after the end of every run.

@@ -1,7 +1,9 @@
-//! The events of a run, and which of them concern the second instance of a liar that runs twice (`world/twins.rs`).
+//! The events of a run, crashes in the middle of one, and which events concern the second instance of a liar that runs twice
+//! (`world/twins.rs`).
 
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet, TimerId};
 use crate::base::storage::IoId;
+use crate::base::time::Time;
 use crate::config::workload::{Reply, Request};
 use crate::devices::device::Sync;
 use crate::protocol::observation::Observation;
@@ -47,6 +49,16 @@ pub(crate) enum Event<M> {
     Check,
     /// The heal phase ends.
     End,
+}
+
+/// A replica that is going to crash while it handles an event.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Midway {
+    pub(crate) target: ReplicaId,
+    /// The number of effects of that event that still happen.
+    pub(crate) effects: u32,
+    /// The time until it restarts.
+    pub(crate) down: Time,
 }
 
 /// The incarnation of the second instance of a liar (`world/twins.rs`), and the first generation of its timers. The first

@@ -17,18 +17,8 @@ use crate::protocol::lie::How;
 use crate::protocol::observation::{Observation, SkipReason, Status, Who};
 use crate::world::case::Case;
 use crate::world::core::{ALL_EFFECTS, Core};
-use crate::world::event::Event;
+use crate::world::event::{Event, Midway};
 use crate::world::system::{AdminCommand, System};
-
-/// A replica that is going to crash while it handles an event.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Midway {
-    pub(crate) target: ReplicaId,
-    /// The number of effects of that event that still happen.
-    pub(crate) effects: u32,
-    /// The time until it restarts.
-    pub(crate) down: Time,
-}
 
 /// The shortest time from the last reply or action to the heal phase.
 const GRACE: Time = 100 * MILLISECOND;
