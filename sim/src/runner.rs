@@ -13,7 +13,7 @@ pub trait Runner {
     /// [`World::leave_out_coverage`], if that makes runs faster.
     fn leave_out_coverage(&mut self) {}
     /// [`World::keep_snapshots`], if the system can be copied.
-    fn keep_snapshots(&mut self, _most: usize) {}
+    fn keep_snapshots(&mut self, _most: usize, _bytes_max: usize) {}
     /// [`World::resumed`].
     fn resumed(&self) -> u64 {
         0
@@ -45,8 +45,8 @@ impl<S: System> Runner for World<S> {
     fn leave_out_coverage(&mut self) {
         World::leave_out_coverage(self);
     }
-    fn keep_snapshots(&mut self, most: usize) {
-        World::keep_snapshots(self, most);
+    fn keep_snapshots(&mut self, most: usize, bytes_max: usize) {
+        World::keep_snapshots(self, most, bytes_max);
     }
     fn resumed(&self) -> u64 {
         World::resumed(self)

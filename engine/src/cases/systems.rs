@@ -204,6 +204,8 @@ pub fn runs_ended() -> u64 {
 
 /// How many states of earlier runs a search keeps. Its mutator stays with one of them for a while.
 const SNAPSHOTS: usize = 16;
+/// The memory for all of them: an eighth of what a worker may take before that counts as a failure of the system.
+const SNAPSHOT_BYTES: usize = 256 << 20;
 
 /// Runs cases of one system, one after another.
 pub struct Engine {
@@ -242,7 +244,7 @@ impl Engine {
     /// to a branch of its plan.
     pub fn for_search(system: &'static SystemEntry) -> Self {
         let mut engine = Engine::new(system);
-        engine.runner.keep_snapshots(SNAPSHOTS);
+        engine.runner.keep_snapshots(SNAPSHOTS, SNAPSHOT_BYTES);
         engine
     }
 

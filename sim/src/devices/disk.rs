@@ -77,6 +77,12 @@ impl Disk {
         self.durable.free.append(&mut copy.durable.free);
     }
 
+    /// The memory that its content takes, in bytes.
+    pub(crate) fn bytes(&self) -> usize {
+        let earlier: usize = self.zones.iter().map(|zone| zone.before.len()).sum();
+        self.durable.by_number.values().iter().flatten().count() * PAGE_BYTES + self.cache.arena.len() + earlier
+    }
+
     /// Writes bytes to the cache.
     pub fn write(&mut self, offset: u64, bytes: &[u8]) {
         assert!(offset + bytes.len() as u64 <= DISK_BYTES_MAX, "a write at {offset} lies past the end of the disk");

@@ -33,6 +33,9 @@ use crate::world::event::Event;
 use crate::world::inject::replays;
 use crate::world::system::System;
 
+/// What a replica and the invariants keep of an entry besides its payload, roughly, in bytes.
+const ENTRY_BYTES: usize = 256;
+
 /// The event at which a run branches off, and what changes after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Branch {
@@ -63,6 +66,14 @@ impl<S: System> Core<S> {
             self.lies.heal();
         }
     }
+
+    /// An estimate of the memory that a snapshot keeps in use, in bytes. The memory of a replica cannot be measured, so each is
+    /// assumed to hold its whole log.
+    fn bytes(&self) -> usize {
+        let disks: usize = self.nodes.iter().map(|node| node.device.disk.bytes()).sum();
+        let entries: usize = self.cluster_view.replicas.iter().map(|replica| replica.log.len()).sum();
+        size_of::<Self>() + disks + entries * (ENTRY_BYTES + usize::from(self.config.workload.request_bytes))
+    }
 }
 
 /// The state of a run when a branch of its plan began.
@@ -70,6 +81,8 @@ struct Snapshot<S: System> {
     case: Rc<Case>,
     /// The number of actions before the branch.
     actions: usize,
+    /// Its size, by `Core::bytes`.
+    bytes: usize,
     core: Box<Core<S>>,
     replicas: Vec<Option<S>>,
     left: Vec<Option<S::Durable>>,
@@ -79,6 +92,8 @@ struct Snapshot<S: System> {
 pub(crate) struct Snapshots<S: System> {
     /// How many are kept; with 0, none is made.
     most: usize,
+    /// The bound on the sum of their sizes.
+    bytes_max: usize,
     /// The oldest use comes first.
     kept: Vec<Snapshot<S>>,
     /// The case that is running, if its plan has branches and snapshots are kept.
@@ -89,7 +104,19 @@ pub(crate) struct Snapshots<S: System> {
 
 impl<S: System> Snapshots<S> {
     pub(crate) fn none() -> Self {
-        Snapshots { most: 0, kept: Vec::new(), case: None, resumed: 0 }
+        Snapshots { most: 0, bytes_max: 0, kept: Vec::new(), case: None, resumed: 0 }
+    }
+
+    /// Removes the oldest ones until one more of this size fits. Returns one of them whose memory can be used again.
+    fn make_room(&mut self, bytes: usize) -> Option<Snapshot<S>> {
+        let mut removed = None;
+        while self.kept.len() >= self.most
+            || bytes + self.kept.iter().map(|kept| kept.bytes).sum::<usize>() > self.bytes_max
+        {
+            removed = Some(self.kept.remove(0));
+        }
+        // The buffers of a large one would stay large, and no longer be counted.
+        removed.filter(|removed| removed.bytes <= self.bytes_max / self.most)
     }
 }
 
@@ -109,9 +136,10 @@ impl<S: System> Snapshot<S> {
 }
 
 impl<S: System> World<S> {
-    /// From now on, keeps the state of up to `most` recent runs at the last branch of their plans.
-    pub fn keep_snapshots(&mut self, most: usize) {
-        self.snapshots.most = most;
+    /// From now on, keeps the state of up to `most` recent runs at the last branch of their plans, as far as these fit into an
+    /// estimated `bytes_max` of memory.
+    pub fn keep_snapshots(&mut self, most: usize, bytes_max: usize) {
+        (self.snapshots.most, self.snapshots.bytes_max) = (most, bytes_max);
     }
 
     /// How many events of the last run were not simulated, since it continued from a snapshot.
@@ -163,14 +191,14 @@ impl<S: System> World<S> {
     // A new core takes 20 KiB of the stack, which the function that handles every event must not reserve.
     #[inline(never)]
     pub(crate) fn branch_begins(&mut self, action: u16) {
-        let branch = usize::from(action);
-        if let Some(case) = &self.snapshots.case
+        let (branch, bytes) = (usize::from(action), self.core.bytes());
+        if let Some(case) = self.snapshots.case.clone()
             && !case.actions[branch + 1..].iter().any(|action| matches!(action.what, ActionKind::Branch { .. }))
             && self.core.violation.is_none()
             && self.twin.is_none()
+            && bytes <= self.snapshots.bytes_max
         {
-            let kept = &mut self.snapshots.kept;
-            let oldest = (kept.len() >= self.snapshots.most).then(|| kept.remove(0));
+            let oldest = self.snapshots.make_room(bytes);
             let (core, mut replicas, mut left) =
                 oldest.map(|oldest| (Some(oldest.core), oldest.replicas, oldest.left)).unwrap_or_default();
             if copy(&self.replicas, &mut replicas, S::copy) && copy(&self.left, &mut left, S::copy_durable) {
@@ -179,7 +207,7 @@ impl<S: System> World<S> {
                 for (node, copy) in self.core.nodes.iter_mut().zip(&mut core.nodes) {
                     node.device.disk.take_unused(&mut copy.device.disk);
                 }
-                kept.push(Snapshot { case: case.clone(), actions: branch, core, replicas, left });
+                self.snapshots.kept.push(Snapshot { case, actions: branch, bytes, core, replicas, left });
             }
         }
         self.next_part(branch);

@@ -2,6 +2,7 @@
 //! `VOPR_SEEDS` sets from how many plans of each scenario runs branch off.
 
 use scenarios::{Draw, Scenario, ScenarioType};
+use sim::base::time::MILLISECOND;
 use sim::{Action, ActionKind, Case, Observation, Plan, Verdict, When, World};
 use vsr::Vsr;
 
@@ -26,7 +27,7 @@ fn random_actions(scenario: &Scenario, draw: &mut Draw, count: u64) -> Vec<Actio
 #[test]
 fn a_run_that_continues_from_a_snapshot_is_the_whole_run() {
     let (mut world, mut whole) = (World::<Vsr>::new(), World::<Vsr>::new());
-    world.keep_snapshots(4);
+    world.keep_snapshots(4, usize::MAX);
     let (mut runs, mut resumed) = (0, 0);
     for kind in ScenarioType::ALL {
         let scenario = kind.create_scenario().of_system::<Vsr>();
@@ -75,7 +76,7 @@ fn actions_behind_a_branch_wait_for_it() {
     let scenario = ScenarioType::Combined.create_scenario().of_system::<Vsr>();
     let crash = |at| Action {
         when: When::At(at),
-        what: ActionKind::Crash { target: sim::plan::Target::Primary, down: sim::base::time::MILLISECOND },
+        what: ActionKind::Crash { target: sim::plan::Target::Primary, down: MILLISECOND },
     };
     let at = scenario.config.heal_at / 4;
     let branch = Action { when: When::At(at), what: ActionKind::Branch { draws: 0 } };
@@ -93,11 +94,36 @@ fn a_run_with_many_branches_does_not_displace_the_snapshot_of_another() {
     let scenario = ScenarioType::Baseline.create_scenario().of_system::<Vsr>();
     let branches = [1, 2, 3].map(|at| Action { when: When::At(at), what: ActionKind::Branch { draws: 1 } });
     let mut world = World::<Vsr>::new();
-    world.keep_snapshots(2);
+    world.keep_snapshots(2, usize::MAX);
     for seed in [1, 2, 1] {
         world.run(&case(&scenario, seed, &branches), false);
     }
     assert!(world.resumed() > 0);
+}
+
+#[test]
+fn snapshots_are_bounded_in_bytes() {
+    const MEBIBYTE: usize = 1 << 20;
+    let scenario = ScenarioType::Baseline.create_scenario().of_system::<Vsr>();
+    let branch = Action { when: When::At(400 * MILLISECOND), what: ActionKind::Branch { draws: 1 } };
+    // Whether the last of these runs continues from a snapshot.
+    let resumes = |request_bytes, bytes_max, seeds: &[u32]| {
+        let mut world = World::<Vsr>::new();
+        world.keep_snapshots(16, bytes_max);
+        for seed in seeds {
+            let mut case = case(&scenario, *seed, &[branch]);
+            (case.config.cluster.request_bytes_max, case.config.workload.request_bytes) =
+                (request_bytes, request_bytes);
+            world.run(&case, false);
+        }
+        world.resumed() > 0
+    };
+    let many = [1, 3, 5, 7, 9, 11];
+    let [first, last] = [1, 11].map(|again| [&many[..], &[again]].concat());
+    assert!(resumes(64, 2 * MEBIBYTE, &first), "all small ones fit");
+    assert!(!resumes(4096, 2 * MEBIBYTE, &first), "large ones displace the oldest");
+    assert!(resumes(4096, 2 * MEBIBYTE, &last), "the newest stays");
+    assert!(!resumes(4096, MEBIBYTE / 8, &last), "one that exceeds the bound is not made");
 }
 
 #[test]

@@ -18,6 +18,11 @@ pub(super) struct Sparse<T> {
 }
 
 impl<T> Sparse<T> {
+    /// All values that may have been changed.
+    pub(super) fn values(&self) -> &[T] {
+        &self.values
+    }
+
     /// Removes and returns all values that may have been changed; keeps the allocations.
     pub(super) fn drain(&mut self) -> std::vec::Drain<'_, T> {
         self.ends.clear();

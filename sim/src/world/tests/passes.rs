@@ -361,7 +361,7 @@ fn no_early_heal_phase_begins_while_a_task_starves() {
 #[should_panic(expected = "see `System::copy`")]
 fn a_copy_that_lacks_something_is_noticed() {
     let mut world = World::<Counter>::new();
-    world.keep_snapshots(1);
+    world.keep_snapshots(1, usize::MAX);
     for seed in 0..100 {
         let case = case(|case| {
             case.system = Counter::NAME.to_owned();
