@@ -18,6 +18,10 @@ use crate::palette::Palette;
 use crate::rule::{Rule, time};
 use crate::{Own, Scenario, ScenarioFile, ScenarioType};
 
+mod goal;
+
+pub use goal::read_goal;
+
 /// Why a text is not a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FileError {
@@ -111,7 +115,7 @@ impl Scenario {
         }
         let toward = match &file.toward {
             None => None,
-            Some(goal) => Some(goal.get_ref().parse().map_err(|message| wrong(goal.span().start, message))?),
+            Some(goal) => Some(read_goal(goal.get_ref()).map_err(|message| wrong(goal.span().start, message))?),
         };
         let script = match &file.script {
             None => None,

@@ -26,7 +26,7 @@ mod variant;
 pub use choice::Choice;
 pub use draw::Draw;
 pub use entry::{Entry, add};
-pub use file::{FileError, PHASE_MAX};
+pub use file::{FileError, PHASE_MAX, read_goal};
 pub use palette::Palette;
 pub use script::Setup;
 pub use targets::{FuzzTarget, TARGETS};

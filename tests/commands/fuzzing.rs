@@ -264,4 +264,17 @@ fn a_run_that_meets_the_goal_is_saved() {
     assert!(text.contains("% of the way"), "{text}");
     let output = fuzz("comitted > 5").assert().code(2).get_output().clone();
     assert!(String::from_utf8_lossy(&output.stderr).contains("did you mean `committed`"));
+    let output = fuzz("TwoPrimarys").assert().code(2).get_output().clone();
+    assert!(String::from_utf8_lossy(&output.stderr).contains("did you mean `TwoPrimaries`"));
+}
+
+#[test]
+fn a_goal_names_triggers_and_marks() {
+    let is_met = |goal: &str| {
+        let here = directory();
+        let mut command = vopr(here.path(), "fuzz byzantine_dvc --runs 50 --seed 3 --toward");
+        stdout(command.arg(goal), 0).lines().any(|line| line == format!("met: {goal}"))
+    };
+    assert!(is_met("Sent(DoViewChange) >= 4 and ViewsStarted(1) and LieDelivered(DoViewChange)"));
+    assert!(!is_met("Sent(DoViewChange) >= 4 and Reconfigured(1)"), "the members do not change in these scenarios");
 }

@@ -38,6 +38,7 @@ use regions::{CLUSTERS, EFFECTS, FAULTS, LATE, LIES, LOGS, OUTCOMES, PROPERTIES,
 use steps::Step;
 use words::{DOWN, GROUPS, acting, coarse, fine, groups, phase};
 
+pub(crate) use goal::GoalProgress;
 pub use goal::{Goal, MET};
 pub use regions::{GOAL, MAP_SIZE, REGIONS, Region, STEPS, WAYPOINT_SLOTS, WAYPOINTS_MAX, slot_of_waypoint, waypoint};
 pub use waypoints::{WAYPOINTS, Waypoint};
@@ -111,7 +112,7 @@ pub struct Coverage {
     /// Whether observations are counted, which takes 6 % of the time of a run.
     pub(crate) counted: bool,
     /// What the search tries to reach.
-    pub(crate) goal: Option<Goal>,
+    pub(crate) goal: Option<Box<GoalProgress>>,
     reached: Vec<u32>,
     /// When and where each of them was reached.
     moments: Vec<Moment>,
@@ -205,6 +206,23 @@ impl Coverage {
         self.cause_next = 0;
         self.furthest = [0; WAYPOINTS.len()];
         self.crashes_in_a_row = [0; REPLICAS_MAX];
+        self.goal.iter_mut().for_each(|goal| goal.reset());
+    }
+
+    /// Counts one observation toward the goal, if there is one. `cluster_view` has not applied it yet.
+    #[inline]
+    pub(crate) fn observe_for_goal(&mut self, seen: &Seen, cluster_view: &ClusterView) {
+        if let Some(goal) = &mut self.goal {
+            goal.observe(seen, cluster_view);
+            (self.now.at, self.now.replica) = (seen.at, seen.who.replica());
+            self.mark_goal();
+        }
+    }
+
+    fn mark_goal(&mut self) {
+        if let Some(goal) = &self.goal {
+            self.mark(slot_of_waypoint(GOAL, goal.share(&self.furthest)));
+        }
     }
 
     /// Counts one observation. `cluster_view` has applied it already.
@@ -536,9 +554,7 @@ impl Coverage {
         if value > self.furthest[waypoint as usize] {
             self.furthest[waypoint as usize] = value;
             self.mark(slot_of_waypoint(waypoint as usize, step(value)));
-            if let Some(goal) = &self.goal {
-                self.mark(slot_of_waypoint(GOAL, goal.progress(&self.furthest)));
-            }
+            self.mark_goal();
         }
     }
 

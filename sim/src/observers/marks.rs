@@ -436,13 +436,24 @@ impl Marks {
 
     /// The marks that the run has not shown.
     pub fn missing(&self) -> Vec<Mark> {
-        let seen = |wanted: &Wanted| match wanted.mark {
+        self.wanted.iter().filter(|wanted| !self.is_shown(wanted)).map(|wanted| wanted.mark).collect()
+    }
+
+    /// For each mark, how many observations the run has shown, and how many are needed.
+    pub(super) fn progress(&self) -> impl Iterator<Item = (u64, u64)> {
+        let progress = |wanted: &Wanted| {
+            if self.is_shown(wanted) { (1, 1) } else { (wanted.count.into(), wanted.mark.count().into()) }
+        };
+        self.wanted.iter().map(progress)
+    }
+
+    fn is_shown(&self, wanted: &Wanted) -> bool {
+        match wanted.mark {
             // The world adds it at the end.
             Mark::OrderDecided => true,
             Mark::VirtualSeconds(seconds) => self.at >= u64::from(seconds) * SECOND,
             mark => wanted.seen || mark.count() == 0,
-        };
-        self.wanted.iter().filter(|wanted| !seen(wanted)).map(|wanted| wanted.mark).collect()
+        }
     }
 }
 

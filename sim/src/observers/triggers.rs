@@ -86,6 +86,11 @@ impl Triggers {
 }
 
 impl Trigger {
+    /// Whether it counts this observation, if it waits for any replica.
+    pub(super) fn counts(self, seen: &Seen) -> bool {
+        bit(self) == bit_of(&seen.what) && seen.who.replica().is_some()
+    }
+
     /// The trigger for observations like this one; `None` if there is none.
     pub fn of(what: &Observation) -> Option<Trigger> {
         Trigger::ALL.into_iter().find(|watch| bit(*watch) == bit_of(what))

@@ -327,6 +327,7 @@ impl<S: System> Core<S> {
             self.broken(*violation);
         }
         self.marks.observe(seen, &self.cluster_view);
+        self.coverage.observe_for_goal(seen, &self.cluster_view);
         self.cluster_view.apply(seen);
         self.coverage.observe(seen, &self.cluster_view);
         if let Some(nearness) = self.checkers.nearness.take() {

@@ -37,7 +37,7 @@ use crate::base::time::{MILLISECOND, Time};
 use crate::config::spec::Config;
 use crate::invariants::process::{no_panic, resource_limits};
 use crate::invariants::{Checkers, Violation};
-use crate::observers::coverage::{Coverage, Goal};
+use crate::observers::coverage::{Coverage, Goal, GoalProgress};
 use crate::observers::mark::Mark;
 use crate::observers::outcomes::Outcomes;
 use crate::observers::trace::Trace;
@@ -141,7 +141,7 @@ impl<S: System> World<S> {
 
     /// The next runs count how close they come to this goal. Nothing else changes.
     pub fn search_toward(&mut self, goal: Goal) {
-        self.core.coverage.goal = Some(goal);
+        self.core.coverage.goal = Some(Box::new(GoalProgress::new(goal)));
     }
 
     /// The next runs call this function before the event with this number, from 1: it can stop the process in a debugger. Nothing

@@ -9,6 +9,7 @@
 
 use crate::base::ids::ReplicaId;
 use crate::faults::liars;
+use crate::observers::marks::Marks;
 use crate::protocol::lie::{How, LieClass};
 use crate::protocol::observation::{DropReason, MessageKind, Observation, Who};
 use crate::world::core::Core;
@@ -86,9 +87,14 @@ impl<S: System> Core<S> {
         }
         for _ in 0..copies {
             let number = self.transmit(from, to, kind, instead.clone());
-            self.marks.lie_sent(number, kind, &told);
+            self.all_marks().for_each(|marks| marks.lie_sent(number, kind, &told));
         }
         self.told = told;
+    }
+
+    /// The marks of the case, and those of the goal. No observation tells them which message carries which lie.
+    fn all_marks(&mut self) -> impl Iterator<Item = &mut Marks> {
+        std::iter::once(&mut self.marks).chain(self.coverage.goal.as_mut().map(|goal| &mut goal.marks))
     }
 
     /// Sends a message over the network. Returns its number.
@@ -199,7 +205,8 @@ impl<S: System> Core<S> {
         } else if node.up {
             let kind = S::kind(&message);
             if self.liars.has(from) && !self.liars.has(to) {
-                self.marks.lie_delivered(number, self.event, kind);
+                let event = self.event;
+                self.all_marks().for_each(|marks| marks.lie_delivered(number, event, kind));
             }
             self.observe(Who::Replica(to), Observation::Delivered { from, kind });
             self.coverage.arrives(from, to, number, kind, &self.cluster_view);

@@ -56,8 +56,8 @@ pub(crate) struct Arguments {
     /// End at the first finding under one of these invariants (separated by commas)
     #[arg(long, value_name = "INVARIANTS", value_delimiter = ',', value_parser = clap::builder::PossibleValuesParser::new(sim::invariants::NAMES))]
     stop_on: Vec<String>,
-    /// Search toward a run that reaches this, such as `crashes >= 9 and repairs > 0`; `vopr stats --coverage` lists
-    /// what can be named
+    /// Search toward a run that reaches this, such as `crashes >= 9 and CrashedWhile(ViewChange)`: waypoints (`vopr stats
+    /// --coverage` lists them), and the triggers and marks of scenario files
     #[arg(long, value_name = "GOAL")]
     toward: Option<String>,
     /// Do not minimize what was found
@@ -107,7 +107,7 @@ pub(crate) fn parse_duration(text: &str) -> Result<Duration, String> {
 }
 
 fn parse_goal(text: &str) -> Result<Goal, Error> {
-    text.parse().map_err(|message: String| Error::usage(format!("--toward: {}", targets::with_nearest(&message))))
+    scenarios::read_goal(text).map_err(|message| Error::usage(format!("--toward: {}", targets::with_nearest(&message))))
 }
 
 /// Runs the command.

@@ -25,7 +25,7 @@ pub(crate) struct Arguments {
     #[arg(long)]
     ignore: Vec<String>,
     /// What the search tries to reach
-    #[arg(long)]
+    #[arg(long, value_parser = scenarios::read_goal)]
     toward: Option<Goal>,
     /// Where findings go
     #[arg(long)]
