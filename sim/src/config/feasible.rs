@@ -119,7 +119,7 @@ impl Config {
     }
 
     /// The most entries that the log gets.
-    fn entries_max(&self) -> u32 {
+    pub fn entries_max(&self) -> u32 {
         let Workload { clients, requests, .. } = self.workload;
         let sessions = self.cluster.sessions_max;
         // A client registers again after a crash.

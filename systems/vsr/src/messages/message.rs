@@ -4,7 +4,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use sim::{EntryHash, MessageKind, ReplicaId, Request, Time};
+use sim::{Config, EntryHash, MessageKind, ReplicaId, Request, Time};
 
 use crate::log::entry::Entry;
 use crate::log::signature::{Signature, hash};
@@ -13,6 +13,19 @@ use crate::messages::disks::Disks;
 
 /// A replica rejects messages larger than this: 16 MiB.
 pub const MESSAGE_BYTES_MAX: u64 = 16 << 20;
+/// What an entry adds to a message besides its payload, at most. It leaves room for the other fields of a long message.
+const ENTRY_BYTES_MAX: u64 = 256;
+
+/// Why no view change might be possible with this configuration, if so. A DoViewChange and a StartView carry a whole log. Where
+/// replicas may lie, a StartView also carries the DoViewChanges.
+pub fn too_large(config: &Config) -> Option<&'static str> {
+    let cluster = &config.cluster;
+    let logs = 1 + if cluster.byzantine > 0 { u64::from(cluster.replicas) } else { 0 };
+    let entries = logs * u64::from(config.entries_max().min(cluster.log_slots));
+    (entries * (ENTRY_BYTES_MAX + u64::from(config.workload.request_bytes)) > MESSAGE_BYTES_MAX).then_some(
+        "the logs in a message of a view change could exceed 16 MiB; choose fewer or smaller requests, or checkpoints and fewer log_slots",
+    )
+}
 
 /// A message with its claimed sender and that sender's signature.
 #[derive(Clone, Debug)]

@@ -32,7 +32,7 @@ use crate::log::Log;
 use crate::log::configuration;
 use crate::log::entry::Entry;
 use crate::log::signature::{Keyring, Signature};
-use crate::messages::message::{Body, Certificate, CommitClaim, MESSAGE_BYTES_MAX, Message, Vote};
+use crate::messages::message::{Body, Certificate, CommitClaim, MESSAGE_BYTES_MAX, Message, Vote, too_large};
 use crate::messages::{byzantine, wire};
 use crate::parts::{ClientTable, Own, Parts, Turn};
 use crate::replica::clock_synchronization::CLOCK_TIMER;
@@ -416,7 +416,7 @@ impl<P: Parts> System for Vsr<P> {
     const FAULTS: &'static [Fault] = &[Fault::Wipe];
 
     fn not_applicable(case: &Case) -> Option<&'static str> {
-        P::not_applicable(case)
+        P::not_applicable(case).or_else(|| too_large(&case.config))
     }
 
     fn shows(mark: Mark) -> Option<Mark> {
