@@ -126,6 +126,9 @@ fn no_other_damage_undoes_an_unsynced_write() {
         disk.write(0, &[2; 16]);
         disk.crash(|_| Fate::Kept);
         assert_eq!(disk.cut_off(0, 0, 0), Err(NothingWritten));
+        let mut found = read(&disk, 0..16);
+        disk.misread(0, 1, &(0..16), &mut found, |_| true, |_, _| ());
+        assert_eq!(found, [if result.is_ok() { other } else { 2 }; 16], "a read that returns the other record");
         assert_eq!(disk.misdirect(0, 1, 1), result);
     }
 }

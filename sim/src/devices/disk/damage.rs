@@ -94,9 +94,9 @@ impl Disk {
     }
 
     /// Replaces the content of some records in the result of a read of `range`, where `chance` returns true. The new
-    /// content is the record's own from before its last write (`away` 0; only if that write was synced), or that of the
-    /// record `away` before it in the order of last writes. Reports each record that differs now. Content that is only
-    /// in the cache is never replaced.
+    /// content is the record's own from before its last write (`away` 0), or that of the record `away` before it in the order
+    /// of last writes. Reports each record that differs now. Content that is only in the cache is never replaced, and no record
+    /// reads as if a crash had lost its last write, if that was not synced.
     pub fn misread(
         &self,
         zone: usize,
@@ -120,15 +120,13 @@ impl Disk {
             if !records.links[record as usize].written || self.cache.pending().iter().any(cached) || !chance(record) {
                 continue;
             }
-            let Links { synced, before, .. } = records.links[record as usize];
-            let answer = match before {
-                _ if away == 0 && !synced => continue,
+            let answer = match records.links[record as usize].before {
                 _ if away > 0 => self.content(zone, records.older_than(record, u32::from(away) % records.written)),
                 NONE => vec![0; records.record],
                 start => records.before[start as usize..start as usize + records.record].to_vec(),
             };
             let found = &mut found[(place.start - range.start) as usize..(place.end - range.start) as usize];
-            if *found != answer[..] {
+            if *found != answer[..] && !self.undoes_unsynced(zone, record, &answer) {
                 found.copy_from_slice(&answer);
                 tell(zone, record);
             }
