@@ -191,12 +191,12 @@ impl<S: System> World<S> {
     // A new core takes 20 KiB of the stack, which the function that handles every event must not reserve.
     #[inline(never)]
     pub(crate) fn branch_begins(&mut self, action: u16) {
-        let (branch, bytes) = (usize::from(action), self.core.bytes());
+        let branch = usize::from(action);
         if let Some(case) = self.snapshots.case.clone()
             && !case.actions[branch + 1..].iter().any(|action| matches!(action.what, ActionKind::Branch { .. }))
             && self.core.violation.is_none()
             && self.twin.is_none()
-            && bytes <= self.snapshots.bytes_max
+            && let Some(bytes) = Some(self.core.bytes()).filter(|bytes| *bytes <= self.snapshots.bytes_max)
         {
             let oldest = self.snapshots.make_room(bytes);
             let (core, mut replicas, mut left) =
