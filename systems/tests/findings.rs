@@ -131,12 +131,20 @@ fn the_runs_of_an_earlier_version_of_openraft_pass() {
     }
 }
 
+/// A planted bug that no run shows may do no harm at all. Those with a scenario are caught in the tests of their crate.
 #[test]
-fn the_needles_of_the_textbook_are_shown_and_pass_without_the_bug() {
-    let mut needles = files_in(Path::new("../../corpus/needles"));
-    needles.retain(|(_, kmb)| kmb.case.system == TextbookRaft::NAME);
-    assert!(!needles.is_empty());
-    for (name, kmb) in needles {
+fn bugs_of_the_textbook_without_a_scenario_are_shown_by_runs_that_pass_without_them() {
+    let mut runs = files_in(Path::new("../../corpus/needles"));
+    runs.retain(|(_, kmb)| kmb.case.system == TextbookRaft::NAME);
+    runs.extend(files_in(Path::new("histories")));
+    for bug in TextbookRaft::BUGS.iter().filter(|bug| bug.scenarios.is_empty()) {
+        let shows = |kmb: &Kmb| {
+            let expected = kmb.expected.as_ref().expect("a violation");
+            kmb.case.bugs == [bug.name] && bug.caught_by.iter().any(|name| *name == expected.invariant)
+        };
+        assert!(runs.iter().any(|(_, kmb)| shows(kmb)), "{} has neither a scenario nor a run", bug.name);
+    }
+    for (name, kmb) in runs {
         let expected = kmb.expected.as_ref().expect("a violation");
         let mut world = World::<TextbookRaft>::new();
         let shown = world.run(&kmb.case, false).verdict;

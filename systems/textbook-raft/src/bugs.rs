@@ -96,11 +96,11 @@ histories! {
     CommitPastChecked "commit-past-checked":
         "a follower commits what its leader has committed, also behind the entries that the leader has compared",
         caught by ["vsr_agreement", "vsr_prefix_property", "vsr_view_change_safety", "commit_quorum", "log_consistency"],
-        from "thesis, figure 3.1; etcd-io/raft pull request 139" in [];
+        from "thesis, figure 3.1; etcd-io/raft pull request 139" in ["crash_during_view_change"];
     HeartbeatVouchesForLog "heartbeat-vouches-for-log":
-        "a follower answers a heartbeat with the end of its log, and the leader takes all of it for its own entries",
+        "a follower whose log differs answers a heartbeat with the end of it, and the leader takes all for its own entries",
         caught by ["vsr_agreement", "vsr_view_change_safety", "commit_quorum", "liveness", "keeping_up", "resource_limits"],
-        from "Apache Ratis issue 2605" in [];
+        from "Apache Ratis issue 2605" in ["client_session_view_change_lockout"];
     LateAcknowledgementCounts "late-acknowledgement-counts":
         "a leader counts what was acknowledged to it in an earlier term",
         caught by ["vsr_agreement", "vsr_view_change_safety", "commit_quorum", "liveness", "keeping_up", "resource_limits"],

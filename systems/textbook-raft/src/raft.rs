@@ -445,8 +445,15 @@ impl Raft {
     }
 
     fn append(&mut self, from: ReplicaId, (before, term): (u64, u64), entries: &[Entry], commit: u64, round: u64) {
+        if self.settings.bugs.on(History::CommitPastChecked) {
+            self.commit = self.commit.max(commit.min(self.log.last()));
+        }
         let known = self.log.snapshot.index;
         if before > self.log.last() || before >= known && self.log.term(before) != Some(term) {
+            if entries.is_empty() && before <= self.log.last() && self.settings.bugs.on(History::HeartbeatVouchesForLog)
+            {
+                return self.send(from, Body::Appended { index: self.log.last(), rejected: false, round });
+            }
             // The leader goes on from the last entry that both may have.
             let index = self.log.last().min(before - 1);
             return self.send(from, Body::Appended { index, rejected: true, round });
@@ -463,11 +470,7 @@ impl Raft {
         if self.settings.bugs.on(History::OldAppendTruncates) {
             self.truncate(index.max(self.commit));
         }
-        let checked = if self.settings.bugs.on(History::CommitPastChecked) { self.log.last() } else { index };
-        self.commit = self.commit.max(commit.min(checked));
-        if entries.is_empty() && self.settings.bugs.on(History::HeartbeatVouchesForLog) {
-            index = self.log.last();
-        }
+        self.commit = self.commit.max(commit.min(index));
         self.send(from, Body::Appended { index, rejected: false, round });
     }
 

@@ -33,13 +33,13 @@ fn no_invariant_is_broken() {
     assert!(applicable >= 20, "only {applicable} scenarios apply");
 }
 
-/// Those without a scenario are for a guided search.
+/// Those without a scenario have a run, which `systems/tests/findings.rs` replays.
 #[test]
 fn bugs_are_caught_in_their_scenarios() {
     let mut world = World::<TextbookRaft>::new();
     let bugs = TextbookRaft::BUGS.iter().filter(|bug| bug.target == "combined" && !bug.scenarios.is_empty());
     let histories: Vec<_> = bugs.filter(|bug| host::BUGS.iter().all(|known| known.name != bug.name)).collect();
-    assert_eq!(histories.len(), 16);
+    assert_eq!(histories.len(), 18);
     for bug in histories {
         for name in bug.scenarios {
             let scenario =
