@@ -1,6 +1,9 @@
 //! The runs in docs/findings of the bugs in raft, raftbare, openraft and omnipaxos: each still breaks its rule, and a version without the
 //! bug passes the same plan. (Versions that need a workspace of their own are tested there. `.ci/run` replays the runs
 //! of kimberlite.)
+//!
+//! `histories/` has a run for each planted bug of textbook-raft that has no scenario and is no needle. `passes/` has runs that
+//! showed a mistake of an adapter.
 
 use std::path::Path;
 
