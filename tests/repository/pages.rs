@@ -14,13 +14,13 @@ fn page(path: &str) -> String {
 #[test]
 fn the_numbers_of_scenarios_and_invariants_are_right() {
     let (scenarios, invariants) = (ScenarioType::ALL.len(), sim::invariants::NAMES.len());
-    let readme = page("README.md");
-    for text in [format!("{invariants} invariants in {scenarios} scenarios"), format!("**{scenarios} scenarios**")] {
-        assert!(readme.contains(&text), "README.md has no \"{text}\"");
-    }
-    let architecture = page("ARCHITECTURE.md");
-    for text in [format!("| {invariants} invariants,"), format!("the {scenarios} baselines")] {
-        assert!(architecture.contains(&text), "ARCHITECTURE.md has no \"{text}\"");
+    for (path, text) in [
+        ("README.md", format!("{invariants} invariants in {scenarios} scenarios")),
+        ("docs/phases/README.md", format!("**{scenarios} scenarios**")),
+        ("ARCHITECTURE.md", format!("| {invariants} invariants,")),
+        ("ARCHITECTURE.md", format!("the {scenarios} baselines")),
+    ] {
+        assert!(page(path).contains(&text), "{path} has no \"{text}\"");
     }
 }
 
@@ -38,13 +38,13 @@ fn every_scenario_is_on_the_page_of_its_phase() {
 }
 
 #[test]
-fn every_command_has_a_line_in_the_readme() {
+fn every_command_has_a_line_on_the_page_of_commands() {
     let here = directory();
     let help = stdout(&mut vopr(here.path(), "--help"), 0);
     let commands = help.split_once("Commands:").and_then(|(_, rest)| rest.split_once("\n\n")).expect("a list").0;
-    let readme = page("README.md");
+    let lines = page("docs/commands.md");
     for name in commands.lines().filter_map(|line| line.split_whitespace().next()).filter(|name| *name != "help") {
-        assert!(readme.contains(&format!("\n| `vopr {name}")), "README.md has no line for `vopr {name}`");
+        assert!(lines.contains(&format!("\n| `vopr {name}")), "docs/commands.md has no line for `vopr {name}`");
     }
 }
 
