@@ -72,3 +72,15 @@ fn the_search_in_the_readme_finds_what_is_printed_there() {
     let output = stdout(&mut vopr(here.path(), &format!("fuzz {arguments} --no-minimize")), 1);
     assert!(output.contains(finding), "{output}");
 }
+
+/// `UPDATE_EXPECT=1 cargo test picture_in_the_readme` draws it anew.
+#[test]
+fn the_picture_in_the_readme_is_what_timeline_draws() {
+    let picture = "docs/images/crash-loop-wipes-disk.svg";
+    assert!(page("README.md").contains(picture), "README.md does not show {picture}");
+    let here = directory();
+    let example = root().join("docs/examples/crash-loop-wipes-disk.kmb");
+    vopr(here.path(), "timeline --output drawn.svg").arg(example).assert().code(0);
+    let drawn = fs::read_to_string(here.path().join("drawn.svg")).expect("a drawing");
+    expect_test::expect_file![root().join(picture)].assert_eq(&drawn);
+}
