@@ -34,6 +34,7 @@ pub use protocol::custom::{Custom, CustomKind};
 pub use protocol::kinds;
 pub use protocol::lie::{Field, How, Liar, Lie, LieClass};
 pub use protocol::observation::{EntryHash, MessageKind, Observation, RejectReason, Seen, Status, Who};
+pub use protocol::step::{Handling, Step};
 pub use runner::{Runner, runner};
 pub use world::World;
 pub use world::branch::{Branch, Onward};

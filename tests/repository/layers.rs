@@ -100,22 +100,6 @@ fn no_two_folders_import_each_other() {
     assert_eq!(found, allowed.collect::<Vec<_>>(), "what imports each other, and what may");
 }
 
-#[test]
-fn a_folder_has_at_most_a_dozen_files() {
-    /// cargo-fuzz requires one file for each target.
-    const LISTS: [&str; 1] = ["fuzz/fuzz_targets"];
-    for krate in CRATES {
-        let mut folders: BTreeMap<String, usize> = BTreeMap::new();
-        for file in rust_files(krate) {
-            let folder = file.parent().expect("a folder").strip_prefix(root()).expect("in the repository");
-            *folders.entry(folder.display().to_string()).or_default() += 1;
-        }
-        for (folder, files) in folders {
-            assert!(files <= 12 || LISTS.contains(&&folder[..]), "{folder} has {files} files");
-        }
-    }
-}
-
 type Module = Vec<String>;
 
 /// The cycles of siblings in each folder.

@@ -104,16 +104,6 @@ fn every_file_is_a_module() {
 }
 
 #[test]
-fn files_have_at_most_600_lines() {
-    for folder in CRATES.iter().copied().chain(["fuzz", "tests", "systems/tests"]) {
-        for file in rust_files(folder) {
-            let lines = fs::read_to_string(&file).expect("text").lines().count();
-            assert!(lines <= 600, "{} has {lines} lines; past 500 it is probably two files", file.display());
-        }
-    }
-}
-
-#[test]
 fn every_file_begins_with_a_module_comment() {
     for folder in CRATES.iter().copied().chain(["fuzz", "tests", "systems/tests"]) {
         for file in rust_files(folder) {

@@ -8,6 +8,7 @@ use clap::{Args, ValueEnum};
 use engine::base::error::Error;
 use engine::base::{files, terminal};
 use engine::cases::ignored;
+use engine::cases::limits::IGNORED_MAX;
 use engine::cases::systems::{SystemEntry, default_system};
 use engine::search::targets;
 use scenarios::Scenario;
@@ -144,7 +145,7 @@ pub(crate) struct IgnoreArguments {
     /// Go on after a known violation, and count it: an invariant, or one rule of it as "invariant: rule" (repeatable)
     #[arg(long, value_name = "RULE")]
     ignore: Vec<String>,
-    /// The same for each rule in a TOML file, which has a reason for each and a day on which it expires; docs/ignoring.md
+    /// The same for each rule in a TOML file, which has a reason for each and a day on which it expires; docs/known.md
     #[arg(long, value_name = "FILE")]
     ignore_file: Vec<PathBuf>,
 }
@@ -159,6 +160,10 @@ impl IgnoreArguments {
         }
         all.sort();
         all.dedup();
+        // No failure file could hold more.
+        if all.len() > IGNORED_MAX {
+            return Err(Error::usage(format!("{} violations to ignore; at most {IGNORED_MAX} are allowed", all.len())));
+        }
         Ok(all)
     }
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use crate::arguments::{Common, stop_at_interrupt};
-use crate::commands::{failure, new, overview, search};
+use crate::commands::{failure, known, new, overview, search};
 use engine::base::error::Error;
 use engine::base::{exit, files, terminal, text};
 use engine::cases::subprocess::exit_code_here;
@@ -36,6 +36,8 @@ enum Command {
     Run(search::run::Arguments),
     /// Explore a fuzz target, guided by coverage of protocol states
     Fuzz(search::fuzz::Arguments),
+    /// Compare this build with the one before a change: regressions, fixes, and older bugs
+    Regress(search::regress::Arguments),
     /// Run a failure file again and check that the result is the same
     Repro(failure::repro::Arguments),
     /// Print the content of a failure file
@@ -55,6 +57,9 @@ enum Command {
     /// Convert, merge, minimize and count the inputs of a fuzz target
     #[command(subcommand)]
     Corpus(search::corpus::Command),
+    /// Keep a list of known causes, at which a run ends without being a failure
+    #[command(subcommand)]
+    Known(known::Command),
     /// Test which scenario finds which planted bug
     Matrix(search::matrix::Arguments),
     /// Measure whether guided search finds bugs faster than random search
@@ -97,6 +102,9 @@ enum Command {
     /// One process of `vopr run`
     #[command(hide = true)]
     WorkerExplore,
+    /// Runs the cases of `vopr regress` and `vopr known`
+    #[command(hide = true)]
+    WorkerJudge,
     /// One process of `vopr fuzz`
     #[command(hide = true)]
     WorkerFuzz(search::fuzz_worker::Arguments),
@@ -174,6 +182,7 @@ fn run(arguments: Arguments) -> Result<u8, Error> {
     match arguments.command {
         Command::Run(arguments) => search::run::run(common, arguments),
         Command::Fuzz(arguments) => search::fuzz::run(common, arguments),
+        Command::Regress(arguments) => search::regress::run(common, &arguments),
         Command::Repro(arguments) => failure::repro::run(common, &arguments),
         Command::Show(arguments) => failure::show::run(common, &arguments),
         Command::Timeline(arguments) => failure::timeline::run(common, &arguments),
@@ -183,6 +192,7 @@ fn run(arguments: Arguments) -> Result<u8, Error> {
         Command::Explain(arguments) => failure::explain::run(common, &arguments),
         Command::Export(arguments) => failure::export::run(common, &arguments),
         Command::Corpus(command) => search::corpus::run(common, &command),
+        Command::Known(command) => known::run(common, &command),
         Command::Matrix(arguments) => search::matrix::run(common, &arguments),
         Command::Bench(arguments) => search::bench::run(common, arguments),
         Command::Stats(arguments) => overview::stats::run(common, &arguments),
@@ -210,6 +220,7 @@ fn run(arguments: Arguments) -> Result<u8, Error> {
         #[cfg(feature = "tui")]
         Command::WorkerTui => overview::tui::steps(),
         Command::WorkerExplore => explore_process::work(&stop_at_interrupt()?),
+        Command::WorkerJudge => engine::cases::judge::serve(),
         Command::WorkerFuzz(arguments) => search::fuzz_worker::run(arguments),
         Command::WorkerBench(arguments) => search::bench_trial::run(arguments),
     }

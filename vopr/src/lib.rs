@@ -15,6 +15,6 @@ mod tui;
 
 pub use cli::{main, main_with};
 pub use engine::cases::systems;
-pub use engine::search::check::{check, check_bugs, check_ignoring};
+pub use engine::search::check::{check, check_bugs, check_ignoring, check_known};
 /// The built-in scenarios, and what a program needs to [add](scenarios::add) its own.
 pub use scenarios;

@@ -105,6 +105,9 @@ pub struct Progress {
     pub runs: u64,
     /// Those that broke an invariant.
     pub violated: u64,
+    /// Those that ended at a known cause; older logs do not say.
+    #[serde(default)]
+    pub known: u64,
     /// The coverage slots reached.
     #[serde(flatten)]
     pub reached: Reached,

@@ -1,5 +1,4 @@
-//! One finding is reported once: findings that break the same invariant by the same kinds of actions have one cause, as far
-//! as one can tell from outside.
+//! The findings of a campaign by [cause](crate::cases::cause), and the kinds of actions that lead to one.
 
 use std::collections::BTreeSet;
 
@@ -33,15 +32,12 @@ pub fn add_shapes(findings: &mut [Finding]) {
     }
 }
 
-/// The findings by what they have in common: invariant and shape; where there is no shape, invariant and rule.
+/// The findings by their causes.
 pub fn groups(findings: &[Finding]) -> Vec<Group> {
     let mut groups: Vec<Group> = Vec::new();
-    let key = |finding: &Finding| {
-        let common = finding.shape.clone().unwrap_or_else(|| finding.rule.rule.clone());
-        (finding.rule.invariant.clone(), common)
-    };
     for (number, finding) in findings.iter().enumerate() {
-        match groups.iter_mut().find(|group| key(&findings[group[0]]) == key(finding)) {
+        let cause = finding.cause();
+        match groups.iter_mut().find(|group| findings[group[0]].cause() == cause) {
             Some(group) => group.push(number),
             None => groups.push(vec![number]),
         }
@@ -58,7 +54,7 @@ mod tests {
     use super::*;
     use crate::cases::violation::BrokenRule;
 
-    fn finding(invariant: &str, rule: &str, shape: Option<&str>) -> Finding {
+    fn finding(invariant: &str, rule: &str, step: Option<&str>, shape: &str) -> Finding {
         Finding {
             file: "failure.kmb".into(),
             name: String::new(),
@@ -68,20 +64,20 @@ mod tests {
             reproduced: true,
             runs: 1,
             minimized: None,
-            shape: shape.map(str::to_string),
+            step: step.map(str::to_string),
+            shape: Some(shape.to_string()),
         }
     }
 
     #[test]
-    fn what_breaks_the_same_invariant_in_the_same_way_is_one_finding() {
+    fn what_breaks_the_same_rule_at_the_same_step_is_one_finding() {
         let findings = [
-            finding("liveness", "not normal", Some("Crash")),
-            finding("liveness", "not answered", Some("Crash")),
-            finding("liveness", "not answered", Some("Cut")),
-            finding("durability", "lost", Some("Crash")),
+            finding("liveness", "not normal", None, "Crash"),
+            finding("liveness", "not answered", None, "Crash"),
+            finding("liveness", "not answered", None, "Cut"),
+            finding("durability", "lost", Some("a start"), "Crash"),
+            finding("durability", "lost", Some("a timer while normal"), "Crash"),
         ];
-        assert_eq!(groups(&findings), [vec![0, 1], vec![2], vec![3]]);
-        let rules = findings.map(|finding| Finding { shape: None, ..finding });
-        assert_eq!(groups(&rules), [vec![0], vec![1, 2], vec![3]], "by their rules where nothing else is known");
+        assert_eq!(groups(&findings), [vec![0], vec![1, 2], vec![3], vec![4]]);
     }
 }

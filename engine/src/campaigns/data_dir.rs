@@ -11,9 +11,9 @@ use crate::campaigns::campaign_log;
 use crate::campaigns::campaign_log::{Line, Progress, Record, Started};
 use crate::campaigns::causes::shape;
 use crate::campaigns::counts::{self, Counts};
-use crate::cases::description;
 use crate::cases::kmb::{Kmb, Origin, ReadError};
 use crate::cases::violation::Violation;
+use crate::cases::{cause, description};
 
 /// Files after these are not looked at.
 pub const FILES_MAX: usize = 10_000;
@@ -70,15 +70,24 @@ impl Failure {
     }
 }
 
-/// Failures with one cause, as far as one can tell: they break one invariant by the same kinds of actions.
+/// Failures with one [cause](cause::Cause).
 #[derive(Clone, Debug)]
 pub struct Cause {
     /// The invariant; "died" where vopr itself did.
     pub invariant: String,
-    /// The kinds of actions.
+    /// The cause; `None` where vopr itself died.
+    pub identity: Option<cause::Cause>,
+    /// The kinds of actions of the smallest failure.
     pub shape: String,
     /// The failures, as numbers of [`Data::failures`].
     pub failures: Vec<usize>,
+}
+
+impl Cause {
+    /// The rule and the step.
+    pub fn words(&self) -> String {
+        self.identity.as_ref().map_or("the process died at it".to_string(), cause::Cause::words)
+    }
 }
 
 /// The sums over some targets.
@@ -201,17 +210,18 @@ impl Data {
 
     /// The failures by cause, those with the most files first.
     pub fn causes(&self) -> Vec<Cause> {
-        let mut causes: Vec<Cause> = Vec::new();
+        let mut groups: BTreeMap<_, Vec<usize>> = BTreeMap::new();
         for (number, failure) in self.failures.iter().enumerate() {
-            let kmb = failure.smallest();
-            let invariant = kmb.expected.as_ref().map_or("died", |expected| &expected.invariant).to_string();
-            let shape = shape(&kmb.case.actions);
-            match causes.iter_mut().find(|cause| cause.invariant == invariant && cause.shape == shape) {
-                Some(cause) => cause.failures.push(number),
-                None => causes.push(Cause { invariant, shape, failures: vec![number] }),
-            }
+            groups.entry(failure.kmb.cause()).or_default().push(number);
         }
-        causes.sort_by_key(|cause| std::cmp::Reverse(cause.failures.len()));
+        let cause = |(identity, failures): (Option<cause::Cause>, Vec<usize>)| {
+            let plans = failures.iter().map(|number| &self.failures[*number].smallest().case.actions[..]);
+            let shape = shape(plans.min_by_key(|actions| actions.len()).unwrap_or_default());
+            let invariant = identity.as_ref().map_or("died", |cause| &cause.invariant).to_string();
+            Cause { invariant, identity, shape, failures }
+        };
+        let mut causes: Vec<Cause> = groups.into_iter().map(cause).collect();
+        causes.sort_by_key(|cause| (std::cmp::Reverse(cause.failures.len()), cause.failures[0]));
         causes
     }
 

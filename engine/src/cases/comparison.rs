@@ -27,8 +27,12 @@ impl Comparison {
         match (&kmb.expected, &outcome.verdict) {
             (None, Verdict::Violated(_)) => Comparison::New,
             (None, _) => Comparison::StillNone,
-            (Some(expected), Verdict::Violated(violation)) if expected.matches(violation) => {
-                if kmb.digest == Some(outcome.digest) { Comparison::Same } else { Comparison::OtherTrace }
+            (Some(_), _) if kmb.is_reproduced_by(outcome) => {
+                if kmb.digest == Some(outcome.digest) {
+                    Comparison::Same
+                } else {
+                    Comparison::OtherTrace
+                }
             }
             (Some(_), Verdict::Violated(_)) => Comparison::OtherViolation,
             (Some(_), _) => Comparison::NoViolation,

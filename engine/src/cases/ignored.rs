@@ -5,6 +5,7 @@ use std::path::Path;
 
 use chrono::Datelike;
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use toml::value::{Date, Datetime};
 
 use crate::base::error::{Error, suggestion};
@@ -42,39 +43,57 @@ pub fn check(system: &SystemEntry, entry: &str) -> Result<(), Error> {
     }
     let next = format!("{} lists them", format::command("stats --invariants"));
     let next = suggestion(invariant, system.invariants(), &next);
-    Err(Error::usage(format!("there is no invariant `{}` to ignore; {next}", format::printable(invariant))))
+    Err(Error::usage(format!("there is no invariant `{}`; {next}", format::printable(invariant))))
 }
 
 /// Reads the entries of a file.
 pub fn read(system: &SystemEntry, path: &Path) -> Result<Vec<String>, Error> {
     let text = files::read_toml(path, "a list of known violations")?;
-    let today = chrono::Utc::now();
-    let today = Date { year: today.year() as u16, month: today.month() as u8, day: today.day() as u8 };
-    parse(system, &text, today).map_err(|message| Error::usage(format!("{}: {message}", format::path(path))))
+    parse(system, &text, today()).map_err(|message| Error::usage(format!("{}: {message}", format::path(path))))
 }
 
 fn parse(system: &SystemEntry, text: &str, today: Date) -> Result<Vec<String>, String> {
-    let file: File = toml::from_str(text).map_err(|error| {
-        let line = error.span().map_or(1, |span| text[..span.start.min(text.len())].matches('\n').count() + 1);
+    let checked = |Entry { rule, reason, expires }| check_entry(system, &rule, &reason, expires, today).map(|()| rule);
+    from_toml::<File>(text)?.ignore.into_iter().map(checked).collect()
+}
+
+/// The day in UTC.
+pub fn today() -> Date {
+    let today = chrono::Utc::now();
+    Date { year: today.year() as u16, month: today.month() as u8, day: today.day() as u8 }
+}
+
+/// The number of the line that has the byte at `offset`.
+pub(super) fn line_of(text: &str, offset: usize) -> usize {
+    text.bytes().take(offset).filter(|byte| *byte == b'\n').count() + 1
+}
+
+pub(super) fn from_toml<T: DeserializeOwned>(text: &str) -> Result<T, String> {
+    toml::from_str(text).map_err(|error| {
+        let line = line_of(text, error.span().map_or(0, |span| span.start));
         format!("line {line}: {}", format::printable(&error.message().replace('\n', " ")))
-    })?;
-    let mut rules = Vec::new();
-    for Entry { rule, reason, expires } in file.ignore {
-        check(system, &rule).map_err(|error| error.to_string())?;
-        if reason.trim().is_empty() {
-            return Err(format!("`{rule}` has no reason"));
-        }
-        let expires =
-            expires.map(|at| at.date.ok_or(format!("`{rule}` expires at a time without a day"))).transpose()?;
-        if let Some(day) = expires.filter(|day| *day <= today) {
-            return Err(format!(
-                "`{rule}` expired on {day} ({}); fix it, or set a later day",
-                format::printable(&reason)
-            ));
-        }
-        rules.push(rule);
+    })
+}
+
+/// Checks what an ignored violation and a known cause have in common.
+pub(super) fn check_entry(
+    system: &SystemEntry,
+    rule: &str,
+    reason: &str,
+    expires: Option<Datetime>,
+    today: Date,
+) -> Result<(), String> {
+    check(system, rule).map_err(|error| error.to_string())?;
+    if reason.trim().is_empty() {
+        return Err(format!("`{rule}` has no reason"));
     }
-    Ok(rules)
+    let expires = expires.map(|at| at.date.ok_or(format!("`{rule}` expires at a time without a day"))).transpose()?;
+    match expires.filter(|day| *day <= today) {
+        Some(day) => {
+            Err(format!("`{rule}` expired on {day} ({}); fix it, or set a later day", format::printable(reason)))
+        }
+        None => Ok(()),
+    }
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 //! Reading one is reading untrusted input: its size is bounded before a byte is read, nothing is allocated on the word of
 //! a length field, and each way to be malformed has its own one-line error.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::fs::File;
 use std::io::Read;
@@ -12,14 +13,16 @@ use serde::{Deserialize, Serialize};
 use sim::{Case, Outcome, Verdict};
 
 use crate::base::files;
+use crate::cases::cause::Cause;
 use crate::cases::limits;
 use crate::cases::violation::Violation;
 
 /// The first bytes of every file.
 pub const MAGIC: [u8; 8] = *b"VOPRKMB\0";
 /// The version of the format.
-pub const FORMAT_VERSION: u16 = 3;
-/// The version of a file whose run ignores no violation: earlier versions of vopr read it, too.
+pub const FORMAT_VERSION: u16 = 4;
+/// A file is written in the lowest version that holds its content, so that earlier versions of vopr read it, too.
+const VERSION_WITHOUT_NOTES: u16 = 3;
 const VERSION_WITHOUT_IGNORED: u16 = 2;
 /// No file is larger than this.
 pub const FILE_BYTES_MAX: usize = 1 << 20;
@@ -49,7 +52,14 @@ pub struct Kmb {
     pub expected: Option<Violation>,
     /// The digest of the trace; `None` likewise.
     pub digest: Option<u64>,
+    /// The [step](Cause::step) that broke the invariant. The file has it among its notes.
+    #[serde(skip)]
+    pub step: Option<String>,
 }
+
+/// The end of a file of version 4: texts by name. A further name needs no new version.
+type Notes = BTreeMap<String, String>;
+const STEP: &str = "step";
 
 /// Where a case came from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -155,7 +165,19 @@ impl Kmb {
             origin,
             expected: violation.map(Violation::from),
             digest: outcome.map(|outcome| outcome.digest),
+            step: outcome.and_then(|outcome| Cause::of(outcome)?.step),
         }
+    }
+
+    /// The cause of the violation that it expects.
+    pub fn cause(&self) -> Option<Cause> {
+        self.expected.as_ref().map(|expected| Cause::new(&expected.invariant, &expected.rule, self.step.clone()))
+    }
+
+    /// Whether a run ended at the cause that the file expects. A file without a step fits any step.
+    pub fn is_reproduced_by(&self, outcome: &Outcome) -> bool {
+        let (Some(expected), Verdict::Violated(violation)) = (&self.expected, &outcome.verdict) else { return false };
+        expected.matches(violation) && (self.step.is_none() || self.step == outcome.step.map(|step| step.to_string()))
     }
 
     /// The case's name in every list: the first twelve digits of its BLAKE3.
@@ -167,9 +189,14 @@ impl Kmb {
     pub fn encode(&self) -> Result<Vec<u8>, KmbError> {
         let malformed = |error: bincode::error::EncodeError| KmbError::Malformed(error.to_string());
         let mut body = bincode::serde::encode_to_vec(self, CODEC).map_err(malformed)?;
+        let notes: Notes = self.step.iter().map(|step| (STEP.to_string(), step.clone())).collect();
         let mut version = VERSION_WITHOUT_IGNORED;
-        if !self.case.ignored.is_empty() {
+        if !self.case.ignored.is_empty() || !notes.is_empty() {
             body.extend(bincode::serde::encode_to_vec(&self.case.ignored, CODEC).map_err(malformed)?);
+            version = VERSION_WITHOUT_NOTES;
+        }
+        if !notes.is_empty() {
+            body.extend(bincode::serde::encode_to_vec(&notes, CODEC).map_err(malformed)?);
             version = FORMAT_VERSION;
         }
         if HEADER_BYTES + body.len() > FILE_BYTES_MAX {
@@ -215,8 +242,8 @@ impl Kmb {
         Ok(kmb)
     }
 
-    /// Reads a body. One of version 3 ends with the violations that the run ignores. Also returns the hash of the case as it
-    /// stands there ([`Kmb::case_bytes`]).
+    /// Reads a body. From version 3 on, the violations that the run ignores follow; from version 4 on, the notes. Also returns
+    /// the hash of the case as it stands there ([`Kmb::case_bytes`]).
     fn read_body(body: &[u8], version: u16) -> Result<(Self, Option<blake3::Hash>), KmbError> {
         let malformed =
             |error: bincode::error::DecodeError| KmbError::Malformed(error.to_string().escape_debug().to_string());
@@ -231,6 +258,12 @@ impl Kmb {
             hasher.update(if kmb.case.ignored.is_empty() { &[] } else { ignored });
             rest = after;
         }
+        if version > VERSION_WITHOUT_NOTES {
+            let (mut notes, length): (Notes, usize) =
+                bincode::serde::decode_from_slice(rest, CODEC).map_err(malformed)?;
+            kmb.step = notes.remove(STEP);
+            rest = &rest[length..];
+        }
         if !rest.is_empty() {
             return Err(KmbError::TrailingBytes(rest.len()));
         }
@@ -240,7 +273,7 @@ impl Kmb {
     /// The case as it stands in the body that this was read from: an older file names fewer settings than would be written
     /// now, and its hash is over what it has. `None` if the rest does not stand there as it would be written.
     fn case_bytes<'a>(&self, body: &'a [u8]) -> Option<&'a [u8]> {
-        let Kmb { vopr_version, system_version, case: _, origin, expected, digest } = self;
+        let Kmb { vopr_version, system_version, case: _, origin, expected, digest, step: _ } = self;
         let before = bincode::serde::encode_to_vec((vopr_version, system_version), CODEC).ok()?;
         let after = bincode::serde::encode_to_vec((origin, expected, digest), CODEC).ok()?;
         body.strip_prefix(before.as_slice())?.strip_suffix(after.as_slice())
@@ -270,7 +303,7 @@ impl Kmb {
                 limits::check_name("invariant", invariant)?;
                 limits::check_sentence("rule", rule)?;
             }
-            Ok(())
+            limits::check_sentence("step", self.step.as_deref().unwrap_or_default())
         };
         check().map_err(KmbError::OutOfBounds)
     }

@@ -16,7 +16,7 @@ const NAME_BYTES_MAX: usize = 64;
 /// No rule of an invariant is longer than this.
 const SENTENCE_BYTES_MAX: usize = 256;
 /// No more known violations are ignored.
-const IGNORED_MAX: usize = 100;
+pub const IGNORED_MAX: usize = 2_000;
 
 /// Whether the case can be run.
 ///

@@ -2,11 +2,14 @@
 //! can be said of one.
 
 pub mod action_changes;
+pub mod cause;
 pub mod comparison;
 pub mod description;
 pub mod fault_classes;
 pub mod ignored;
+pub mod judge;
 pub mod kmb;
+pub mod known;
 pub mod limits;
 pub mod seeds;
 pub mod subprocess;

@@ -18,8 +18,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, Receiver};
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
+
 use crate::base::exit;
-use crate::base::stopwatch::Stopwatch;
+use crate::base::run_time::RunTime;
 use crate::cases::kmb::FILE_BYTES_MAX;
 use crate::cases::systems::runs_ended;
 
@@ -34,11 +36,11 @@ const FIRST_LOOK: Duration = Duration::from_millis(1);
 /// How long a process that was asked to end may take.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// The time that a run may take.
+/// The [time](RunTime) that a run may take.
 pub const TIME_OF_A_RUN: Duration = Duration::from_secs(10);
 
 /// What a process may take.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Limits {
     /// The time; none for a process that makes many runs, which [watches](watch_runs) them itself.
     pub time: Option<Duration>,
@@ -49,6 +51,19 @@ pub struct Limits {
 impl Limits {
     /// A run takes milliseconds, and an engine some ten megabytes. A process that takes so much never stops.
     pub const OF_A_RUN: Limits = Limits { time: Some(TIME_OF_A_RUN), megabytes: 1024 };
+
+    /// The time that a run may take under these limits.
+    pub fn time_of_a_run(self) -> Duration {
+        self.time.unwrap_or(TIME_OF_A_RUN)
+    }
+
+    /// The options that give another command these limits, each with a space before it; none for the defaults.
+    pub fn options(self) -> String {
+        let time = self.time.filter(|time| *time != TIME_OF_A_RUN);
+        let megabytes = Some(self.megabytes).filter(|megabytes| *megabytes != Limits::OF_A_RUN.megabytes);
+        let time = time.map(|time| format!(" --time-limit {}s", time.as_secs()));
+        time.into_iter().chain(megabytes.map(|megabytes| format!(" --memory-limit {megabytes}"))).collect()
+    }
 
     /// What a process that has taken this time takes too much of, if it does.
     pub fn exceeded(self, child: &Child, taken: Duration) -> Option<Excess> {
@@ -112,7 +127,7 @@ pub fn start(command: &mut Command, kmb: &[u8]) -> io::Result<Child> {
 
 /// Waits for the end of a process, or ends it at a limit. When `stop` is set, the process is asked to end by itself.
 pub fn wait(mut child: Child, limits: Limits, stop: &AtomicBool) -> io::Result<Ending> {
-    let mut time = Stopwatch::start();
+    let mut time = RunTime::start(child.id());
     // A process builds its output in memory before it prints it.
     let mut output = Output::read(child.stdout.take(), limits.megabytes.saturating_mul(1 << 20));
     let status = loop {
@@ -216,12 +231,13 @@ fn wait_for_parent() {
 /// Calls `end` once no run of this process has ended for so long: one of them hangs, and a thread cannot be ended.
 pub fn watch_runs(time: Duration, end: impl FnOnce(Excess) + Send + 'static) {
     std::thread::spawn(move || {
-        let mut last = (runs_ended(), Stopwatch::start());
+        let mut last = (runs_ended(), RunTime::start(std::process::id()));
         while last.1.elapsed() <= time {
             std::thread::sleep(LOOK_EVERY);
             let ended = runs_ended();
             if ended != last.0 {
-                last = (ended, Stopwatch::start());
+                last.0 = ended;
+                last.1.restart();
             }
         }
         end(Excess::Time(time));

@@ -45,8 +45,17 @@ impl Violation {
 
     /// Whether `violation` breaks the same rule of the same invariant.
     pub fn matches(&self, violation: &sim::Violation) -> bool {
-        let same_panic = || self.invariant == no_panic::NAME && no_panic::is_same(&self.rule, violation.rule);
-        self.invariant == violation.invariant && (self.rule == violation.rule || same_panic())
+        if self.invariant != violation.invariant {
+            return false;
+        }
+        if self.invariant != no_panic::NAME {
+            return self.rule == violation.rule;
+        }
+        // Without a place, only the words tell one panic from another.
+        if [&*self.rule, violation.rule].contains(&no_panic::ANY) {
+            return no_panic::message(&self.seen) == no_panic::message(&violation.seen);
+        }
+        no_panic::is_same(&self.rule, violation.rule)
     }
 }
 
@@ -108,6 +117,14 @@ mod tests {
         let wanted = "{\"invariant\":\"vsr_agreement\",\"rule\":\"two entries at one op: a and b\",\"at\":12345,\
                       \"event\":678,\"replicas\":5,\"expected\":\"entry a\",\"seen\":\"entry b\"}";
         assert_eq!(text, wanted);
+    }
+
+    #[test]
+    fn a_stored_panic_without_a_place_matches_only_its_own_words() {
+        let panic = |words, place| no_panic::violation(0, 1, sim::ReplicaId(0), words, place);
+        let stored = Violation::from(&panic("index 7 is out of range", ""));
+        assert!(stored.matches(&panic("index 12 is out of range", "a/src/b.rs:3")));
+        assert!(!stored.matches(&panic("a view decreased", "a/src/c.rs:3")));
     }
 
     #[test]

@@ -247,6 +247,22 @@ pub fn cover(inputs: &[Weighed], bytes_max: usize) -> Vec<usize> {
     chosen
 }
 
+/// The same, but an input that ends at a `known` cause stays only for states that no other input reaches: a search gets further from
+/// the others.
+pub fn cover_past_known(inputs: &[Weighed], known: &[bool], bytes_max: usize) -> Vec<usize> {
+    let without_slots = |(input, known): (&Weighed, &bool)| Weighed {
+        slots: if *known { Vec::new() } else { input.slots.clone() },
+        ..*input
+    };
+    let past = cover(&inputs.iter().zip(known).map(without_slots).collect::<Vec<_>>(), bytes_max);
+    let kept = |(index, input): (usize, &Weighed)| Weighed {
+        slots: input.slots.clone(),
+        kept: past.binary_search(&index).is_ok(),
+        ..*input
+    };
+    cover(&inputs.iter().enumerate().map(kept).collect::<Vec<_>>(), bytes_max)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -269,6 +285,13 @@ mod tests {
         assert_eq!(cover(&inputs, usize::MAX), [1, 2, 3, 5], "the long one that reaches all three is dearer");
         assert_eq!(cover(&inputs, 100), [1, 2, 3], "what does not fit is left out");
         assert_eq!(cover(&[], 100), [0; 0]);
+    }
+
+    #[test]
+    fn an_input_that_ends_at_a_known_cause_stays_only_for_states_of_its_own() {
+        let inputs = [weighed(&[1], 1), weighed(&[1], 100), weighed(&[2], 1)];
+        assert_eq!(cover_past_known(&inputs, &[false; 3], usize::MAX), [0, 2]);
+        assert_eq!(cover_past_known(&inputs, &[true, false, true], usize::MAX), [1, 2]);
     }
 
     #[test]

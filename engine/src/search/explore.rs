@@ -16,7 +16,9 @@ use crate::base::error::Error;
 use crate::base::format;
 use crate::campaigns::counts;
 use crate::cases::fault_classes::{FaultClass, restrict};
+use crate::cases::known::Known;
 use crate::cases::seeds;
+use crate::cases::subprocess::Limits;
 use crate::cases::systems::{Engine, SystemEntry};
 use crate::search::fuzzing::last_input::LastInput;
 use crate::search::summary::Tally;
@@ -30,6 +32,10 @@ pub struct Exploration {
     pub bugs: Vec<String>,
     /// The known violations that the runs ignore.
     pub ignored: Vec<String>,
+    /// The causes at which a run ends without being a failure.
+    pub known: Known,
+    /// What a run may take.
+    pub limits: Limits,
     /// The seed from which all other seeds are derived.
     pub seed: u64,
     /// The number of runs of each scenario.
@@ -65,6 +71,8 @@ impl Exploration {
             system,
             bugs: Vec::new(),
             ignored: Vec::new(),
+            known: Known::default(),
+            limits: Limits::OF_A_RUN,
             seed,
             iterations: 1,
             faults: None,
@@ -151,7 +159,7 @@ impl Exploration {
                 tally.unstable.push((seed, self.difference(&case)));
             }
         }
-        tally.add(iteration, seed, outcome);
+        tally.add_unless_known(iteration, seed, outcome, &self.known);
     }
 
     /// Where two traces of the same case part, in one line.

@@ -19,7 +19,8 @@ use crate::base::exit;
 use crate::base::terminal;
 use crate::cases::fault_classes::FaultClass;
 use crate::cases::kmb::{Kmb, Origin};
-use crate::cases::subprocess::{self, Ending, Excess, Limits, TIME_OF_A_RUN};
+use crate::cases::known::Known;
+use crate::cases::subprocess::{self, Ending, Excess, Limits};
 use crate::cases::systems::SystemEntry;
 use crate::search::explore::{Exploration, Explored, note};
 use crate::search::fuzzing::last_input::Left;
@@ -38,6 +39,8 @@ struct Order {
     system: String,
     bugs: Vec<String>,
     ignored: Vec<String>,
+    known: Known,
+    limits: Limits,
     seed: u64,
     iterations: u64,
     faults: Option<Vec<FaultClass>>,
@@ -83,7 +86,7 @@ impl Exploration {
         let mut command = subprocess::command(None).map_err(cannot)?;
         let started = Instant::now();
         let child = subprocess::start(command.arg(COMMAND), &self.order(scenario, scratch.path())?).map_err(cannot)?;
-        let limits = Limits { time: None, megabytes: Limits::OF_A_RUN.megabytes.saturating_mul(self.jobs as u64) };
+        let limits = Limits { time: None, megabytes: self.limits.megabytes.saturating_mul(self.jobs as u64) };
         let ending = std::thread::scope(|scope| {
             let (sender, ended) = mpsc::channel();
             scope.spawn(move || sender.send(subprocess::wait(child, limits, stop)));
@@ -106,7 +109,9 @@ impl Exploration {
             // It has said why.
             Ending::Exited(..) => return Err(Error::Internal(format!("the runs of {} failed", scenario.name))),
             Ending::Exceeded(excess) => excess.to_string(),
-            Ending::Died(status) if status.code() == Some(HANGS) => Excess::Time(TIME_OF_A_RUN).to_string(),
+            Ending::Died(status) if status.code() == Some(HANGS) => {
+                Excess::Time(self.limits.time_of_a_run()).to_string()
+            }
             Ending::Died(status) => status.to_string(),
         };
         let (runs, elapsed) = (runs(), started.elapsed());
@@ -123,7 +128,7 @@ impl Exploration {
         let mut command = subprocess::command(None).ok()?;
         command.args(["repro", "run.kmb"]).stderr(Stdio::null());
         let child = subprocess::start(&mut command, &kmb.encode().ok()?).ok()?;
-        match subprocess::wait(child, Limits::OF_A_RUN, stop).ok()? {
+        match subprocess::wait(child, self.limits, stop).ok()? {
             Ending::Exited(..) => None,
             Ending::Exceeded(excess) => Some((excess.to_string(), kmb)),
             Ending::Died(status) => Some((status.to_string(), kmb)),
@@ -135,6 +140,8 @@ impl Exploration {
             system: self.system.name.to_string(),
             bugs: self.bugs.clone(),
             ignored: self.ignored.clone(),
+            known: self.known.clone(),
+            limits: self.limits,
             seed: self.seed,
             iterations: self.iterations,
             faults: self.faults.clone(),
@@ -159,7 +166,7 @@ pub fn work(stop: &Arc<AtomicBool>) -> Result<u8, Error> {
     let order = order.ok_or_else(|| Error::usage("`vopr run` starts this command"))?;
     subprocess::stop_with_parent(stop.clone());
     // A thread that hangs cannot be ended. The parent finds the run by its note.
-    subprocess::watch_runs(TIME_OF_A_RUN, |_| std::process::exit(HANGS));
+    subprocess::watch_runs(order.limits.time_of_a_run(), |_| std::process::exit(HANGS));
     let scenario = match &order.text {
         Some(text) => targets::scenario_of(text, Path::new(&order.scenario))?,
         None => targets::scenario(&order.scenario)?,
@@ -169,6 +176,8 @@ pub fn work(stop: &Arc<AtomicBool>) -> Result<u8, Error> {
         system,
         bugs: order.bugs,
         ignored: order.ignored,
+        known: order.known,
+        limits: order.limits,
         seed: order.seed,
         iterations: order.iterations,
         faults: order.faults,

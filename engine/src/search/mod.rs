@@ -12,5 +12,7 @@ pub mod fuzzing;
 pub mod matrix;
 pub mod mutator;
 pub mod packed;
+pub mod regress;
 pub mod summary;
 pub mod targets;
+pub mod vacuity;

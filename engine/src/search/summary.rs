@@ -9,9 +9,11 @@ use sim::observers::service::Service;
 use sim::{Outcome, Verdict};
 
 use crate::campaigns::counts::{self, Counts};
-use crate::cases::violation::{BrokenRule, Violation};
+use crate::cases::cause::Cause;
+use crate::cases::known::Known;
+use crate::cases::violation::Violation;
 
-/// The number of failures kept for each rule. A broken build may fail a thousand times in the same way.
+/// The number of failures kept for each cause. A broken build may fail a thousand times in the same way.
 const FAILURES_KEPT: usize = 3;
 
 /// A set of coverage slots.
@@ -65,6 +67,8 @@ pub struct Failure {
     pub seed: u64,
     /// The violation.
     pub violation: Violation,
+    /// Its cause.
+    pub cause: Cause,
     /// The digest of its trace.
     pub digest: u64,
 }
@@ -80,10 +84,16 @@ pub struct Tally {
     pub vacuous: u64,
     /// How many broke an invariant.
     pub violated: u64,
+    /// How many ended at each known cause. They count as none of the above.
+    pub known: Counts,
+    /// The first run that ended at each of these.
+    pub first_known: BTreeMap<String, Failure>,
     /// How many runs missed each mark.
     pub missing: BTreeMap<String, u64>,
     /// The first vacuous run: its index and its seed.
     pub first_vacuous: Option<(u64, u64)>,
+    /// The digest of its trace.
+    pub first_vacuous_digest: u64,
     /// How many runs broke each invariant.
     pub violations: BTreeMap<String, u64>,
     /// How many runs broke each invariant that is not owed.
@@ -104,18 +114,19 @@ pub struct Tally {
     pub slots: Slots,
     /// The runs that differed when they were repeated: the seed, and where the traces part.
     pub unstable: Vec<(u64, String)>,
-    /// The first few failures of each rule.
-    failures: BTreeMap<BrokenRule, Vec<Failure>>,
-}
-
-/// The earlier of two runs.
-fn first(one: Option<(u64, u64)>, other: Option<(u64, u64)>) -> Option<(u64, u64)> {
-    one.into_iter().chain(other).min()
+    /// The first few failures of each cause.
+    failures: BTreeMap<Cause, Vec<Failure>>,
 }
 
 impl Tally {
     /// Adds one run.
     pub fn add(&mut self, iteration: u64, seed: u64, outcome: Outcome) {
+        self.add_unless_known(iteration, seed, outcome, &Known::default());
+    }
+
+    /// Adds one run, which may have ended at a known cause.
+    pub fn add_unless_known(&mut self, iteration: u64, seed: u64, outcome: Outcome, known: &Known) {
+        let cause = Cause::of(&outcome);
         self.runs += 1;
         self.events += outcome.events;
         self.committed += outcome.committed;
@@ -125,22 +136,41 @@ impl Tally {
         if let Some(violation) = outcome.beyond_the_promise {
             *self.beyond.entry(violation.invariant.to_string()).or_default() += 1;
         }
-        match outcome.verdict {
-            Verdict::Passed => self.passed += 1,
-            Verdict::Vacuous(missing) => {
+        match (outcome.verdict, cause) {
+            (Verdict::Vacuous(missing), _) => {
                 self.vacuous += 1;
-                self.first_vacuous = first(self.first_vacuous, Some((iteration, seed)));
+                self.met_vacuous((iteration, seed), outcome.digest);
                 for mark in missing {
                     *self.missing.entry(format!("{mark:?}")).or_default() += 1;
                 }
             }
-            Verdict::Violated(violation) => {
+            (Verdict::Violated(violation), Some(cause)) => {
+                let name = known.find(&cause).map(ToString::to_string);
+                let failure =
+                    Failure { iteration, seed, violation: Violation::from(&violation), cause, digest: outcome.digest };
+                if let Some(name) = name {
+                    *self.known.entry(name.clone()).or_default() += 1;
+                    return self.met_known(name, failure);
+                }
                 self.violated += 1;
                 *self.violations.entry(violation.invariant.to_string()).or_default() += 1;
-                let kept = self.failures.entry(BrokenRule::from(&violation)).or_default();
-                kept.push(Failure { iteration, seed, violation: Violation::from(&violation), digest: outcome.digest });
+                let kept = self.failures.entry(failure.cause.clone()).or_default();
+                kept.push(failure);
                 keep_first(kept);
             }
+            _ => self.passed += 1,
+        }
+    }
+
+    fn met_vacuous(&mut self, run: (u64, u64), digest: u64) {
+        if self.first_vacuous.is_none_or(|first| run < first) {
+            (self.first_vacuous, self.first_vacuous_digest) = (Some(run), digest);
+        }
+    }
+
+    fn met_known(&mut self, name: String, run: Failure) {
+        if self.first_known.get(&name).is_none_or(|first| run.iteration < first.iteration) {
+            self.first_known.insert(name, run);
         }
     }
 
@@ -149,7 +179,7 @@ impl Tally {
         self.runs += other.runs;
         self.passed += other.passed;
         self.vacuous += other.vacuous;
-        self.first_vacuous = first(self.first_vacuous, other.first_vacuous);
+        other.first_vacuous.into_iter().for_each(|run| self.met_vacuous(run, other.first_vacuous_digest));
         self.violated += other.violated;
         self.events += other.events;
         self.committed += other.committed;
@@ -169,8 +199,10 @@ impl Tally {
         }
         counts::add(&mut self.ignored, &other.ignored);
         counts::add(&mut self.properties, &other.properties);
-        for (rule, failures) in other.failures {
-            let kept = self.failures.entry(rule).or_default();
+        counts::add(&mut self.known, &other.known);
+        other.first_known.into_iter().for_each(|(name, run)| self.met_known(name, run));
+        for (cause, failures) in other.failures {
+            let kept = self.failures.entry(cause).or_default();
             kept.extend(failures);
             keep_first(kept);
         }
@@ -212,6 +244,7 @@ mod tests {
         };
         Outcome {
             verdict,
+            step: None,
             digest: iteration * 7,
             events: 10,
             observations: 20,

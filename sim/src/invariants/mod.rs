@@ -170,6 +170,12 @@ pub fn is_absence(invariant: &str) -> bool {
     JUDGED.iter().any(|judged| judged.name == invariant && judged.absence)
 }
 
+/// Whether the step in which the invariant is found broken says something about the cause. An absence is noticed at any step,
+/// and an assertion has its place in the source.
+pub(crate) fn is_broken_by_a_step(invariant: &str) -> bool {
+    !is_absence(invariant) && ![no_panic::NAME, property::NAME].contains(&invariant)
+}
+
 /// For each kind of observation, the invariants that check it: bit i is the i-th of `JUDGED`.
 const INTERESTED: [u64; OBSERVATION_KINDS] = {
     let mut table = [0; OBSERVATION_KINDS];

@@ -94,7 +94,7 @@ struct Cause {
 }
 
 /// When and where a run reached a slot.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Moment {
     /// The time of the run.
     pub at: Time,

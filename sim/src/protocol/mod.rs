@@ -10,5 +10,6 @@ pub mod message;
 pub mod observation;
 pub mod property;
 pub mod reason;
+pub mod step;
 
 pub use observation::kinds;

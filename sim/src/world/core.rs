@@ -28,7 +28,7 @@ use crate::faults::active::Faults;
 use crate::faults::damage_budget::DamageBudget;
 use crate::faults::liars::Lies;
 use crate::invariants::guarantees::{self, Guarantees};
-use crate::invariants::{Checkers, Violation};
+use crate::invariants::{self, Checkers, Violation};
 use crate::observers::cluster_view::ClusterView;
 use crate::observers::coverage::Coverage;
 use crate::observers::marks::Marks;
@@ -38,8 +38,9 @@ use crate::observers::trace::Trace;
 use crate::observers::triggers::{Fired, Triggers};
 use crate::plan::{Action, ActionKind};
 use crate::protocol::lie::{Field, How, LieClass};
-use crate::protocol::observation::{Observation, Seen, Who};
+use crate::protocol::observation::{Observation, Seen, Status, Who};
 use crate::protocol::property::Properties;
+use crate::protocol::step::{Handling, Step};
 use crate::world::case::Case;
 use crate::world::event::{Event, Midway, Split, TWIN};
 use crate::world::system::{BugSet, System};
@@ -143,6 +144,9 @@ pub struct Core<S: System> {
     /// The guarantees that remain after the lies so far.
     owed: Guarantees,
     pub(crate) violation: Option<Violation>,
+    /// The step of a replica in this event, and the one that caused `violation`.
+    pub(crate) step: Option<Step>,
+    pub(crate) wrong_step: Option<Step>,
     pub(crate) beyond: Option<Violation>,
     pub(crate) healed: bool,
     /// Whether the rest of the plan is left out (`world/branch.rs`).
@@ -242,6 +246,8 @@ impl<S: System> Core<S> {
             equivocated: false,
             owed: Guarantees { safety: true, liveness: true },
             violation: None,
+            step: None,
+            wrong_step: None,
             beyond: None,
             healed: false,
             planless: false,
@@ -291,11 +297,20 @@ impl<S: System> Core<S> {
         (self.actions_done, self.actions_skipped, self.triggered) = (0, 0, 0);
         (self.deceivers, self.equivocated) = (ReplicaSet::default(), false);
         self.owed = guarantees::owed(&self.config.cluster, 0, false, false);
-        (self.violation, self.beyond) = (None, None);
+        (self.violation, self.step, self.wrong_step, self.beyond) = (None, None, None, None);
         (self.healed, self.planless, self.progress, self.settling) = (false, false, false, false);
         (self.running, self.observing) = (None, false);
         (self.midway, self.effects_left, self.split) = (None, ALL_EFFECTS, None);
         self.plan(case);
+    }
+
+    /// Notes what a replica is about to handle.
+    #[inline]
+    pub(crate) fn step_begins(&mut self, id: ReplicaId, handling: Handling) {
+        // What a replica reported before its crash says nothing about its start.
+        let before = self.cluster_view.replicas[id.index()].status;
+        self.step =
+            Some(Step { handling, status: if handling == Handling::Start { Status::Recovering } else { before } });
     }
 
     /// Records what the replica whose code is running has printed, if it is wanted.
@@ -392,6 +407,9 @@ impl<S: System> Core<S> {
             return;
         }
         let enforced = guarantees::enforced(violation.invariant, self.owed);
+        if enforced && self.violation.is_none() && invariants::is_broken_by_a_step(violation.invariant) {
+            self.wrong_step = self.step;
+        }
         let place = if enforced { &mut self.violation } else { &mut self.beyond };
         place.get_or_insert(violation);
     }

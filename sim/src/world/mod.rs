@@ -43,6 +43,7 @@ use crate::observers::outcomes::Outcomes;
 use crate::observers::trace::Trace;
 use crate::protocol::observation::{Observation, Who};
 use crate::protocol::property::Met;
+use crate::protocol::step::Handling;
 use crate::world::branch::{Branch, Snapshots};
 use crate::world::case::{Case, Outcome, Verdict};
 use crate::world::core::ALL_EFFECTS;
@@ -112,6 +113,7 @@ impl<S: System> World<S> {
         }
         match panics::caught(|| self.live(branch)) {
             Ok(Ending::Healed) => {
+                self.core.step = None;
                 let Core { now, event, checkers, cluster_view, .. } = &mut self.core;
                 if let Some(violation) = checkers.finish(*now, *event, cluster_view) {
                     self.core.broken(*violation);
@@ -227,7 +229,7 @@ impl<S: System> World<S> {
             debug_assert!(self.core.now <= now, "time goes forward");
             self.core.now = now;
             self.core.event += 1;
-            self.core.running = None;
+            (self.core.running, self.core.step) = (None, None);
             let Some(event) = self.core.queue.peek(slot) else { break };
             if matches!(event, Event::End) {
                 break;
@@ -275,13 +277,15 @@ impl<S: System> World<S> {
                     if self.core.message_bytes > S::MESSAGE_BYTES_MAX / 2 || wrong_signature {
                         self.deliver_unacceptable(from, to, message, wrong_signature);
                     } else {
-                        self.call(to, |replica, env| replica.deliver(env, from, message));
+                        self.call(to, Handling::Message(S::kind(&message)), |replica, env| {
+                            replica.deliver(env, from, message)
+                        });
                     }
                 }
             }
             Event::Request { to, request } => {
                 if let Some(request) = self.core.request_arrives(to, request) {
-                    self.call(to, |replica, env| replica.request(env, request));
+                    self.call(to, Handling::Request, |replica, env| replica.request(env, request));
                 }
             }
             Event::Reply(reply) => self.core.reply_arrives(&reply),
@@ -290,7 +294,7 @@ impl<S: System> World<S> {
                 if self.core.nodes[id.index()].paused {
                     self.core.nodes[id.index()].deferred.push(Event::Timer { id, timer, generation });
                 } else if self.core.timer_ran_out(id, timer, generation) {
-                    self.call(id, |replica, env| replica.timer(env, timer));
+                    self.call(id, Handling::Timer, |replica, env| replica.timer(env, timer));
                 }
             }
             Event::Sync { .. } | Event::Read { .. } => self.disk_done(event),
@@ -307,7 +311,7 @@ impl<S: System> World<S> {
             }
             Event::Admin(members) => {
                 if let Some((primary, command)) = self.core.admin(members) {
-                    self.call(primary, |replica, env| replica.admin(env, command));
+                    self.call(primary, Handling::Command, |replica, env| replica.admin(env, command));
                 }
             }
             Event::Boot(id) => self.boot(id),
@@ -326,11 +330,12 @@ impl<S: System> World<S> {
 
     /// Calls a replica that is up.
     #[inline]
-    fn call(&mut self, id: ReplicaId, call: impl FnOnce(&mut S, &mut Env<'_, S>)) {
+    fn call(&mut self, id: ReplicaId, handling: Handling, call: impl FnOnce(&mut S, &mut Env<'_, S>)) {
         if let Some(replica) = &mut self.replicas[id.index()] {
             if let Some(midway) = self.core.midway.filter(|midway| midway.target == id) {
                 self.core.effects_left = midway.effects;
             }
+            self.core.step_begins(id, handling);
             self.core.run_code(id, |core| call(replica, &mut Env { id, core }));
             self.core.step_ends(id);
             if self.core.midway.is_some() {
@@ -347,7 +352,7 @@ impl<S: System> World<S> {
         // An action that this event sets off makes one observation, which is not the replica's.
         let observed = |core: &Core<S>| core.trace.len() - u64::from(core.actions_done + core.actions_skipped);
         let before = observed(&self.core);
-        self.call(to, |replica, env| replica.deliver(env, from, message));
+        self.call(to, Handling::Message(S::kind(&message)), |replica, env| replica.deliver(env, from, message));
         let observations = observed(&self.core) - before;
         let Core { now, event, checkers, liars, message_bytes, .. } = &self.core;
         // A replica that crashed in the middle may not have come to the refusal.
@@ -389,14 +394,14 @@ impl<S: System> World<S> {
             Event::Sync { io, sync, .. } => {
                 let done = self.core.sync_ends(id, io, sync);
                 let result = if done { IoResult::Synced } else { IoResult::Failed };
-                self.call(id, |replica, env| replica.disk_done(env, io, result));
+                self.call(id, Handling::Disk, |replica, env| replica.disk_done(env, io, result));
             }
             Event::Read { io, offset, length, .. } => {
                 let mut buffer = std::mem::take(&mut self.buffer);
                 let range = offset..offset.saturating_add(length.into());
                 let done = self.core.read_ends(id, io, range, &mut buffer);
                 let result = if done { IoResult::Read(&buffer) } else { IoResult::Failed };
-                self.call(id, |replica, env| replica.disk_done(env, io, result));
+                self.call(id, Handling::Disk, |replica, env| replica.disk_done(env, io, result));
                 self.buffer = buffer;
             }
             _ => {}
@@ -414,6 +419,7 @@ impl<S: System> World<S> {
             self.core.observe_disk(id);
         }
         let left = self.left[id.index()].take().unwrap_or_default();
+        self.core.step_begins(id, Handling::Start);
         let replica = self.core.run_code(id, |core| S::boot(&mut Env { id, core }, id, &self.spec, left));
         self.replicas[id.index()] = Some(replica);
         if self.core.midway.is_some() {
@@ -432,13 +438,17 @@ impl<S: System> World<S> {
                 self.left[target.index()] = None;
                 self.core.replace_disk(target);
             }
-            Effect::Command { to, command } => self.call(to, |replica, env| replica.admin(env, command)),
+            Effect::Command { to, command } => {
+                self.call(to, Handling::Command, |replica, env| replica.admin(env, command))
+            }
             Effect::Branch { action } => self.branch_begins(action),
             Effect::Heal => {
                 self.core.clients.stop();
                 self.heal();
             }
-            Effect::Starve { target, span } => self.call(target, |replica, env| replica.starve(env, span)),
+            Effect::Starve { target, span } => {
+                self.call(target, Handling::Command, |replica, env| replica.starve(env, span))
+            }
             Effect::PowerLoss { down } => {
                 for id in (0..self.core.replicas()).map(ReplicaId) {
                     if self.core.nodes[id.index()].up {
@@ -540,6 +550,7 @@ impl<S: System> World<S> {
         };
         Outcome {
             verdict,
+            step: core.wrong_step,
             digest: core.trace.digest(),
             events: core.event,
             observations: core.trace.len(),

@@ -1,6 +1,7 @@
 //! The commands, one per file. Each parses its arguments, calls the engine once, and prints the result.
 
 pub(crate) mod failure;
+pub(crate) mod known;
 pub(crate) mod new;
 pub(crate) mod overview;
 pub(crate) mod search;

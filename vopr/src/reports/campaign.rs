@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::path::Path;
 
+use crate::reports::known;
 use crate::reports::results::{Ending, Found, Own, Part, Results};
 use engine::base::format;
 use engine::campaigns::finding::Smaller;
@@ -34,6 +35,7 @@ impl<'a> Results<'a> {
             interrupted: summary.interrupted,
             parts,
             own: Own::Fuzz { campaign, summary },
+            known: known::reports(&campaign.known, &summary.known(), Some(&campaign.output_directory)),
         }
     }
 }
@@ -51,7 +53,7 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
     for finding in summary.findings.iter().filter(|finding| finding.target == target.name) {
         broken = true;
         let replay = format::replay(&finding.file);
-        let _ = writeln!(why, "{} in {}\n    {replay}", finding.rule, finding.scenario);
+        let _ = writeln!(why, "{}: {} in {}\n    {replay}", finding.rule.invariant, finding.words(), finding.scenario);
         if let Some(smaller) = &finding.minimized {
             let replay = format::replay(&smaller.file);
             let (now, before) = (smaller.actions, smaller.actions_before);
@@ -62,7 +64,7 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
     for known in summary.again.iter().filter(|known| known.target == target.name) {
         broken = true;
         let replay = format::replay(&known.file);
-        let _ = writeln!(why, "{}, as found before\n    {replay}", known.rule);
+        let _ = writeln!(why, "{}, as found before\n    {replay}", known.cause());
         findings.extend(Found::saved(&known.file, beside(&known.file).as_ref()));
     }
     let mut deaths = Vec::new();

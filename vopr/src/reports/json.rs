@@ -4,6 +4,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use sim::observers::coverage::REGIONS;
 
+use crate::reports::known::KnownReport;
 use crate::reports::results::{Own, Results};
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
 use engine::base::error::Error;
@@ -18,7 +19,13 @@ pub(super) fn text(results: &Results) -> Result<String, Error> {
         Own::Run { iterations, verdict, scenarios } => {
             terminal::json_line(&Run::of(results, iterations, verdict, scenarios))
         }
-        Own::Fuzz { campaign, summary } => terminal::json_line(&fuzz(campaign, summary)),
+        Own::Fuzz { campaign, summary } => {
+            let mut document = fuzz(campaign, summary);
+            if !results.known.is_empty() {
+                document["known"] = json!(results.known);
+            }
+            terminal::json_line(&document)
+        }
     }
 }
 
@@ -35,6 +42,8 @@ struct Run<'a> {
     verdict: ScenarioVerdict,
     interrupted: bool,
     scenarios: &'a [ScenarioReport],
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    known: &'a [KnownReport],
 }
 
 impl<'a> Run<'a> {
@@ -54,6 +63,7 @@ impl<'a> Run<'a> {
             verdict,
             interrupted: results.interrupted,
             scenarios,
+            known: &results.known,
         }
     }
 }

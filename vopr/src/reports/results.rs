@@ -6,12 +6,15 @@ use std::time::Duration;
 
 use sim::Case;
 
+use crate::reports::known::KnownReport;
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
 use engine::base::format;
 use engine::base::terminal::{BAD, styled};
 use engine::campaigns::causes::shape;
 use engine::campaigns::finding::Smaller;
+use engine::cases::cause::Cause;
 use engine::cases::kmb::Kmb;
+use engine::cases::systems::SYSTEMS;
 use engine::cases::violation::Violation;
 use engine::search::fuzzing::campaign::{Campaign, Summary};
 
@@ -48,6 +51,19 @@ pub(crate) struct Results<'a> {
     pub parts: Vec<Part>,
     /// What only this command counts.
     pub own: Own<'a>,
+    /// The known causes.
+    pub known: Vec<KnownReport>,
+}
+
+impl Results<'_> {
+    /// A line that says so if the runs did not test the user's code; otherwise empty.
+    pub fn whose_code(&self) -> &'static str {
+        if self.system.0 == SYSTEMS[0].name {
+            "This tested vopr's reference protocol, not your code: --system or a vopr.toml names another system.\n"
+        } else {
+            ""
+        }
+    }
 }
 
 /// What only one of the two commands counts. The human and the JSON format contain it.
@@ -107,6 +123,8 @@ impl Part {
 pub(crate) struct Found {
     /// The violation.
     pub violation: Violation,
+    /// Its cause.
+    pub cause: Cause,
     /// The scenario.
     pub scenario: String,
     /// The kinds of actions in the plan.
@@ -126,13 +144,17 @@ pub(crate) struct Found {
 /// The violation in one line, and the command that replays it in another.
 impl fmt::Display for Found {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Violation { invariant, rule, .. } = &self.violation;
-        writeln!(f, "{}: {} ({rule})", self.scenario, styled(BAD, invariant))?;
+        writeln!(f, "{}: {} ({})", self.scenario, styled(BAD, &self.cause.invariant), self.words())?;
         writeln!(f, "    {}", self.how())
     }
 }
 
 impl Found {
+    /// The rule and the step. A panic keeps its line.
+    pub fn words(&self) -> String {
+        Cause { rule: self.violation.rule.clone(), ..self.cause.clone() }.words()
+    }
+
     /// When and where it happened, and what was expected; the next line is the command that replays it.
     pub fn how(&self) -> String {
         let Violation { at, replicas, expected, seen, .. } = &self.violation;
@@ -151,8 +173,9 @@ impl Found {
     }
 
     /// A violation in a case that was not saved.
-    pub fn new(case: &Case, violation: Violation, replay: String) -> Self {
+    pub fn new(case: &Case, violation: Violation, step: Option<String>, replay: String) -> Self {
         Found {
+            cause: Cause::new(&violation.invariant, &violation.rule, step),
             violation,
             scenario: case.scenario.clone(),
             shape: shape(&case.actions),
@@ -168,13 +191,13 @@ impl Found {
     /// no longer be read.
     pub fn saved(file: &Path, minimized: Option<&Smaller>) -> Option<Self> {
         let smallest = minimized.map_or(file, |smaller| &smaller.file);
-        let Kmb { case, expected, .. } = Kmb::read(smallest).ok()?;
+        let Kmb { case, expected, step, .. } = Kmb::read(smallest).ok()?;
         let replay = format::replay(smallest);
         Some(Found {
             actions_before: minimized.map(|smaller| smaller.actions_before),
             file: Some(smallest.to_path_buf()),
             original: minimized.map(|_| file.to_path_buf()),
-            ..Found::new(&case, expected?, replay)
+            ..Found::new(&case, expected?, step, replay)
         })
     }
 }

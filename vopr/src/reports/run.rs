@@ -1,27 +1,37 @@
 //! Makes [`Results`] of an exploration by `vopr run`.
 
 use std::fmt::Write;
+use std::path::Path;
 
+use clap::ValueEnum;
 use scenarios::Scenario;
 
+use crate::reports::known;
 use crate::reports::results::{Ending, Found, Own, Part, Results};
-use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun, counts};
+use crate::reports::scenario::{self, DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun};
 use engine::base::format;
 use engine::base::terminal::{BAD, DOUBTFUL, styled};
+use engine::campaigns::counts::{self, Counts};
+use engine::cases::fault_classes::FaultClass;
 use engine::cases::systems::system_option;
 use engine::search::explore::Exploration;
 
 impl<'a> Results<'a> {
     /// The results of an exploration. `scenarios` are the reports of the first of the selected scenarios; there are fewer
-    /// reports than scenarios if the exploration was interrupted.
+    /// reports than scenarios if the exploration was interrupted. `directory` is where runs were saved.
     pub fn of_run(
         exploration: &Exploration,
         selection: &[Scenario],
         scenarios: &'a [ScenarioReport],
         interrupted: bool,
+        directory: Option<&Path>,
     ) -> Results<'a> {
+        let mut known = Counts::new();
+        scenarios.iter().for_each(|scenario| counts::add(&mut known, &scenario.known));
         let verdict = match whole(scenarios) {
-            ScenarioVerdict::Passed | ScenarioVerdict::NotRun if interrupted => ScenarioVerdict::Interrupted,
+            ScenarioVerdict::Passed | ScenarioVerdict::Known | ScenarioVerdict::NotRun if interrupted => {
+                ScenarioVerdict::Interrupted
+            }
             verdict => verdict,
         };
         Results {
@@ -30,7 +40,8 @@ impl<'a> Results<'a> {
             bugs: exploration.bugs.clone(),
             seed: exploration.seed.to_string(),
             verdict: verdict.word().to_string(),
-            fails: verdict.fails(),
+            // A command that ran nothing has proved nothing.
+            fails: verdict.fails() || verdict == ScenarioVerdict::NotRun,
             interrupted,
             parts: selection
                 .iter()
@@ -38,6 +49,7 @@ impl<'a> Results<'a> {
                 .map(|(scenario, report)| part(exploration, scenario, report))
                 .collect(),
             own: Own::Run { iterations: exploration.iterations, verdict, scenarios },
+            known: known::reports(&exploration.known, &known, directory),
         }
     }
 }
@@ -51,8 +63,11 @@ fn whole(scenarios: &[ScenarioReport]) -> ScenarioVerdict {
         ScenarioVerdict::Unstable,
         ScenarioVerdict::Vacuous,
         ScenarioVerdict::Passed,
+        ScenarioVerdict::Known,
     ];
-    order.into_iter().find(any).unwrap_or(ScenarioVerdict::NotRun)
+    // What is left are runs of which none shows what its scenario is for.
+    let vacuous = any(&ScenarioVerdict::Inconclusive).then_some(ScenarioVerdict::Vacuous);
+    order.into_iter().find(any).or(vacuous).unwrap_or(ScenarioVerdict::NotRun)
 }
 
 fn part(exploration: &Exploration, scenario: &Scenario, report: &ScenarioReport) -> Part {
@@ -60,13 +75,18 @@ fn part(exploration: &Exploration, scenario: &Scenario, report: &ScenarioReport)
         let saved = failure.file.as_ref().and_then(|file| Found::saved(file, failure.minimized.as_ref()));
         saved.or_else(|| {
             let case = exploration.case(scenario, failure.seed.parse().ok()?);
-            Some(Found::new(&case, failure.violation.clone(), command(exploration, scenario, &failure.seed)))
+            Some(Found::new(
+                &case,
+                failure.violation.clone(),
+                failure.step.clone(),
+                command(exploration, scenario, &failure.seed),
+            ))
         })
     };
     let findings: Vec<Found> = report.failures.iter().filter_map(found).collect();
     let remarks = remarks(exploration, scenario, report);
     let replay = |death: &DeathReport| match (&death.file, &death.seed) {
-        (Some(file), _) => Some(format::replay(file)),
+        (Some(file), _) => Some(format::replay(file) + &exploration.limits.options()),
         (None, Some(seed)) => Some(command(exploration, scenario, seed)),
         (None, None) => None,
     };
@@ -76,10 +96,13 @@ fn part(exploration: &Exploration, scenario: &Scenario, report: &ScenarioReport)
         runs: report.runs,
         elapsed: report.elapsed,
         ending: match report.verdict {
-            ScenarioVerdict::Passed => Ending::Passed,
+            ScenarioVerdict::Passed | ScenarioVerdict::Known => Ending::Passed,
             ScenarioVerdict::Violated | ScenarioVerdict::Unstable | ScenarioVerdict::Vacuous => Ending::Failed,
             ScenarioVerdict::Died => Ending::Died,
-            ScenarioVerdict::NotRun | ScenarioVerdict::NotApplicable | ScenarioVerdict::Interrupted => Ending::Skipped,
+            ScenarioVerdict::NotRun
+            | ScenarioVerdict::NotApplicable
+            | ScenarioVerdict::Interrupted
+            | ScenarioVerdict::Inconclusive => Ending::Skipped,
         },
         verdict: report.verdict.word().to_string(),
         no_verdict: None,
@@ -98,7 +121,7 @@ fn remarks(exploration: &Exploration, scenario: &Scenario, report: &ScenarioRepo
     if let Some(DeathReport { how, seed, file }) = &report.death {
         let _ = writeln!(text, "{name}: {} ({how})", styled(BAD, "the system, or vopr, died"));
         let _ = match (file, seed) {
-            (Some(file), _) => writeln!(text, "    {}", format::replay(file)),
+            (Some(file), _) => writeln!(text, "    {}{}", format::replay(file), exploration.limits.options()),
             (None, Some(seed)) => writeln!(text, "    {}", command(exploration, scenario, seed)),
             (None, None) => writeln!(text, "    none of the runs that were under way died when it was repeated"),
         };
@@ -110,11 +133,16 @@ fn remarks(exploration: &Exploration, scenario: &Scenario, report: &ScenarioRepo
     if let Some(difference) = &report.first_difference {
         let _ = writeln!(text, "    {}", format::printable(difference));
     }
-    if report.verdict == ScenarioVerdict::Vacuous {
+    if report.verdict.proves_nothing() {
         let why = if report.committed == 0 {
             "no request was committed".to_string()
         } else {
-            format!("{} of {} runs missed a mark ({})", report.vacuous, report.runs, counts(&report.missing_marks))
+            format!(
+                "{} of {} runs missed a mark ({})",
+                report.vacuous,
+                report.runs,
+                scenario::counts(&report.missing_marks)
+            )
         };
         let _ = writeln!(text, "{name}: {}: {why}; at most one of 20 may", styled(DOUBTFUL, "vacuous"));
         let _ = match &report.vacuous_run {
@@ -137,5 +165,10 @@ fn command(exploration: &Exploration, scenario: &Scenario, seed: &str) -> String
     };
     let ignored: String =
         exploration.ignored.iter().flat_map(|it| [" --ignore ".to_string(), format::quoted(it)]).collect();
-    format!("{} run {which} --seed {seed} --iterations 1{system}{bugs}{ignored}", format::program())
+    let classes = |classes: &Vec<FaultClass>| {
+        let names = classes.iter().filter_map(|class| Some(class.to_possible_value()?.get_name().to_string()));
+        format!(" --faults {}", names.collect::<Vec<_>>().join(","))
+    };
+    let (faults, limits) = (exploration.faults.as_ref().map_or(String::new(), classes), exploration.limits.options());
+    format!("{} run {which} --seed {seed} --iterations 1{system}{bugs}{faults}{ignored}{limits}", format::program())
 }

@@ -60,7 +60,7 @@ fn result(part: &Part, found: &Found) -> Value {
     let text = format!(
         "{}: {} in scenario {}. Expected: {}. Seen: {}. Replay: {}",
         violation.invariant,
-        violation.rule,
+        found.words(),
         found.scenario,
         format::printable(&violation.expected),
         format::printable(&violation.seen),
@@ -77,9 +77,10 @@ fn result(part: &Part, found: &Found) -> Value {
         "kind": "fail",
         "message": { "text": text },
         "locations": [location],
-        "partialFingerprints": { "cause/v1": blake3::hash(cause.as_bytes()).to_hex()[..32] },
+        // Of two versions of a fingerprint, a reader takes the latest that both logs have.
+        "partialFingerprints": { "cause/v1": blake3::hash(cause.as_bytes()).to_hex()[..32], "cause/v2": found.cause.id() },
         "properties": {
-            "rule": violation.rule, "part": part.name, "replay": found.replay, "plan": found.plan,
+            "rule": violation.rule, "step": found.cause.step, "part": part.name, "replay": found.replay, "plan": found.plan,
             "actionsBefore": found.actions_before, "event": violation.event,
             "virtualNanoseconds": violation.at.to_string(),
         },

@@ -16,6 +16,7 @@ use engine::campaigns::finding::Smaller;
 use engine::cases::violation::Violation;
 use engine::search::explore::Exploration;
 use engine::search::summary::Tally;
+use engine::search::vacuity;
 
 /// The verdict on a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -37,12 +38,11 @@ pub(crate) enum ScenarioVerdict {
     NotApplicable,
     /// The command was stopped before all runs were done.
     Interrupted,
+    /// No run passed, and none failed: they ended at known causes.
+    Known,
+    /// All runs missed a mark, but they are so few that this may be chance.
+    Inconclusive,
 }
-
-/// Of so many runs, one may be vacuous.
-const RUNS_PER_VACUOUS: u64 = 20;
-/// So many vacuous runs say nothing yet, as long as more runs passed: with few runs, they may be chance.
-const VACUOUS_BY_CHANCE: u64 = 2;
 
 impl ScenarioVerdict {
     /// The verdict on the runs of a whole scenario; or, if only some classes of its faults were kept (`restricted`), on
@@ -54,21 +54,26 @@ impl ScenarioVerdict {
             ScenarioVerdict::Unstable
         } else if tally.runs == 0 {
             ScenarioVerdict::NotRun
-        } else if tally.passed == 0 || !restricted && tally.vacuous > Self::vacuous_max(tally) {
+        } else if vacuity::is_too_many(tally.vacuous, tally.runs) && (!restricted || tally.vacuous == tally.runs) {
             ScenarioVerdict::Vacuous
-        } else {
+        } else if tally.passed > 0 {
             ScenarioVerdict::Passed
+        } else if tally.vacuous < tally.runs {
+            ScenarioVerdict::Known
+        } else {
+            ScenarioVerdict::Inconclusive
         }
     }
 
-    fn vacuous_max(tally: &Tally) -> u64 {
-        let by_chance = VACUOUS_BY_CHANCE.min(tally.passed.saturating_sub(1));
-        (tally.runs / RUNS_PER_VACUOUS).max(by_chance)
+    /// Whether the runs do not show what their scenario is for.
+    pub fn proves_nothing(self) -> bool {
+        matches!(self, ScenarioVerdict::Vacuous | ScenarioVerdict::Inconclusive)
     }
 
     /// Whether a scenario with this verdict makes the whole command fail.
     pub fn fails(self) -> bool {
-        !matches!(self, ScenarioVerdict::Passed | ScenarioVerdict::NotRun | ScenarioVerdict::NotApplicable)
+        use ScenarioVerdict::{Died, Interrupted, Unstable, Vacuous, Violated};
+        matches!(self, Violated | Died | Unstable | Vacuous | Interrupted)
     }
 
     /// The verdict in one or two words.
@@ -82,6 +87,8 @@ impl ScenarioVerdict {
             ScenarioVerdict::NotRun => "not run",
             ScenarioVerdict::NotApplicable => "not applicable",
             ScenarioVerdict::Interrupted => "interrupted",
+            ScenarioVerdict::Known => "known causes",
+            ScenarioVerdict::Inconclusive => "inconclusive",
         }
     }
 }
@@ -96,6 +103,9 @@ pub(crate) struct FailureReport {
     /// What was broken.
     #[serde(flatten)]
     pub violation: Violation,
+    /// The step that broke it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub step: Option<String>,
     /// The digest of its trace.
     pub digest: String,
     /// Where it was saved.
@@ -162,6 +172,9 @@ pub(crate) struct ScenarioReport {
     /// How many runs saw each known violation that they ignore.
     #[serde(skip_serializing_if = "Counts::is_empty")]
     pub ignored: Counts,
+    /// How many runs ended at each known cause.
+    #[serde(skip_serializing_if = "Counts::is_empty")]
+    pub known: Counts,
     /// How many runs reached each property of the system.
     #[serde(skip_serializing_if = "Counts::is_empty")]
     pub properties: Counts,
@@ -233,6 +246,7 @@ impl ScenarioReport {
                 .iter()
                 .map(|entry| (entry.clone(), tally.ignored.get(entry).copied().unwrap_or(0)))
                 .collect(),
+            known: tally.known,
             properties: tally.properties,
             events: tally.events,
             committed: tally.committed,

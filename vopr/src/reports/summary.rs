@@ -3,6 +3,7 @@
 
 use std::fmt::Write;
 
+use crate::reports::known;
 use crate::reports::results::{Found, Results};
 use engine::base::format;
 use engine::base::terminal::{grouped, rate};
@@ -22,12 +23,31 @@ pub(super) fn markdown(results: &Results) -> String {
         let _ = write!(text, ", planted bugs: {}", results.bugs.join(", "));
     }
     text.push_str(if results.interrupted { ". It was interrupted.\n\n" } else { ".\n\n" });
+    if !results.whose_code().is_empty() {
+        let _ = writeln!(text, "{}", results.whose_code());
+    }
     let what = if *command == "fuzz" { "target" } else { "scenario" };
     let _ = writeln!(text, "| {what} | runs | seconds | runs/s | verdict |\n| --- | ---: | ---: | ---: | --- |");
     for part in &results.parts {
         let seconds = part.elapsed.as_secs_f64();
         let (runs, rate) = (grouped(part.runs), grouped(rate(part.runs, part.elapsed)));
         let _ = writeln!(text, "| {} | {runs} | {seconds:.1} | {rate} | {} |", cell(&part.name), cell(part.outcome()));
+    }
+    if !results.known.is_empty() {
+        let _ = writeln!(
+            text,
+            "\n{}.\n\n| known cause | reason | runs |\n| --- | --- | ---: |",
+            known::totals(&results.known)
+        );
+    }
+    for report in &results.known {
+        let _ = writeln!(
+            text,
+            "| {} | {} | {} |",
+            cell(&report.entry.to_string()),
+            cell(&report.entry.reason),
+            grouped(report.runs)
+        );
     }
     let findings: Vec<&Found> = results.parts.iter().flat_map(|part| &part.findings).collect();
     for found in findings.iter().take(FINDINGS_MAX) {
@@ -54,7 +74,7 @@ fn describe(found: &Found, text: &mut String) {
         text,
         "\n### {}: {}, in {}\n\n{}",
         cell(&violation.invariant),
-        cell(&violation.rule),
+        cell(&found.words()),
         cell(&found.scenario),
         block("text", &format!("expected: {}\nseen:     {}", clipped(&violation.expected), clipped(&violation.seen)))
     );

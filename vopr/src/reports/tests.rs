@@ -54,6 +54,7 @@ fn results() -> Results<'static> {
             died,
         ],
         own: Own::Run { iterations: 1_000, verdict: ScenarioVerdict::Violated, scenarios: &[] },
+        known: Vec::new(),
     }
 }
 
@@ -72,7 +73,7 @@ fn compact_has_a_line_for_each_part() {
     assert!(summary::markdown(&results).contains("| three | 1,000 | 0.5 | 2,000 | no turn |"));
 }
 
-/// With few runs, two vacuous ones may be chance; a scenario whose situation occurs in half of its runs never passes.
+/// A few vacuous runs may be chance; a scenario whose situation occurs in half of its runs fails.
 #[test]
 fn a_scenario_passes_if_nearly_all_runs_show_what_it_is_for() {
     let verdict = |runs: u64, vacuous: u64, faults: Option<Vec<FaultClass>>| {
@@ -82,12 +83,13 @@ fn a_scenario_passes_if_nearly_all_runs_show_what_it_is_for() {
         let scenario = scenarios::ScenarioType::ALL[0].create_scenario();
         ScenarioReport::new(&scenario, tally, Duration::ZERO, &exploration, Vec::new()).verdict
     };
-    for (runs, vacuous) in [(1000, 50), (100, 5), (39, 2), (3, 1), (1, 0)] {
+    for (runs, vacuous) in [(1000, 80), (100, 16), (39, 2), (3, 1), (1, 0)] {
         assert_eq!(verdict(runs, vacuous, None), ScenarioVerdict::Passed, "{vacuous} of {runs}");
     }
-    for (runs, vacuous) in [(1000, 51), (100, 6), (10, 3), (4, 2), (2, 1), (1, 1)] {
+    for (runs, vacuous) in [(1000, 85), (100, 17), (100, 50), (10, 6), (4, 4)] {
         assert_eq!(verdict(runs, vacuous, None), ScenarioVerdict::Vacuous, "{vacuous} of {runs}");
     }
+    assert_eq!(verdict(1, 1, None), ScenarioVerdict::Inconclusive);
     assert_eq!(verdict(1000, 900, Some(Vec::new())), ScenarioVerdict::Passed, "most faults were left out");
 }
 
@@ -97,7 +99,8 @@ fn the_json_of_a_run_is_pinned() {
     let violation = Kmb::read(&regression()).unwrap().expected.unwrap();
     let (seed, digest) = ("7".to_string(), "00".to_string());
     let minimized = Some(Smaller { file: "b".into(), actions: 1, actions_before: 2 });
-    let failure = FailureReport { iteration: 1, seed, violation, digest, file: Some("a".into()), minimized };
+    let failure =
+        FailureReport { iteration: 1, seed, violation, step: None, digest, file: Some("a".into()), minimized };
     let kind = scenarios::ScenarioType::ALL[0].create_scenario();
     let exploration = Exploration { coverage: true, ..Exploration::new(&engine::cases::systems::SYSTEMS[0], 7) };
     let report = ScenarioReport::new(&kind, Tally::default(), Duration::from_millis(500), &exploration, vec![failure]);
@@ -124,6 +127,8 @@ fn the_json_of_a_campaign_is_pinned() {
         name: "nightly".to_string(),
         system,
         bugs: Vec::new(),
+        known: engine::cases::known::Known::default(),
+        limits: engine::cases::subprocess::Limits::OF_A_RUN,
         targets: vec![Target::find(system, "clock", None).unwrap()],
         scenario_file: None,
         time: None,
@@ -136,7 +141,7 @@ fn the_json_of_a_campaign_is_pinned() {
         seed: 7,
     };
     let rule = BrokenRule { invariant: "liveness".to_string(), rule: "not answered".to_string() };
-    let known = Known { target: "clock".to_string(), rule, file: "a".into() };
+    let known = Known { target: "clock".to_string(), rule, step: None, file: "a".into() };
     let death = Death {
         target: "clock".to_string(),
         status: "with signal 6".to_string(),

@@ -16,7 +16,7 @@ use sim::{Observation, Outcome, Seen, Verdict, Who};
 
 use engine::base::error::Error;
 use engine::base::format;
-use engine::base::stopwatch::Stopwatch;
+use engine::base::run_time::RunTime;
 use engine::cases::kmb::{Kmb, read_stored};
 use engine::cases::subprocess::{self, Limits};
 use engine::cases::systems::Engine;
@@ -212,8 +212,12 @@ impl Recording {
 
 fn comparison(kmb: &Kmb, outcome: &Outcome) -> &'static str {
     match (&kmb.expected, &outcome.verdict) {
-        (Some(expected), Verdict::Violated(violation)) if expected.matches(violation) => {
-            if kmb.digest == Some(outcome.digest) { "reproduced" } else { "reproduced, on another trace" }
+        (Some(_), _) if kmb.is_reproduced_by(outcome) => {
+            if kmb.digest == Some(outcome.digest) {
+                "reproduced"
+            } else {
+                "reproduced, on another trace"
+            }
         }
         (Some(_), Verdict::Violated(_)) => "another violation than the file's",
         (Some(_), _) => "not reproduced: no violation",
@@ -257,7 +261,7 @@ fn kind(what: &Observation) -> Kind {
 pub struct Recorder {
     child: Child,
     result: Receiver<Result<Recording, String>>,
-    time: Stopwatch,
+    time: RunTime,
     /// Whether its output was truncated.
     died: bool,
 }
@@ -286,7 +290,7 @@ impl Recorder {
             });
             let _ = sender.send(read);
         });
-        Ok(Recorder { child, result, time: Stopwatch::start(), died: false })
+        Ok(Recorder { time: RunTime::start(child.id()), child, result, died: false })
     }
 
     /// The recording, or the reason why there is none, once it is known.

@@ -2,16 +2,12 @@
 //!
 //! It reduces three things, in rounds, until a whole round finds no further reduction: the list of actions, the
 //! parameters of each action (durations, amounts, delays, counts), and the configuration (requests, clients, tenants,
-//! losses, replicas). A candidate is kept if it breaks the same rule of the same invariant; the time and the replicas of the
+//! losses, replicas). A candidate is kept if it has the same cause: the same rule at the same step; the time and the replicas of the
 //! violation may change. Random decisions are local, so removing one action leaves all unrelated ones as they were.
-//! When no action can be removed, a similar run may need fewer actions: see `Work::escape` and `reductions::alike`.
+//! When no action can be removed, a similar run may need fewer actions: see `Shrink::escape` and `reductions::alike`.
 //!
 //! The result is 1-minimal: no single action can be removed. Candidates are run in parallel and the first one in order
 //! that fails is kept, so the result does not depend on the number of threads.
-//!
-//! Source of `Strategy::Delta`: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002). This
-//! is ddmin with complements only: a part alone hardly ever fails here, and a complement that does not fail is soon
-//! halved.
 
 use std::path::Path;
 use std::process::Stdio;
@@ -19,7 +15,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use scenarios::Draw;
-use sim::{Case, Outcome, Verdict};
+use sim::{Case, Outcome, Step, Verdict};
 
 use crate::base::error::Error;
 use crate::base::{exit, text};
@@ -30,21 +26,13 @@ use crate::cases::subprocess::{self, Ending, Limits};
 use crate::cases::systems::Engine;
 
 mod reductions;
+pub(crate) mod shrink;
+
+pub use shrink::Strategy;
+use shrink::{Shrink, Test};
 
 /// The time limit for minimizing a finding automatically.
 const TIME_BESIDE: Duration = Duration::from_secs(10);
-
-/// The order in which actions are removed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "clap", derive(clap::ValueEnum))]
-pub enum Strategy {
-    /// Remove halves, quarters, eighths ... of the list; restart with halves after each removal that succeeds
-    Delta,
-    /// Remove parts of the same sizes; try each size only once, from the end of the list
-    Binary,
-    /// Remove single actions, from the end of the list
-    Linear,
-}
 
 /// The result of a minimization.
 #[derive(Debug)]
@@ -103,24 +91,29 @@ const ALIKE_EVENTS: u64 = 16_000_000;
 const ALIKE_AT_ONCE: u64 = 64;
 
 /// What a smaller case has to break.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 struct Wanted {
     invariant: &'static str,
-    /// The rule of the invariant.
+    /// The rule of the invariant. That of a panic has its line.
     rule: &'static str,
+    step: Option<Step>,
 }
 
-/// The state of a minimization.
+impl Wanted {
+    fn of(outcome: &Outcome) -> Option<Self> {
+        let Verdict::Violated(violation) = &outcome.verdict else { return None };
+        Some(Wanted { invariant: violation.invariant, rule: violation.rule, step: outcome.step })
+    }
+}
+
+/// Tests candidates in this process.
 struct Work<'m, 'a> {
     minimizer: &'m mut Minimizer<'a>,
     engine: Engine,
     wanted: Wanted,
-    best: Case,
     runs: u64,
     /// The number of events of these runs.
     events: u64,
-    /// The number of candidates that were kept.
-    kept: u64,
 }
 
 impl Minimizer<'_> {
@@ -130,40 +123,30 @@ impl Minimizer<'_> {
     /// If the case cannot be run.
     pub fn minimize(&mut self, case: &Case) -> Result<Option<Minimized>, Error> {
         let mut engine = Engine::for_case(case)?;
-        let Verdict::Violated(violation) = engine.run(case, false).verdict else { return Ok(None) };
-        let wanted = Wanted { invariant: violation.invariant, rule: violation.rule };
-        let mut work = Work { minimizer: self, engine, wanted, best: case.clone(), runs: 1, events: 0, kept: 0 };
+        let Some(wanted) = Wanted::of(&engine.run(case, false)) else { return Ok(None) };
+        let strategy = self.strategy;
+        let mut shrink =
+            Shrink::new(case.clone(), strategy, Work { minimizer: self, engine, wanted, runs: 1, events: 0 });
         let minimal = loop {
-            let before = work.kept;
-            work.fewer_actions();
-            work.simpler_actions();
-            work.smaller_configuration();
-            if work.is_over() {
+            let before = shrink.kept;
+            shrink.fewer_actions();
+            shrink.simpler_actions();
+            shrink.smaller_configuration();
+            if shrink.test.is_over() {
                 break false;
             }
-            if work.kept == before && !work.escape() {
+            if shrink.kept == before && !shrink.escape() {
                 break true;
             }
         };
-        let outcome = work.engine.run(&work.best, false);
-        Ok(Some(Minimized { case: work.best, outcome, runs: work.runs + 1, minimal }))
+        let outcome = shrink.test.engine.run(&shrink.best, false);
+        Ok(Some(Minimized { case: shrink.best, outcome, runs: shrink.test.runs + 1, minimal }))
     }
 }
 
-impl Work<'_, '_> {
+impl Test for Work<'_, '_> {
     fn is_over(&self) -> bool {
         is_over(self.minimizer.deadline, self.minimizer.stop)
-    }
-
-    /// Keeps the first candidate that still fails. Returns whether there is one.
-    fn keep(&mut self, candidates: Vec<Case>) -> bool {
-        let found = self.first_failing(&candidates);
-        if let Some(found) = found {
-            self.best = candidates.into_iter().nth(found).unwrap_or_else(|| self.best.clone());
-            self.kept += 1;
-        }
-        (self.minimizer.progress)(self.best.actions.len(), self.runs);
-        found.is_some()
     }
 
     fn first_failing(&mut self, candidates: &[Case]) -> Option<usize> {
@@ -211,85 +194,27 @@ impl Work<'_, '_> {
         Some(first.into_inner()).filter(|first| *first < candidates.len())
     }
 
-    fn without(&self, from: usize, to: usize) -> Case {
-        let mut case = self.best.clone();
-        case.actions.drain(from..to);
-        case
+    fn note(&mut self, best: &Case) {
+        (self.minimizer.progress)(best.actions.len(), self.runs);
     }
+}
 
-    fn fewer_actions(&mut self) {
-        match self.minimizer.strategy {
-            Strategy::Delta => self.delta(),
-            Strategy::Binary => {
-                let mut size = self.best.actions.len().div_ceil(2);
-                while size > 0 {
-                    self.sweep(size);
-                    size /= 2;
-                }
-            }
-            Strategy::Linear => self.sweep(1),
-        }
-    }
-
-    fn delta(&mut self) {
-        let mut parts = 1;
-        while !self.best.actions.is_empty() && !self.is_over() {
-            let count = self.best.actions.len();
-            parts = parts.min(count);
-            let bounds = |part: usize| (part * count / parts, (part + 1) * count / parts);
-            let candidates = (0..parts).map(|part| self.without(bounds(part).0, bounds(part).1)).collect();
-            if self.keep(candidates) {
-                parts = (parts - 1).max(2);
-            } else if parts == count {
-                break;
-            } else {
-                parts *= 2;
-            }
-        }
-    }
-
-    /// Removes sequences of `size` actions where possible, starting at the end of the list.
-    fn sweep(&mut self, size: usize) {
-        let mut end = self.best.actions.len();
-        while end > 0 && !self.is_over() {
-            let from = end.saturating_sub(size);
-            let candidate = self.without(from, end);
-            self.keep(vec![candidate]);
-            end = from;
-        }
-    }
-
-    fn simpler_actions(&mut self) {
-        let mut index = 0;
-        while index < self.best.actions.len() && !self.is_over() {
-            let simpler = reductions::simpler(&self.best.actions[index]);
-            let with = |action| {
-                let mut case = self.best.clone();
-                case.actions[index] = action;
-                case
-            };
-            let candidates = simpler.into_iter().map(with).collect();
-            if !self.keep(candidates) {
-                index += 1;
-            }
-        }
-    }
-
+impl Shrink<Work<'_, '_>> {
     /// Called when no action can be removed: looks for a similar run that needs fewer actions.
     /// In such a run, actions may be anchored to the observation before them, and random decisions and parameters of
     /// actions may differ.
     fn escape(&mut self) -> bool {
-        self.runs += 1;
-        self.engine.run(&self.best, true);
-        let sources = [reductions::anchored(&self.best, self.engine.recorded()), self.best.clone()];
+        self.test.runs += 1;
+        self.test.engine.run(&self.best, true);
+        let sources = [reductions::anchored(&self.best, self.test.engine.recorded()), self.best.clone()];
         !self.best.actions.is_empty() && self.keep_alike(&sources)
     }
 
     fn keep_alike(&mut self, sources: &[Case; 2]) -> bool {
         // The seed comes from the case, so that the result is deterministic.
         let mut draw = Draw::new(self.best.seed, "alike");
-        let (runs, events) = (self.runs + ALIKE_MAX, self.events + ALIKE_EVENTS);
-        while self.runs < runs && self.events < events && !self.is_over() {
+        let (runs, events) = (self.test.runs + ALIKE_MAX, self.test.events + ALIKE_EVENTS);
+        while self.test.runs < runs && self.test.events < events && !self.test.is_over() {
             let alike = (0..ALIKE_AT_ONCE).map(|_| reductions::alike(&sources[draw.below(2) as usize], &mut draw));
             if self.keep(alike.filter(|case| limits::check(case).is_ok()).collect()) {
                 return true;
@@ -297,27 +222,16 @@ impl Work<'_, '_> {
         }
         false
     }
-
-    fn smaller_configuration(&mut self) {
-        while !self.is_over() {
-            let candidates = reductions::smaller(&self.best);
-            if !self.keep(candidates) {
-                break;
-            }
-        }
-    }
 }
 
 fn is_over(deadline: Option<Instant>, stop: &AtomicBool) -> bool {
     stop.load(Ordering::Relaxed) || deadline.is_some_and(|deadline| Instant::now() >= deadline)
 }
 
-/// Whether a case breaks the wanted invariant and rule, and the number of events of its run.
+/// Whether a case breaks the wanted rule at the wanted step, and the number of events of its run.
 fn fails(engine: &mut Engine, case: &Case, wanted: Wanted) -> (bool, u64) {
     let outcome = engine.run(case, false);
-    let fails = matches!(outcome.verdict, Verdict::Violated(violation)
-        if violation.invariant == wanted.invariant && violation.rule == wanted.rule);
-    (fails, outcome.events)
+    (Wanted::of(&outcome) == Some(wanted), outcome.events)
 }
 
 #[cfg(test)]
@@ -328,8 +242,7 @@ mod tests {
 
     /// What a case breaks.
     fn broken(engine: &mut Engine, case: &Case) -> Option<Wanted> {
-        let Verdict::Violated(violation) = engine.run(case, false).verdict else { return None };
-        Some(Wanted { invariant: violation.invariant, rule: violation.rule })
+        Wanted::of(&engine.run(case, false))
     }
 
     /// A case that breaks an invariant and has more actions than it needs.

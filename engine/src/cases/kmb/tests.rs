@@ -24,6 +24,7 @@ fn sample() -> Kmb {
         ignored: Vec::new(),
     };
     Kmb {
+        step: None,
         vopr_version: "0.1.0".into(),
         system_version: "0.1.0".into(),
         case,
@@ -71,6 +72,21 @@ fn the_cases_of_every_scenario_can_be_kept() {
             assert_eq!(decoded, Ok(kmb), "{} {seed}", kind.name());
         }
     }
+}
+
+#[test]
+fn a_step_makes_a_file_of_version_4_with_the_same_name() {
+    for ignored in [Vec::new(), vec!["liveness".to_string()]] {
+        let mut without = sample();
+        without.case.ignored = ignored;
+        let with = Kmb { step: Some("a start".to_string()), ..without.clone() };
+        let bytes = with.encode().unwrap();
+        assert_eq!((bytes[8], with.name()), (4, without.name()));
+        assert!(without.encode().unwrap()[8] < 4);
+        assert_eq!(Kmb::decode(&bytes), Ok(with));
+    }
+    let hostile = Kmb { step: Some("\u{1b}[2J".to_string()), ..sample() };
+    assert!(matches!(Kmb::decode(&hostile.encode().unwrap()), Err(KmbError::OutOfBounds(_))));
 }
 
 #[test]

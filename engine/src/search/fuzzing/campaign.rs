@@ -17,7 +17,10 @@ use crate::campaigns::campaign_log::{self, Log, Progress, Record};
 use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::finding::Finding;
 use crate::campaigns::reached::States;
+use crate::cases::cause::Cause;
 use crate::cases::kmb::Kmb;
+use crate::cases::known;
+use crate::cases::subprocess::Limits;
 use crate::cases::systems::SystemEntry;
 use crate::cases::violation::BrokenRule;
 use crate::search::fuzzing::last_input::Hashes;
@@ -33,6 +36,10 @@ pub struct Campaign {
     pub system: &'static SystemEntry,
     /// The planted bugs that are switched on.
     pub bugs: Vec<String>,
+    /// The causes at which a run ends without being a finding.
+    pub known: known::Known,
+    /// What a worker may take: the time for each run, the memory for all.
+    pub limits: Limits,
     /// The fuzz targets.
     pub targets: Vec<Target>,
     /// The scenario file from which the only target was read, if there is one.
@@ -74,6 +81,8 @@ pub struct Share {
     pub checks: Vec<u64>,
     /// How many runs saw each known violation that they ignore.
     pub ignored: Counts,
+    /// How many runs ended at each known cause.
+    pub known: Counts,
     /// How many runs reached each property of the system.
     pub properties: Counts,
     /// The file of a run that met the goal.
@@ -93,8 +102,8 @@ pub struct Summary {
     pub shares: Vec<Share>,
     /// The findings, in order of discovery.
     pub findings: Vec<Finding>,
-    /// Duplicates, found by other workers at the same time: they have the rule and the scenario of an earlier finding,
-    /// or their rule already has [`SAVED_OF_A_RULE`] findings.
+    /// Duplicates, found by other workers at the same time: they have the cause and the scenario of an earlier finding,
+    /// or their cause already has [`SAVED_OF_A_RULE`] findings.
     pub duplicates: Vec<Finding>,
     /// Findings of earlier campaigns in this directory that this campaign found as well.
     pub again: Vec<Known>,
@@ -114,9 +123,19 @@ pub struct Known {
     /// The broken rule.
     #[serde(flatten)]
     pub rule: BrokenRule,
+    /// The step that broke it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub step: Option<String>,
     /// The path of its file.
     #[serde(serialize_with = "text::lossy")]
     pub file: PathBuf,
+}
+
+impl Known {
+    /// Its cause.
+    pub fn cause(&self) -> Cause {
+        Cause::new(&self.rule.invariant, &self.rule.rule, self.step.clone())
+    }
 }
 
 impl Share {
@@ -135,6 +154,13 @@ impl Summary {
     /// How many of them broke an invariant.
     pub fn violated(&self) -> u64 {
         self.shares.iter().map(|share| share.violated).sum()
+    }
+
+    /// How many runs ended at each known cause.
+    pub fn known(&self) -> Counts {
+        let mut sums = Counts::new();
+        self.shares.iter().for_each(|share| counts::add(&mut sums, &share.known));
+        sums
     }
 
     /// How many coverage slots were reached, by all targets together.
@@ -209,7 +235,7 @@ impl Campaign {
             && kmb.system_version == self.system.version
             && kmb.case.bugs == self.bugs;
         let violation = kmb.expected.filter(|_| same)?;
-        Some(Known { target: String::new(), rule: violation.broken(), file })
+        Some(Known { target: String::new(), rule: violation.broken(), step: kmb.step, file })
     }
 }
 
@@ -233,6 +259,7 @@ impl Running<'_> {
             milliseconds: share.elapsed.as_millis() as u64,
             runs: share.runs,
             violated: share.violated,
+            known: share.known.values().sum(),
             reached: share.states.reached(),
             corpus: share.corpus,
             deaths: self.summary.deaths_of(&self.campaign.targets[index].name),
@@ -243,7 +270,7 @@ impl Running<'_> {
 
     /// Adds a finding. Returns false if it is a duplicate.
     pub fn found(&mut self, finding: Finding) -> bool {
-        let same: Vec<_> = self.summary.findings.iter().filter(|known| known.rule == finding.rule).collect();
+        let same: Vec<_> = self.summary.findings.iter().filter(|known| known.cause() == finding.cause()).collect();
         if same.len() >= SAVED_OF_A_RULE || same.iter().any(|known| known.scenario == finding.scenario) {
             self.summary.duplicates.push(finding);
             return false;

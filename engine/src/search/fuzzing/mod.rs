@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::base::text;
 use crate::campaigns::counts::Counts;
 use crate::campaigns::finding::Finding;
-use crate::cases::violation::BrokenRule;
+use crate::cases::cause::Cause;
 use crate::search::mutator::MutateBytes;
 
 pub mod campaign;
@@ -71,13 +71,20 @@ pub enum Message {
         checks: Vec<u64>,
         /// How many runs since the last status saw each known violation that they ignore.
         ignored: Counts,
+        /// How many runs since the last status ended at each known cause.
+        known: Counts,
         /// How many runs reached each property of the system since the last status.
         properties: Counts,
     },
     /// A violation that is saved on the disk.
     Found(Finding),
-    /// A violation that was known before. It is sent the first time that this worker finds it.
-    Again(BrokenRule),
+    /// A cause that was found before. It is sent the first time that this worker finds it.
+    Again {
+        /// The cause.
+        cause: Cause,
+        /// The name of a file that still shows it.
+        name: PathBuf,
+    },
     /// A violation that could not be saved.
     NotSaved {
         /// The error, in one line.
@@ -95,10 +102,9 @@ pub enum Message {
 }
 
 /// The size of a header and 127 actions. Plans that find a violation have a handful of actions.
-const INPUT_BYTES_MAX: usize = 2048;
+pub(crate) const INPUT_BYTES_MAX: usize = 2048;
 
-/// The number of violations saved for one rule, each of another scenario, because one rule may be broken for several
-/// reasons.
+/// The number of violations saved for one cause, each of another scenario, because two bugs may share a cause.
 pub const SAVED_OF_A_RULE: usize = 3;
 
 /// A kind of death of workers: those with the same status in the same scenario.

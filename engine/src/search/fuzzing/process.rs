@@ -9,11 +9,11 @@ use std::time::Duration;
 
 use crate::base::error::Error;
 use crate::base::files::append_to;
-use crate::base::stopwatch::Stopwatch;
+use crate::base::run_time::RunTime;
 use crate::cases::subprocess::{Excess, Limits};
 use crate::search::fuzzing::Message;
 use crate::search::fuzzing::last_input::Left;
-use crate::search::fuzzing::worker::{MEMORY_MEGABYTES_MAX, STATUS_EVERY};
+use crate::search::fuzzing::worker::STATUS_EVERY;
 
 /// An event from a worker.
 pub enum Event {
@@ -39,7 +39,7 @@ pub struct Process {
     stdin: Option<ChildStdin>,
     last_input: PathBuf,
     /// The time since the worker last said something. It does so between runs only.
-    silent: Stopwatch,
+    silent: RunTime,
     /// The limit for which it was killed.
     exceeded: Option<Excess>,
 }
@@ -70,18 +70,18 @@ impl Process {
                 let _ = events.send((number, Event::Ended));
             });
         }
-        Ok(Process { child, stdin, last_input: start.last_input, silent: Stopwatch::start(), exceeded: None })
+        let silent = RunTime::start(child.id());
+        Ok(Process { child, stdin, last_input: start.last_input, silent, exceeded: None })
     }
 
     /// Notes that the worker has said something.
     pub fn hear(&mut self) {
-        self.silent = Stopwatch::start();
+        self.silent.restart();
     }
 
     /// Kills the worker if a run takes too long, or the process too much memory.
-    pub fn enforce_limits(&mut self) {
-        let time = Limits::OF_A_RUN.time.map(|time| time + STATUS_EVERY);
-        let limits = Limits { time, megabytes: MEMORY_MEGABYTES_MAX.into() };
+    pub fn enforce_limits(&mut self, limits: Limits) {
+        let limits = Limits { time: limits.time.map(|time| time + STATUS_EVERY), ..limits };
         if self.exceeded.is_none()
             && let Some(excess) = limits.exceeded(&self.child, self.silent.elapsed())
         {

@@ -13,6 +13,7 @@ use crate::base::text;
 use crate::campaigns::campaign_log::Record;
 use crate::campaigns::counts;
 use crate::campaigns::finding::Finding;
+use crate::cases::violation::BrokenRule;
 use crate::search::fuzzing::campaign::{Campaign, Known, Running, files_in};
 use crate::search::fuzzing::process::{Event, PATIENCE, Process, Start};
 use crate::search::fuzzing::{Death, Message};
@@ -133,6 +134,10 @@ impl Workers<'_, '_> {
         let (last_input, shut_out) = (scratch.join(format!("last-{number}")), scratch.join("shut-out"));
         // Without the file a deadly input of the corpus kills again, which is counted.
         let _ = std::fs::write(&shut_out, self.running.shut_out.iter().flatten().copied().collect::<Vec<u8>>());
+        // The user's file may change while the campaign runs, and it may be a pipe.
+        let causes = scratch.join(format!("known-{number}"));
+        std::fs::write(&causes, serde_json::to_vec(&campaign.known).unwrap_or_default())
+            .map_err(|error| Error::io("write", &causes, &error, "make room for temporary files"))?;
         let mut arguments = vec![OsString::from(&self.target.name)];
         // A value that begins with `-` is not mistaken for another option.
         let mut option = |name: &str, value: &OsStr| {
@@ -168,10 +173,12 @@ impl Workers<'_, '_> {
         if let Some(time) = time_left {
             option("milliseconds", time.as_millis().to_string().as_ref());
         }
-        let found = self.running.summary.findings.iter().map(|finding| &finding.rule);
-        for rule in found.chain(self.running.known.iter().map(|known| &known.rule)) {
-            option("known", rule.to_string().as_ref());
+        let found = self.running.summary.findings.iter().map(|finding| &finding.file);
+        for file in found.chain(self.running.known.iter().map(|known| &known.file)) {
+            option("found", file.as_ref());
         }
+        option("causes", causes.as_ref());
+        option("megabytes", campaign.limits.megabytes.to_string().as_ref());
         if campaign.jobs > 1 {
             arguments.push("--shared".into());
         }
@@ -193,7 +200,9 @@ impl Workers<'_, '_> {
                     Event::Ended => self.handle_end(number, &progress)?,
                 }
             }
-            self.slots.iter_mut().filter_map(|worker| worker.process.as_mut()).for_each(Process::enforce_limits);
+            for process in self.slots.iter_mut().filter_map(|worker| worker.process.as_mut()) {
+                process.enforce_limits(self.running.campaign.limits);
+            }
             if stop.load(Ordering::Relaxed) && self.leaving.is_none() {
                 self.running.summary.interrupted = true;
                 self.ask_to_leave();
@@ -220,7 +229,7 @@ impl Workers<'_, '_> {
     fn handle_message(&mut self, number: usize, message: Message, progress: &Progress) {
         let worker = &mut self.slots[number];
         match message {
-            Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties } => {
+            Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, known, properties } => {
                 (worker.runs, worker.violated) = (runs, violated);
                 let share = &mut self.running.summary.shares[self.turn.index];
                 let before = share.states.count();
@@ -236,6 +245,7 @@ impl Workers<'_, '_> {
                     self.last_new = Instant::now();
                 }
                 counts::add(&mut share.ignored, &ignored);
+                counts::add(&mut share.known, &known);
                 counts::add(&mut share.properties, &properties);
                 share.checks.resize(sim::invariants::NAMES.len(), 0);
                 for (sum, checks) in share.checks.iter_mut().zip(checks) {
@@ -266,13 +276,20 @@ impl Workers<'_, '_> {
                     progress.tell("the search goes on; --stop-on-first would end it here");
                 }
             }
-            Message::Again(rule) => {
-                let wanted = self.running.campaign.stop_on.contains(&rule.invariant);
-                let again = self.running.summary.again.iter().any(|known| known.rule == rule);
-                let known = self.running.known.iter().find(|known| !again && known.rule == rule);
-                if let Some(known) = known.cloned() {
-                    progress.tell(&format!("{} {rule}: {}", styled(BAD, "again"), text::path(&known.file)));
-                    self.running.summary.again.push(Known { target: self.target.name.clone(), ..known });
+            Message::Again { cause, name } => {
+                let wanted = self.running.campaign.stop_on.contains(&cause.invariant);
+                let told = self.running.summary.again.iter().any(|known| known.cause() == cause);
+                let file = self.running.campaign.output_directory.join(name);
+                // A finding of this campaign is not news.
+                if !told && self.running.known.iter().any(|known| known.file == file) {
+                    progress.tell(&format!("{} {cause}: {}", styled(BAD, "again"), text::path(&file)));
+                    let rule = BrokenRule { invariant: cause.invariant, rule: cause.rule };
+                    self.running.summary.again.push(Known {
+                        target: self.target.name.clone(),
+                        rule,
+                        step: cause.step,
+                        file,
+                    });
                     if self.running.campaign.stop_on_first || wanted {
                         self.ask_to_leave();
                     }
@@ -389,7 +406,7 @@ fn announcement(finding: &Finding) -> String {
         "{} {}: {} in {}{again}: {}",
         styled(BAD, "found"),
         styled(BAD, &finding.rule.invariant),
-        finding.rule.rule,
+        finding.words(),
         finding.scenario,
         text::replay(&finding.file)
     )

@@ -1,6 +1,6 @@
 //! A worker process of a campaign: runs libFuzzer with an engine, and sends its results to the parent.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -15,7 +15,9 @@ use crate::base::terminal;
 use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::finding::Finding;
 use crate::campaigns::reached::States;
+use crate::cases::cause::Cause;
 use crate::cases::kmb::{Kmb, Origin};
+use crate::cases::known::{Entry, Known};
 use crate::cases::subprocess;
 use crate::cases::systems::{Engine, SystemEntry};
 use crate::cases::violation::BrokenRule;
@@ -29,8 +31,8 @@ use crate::search::targets::Target;
 
 /// The interval at which the worker reports its progress to the parent.
 pub(super) const STATUS_EVERY: Duration = Duration::from_millis(500);
-/// The memory limit of a worker. An engine takes about ten megabytes, and so does libFuzzer with its corpus.
-pub(super) const MEMORY_MEGABYTES_MAX: u32 = 2048;
+/// The default memory limit of a worker. An engine takes about ten megabytes, and so does libFuzzer with its corpus.
+pub const MEMORY_MEGABYTES_MAX: u64 = 2048;
 
 /// The parameters of a worker, set by the campaign.
 #[derive(Clone)]
@@ -65,8 +67,12 @@ pub struct Options {
     pub milliseconds: Option<u64>,
     /// Whether other workers add to the corpus at the same time.
     pub shared: bool,
-    /// The rules of earlier findings, which are not saved again.
-    pub known: Vec<BrokenRule>,
+    /// The files of earlier findings, whose causes are not saved again.
+    pub found: Vec<PathBuf>,
+    /// The causes at which a run ends without being a finding.
+    pub known: Known,
+    /// The memory limit.
+    pub megabytes: u64,
 }
 
 struct Worker {
@@ -92,10 +98,13 @@ struct Worker {
     properties: Counts,
     /// Whether the search tries to reach a goal that no run of this worker has met.
     goal_open: bool,
-    /// The rules that were known before this worker started and that it has not found yet.
-    known: BTreeSet<BrokenRule>,
-    /// The rules that this worker found, with their scenarios.
-    seen: BTreeMap<(&'static str, &'static str), Vec<String>>,
+    /// The files of earlier findings.
+    found: Vec<PathBuf>,
+    /// The causes that this worker found, with their scenarios.
+    seen: BTreeMap<Cause, Vec<String>>,
+    known: Known,
+    /// The known causes that it has met, and how many runs ended at each since the last status.
+    met: Counts,
     told: Instant,
 }
 
@@ -143,7 +152,9 @@ pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
         ignored: options.ignored.iter().map(|entry| (entry.clone(), 0)).collect(),
         properties: counts::of_properties(system.properties()),
         goal_open: options.toward.is_some(),
-        known: options.known.iter().cloned().collect(),
+        found: options.found.clone(),
+        known: options.known.clone(),
+        met: Counts::new(),
         seen: BTreeMap::new(),
         told: Instant::now(),
     };
@@ -157,6 +168,8 @@ pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
 
 fn libfuzzer_arguments(options: &Options) -> Vec<OsString> {
     let mut flags = libfuzzer_flags(options.seed);
+    // Of two flags, the later one counts.
+    flags.push(format!("-rss_limit_mb={}", options.megabytes.min(i32::MAX as u64)).into());
     // The parent saves the inputs at which workers die, and libFuzzer's own file for them goes nowhere.
     flags.extend(["-exact_artifact_path=/dev/null".into(), format!("-reload={}", u8::from(options.shared)).into()]);
     // Absolute paths cannot be mistaken for one of libFuzzer's flags.
@@ -222,7 +235,9 @@ impl Harness for Worker {
         let case = self.target.case(&self.bugs, input);
         let outcome = self.engine.run(&case, false);
         counters::publish(self.engine.reached());
-        self.mutator.saw(input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
+        let known = self.known.ends(&outcome).cloned();
+        let saw = if known.is_some() { Mutator::saw_known } else { Mutator::saw };
+        saw(&mut self.mutator, input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
         for slot in self.engine.reached() {
             if self.runs > self.seeds {
                 if self.states.hit(*slot) {
@@ -240,21 +255,16 @@ impl Harness for Worker {
         counts::add_properties(&mut self.properties, self.engine.properties());
         if self.goal_open && self.engine.reached().contains(&slot_of_waypoint(GOAL, MET)) {
             self.goal_open = false;
-            self.save_goal(case.clone(), input, &outcome);
+            self.save_goal(&case, input, &outcome);
         }
-        if let Verdict::Violated(violation) = &outcome.verdict {
-            self.violated += 1;
-            let seen = self.seen.entry((violation.invariant, violation.rule)).or_default();
-            if seen.len() < SAVED_OF_A_RULE && !seen.contains(&case.scenario) {
-                seen.push(case.scenario.clone());
-                let rule = BrokenRule::from(violation);
-                if self.known.remove(&rule) {
-                    seen.resize(SAVED_OF_A_RULE, String::new());
-                    send(&Message::Again(rule));
-                } else if let Some(leave) = self.report(&case, input, rule, &outcome) {
-                    return leave;
-                }
-            }
+        let saved = match known {
+            Some(entry) => self.ended_at_known(&entry, &case, input, &outcome),
+            None => self.judge(&case, input, &outcome),
+        };
+        if let Err(error) = saved {
+            let directory = self.output_directory.display();
+            send(&Message::NotSaved { error: format!("cannot write to {directory}: {error}") });
+            return Next::Leave(i32::from(crate::base::exit::IO));
         }
         let over = self.runs >= self.runs_max
             || self.stop.load(Ordering::Relaxed)
@@ -266,7 +276,8 @@ impl Harness for Worker {
             let checks = std::mem::replace(&mut self.checks, vec![0; sim::invariants::NAMES.len()]);
             let (ignored, properties) = (std::mem::take(&mut self.ignored), std::mem::take(&mut self.properties));
             let (runs, violated) = (self.runs, self.violated);
-            send(&Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties });
+            let known = self.met.iter_mut().map(|(name, runs)| (name.clone(), std::mem::take(runs))).collect();
+            send(&Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, known, properties });
         }
         if over {
             send(&Message::Done);
@@ -277,35 +288,60 @@ impl Harness for Worker {
 }
 
 impl Worker {
-    /// Saves a run that meets the goal. If that fails, the search still goes on.
-    fn save_goal(&self, case: Case, input: &[u8], outcome: &Outcome) {
+    fn kmb(&self, case: &Case, input: &[u8], outcome: &Outcome) -> Kmb {
         let origin = Origin::Fuzz { target: self.target.name.clone(), input: input.to_vec() };
-        let kmb = Kmb::new(case, self.engine.system().version, origin, Some(outcome));
-        if let Ok(file) = kmb.write_goal(&self.output_directory) {
+        Kmb::new(case.clone(), self.engine.system().version, origin, Some(outcome))
+    }
+
+    /// Saves a run that meets the goal. If that fails, the search still goes on.
+    fn save_goal(&self, case: &Case, input: &[u8], outcome: &Outcome) {
+        if let Ok(file) = self.kmb(case, input, outcome).write_goal(&self.output_directory) {
             send(&Message::Met { file: file.file_name().unwrap_or_default().into(), runs: self.runs });
         }
     }
 
-    /// Saves a violation and reports it. Returns what to do if it cannot be saved.
-    fn report(&self, case: &Case, input: &[u8], rule: BrokenRule, outcome: &Outcome) -> Option<Next> {
-        match self.save(case, input, rule, outcome) {
-            Ok(finding) => {
-                send(&Message::Found(finding));
-                None
-            }
-            Err(error) => {
-                let directory = self.output_directory.display();
-                send(&Message::NotSaved { error: format!("cannot write to {directory}: {error}") });
-                Some(Next::Leave(i32::from(crate::base::exit::IO)))
-            }
+    /// Counts a run that ended at a known cause, and saves the first of each.
+    fn ended_at_known(&mut self, entry: &Entry, case: &Case, input: &[u8], outcome: &Outcome) -> std::io::Result<()> {
+        let name = entry.to_string();
+        if !self.met.contains_key(&name) {
+            entry.save(&self.kmb(case, input, outcome), &self.output_directory)?;
         }
+        *self.met.entry(name).or_default() += 1;
+        Ok(())
+    }
+
+    /// Counts a violation, and saves and reports it unless there are enough files of its cause.
+    fn judge(&mut self, case: &Case, input: &[u8], outcome: &Outcome) -> std::io::Result<()> {
+        let (Verdict::Violated(violation), Some(cause)) = (&outcome.verdict, Cause::of(outcome)) else { return Ok(()) };
+        self.violated += 1;
+        if !self.seen.contains_key(&cause)
+            && let Some(name) = self.found_before(&cause, outcome)
+        {
+            self.seen.insert(cause.clone(), vec![String::new(); SAVED_OF_A_RULE]);
+            send(&Message::Again { cause, name });
+            return Ok(());
+        }
+        let seen = self.seen.entry(cause).or_default();
+        if seen.len() < SAVED_OF_A_RULE && !seen.contains(&case.scenario) {
+            seen.push(case.scenario.clone());
+            send(&Message::Found(self.save(case, input, BrokenRule::from(violation), outcome)?));
+        }
+        Ok(())
+    }
+
+    /// The name of an earlier finding's file that shows this cause. It is replayed, since the system may have changed.
+    fn found_before(&self, cause: &Cause, outcome: &Outcome) -> Option<PathBuf> {
+        let shows = |kmb: Kmb| {
+            kmb.is_reproduced_by(outcome)
+                && Engine::for_case(&kmb.case)
+                    .is_ok_and(|mut engine| Cause::of(&engine.run(&kmb.case, false)).as_ref() == Some(cause))
+        };
+        self.found.iter().find(|file| Kmb::read_stored(file).is_ok_and(shows))?.file_name().map(PathBuf::from)
     }
 
     /// Writes a violation to the disk before it tests whether the violation is reproducible.
     fn save(&self, case: &Case, input: &[u8], rule: BrokenRule, outcome: &Outcome) -> std::io::Result<Finding> {
-        let system = self.engine.system();
-        let origin = Origin::Fuzz { target: self.target.name.clone(), input: input.to_vec() };
-        let kmb = Kmb::new(case.clone(), system.version, origin, Some(outcome));
+        let (system, kmb) = (self.engine.system(), self.kmb(case, input, outcome));
         let file = kmb.write_new(&self.output_directory)?;
         // Uses a new engine, so that state which this engine keeps between runs has no effect.
         let again = Engine::new(system).run(case, false);
@@ -315,6 +351,7 @@ impl Worker {
             target: self.target.name.clone(),
             scenario: case.scenario.clone(),
             rule,
+            step: kmb.step,
             reproduced: again.digest == outcome.digest && again.verdict == outcome.verdict,
             runs: self.runs,
             minimized: None,

@@ -29,6 +29,9 @@ const STAYS_MAX: u64 = 32;
 /// The trail of steps counts so many times: its moments are those at which writes are unsynced.
 const STEPS_WEIGHT: u64 = 4;
 
+/// The visits of a slot count so many times as long as all of them ended at known causes.
+const DOOMED_WEIGHT: u32 = 8;
+
 /// A moment in the run of an input.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place {
@@ -56,6 +59,8 @@ struct Slot {
     faults: u16,
     /// The index of its place in its trail.
     place: u16,
+    /// Whether the run of its place ended at a known cause, which it may be unable to avoid from there.
+    doomed: bool,
 }
 
 /// The places that reached the slots of one kind.
@@ -76,6 +81,8 @@ struct Current {
     /// How many places the trail had before.
     known: usize,
     left: u32,
+    /// Whether the plan that runs next goes on from here.
+    tried: bool,
 }
 
 /// The known places.
@@ -99,10 +106,24 @@ impl Default for Frontier {
 impl Frontier {
     /// Records that the run of an input reached these slots at these moments.
     pub fn saw(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment]) -> Novelty {
+        self.current.iter_mut().for_each(|current| current.tried = false);
+        self.record(input, reached, moments, false)
+    }
+
+    /// The same for a run that ended at a known cause. If it went on from a place, the stay there is shorter.
+    pub fn saw_known(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment]) {
+        self.record(input, reached, moments, true);
+        if let Some(current) = self.current.as_mut().filter(|current| current.tried) {
+            (current.left, current.tried) = (current.left / 2, false);
+        }
+    }
+
+    fn record(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment], doomed: bool) -> Novelty {
         let (mut novelty, slots) = (Novelty::default(), &mut self.slots[..]);
         for (&number, &moment) in reached.iter().zip(moments) {
             let slot = &mut slots[number as usize];
-            if slot.visits == 0 || moment.faults < slot.faults {
+            novelty.is_new |= slot.doomed && !doomed;
+            if slot.visits == 0 || (doomed, moment.faults) < (slot.doomed, slot.faults) {
                 let (places, place) = (&mut self.trails[trail(number)].places, Place { input: input.clone(), moment });
                 if slot.visits == 0 {
                     (novelty.is_new, slot.place) = (true, places.len() as u16);
@@ -110,7 +131,7 @@ impl Frontier {
                 } else {
                     places[usize::from(slot.place)].1 = place;
                 }
-                slot.faults = moment.faults;
+                (slot.faults, slot.doomed) = (moment.faults, doomed);
             }
             // The first few visits count nearly alike, so that one new slot does not outweigh many rare ones.
             novelty.rarity += 1_000_000 / (u64::from(slot.visits) + 5);
@@ -122,7 +143,7 @@ impl Frontier {
     /// The place from which the next plan goes on. `below(n)` draws a number below `n`.
     pub fn pick(&mut self, mut below: impl FnMut(u64) -> u64) -> Option<Place> {
         if let Some(current) = self.current.as_mut().filter(|current| current.left > 0) {
-            current.left -= 1;
+            (current.left, current.tried) = (current.left - 1, true);
             return Some(current.place.clone());
         }
         if let Some(Current { trail, known, .. }) = self.current.take() {
@@ -154,11 +175,12 @@ impl Frontier {
         let newest = below(4) == 0;
         let from = if newest { places.len().saturating_sub(NEWEST) } else { 0 };
         let drawn = (0..DRAWN).map(|_| from + below((places.len() - from) as u64) as usize);
-        let (slot, place) = places[drawn.min_by_key(|index| self.slots[places[*index].0 as usize].visits)?].clone();
+        let spent = |slot: Slot| slot.visits.saturating_mul(if slot.doomed { DOOMED_WEIGHT } else { 1 });
+        let (slot, place) = places[drawn.min_by_key(|index| spent(self.slots[places[*index].0 as usize]))?].clone();
         let known = places.len();
         let visits = &mut self.slots[slot as usize].visits;
         *visits = visits.saturating_add(STAY);
-        self.current = Some(Current { place: place.clone(), trail: number, known, left: STAY - 1 });
+        self.current = Some(Current { place: place.clone(), trail: number, known, left: STAY - 1, tried: true });
         Some(place)
     }
 
@@ -207,6 +229,21 @@ mod tests {
             frontier.saw(&Rc::from(input.as_bytes()), &[5], &[Moment { faults, ..Moment::default() }]);
         }
         assert_eq!(*frontier.pick(|count| count - 1).expect("a place").input, *b"fewest");
+    }
+
+    #[test]
+    fn a_run_that_gets_past_known_causes_takes_the_place_of_one_that_does_not() {
+        let mut frontier = Frontier::default();
+        let moment = |faults| [Moment { faults, ..Moment::default() }];
+        frontier.saw_known(&Rc::from(*b"doomed"), &[5], &moment(1));
+        assert_eq!(*frontier.pick(|_| 0).expect("its states count").input, *b"doomed");
+        assert!(frontier.saw(&Rc::from(*b"past"), &[5], &moment(3)).is_new);
+        let mut plans = 0;
+        while *frontier.pick(|_| 0).expect("a place").input == *b"doomed" {
+            frontier.saw_known(&Rc::from(*b"doomed again"), &[5], &moment(0));
+            plans += 1;
+        }
+        assert!(plans < STAY / 2, "{plans} plans went on from a place that leads to a known cause");
     }
 
     /// Slots of the waypoint at this place.

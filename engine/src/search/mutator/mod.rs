@@ -214,6 +214,13 @@ impl Mutator {
         self.unusual.saw(input, novelty.rarity);
     }
 
+    /// The same for a run that ended at a known cause. The search goes on from the states that it reached, but spends its time on
+    /// inputs that get past known causes: most changes of this one would end where it did.
+    pub fn saw_known(&mut self, input: &[u8], reached: &[u32], moments: &[Moment], events: u64) {
+        self.frontier.saw_known(&Rc::from(input), reached, moments);
+        self.ways.led(false, events);
+    }
+
     /// An unusual input, or one that reached a new state: mostly one of the newest.
     fn known(&self, draw: &mut Draw) -> Option<&[u8]> {
         if self.makes(Change::Unusual) && draw.chance(UNUSUAL) {

@@ -44,7 +44,7 @@ pub fn violation(at: Time, event: u64, replica: ReplicaId, words: &str, place: &
 }
 
 /// The rule that any panic breaks.
-const ANY: &str = "panicked";
+pub const ANY: &str = "panicked";
 /// No more rules are kept, so that a system which panics everywhere cannot fill the memory.
 const RULES_MAX: usize = 1_000;
 /// A longer message is cut off, in characters.
@@ -57,19 +57,7 @@ fn rule(words: &str, place: &str) -> &'static str {
     if place.is_empty() {
         return ANY;
     }
-    let mut message = String::new();
-    for symbol in words.lines().next().unwrap_or_default().chars().take(WORDS_MAX) {
-        let symbol = match symbol {
-            '0'..='9' => '#',
-            ' '..='~' => symbol,
-            _ if symbol.is_alphanumeric() => symbol,
-            _ => '?',
-        };
-        if symbol != '#' || !message.ends_with('#') {
-            message.push(symbol);
-        }
-    }
-    let rule = format!("{ANY} at {place}: {message}");
+    let rule = format!("{ANY} at {place}: {}", message(words));
     let Ok(mut rules) = RULES.lock() else { return ANY };
     match rules.get(rule.as_str()) {
         Some(known) => known,
@@ -82,13 +70,37 @@ fn rule(words: &str, place: &str) -> &'static str {
     }
 }
 
-/// Whether two rules are about the same panic: the line may have moved, and files of earlier versions have no place.
+/// The first line of a panic's message, without its numbers.
+pub fn message(words: &str) -> String {
+    let mut message = String::new();
+    for symbol in words.lines().next().unwrap_or_default().chars().take(WORDS_MAX) {
+        let symbol = match symbol {
+            '0'..='9' => '#',
+            ' '..='~' => symbol,
+            _ if symbol.is_alphanumeric() => symbol,
+            _ => '?',
+        };
+        if symbol != '#' || !message.ends_with('#') {
+            message.push(symbol);
+        }
+    }
+    message
+}
+
+/// The rule of a panic without what changes from build to build: the line, and the version in the name of the crate's folder.
+pub fn stable(rule: &str) -> String {
+    let Some((file, rest)) = rule.split_once(".rs:") else { return rule.to_owned() };
+    let words = rest.split_once(": ").filter(|(line, _)| line.parse::<u32>().is_ok());
+    let words = words.map_or_else(|| rest.trim_start(), |(_, words)| words);
+    let Some((folder, below)) = file.split_once("/src/") else { return format!("{file}.rs: {words}") };
+    let is_version = |text: &str| text.split_once('.').is_some_and(|(major, _)| major.parse::<u32>().is_ok());
+    let version = folder.match_indices('-').map(|(at, _)| at).find(|at| is_version(&folder[at + 1..]));
+    format!("{}/src/{below}.rs: {words}", &folder[..version.unwrap_or(folder.len())])
+}
+
+/// Whether two rules can be about the same panic. The rule `panicked` has no place, and stands for any panic.
 pub fn is_same(one: &str, other: &str) -> bool {
-    let without_line = |rule: &str| {
-        let (before, after) = rule.split_once(".rs:").unwrap_or((rule, ""));
-        (before.to_owned(), after.trim_start_matches(|symbol: char| symbol.is_ascii_digit()).to_owned())
-    };
-    one == ANY || other == ANY || without_line(one) == without_line(other)
+    one == ANY || other == ANY || stable(one) == stable(other)
 }
 
 #[cfg(test)]
@@ -106,5 +118,15 @@ mod tests {
         let moved = of("index 3 out of 2", "raft/src/log.rs:19").rule;
         assert!(one.rule != moved && is_same(one.rule, moved) && is_same(one.rule, "panicked"));
         assert!(!is_same(one.rule, of("another", "raft/src/log.rs:12").rule));
+    }
+
+    #[test]
+    fn a_panic_is_the_same_in_a_published_crate_and_in_its_checkout() {
+        let wanted = "panicked at raft-2pc/src/a/log.rs: left: #";
+        for place in ["raft-2pc-0.6.0-alpha.3/src/a/log.rs:12", "raft-2pc/src/a/log.rs:7"] {
+            assert_eq!(stable(rule("left: 4", place)), wanted);
+        }
+        assert_eq!(stable(wanted), wanted);
+        assert_ne!(stable(rule("left: 4", "raft-2pc/src/a/vote.rs:7")), wanted);
     }
 }

@@ -20,7 +20,7 @@ use crate::commands::search::fuzz::parse_duration;
 /// What the run of a case may take.
 #[derive(Args)]
 pub(crate) struct LimitArguments {
-    /// How long a run may take: 90, 60s, 5m
+    /// How much processor time a run may take: 90, 60s, 5m
     #[arg(long, value_name = "TIME", value_parser = parse_duration, default_value = "10s")]
     time_limit: Duration,
     /// How many megabytes of memory it may take

@@ -108,8 +108,8 @@ impl Printed for Report<'_> {
         for (number, action) in (1..).zip(&after.actions) {
             let _ = writeln!(text, "    {number:3}. {}", format::action(action));
         }
-        if let Some(expected) = &self.after.expected {
-            let _ = writeln!(text, "{}: {}", expected.invariant, expected.rule);
+        if let Some(cause) = self.after.cause() {
+            let _ = writeln!(text, "{cause}");
         }
         let verdict = if self.minimized.minimal {
             styled(GOOD, "no action can be left out")

@@ -10,7 +10,7 @@ pub(crate) mod repro;
 pub(crate) mod show;
 pub(crate) mod timeline;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use engine::base::error::Error;
 use engine::base::format;
@@ -22,4 +22,24 @@ pub(crate) fn read_kmb(path: &Path) -> Result<Kmb, Error> {
         ReadError::Io(error) => Error::io("read", path, &error, "check the path"),
         ReadError::Content(error) => Error::usage(format!("{}: {error}", format::path(path))),
     })
+}
+
+/// The files that the user named, and the `.kmb` files in the folders that they named, by name. A folder without one is an error.
+pub(crate) fn kmb_files(paths: &[PathBuf]) -> Result<Vec<PathBuf>, Error> {
+    let mut all = Vec::new();
+    for path in paths {
+        if !path.is_dir() {
+            all.push(path.clone());
+            continue;
+        }
+        let entries = path.read_dir().and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
+        let mut files: Vec<PathBuf> = entries.map_err(|error| Error::io("read", path, &error, "check the path"))?;
+        files.retain(|file| file.extension().is_some_and(|extension| extension == "kmb") && file.is_file());
+        if files.is_empty() {
+            return Err(Error::usage(format!("{} has no .kmb file; check the path", format::path(path))));
+        }
+        files.sort();
+        all.extend(files);
+    }
+    Ok(all)
 }

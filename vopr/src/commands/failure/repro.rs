@@ -10,15 +10,17 @@ use std::sync::atomic::AtomicBool;
 use anstyle::Style;
 use clap::Args;
 use serde_json::json;
-use sim::{Outcome, Verdict, Violation};
+use sim::{Outcome, Step, Verdict, Violation};
 
 use crate::arguments::{Common, Format, OutputDirectory, SystemArguments};
 use crate::commands::failure::guard::{self, LimitArguments};
 use crate::commands::failure::read_kmb;
+use crate::commands::known::KnownArguments;
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, styled};
 use engine::base::{debugger, exit, files, format, printed};
+use engine::cases::cause::Cause;
 use engine::cases::comparison::Comparison;
 use engine::cases::kmb::{FILE_BYTES_MAX, Kmb, Origin, read_bounded};
 use engine::cases::subprocess::{self, Ending};
@@ -50,6 +52,8 @@ pub(crate) struct Arguments {
     // For raw inputs only.
     #[command(flatten)]
     output_directory: OutputDirectory,
+    #[command(flatten)]
+    known: KnownArguments,
     #[command(flatten)]
     limits: LimitArguments,
 }
@@ -89,6 +93,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
 
 fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&Path>) -> Result<u8, Error> {
     let mut engine = Engine::for_case(&kmb.case)?;
+    let known = arguments.known.resolve(engine.system())?;
     if let Some(event) = arguments.break_at {
         engine.pause_before(event, debugger::stop);
     }
@@ -99,7 +104,9 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
         Verdict::Violated(violation) if !arguments.no_check_invariants => Some(violation),
         _ => None,
     };
-    let record = record.filter(|_| comparison == Comparison::New);
+    let cause = violation.and_then(|_| Cause::of(&outcome));
+    let known = cause.as_ref().and_then(|cause| known.find(cause));
+    let record = record.filter(|_| comparison == Comparison::New && known.is_none());
     let recorded = record.map_or(Ok(()), |file| record_outcome(kmb, &outcome, file));
     let printed = match common.format {
         Format::Json => terminal::print_json(&json!({
@@ -107,9 +114,15 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
             "file": record.map(Path::to_string_lossy), "digest": format!("{:016x}", outcome.digest),
             "same_digest": kmb.digest == Some(outcome.digest),
             "violation": violation.map(engine::cases::violation::Violation::from), "events": outcome.events,
+            "cause": cause.as_ref().map(Cause::id), "step": cause.as_ref().map(|cause| &cause.step), "known": known,
             "ignored": outcome.ignored, "committed": outcome.committed, "virtual_nanoseconds": outcome.time,
         })),
-        Format::Compact => terminal::print(&format!("{} {}\n", kmb.name(), comparison.name())),
+        Format::Compact => terminal::print(&format!(
+            "{} {}{}\n",
+            kmb.name(),
+            comparison.name(),
+            if known.is_some() { " known" } else { "" }
+        )),
         Format::Human => {
             let mut text = String::new();
             if common.verbose {
@@ -125,7 +138,13 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
                 });
             } else {
                 if let Some(violation) = violation {
-                    explain(violation, &mut text);
+                    explain(violation, outcome.step, &mut text);
+                }
+                if let Some(cause) = kmb.cause().filter(|_| comparison == Comparison::OtherViolation) {
+                    let _ = writeln!(text, "the file has {}", format::printable(&cause.to_string()));
+                }
+                if let Some(entry) = known {
+                    let _ = writeln!(text, "a known cause, so no failure: {}", format::printable(&entry.reason));
                 }
                 let _ = writeln!(text, "{}", styled(style(comparison), comparison.words()));
             }
@@ -135,7 +154,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
             terminal::print(&text)
         }
     };
-    terminal::exit_code(violation.is_some(), [recorded, printed])
+    terminal::exit_code(violation.is_some() && known.is_none(), [recorded, printed])
 }
 
 /// Runs the case in another process, and reports if that process dies.
@@ -238,12 +257,13 @@ fn describe(outcome: &Outcome, text: &mut String) {
     }
 }
 
-fn explain(violation: &Violation, text: &mut String) {
+fn explain(violation: &Violation, step: Option<Step>, text: &mut String) {
     let _ = writeln!(
         text,
-        "{}: {}\n    at {}, event {}, {}\n    expected: {}\n    seen:     {}",
+        "{}: {}{}\n    at {}, event {}, {}\n    expected: {}\n    seen:     {}",
         violation.invariant,
         violation.rule,
+        step.map_or(String::new(), |step| format!(", on {step}")),
         format::moment(violation.at),
         violation.event,
         format::replicas(violation.replicas),

@@ -122,13 +122,17 @@ fn human(kmb: &Kmb, engine: Option<&Engine>) -> String {
         let _ = writeln!(text, "    {number:>3}. {action}");
     }
     match &kmb.expected {
+        None if kmb.digest.is_some() => {
+            text.push_str("violation  none: the run missed a mark, or met the goal of a search\n")
+        }
         None => text.push_str("violation  none: the system under test, or vopr, died at this input\n"),
         Some(violation) => {
             let _ = writeln!(
                 text,
-                "violation  {}: {}\n    at {}, event {}, {}\n    expected: {}\n    seen:     {}",
+                "violation  {}: {}{}\n    at {}, event {}, {}\n    expected: {}\n    seen:     {}",
                 styled(BAD, format::printable(&violation.invariant)),
                 format::printable(&violation.rule),
+                kmb.step.as_ref().map_or(String::new(), |step| format!(", on {step}")),
                 format::moment(violation.at),
                 violation.event,
                 format::replicas(violation.replicas),
@@ -198,6 +202,7 @@ fn as_json(arguments: &Arguments, kmb: &Kmb, engine: Option<&Engine>) -> serde_j
         "system": case.system, "system_version": kmb.system_version, "vopr_version": kmb.vopr_version,
         "bugs": case.bugs, "seed": case.seed.to_string(), "liars": case.liars.iter().collect::<Vec<_>>(),
         "cluster": cluster(case), "origin": description::origin(kmb), "violation": kmb.expected,
+        "cause": kmb.cause().map(|cause| cause.id()), "step": kmb.step,
         "actions": description::actions(case, engine),
         "digest": kmb.digest.map(|digest| format!("{digest:016x}")),
     });

@@ -17,6 +17,7 @@ use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, count, grouped, rate, span, styled};
 use engine::campaigns::campaign_log::Progress;
 use engine::campaigns::data_dir::{Data, Past, Sums, date};
+use engine::cases::cause::Cause;
 
 /// The arguments of `vopr stats`.
 #[derive(Args)]
@@ -70,6 +71,10 @@ fn human(arguments: &Arguments, data: &Data) -> String {
         grouped(rate(runs, elapsed)),
         grouped(violated)
     );
+    let known = data.latest().fold(0, |sum: u64, progress| sum.saturating_add(progress.known));
+    if known > 0 {
+        let _ = writeln!(text, "{} ended at a known cause", count(known as usize, "run", "runs"));
+    }
     let died: u64 = data.campaigns.iter().map(Past::deaths).sum();
     if died > 0 {
         let _ = writeln!(text, "{}", styled(DOUBTFUL, count(died as usize, "worker died", "workers died")));
@@ -200,7 +205,7 @@ fn findings(data: &Data, text: &mut String) {
             text,
             "{}: {}\n    {}, the smallest with {actions} ({}): {}",
             styled(BAD, printable(&cause.invariant)),
-            smallest.kmb.expected.as_ref().map_or(String::new(), |expected| printable(&expected.rule)),
+            engine::base::format::printable(&cause.words()),
             count(cause.failures.len(), "file", "files"),
             cause.shape,
             printable(smallest.smallest_file())
@@ -243,7 +248,11 @@ fn as_json(data: &Data) -> serde_json::Value {
     });
     let causes = data.causes().into_iter().map(|cause| {
         let files: Vec<_> = cause.failures.iter().map(|number| &data.failures[*number].file).collect();
-        json!({ "invariant": cause.invariant, "shape": cause.shape, "files": files })
+        let identity = cause.identity.as_ref();
+        json!({
+            "id": identity.map(Cause::id), "invariant": cause.invariant, "rule": identity.map(|cause| &cause.rule),
+            "step": identity.map(|cause| &cause.step), "shape": cause.shape, "files": files,
+        })
     });
     let checks = data.checks();
     let invariants = NAMES.iter().map(|name| {

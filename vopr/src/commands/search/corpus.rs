@@ -12,6 +12,7 @@ use sim::observers::coverage::REGIONS;
 use sim::{Plan, plan::codec};
 
 use crate::arguments::{Common, Format, OutputDirectory, SystemArguments};
+use crate::commands::known::KnownArguments;
 use engine::base::error::Error;
 use engine::base::exit;
 use engine::base::files::prepare;
@@ -19,6 +20,7 @@ use engine::base::table::Table;
 use engine::base::terminal;
 use engine::base::terminal::{DOUBTFUL, Progress, grouped, styled, tell};
 use engine::cases::kmb::{Kmb, Origin};
+use engine::cases::known::Known;
 use engine::cases::systems::Engine;
 use engine::search::corpus;
 use engine::search::corpus::{Input, Weighed};
@@ -55,6 +57,8 @@ struct Place {
     output_directory: OutputDirectory,
     #[command(flatten)]
     system: SystemArguments,
+    #[command(flatten)]
+    known: KnownArguments,
 }
 
 /// The arguments of `vopr corpus import`.
@@ -120,6 +124,7 @@ struct Resolved {
     target: Target,
     bugs: Vec<String>,
     folder: PathBuf,
+    known: Known,
 }
 
 impl Place {
@@ -128,7 +133,7 @@ impl Place {
         let target = Target::find(system, &self.target, None)?;
         let folder = self.corpus.clone();
         let folder = folder.unwrap_or_else(|| self.output_directory.path.join("corpus").join(&target.name));
-        Ok(Resolved { target, bugs, folder })
+        Ok(Resolved { target, bugs, folder, known: self.known.resolve(system)? })
     }
 }
 
@@ -193,7 +198,7 @@ fn import(common: &Common, arguments: &Import) -> Result<(), Error> {
 }
 
 fn export(common: &Common, arguments: &Export) -> Result<(), Error> {
-    let Resolved { target, bugs, folder } = arguments.place.resolve()?;
+    let Resolved { target, bugs, folder, .. } = arguments.place.resolve()?;
     let output = &arguments.place.output_directory;
     output.prepare()?;
     let from = if arguments.from.is_empty() { vec![folder] } else { arguments.from.clone() };
@@ -230,8 +235,16 @@ fn export(common: &Common, arguments: &Export) -> Result<(), Error> {
     }
 }
 
-/// Runs all inputs of a corpus. Returns the inputs, and the slots that each reaches.
-fn measure(corpus: &Resolved) -> Result<(Vec<Input>, Vec<Vec<u32>>), Error> {
+/// The inputs of a corpus, and what the run of each showed.
+struct Measured {
+    inputs: Vec<Input>,
+    reached: Vec<Vec<u32>>,
+    /// Whether it ended at a known cause.
+    known: Vec<bool>,
+}
+
+/// Runs all inputs of a corpus.
+fn measure(corpus: &Resolved) -> Result<Measured, Error> {
     let mut inputs = read(std::slice::from_ref(&corpus.folder))?;
     // Sorts by content, because the same input may have other names in other corpora.
     inputs.sort_by(|one, other| {
@@ -239,13 +252,14 @@ fn measure(corpus: &Resolved) -> Result<(Vec<Input>, Vec<Vec<u32>>), Error> {
     });
     let mut engine = Engine::new(corpus.target.system);
     let mut progress = Progress::new(inputs.len() as u64);
-    let mut reached = Vec::with_capacity(inputs.len());
+    let (mut reached, mut known) = (Vec::new(), Vec::new());
     for (number, input) in (1..).zip(&inputs) {
-        engine.run(&corpus.target.case(&corpus.bugs, &input.bytes), false);
+        let outcome = engine.run(&corpus.target.case(&corpus.bugs, &input.bytes), false);
+        known.push(corpus.known.ends(&outcome).is_some());
         reached.push(engine.reached().to_vec());
         progress.set(number, || format!("{number} of {} inputs", inputs.len()));
     }
-    Ok((inputs, reached))
+    Ok(Measured { inputs, reached, known })
 }
 
 fn slots(reached: &[Vec<u32>]) -> Slots {
@@ -264,14 +278,14 @@ fn minimize(common: &Common, arguments: &Minimize) -> Result<(), Error> {
             "{folder} is packed and stays as it is; write the few elsewhere with --output"
         )));
     }
-    let (inputs, reached) = measure(&corpus)?;
+    let Measured { inputs, reached, known } = measure(&corpus)?;
     let states = slots(&reached).count();
     let weighed: Vec<_> = inputs
         .iter()
         .zip(reached)
         .map(|(input, slots)| Weighed { slots, bytes: input.bytes.len(), kept: input.is_named() })
         .collect();
-    let chosen = corpus::cover(&weighed, arguments.bytes_max.unwrap_or(usize::MAX));
+    let chosen = corpus::cover_past_known(&weighed, &known, arguments.bytes_max.unwrap_or(usize::MAX));
     if let Some(output) = &arguments.output {
         prepare(output, "choose another with --output")?;
         for index in &chosen {
@@ -314,9 +328,10 @@ fn minimize(common: &Common, arguments: &Minimize) -> Result<(), Error> {
 
 fn stats(common: &Common, arguments: &Stats) -> Result<(), Error> {
     let corpus = arguments.place.resolve()?;
-    let (inputs, reached) = measure(&corpus)?;
+    let Measured { inputs, reached, known } = measure(&corpus)?;
     let (folder, slots) = (corpus.folder.display(), slots(&reached));
     let bytes: usize = inputs.iter().map(|input| input.bytes.len()).sum();
+    let known = known.iter().filter(|known| **known).count();
     let regions = REGIONS.map(|region| {
         let reached = (region.start..region.start + region.size).filter(|slot| slots.has(*slot)).count();
         (region.name, reached, region.size)
@@ -331,7 +346,7 @@ fn stats(common: &Common, arguments: &Stats) -> Result<(), Error> {
             "version": terminal::JSON_VERSION, "command": "corpus stats", "target": corpus.target.name,
             "corpus": folder.to_string(), "inputs": inputs.len(), "bytes": bytes, "states": slots.count(),
             "regions": regions.map(|(name, reached, size)| json!({ "name": name, "reached": reached, "size": size })),
-            "scenarios": scenarios,
+            "scenarios": scenarios, "known": known,
         })),
         Format::Compact => {
             terminal::print(&format!("{} {} {bytes} {}\n", corpus.target.name, inputs.len(), slots.count()))
@@ -344,6 +359,9 @@ fn stats(common: &Common, arguments: &Stats) -> Result<(), Error> {
                 grouped(bytes as u64),
                 grouped(slots.count() as u64)
             );
+            if !corpus.known.entries().is_empty() {
+                let _ = writeln!(text, "{} of the inputs end at a known cause", grouped(known as u64));
+            }
             let mut table = Table::new(["states", "reached", "slots"]);
             for (name, reached, size) in regions {
                 table.add_row([name, &*grouped(reached as u64), &*grouped(size.into())]);

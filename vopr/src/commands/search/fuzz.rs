@@ -1,5 +1,6 @@
 //! `vopr fuzz`: coverage-guided exploration.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -7,6 +8,7 @@ use std::time::Duration;
 use clap::Args;
 
 use crate::arguments::{Common, IgnoreArguments, OutputDirectory, SystemArguments, stop_at_interrupt};
+use crate::commands::known::KnownArguments;
 use crate::commands::search::run::parse_jobs;
 use crate::reports::ReportArguments;
 use crate::reports::results::Results;
@@ -14,7 +16,9 @@ use engine::analysis::minimize;
 use engine::base::error::Error;
 use engine::campaigns::{campaign_log, causes};
 use engine::cases::seeds;
+use engine::cases::subprocess::Limits;
 use engine::search::fuzzing::campaign::{Campaign, create_corpora};
+use engine::search::fuzzing::worker::MEMORY_MEGABYTES_MAX;
 use engine::search::targets::{self, Target};
 use sim::observers::coverage::Goal;
 
@@ -77,7 +81,15 @@ pub(crate) struct Arguments {
     #[command(flatten)]
     output_directory: OutputDirectory,
     #[command(flatten)]
+    known: KnownArguments,
+    #[command(flatten)]
     ignore: IgnoreArguments,
+    /// How much processor time a run may take: 90, 60s, 5m
+    #[arg(long, value_name = "TIME", value_parser = parse_duration, default_value = "10s")]
+    time_limit: Duration,
+    /// How many megabytes of memory a job may take
+    #[arg(long, value_name = "MB", default_value_t = MEMORY_MEGABYTES_MAX, value_parser = clap::value_parser!(u64).range(1..))]
+    memory_limit: u64,
     #[command(flatten)]
     system: SystemArguments,
 }
@@ -113,7 +125,7 @@ fn parse_goal(text: &str) -> Result<Goal, Error> {
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let (system, bugs) = arguments.system.resolve()?;
-    let ignored = arguments.ignore.resolve(system)?;
+    let (known, ignored) = (arguments.known.resolve(system)?, arguments.ignore.resolve(system)?);
     let mut targets = match (&arguments.scenario_file, arguments.targets.is_empty()) {
         (Some(path), _) => vec![Target::of_file(system, path)?],
         (None, false) => Target::several(system, &arguments.targets)?,
@@ -140,6 +152,8 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         name: arguments.campaign.unwrap_or_else(campaign_log::fresh_name),
         system,
         bugs,
+        known,
+        limits: Limits { time: Some(arguments.time_limit), megabytes: arguments.memory_limit },
         targets,
         scenario_file: arguments.scenario_file,
         time: arguments.time,
@@ -163,7 +177,16 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let mut summary = campaign.run(&stop)?;
     // After Ctrl-C, the user does not want to wait.
     if !arguments.no_minimize && !summary.interrupted && summary.failed.is_none() {
-        for finding in summary.findings.iter_mut().filter(|finding| finding.reproduced).take(MINIMIZED_MAX) {
+        // Each cause gets its turn before any gets a second one.
+        let mut causes = BTreeSet::new();
+        let mut findings: Vec<_> = summary
+            .findings
+            .iter_mut()
+            .filter(|finding| finding.reproduced)
+            .map(|finding| (!causes.insert(finding.cause()), finding))
+            .collect();
+        findings.sort_by_key(|(again, _)| *again);
+        for (_, finding) in findings.into_iter().take(MINIMIZED_MAX) {
             if stop.load(Ordering::Relaxed) {
                 break;
             }

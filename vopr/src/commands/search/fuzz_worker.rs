@@ -4,7 +4,6 @@ use std::path::PathBuf;
 
 use clap::Args;
 use engine::base::error::Error;
-use engine::cases::violation::BrokenRule;
 use engine::search::fuzzing::worker::{self, Options};
 use sim::observers::coverage::Goal;
 
@@ -54,16 +53,24 @@ pub(crate) struct Arguments {
     /// Whether others add to the corpus at the same time
     #[arg(long)]
     shared: bool,
-    /// What was found before and need not be saved again
+    /// The files of what was found before and need not be saved again
     #[arg(long)]
-    known: Vec<BrokenRule>,
+    found: Vec<PathBuf>,
+    /// The known causes, as JSON
+    #[arg(long)]
+    causes: PathBuf,
+    /// The memory limit
+    #[arg(long)]
+    megabytes: u64,
 }
 
 /// Runs the command.
 pub(crate) fn run(arguments: Arguments) -> Result<u8, Error> {
     let (system, bugs) = arguments.system.resolve()?;
     let Arguments { target, scenario_file, output_dir, corpus, seeds, last_input, shut_out, .. } = arguments;
-    let Arguments { seed, runs, milliseconds, shared, known, ignore: ignored, toward, .. } = arguments;
+    let Arguments { seed, runs, milliseconds, shared, found, megabytes, ignore: ignored, toward, .. } = arguments;
+    let known = std::fs::read(&arguments.causes).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
+    let known = known.ok_or_else(|| Error::usage("`vopr fuzz` starts this command"))?;
     let options = Options {
         target,
         scenario_file,
@@ -80,7 +87,9 @@ pub(crate) fn run(arguments: Arguments) -> Result<u8, Error> {
         runs,
         milliseconds,
         shared,
+        found,
         known,
+        megabytes,
     };
     worker::run(&options, libfuzzer::drive)
 }

@@ -7,4 +7,5 @@ pub(crate) mod digests;
 pub(crate) mod fuzz;
 pub(crate) mod fuzz_worker;
 pub(crate) mod matrix;
+pub(crate) mod regress;
 pub(crate) mod run;

@@ -10,18 +10,21 @@ use scenarios::Scenario;
 use crate::arguments::{
     Common, IgnoreArguments, OutputDirectory, ScenarioArguments, SystemArguments, stop_at_interrupt,
 };
+use crate::commands::failure::guard::LimitArguments;
+use crate::commands::known::KnownArguments;
 use crate::reports::ReportArguments;
 use crate::reports::results::Results;
 use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun};
 use engine::analysis::minimize;
 use engine::base::error::Error;
 use engine::base::terminal::{Progress, grouped};
+use engine::cases::cause::Cause;
 use engine::cases::fault_classes::FaultClass;
 use engine::cases::kmb::{Kmb, Origin};
 use engine::cases::seeds;
 use engine::search::explore::{Exploration, Explored};
 use engine::search::explore_process::Death;
-use engine::search::summary::Tally;
+use engine::search::summary::{Failure, Tally};
 
 /// The arguments of `vopr run`.
 #[derive(Args)]
@@ -44,7 +47,7 @@ pub(crate) struct Arguments {
     /// Keep only faults of these classes
     #[arg(long, value_enum, value_delimiter = ',', value_name = "CLASSES")]
     faults: Option<Vec<FaultClass>>,
-    /// Write a .kmb file for each kind of failure (the first three of a kind), and for a run of each vacuous scenario
+    /// Write a .kmb file for each cause (its first three failures), each known cause, and a run of each vacuous scenario
     #[arg(long)]
     save_failures: bool,
     /// Do not minimize the failures that are written
@@ -64,7 +67,11 @@ pub(crate) struct Arguments {
     #[arg(long, value_name = "N", default_value_t = jobs_default(), value_parser = parse_jobs)]
     jobs: usize,
     #[command(flatten)]
+    known: KnownArguments,
+    #[command(flatten)]
     ignore: IgnoreArguments,
+    #[command(flatten)]
+    limits: LimitArguments,
     #[command(flatten)]
     system: SystemArguments,
 }
@@ -93,6 +100,8 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let exploration = Exploration {
         bugs,
         ignored: arguments.ignore.resolve(system)?,
+        known: arguments.known.resolve(system)?,
+        limits: arguments.limits.of_a_run(),
         iterations: arguments.iterations,
         faults: arguments.faults,
         check_determinism: arguments.check_determinism,
@@ -104,6 +113,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let mut scenarios = Vec::new();
     let mut minimized = BTreeSet::new();
     let mut failed = None;
+    let directory = arguments.save_failures.then_some(&arguments.output_directory);
     let applicable = selection.iter().filter(|scenario| system.not_applicable(scenario).is_none()).count();
     let mut progress = Progress::new(exploration.iterations * applicable as u64);
     let mut number = 0;
@@ -118,7 +128,6 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
             let (name, done_here, of) = (scenario.name, grouped(done), grouped(exploration.iterations));
             progress.set(before + done, || format!("{name} ({number} of {applicable}): {done_here} of {of} runs"));
         });
-        let directory = arguments.save_failures.then_some(&arguments.output_directory);
         let mut report = match explored {
             Ok(Ok(explored)) => report(&exploration, scenario, explored, directory, &mut failed),
             Ok(Err(death)) => died(&exploration, scenario, death, directory, &mut failed),
@@ -127,10 +136,14 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
                 break;
             }
         };
-        // One failure of each kind is enough.
+        // One failure of each cause is enough.
         for failure in report.failures.iter_mut().filter(|_| !arguments.no_minimize && !stop.load(Ordering::Relaxed)) {
             if let Some(file) = &failure.file
-                && minimized.insert(failure.violation.broken())
+                && minimized.insert(Cause::new(
+                    &failure.violation.invariant,
+                    &failure.violation.rule,
+                    failure.step.clone(),
+                ))
             {
                 failure.minimized = minimize::beside(file, arguments.jobs, &stop);
             }
@@ -144,7 +157,13 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         }
     }
     drop(progress);
-    let results = Results::of_run(&exploration, &selection, &scenarios, stop.load(Ordering::Relaxed));
+    let results = Results::of_run(
+        &exploration,
+        &selection,
+        &scenarios,
+        stop.load(Ordering::Relaxed),
+        directory.map(|directory| &*directory.path),
+    );
     arguments.reports.conclude(common.format, &results, failed)
 }
 
@@ -158,35 +177,39 @@ fn report(
     failed: &mut Option<Error>,
 ) -> ScenarioReport {
     let Explored { tally, elapsed } = explored;
+    let kmb = |seed: u64, digest: u64| {
+        let origin = Origin::Run { seed, scenario: scenario.name.to_string() };
+        Kmb {
+            digest: Some(digest),
+            ..Kmb::new(exploration.case(scenario, seed), exploration.system.version, origin, None)
+        }
+    };
+    let of_failure = |Failure { seed, digest, violation, cause, .. }: &Failure| Kmb {
+        expected: Some(violation.clone()),
+        step: cause.step.clone(),
+        ..kmb(*seed, *digest)
+    };
     let mut failures = Vec::new();
     for failure in tally.failures() {
-        let violation = failure.violation.clone();
-        let kmb = || Kmb {
-            expected: Some(violation.clone()),
-            digest: Some(failure.digest),
-            ..Kmb::new(
-                exploration.case(scenario, failure.seed),
-                exploration.system.version,
-                Origin::Run { seed: failure.seed, scenario: scenario.name.to_string() },
-                None,
-            )
-        };
-        let file = directory.and_then(|directory| save(&kmb(), directory, failed));
         failures.push(FailureReport {
             iteration: failure.iteration,
             seed: failure.seed.to_string(),
-            violation,
+            violation: failure.violation.clone(),
+            step: failure.cause.step.clone(),
             digest: format!("{:016x}", failure.digest),
-            file,
+            file: directory.and_then(|directory| save(&of_failure(failure), directory, failed)),
             minimized: None,
         });
     }
-    let vacuous = tally.first_vacuous;
+    for entry in exploration.known.entries() {
+        if let Some((directory, run)) = directory.zip(tally.first_known.get(&entry.to_string())) {
+            written(entry.save(&of_failure(run), &directory.path), directory, failed);
+        }
+    }
+    let (vacuous, digest) = (tally.first_vacuous, tally.first_vacuous_digest);
     let mut report = ScenarioReport::new(scenario, tally, elapsed, exploration, failures);
-    if let Some((_, seed)) = vacuous.filter(|_| report.verdict == ScenarioVerdict::Vacuous) {
-        let origin = Origin::Run { seed, scenario: scenario.name.to_string() };
-        let kmb = || Kmb::new(exploration.case(scenario, seed), exploration.system.version, origin, None);
-        let file = directory.and_then(|directory| save(&kmb(), directory, failed));
+    if let Some((_, seed)) = vacuous.filter(|_| report.verdict.proves_nothing()) {
+        let file = directory.and_then(|directory| save(&kmb(seed, digest), directory, failed));
         report.vacuous_run = Some(VacuousRun { seed: seed.to_string(), file });
     }
     report
@@ -216,8 +239,11 @@ fn died(
 }
 
 /// Writes a failure file. Returns where, or keeps the error.
-fn save(kmb: &Kmb, OutputDirectory { path }: &OutputDirectory, failed: &mut Option<Error>) -> Option<PathBuf> {
+fn save(kmb: &Kmb, directory: &OutputDirectory, failed: &mut Option<Error>) -> Option<PathBuf> {
+    written(kmb.write_new(&directory.path), directory, failed)
+}
+
+fn written(file: std::io::Result<PathBuf>, directory: &OutputDirectory, failed: &mut Option<Error>) -> Option<PathBuf> {
     let next = "make room or choose another --output-dir";
-    let written = kmb.write_new(path).map_err(|error| Error::io("write to", path, &error, next));
-    written.map_err(|error| failed.get_or_insert(error)).ok()
+    file.map_err(|error| failed.get_or_insert(Error::io("write to", &directory.path, &error, next))).ok()
 }

@@ -24,7 +24,7 @@ pub fn list(data: &Data) -> Markup {
         h1 { "Failures" }
         p.lead {
             (count(data.failures.len(), "failure", "failures")) " of " (count(causes.len(), "cause", "causes"))
-            ". Those that break one invariant with the same kinds of actions probably have the same cause."
+            ". A cause is a rule, and the step that broke it."
             @if data.more { " There are more files than are looked at." }
         }
         p.filter hidden { label { "Filter " input #filter type="search" autocomplete="off" spellcheck="false"; } }
@@ -40,7 +40,7 @@ fn of_cause(cause: &Cause, data: &Data) -> Markup {
     html! {
         section data-filtered {
             h2 id=(anchor(&cause.invariant)) { span.name { (format::printable(&cause.invariant)) } }
-            p.muted { (shape(&cause.shape)) }
+            p.muted { (format::printable(&cause.words())) "; " (shape(&cause.shape)) }
             (table(&failures))
         }
     }
@@ -112,7 +112,7 @@ pub fn causes(data: &Data) -> Markup {
             @if let Some(smallest) = smallest.min_by_key(|failure| failure.smallest().case.actions.len()) {
                 tr {
                     th scope="row" { span.name.bad { (format::printable(&cause.invariant)) } }
-                    td.text { (format::printable(rule(&smallest.kmb))) }
+                    td.text { (format::printable(&cause.words())) }
                     td.text { (shape(&cause.shape)) }
                     td.number { (cause.failures.len()) }
                     td.number { (actions(smallest)) }

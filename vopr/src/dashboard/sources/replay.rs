@@ -12,7 +12,7 @@ use tokio::sync::Semaphore;
 
 use engine::analysis::timeline;
 use engine::base::error::Error;
-use engine::base::stopwatch::Stopwatch;
+use engine::base::run_time::RunTime;
 use engine::base::{exit, format};
 use engine::campaigns::data_dir::Failure;
 use engine::cases::comparison::Comparison;
@@ -152,7 +152,7 @@ fn json_output<T: DeserializeOwned>(process: &mut Command, kmb: &[u8], limits: L
     let mut child = subprocess::start(process.stderr(Stdio::piped()), kmb).map_err(|error| no_process(&error))?;
     let mut output = Output::read(child.stdout.take(), OUTPUT_BYTES_MAX);
     let errors = Output::read(child.stderr.take(), OUTPUT_BYTES_MAX);
-    let mut time = Stopwatch::start();
+    let mut time = RunTime::start(child.id());
     let status = loop {
         if let Some(status) = child.try_wait().map_err(|error| no_process(&error))? {
             break Ok(status);

@@ -2,7 +2,8 @@
 
 use std::fmt::Write;
 
-use crate::reports::notes;
+use crate::reports::results::Results;
+use crate::reports::{known, notes};
 use engine::base::format;
 use engine::base::table::Table;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, rate, styled};
@@ -17,7 +18,7 @@ use engine::search::targets::Target;
 use sim::observers::coverage::{GOAL, MET};
 
 /// The text.
-pub(super) fn text(campaign: &Campaign, summary: &Summary) -> String {
+pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary) -> String {
     let mut text = heading(campaign, summary);
     if summary.interrupted {
         text.push_str("interrupted: the corpus and all findings are kept\n");
@@ -32,12 +33,13 @@ pub(super) fn text(campaign: &Campaign, summary: &Summary) -> String {
     }
     text.push_str(&notes::ignored(&ignored, summary.findings.iter().map(|finding| &finding.rule)));
     text.push_str(&notes::properties(&reached));
+    text.push_str(&known::text(&results.known));
     let groups = causes::groups(&summary.findings);
     for group in &groups {
         found(summary, group, &mut text);
     }
-    for Known { rule, file, .. } in &summary.again {
-        let (invariant, rule) = (styled(BAD, &rule.invariant), &rule.rule);
+    for again @ Known { rule, file, .. } in &summary.again {
+        let (invariant, rule) = (styled(BAD, &rule.invariant), again.cause().words());
         let _ = writeln!(text, "{invariant}: {rule}, as found before\n    {}", format::replay(file));
     }
     for death in &summary.deaths {
@@ -51,8 +53,10 @@ pub(super) fn text(campaign: &Campaign, summary: &Summary) -> String {
             let _ = writeln!(text, "    {}", format::replay(file));
         }
     }
+    text.push_str(results.whose_code());
     let runs = runs(summary.violated());
     let _ = match (groups.len() + summary.again.len(), summary.fails()) {
+        (0, false) if !summary.known().is_empty() => writeln!(text, "{}", styled(GOOD, "nothing new found")),
         (0, false) => writeln!(text, "{}", styled(GOOD, "nothing found")),
         (0, true) => writeln!(text, "{}", styled(BAD, "the system, or vopr, died")),
         (1, _) => writeln!(text, "{}, in {runs}", styled(BAD, "1 kind of violation")),
@@ -79,19 +83,19 @@ fn goal(target: &Target, share: &Share) -> String {
 fn found(summary: &Summary, group: &Group, text: &mut String) {
     let findings = &summary.findings;
     for (place, finding) in group.iter().map(|number| &findings[*number]).enumerate() {
-        let Finding { rule: BrokenRule { invariant, rule }, scenario, file, .. } = finding;
+        let Finding { rule: BrokenRule { invariant, .. }, scenario, file, .. } = finding;
         let again = if finding.reproduced { "" } else { ", but not when run again: not deterministic" };
         let _ = if place == 0 {
-            let (name, after) = (&finding.name, runs(finding.runs));
+            let (name, rule, after) = (&finding.name, finding.words(), runs(finding.runs));
             writeln!(text, "{name} {}: {rule} in {scenario} after {after}{again}", styled(BAD, invariant))
         } else {
-            writeln!(text, "    likewise {rule} in {scenario}{again}")
+            writeln!(text, "    likewise in {scenario}{again}")
         };
         let _ = writeln!(text, "    {}", format::replay(file));
         if let Some(Smaller { file, actions, actions_before }) = &finding.minimized {
             let _ = writeln!(text, "    {} ({actions} of {actions_before} actions)", format::replay(file));
         }
-        let same = |other: &&Finding| other.rule == finding.rule && other.scenario == finding.scenario;
+        let same = |other: &&Finding| other.cause() == finding.cause() && other.scenario == finding.scenario;
         for other in summary.duplicates.iter().filter(same) {
             let _ = writeln!(text, "    the same from another job: {}", format::path(&other.file));
         }

@@ -9,6 +9,6 @@ mod run;
 pub(super) fn text(results: &Results) -> String {
     match results.own {
         Own::Run { verdict, scenarios, .. } => run::text(results, verdict, scenarios),
-        Own::Fuzz { campaign, summary } => fuzz::text(campaign, summary),
+        Own::Fuzz { campaign, summary } => fuzz::text(results, campaign, summary),
     }
 }

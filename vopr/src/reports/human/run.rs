@@ -6,13 +6,13 @@ use std::fmt::Write;
 use sim::Time;
 use sim::base::time::MILLISECOND;
 
-use crate::reports::notes;
 use crate::reports::results::{Found, Results};
 use crate::reports::scenario::{self, ScenarioReport, ScenarioVerdict};
+use crate::reports::{known, notes};
 use engine::base::table::Table;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, styled};
 use engine::campaigns::counts::{self, Counts};
-use engine::cases::violation::BrokenRule;
+use engine::cases::cause::Cause;
 
 /// The text.
 pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[ScenarioReport]) -> String {
@@ -21,6 +21,7 @@ pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[Sce
         let _ = write!(text, ", planted bugs: {}", results.bugs.join(", "));
     }
     let _ = writeln!(text, "\n{}", table(scenarios));
+    text.push_str(&known::text(&results.known));
     found(results, &mut text);
     let mut reasons: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for (part, scenario) in results.parts.iter().zip(scenarios) {
@@ -43,29 +44,32 @@ pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[Sce
     if results.interrupted {
         let _ = writeln!(text, "interrupted: the table holds the runs that were done");
     }
+    text.push_str(results.whose_code());
     let style = match verdict {
-        ScenarioVerdict::Passed => GOOD,
-        ScenarioVerdict::NotRun | ScenarioVerdict::NotApplicable | ScenarioVerdict::Interrupted => DOUBTFUL,
+        ScenarioVerdict::Passed | ScenarioVerdict::Known => GOOD,
+        ScenarioVerdict::Inconclusive
+        | ScenarioVerdict::NotRun
+        | ScenarioVerdict::NotApplicable
+        | ScenarioVerdict::Interrupted => DOUBTFUL,
         ScenarioVerdict::Violated | ScenarioVerdict::Died | ScenarioVerdict::Unstable | ScenarioVerdict::Vacuous => BAD,
     };
     let _ = writeln!(text, "{}", styled(style, verdict.word()));
     text
 }
 
-/// The violations, one paragraph for each rule: the first of them in full, the others by their scenarios.
+/// The violations, one paragraph for each cause: the first of them in full, the others by their scenarios.
 fn found(results: &Results, text: &mut String) {
-    let mut rules: Vec<(BrokenRule, Vec<&Found>)> = Vec::new();
+    let mut causes: Vec<(&Cause, Vec<&Found>)> = Vec::new();
     for found in results.parts.iter().flat_map(|part| &part.findings) {
-        let rule = found.violation.broken();
-        match rules.iter_mut().find(|(known, _)| *known == rule) {
+        match causes.iter_mut().find(|(cause, _)| **cause == found.cause) {
             Some((_, all)) => all.push(found),
-            None => rules.push((rule, vec![found])),
+            None => causes.push((&found.cause, vec![found])),
         }
     }
-    for (BrokenRule { invariant, rule }, all) in &rules {
+    for (Cause { invariant, .. }, all) in &causes {
         // One that was minimized says more than the others.
         let best = all.iter().find(|found| found.actions_before.is_some()).unwrap_or(&all[0]);
-        let _ = writeln!(text, "{}: {rule}\n    {} {}", styled(BAD, invariant), best.scenario, best.how());
+        let _ = writeln!(text, "{}: {}\n    {} {}", styled(BAD, invariant), best.words(), best.scenario, best.how());
         let others: BTreeSet<_> =
             all.iter().map(|found| &*found.scenario).filter(|name| *name != best.scenario).collect();
         if !others.is_empty() {
@@ -77,7 +81,9 @@ fn found(results: &Results, text: &mut String) {
 /// A table of the scenarios that are applicable to the system.
 fn table(scenarios: &[ScenarioReport]) -> Table {
     let coverage = scenarios.iter().any(|scenario| scenario.states.is_some());
+    let known = scenarios.iter().any(|scenario| !scenario.known.is_empty());
     let mut headers = vec!["scenario", "runs", "vacuous", "violations", "beyond"];
+    headers.extend(known.then_some("known"));
     headers.extend(["requests/s", "median", "99 %", "outage", "runs/s"]);
     headers.extend(coverage.then_some("states"));
     headers.push("verdict");
@@ -91,18 +97,22 @@ fn table(scenarios: &[ScenarioReport]) -> Table {
             share(scenario.vacuous, scenario.runs),
             scenario::counts(&scenario.violations),
             scenario::counts(&scenario.beyond_the_promise),
+        ];
+        row.extend(known.then(|| grouped(scenario.known.values().sum())));
+        row.extend([
             grouped(scenario.requests_per_second),
             milliseconds(scenario.latency_median),
             milliseconds(scenario.latency_p99),
             milliseconds(scenario.outage_median),
             grouped(scenario.runs_per_second),
-        ];
+        ]);
         row.extend(coverage.then(|| grouped(scenario.states.unwrap_or(0) as u64)));
         row.push(scenario.verdict.word().to_string());
         table.add_row(row);
     }
     if shown().nth(1).is_some() {
-        table.add_row(total(&shown()));
+        let ended = known.then(|| grouped(shown().flat_map(|scenario| scenario.known.values()).sum()));
+        table.add_row(total(&shown()).into_iter().chain(ended).collect::<Vec<_>>());
     }
     table
 }

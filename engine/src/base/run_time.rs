@@ -1,0 +1,94 @@
+//! The time that counts against the limit of a run: processor time, and the time in which all threads sleep. A busy machine
+//! makes no run look longer, and a deadlock still ends.
+//!
+//! Linux tells both in `/proc`. Elsewhere, all elapsed time counts.
+
+use std::path::Path;
+use std::time::Duration;
+
+use crate::base::stopwatch::Stopwatch;
+
+/// The unit of the times in `/proc`, on all architectures that Rust supports.
+const TICK: Duration = Duration::from_millis(10);
+
+/// Measures the time that a process takes, as long as somebody looks at it several times a second.
+#[derive(Clone, Copy, Debug)]
+pub struct RunTime {
+    process: u32,
+    wall: Stopwatch,
+    /// The elapsed time and the processor time at the last look.
+    before: (Duration, Option<Duration>),
+    counted: Duration,
+}
+
+impl RunTime {
+    /// Begins at zero for the process with this id.
+    pub fn start(process: u32) -> Self {
+        RunTime { process, wall: Stopwatch::start(), before: (Duration::ZERO, None), counted: Duration::ZERO }
+    }
+
+    /// Begins at zero again.
+    pub fn restart(&mut self) {
+        *self = RunTime::start(self.process);
+    }
+
+    /// The time since the start.
+    pub fn elapsed(&mut self) -> Duration {
+        let (wall, look) = (self.wall.elapsed(), look(self.process));
+        let passed = wall.saturating_sub(self.before.0);
+        self.counted += match (look, self.before.1) {
+            (None | Some((_, 0)), _) => passed,
+            // Each thread makes a run of its own.
+            (Some((used, awake)), Some(before)) => used.saturating_sub(before) / awake,
+            (Some(_), None) => Duration::ZERO,
+        };
+        self.before = (wall, look.map(|(used, _)| used));
+        self.counted
+    }
+}
+
+/// The processor time of a process, and how many of its threads run or wait for a processor or a disk.
+fn look(process: u32) -> Option<(Duration, u32)> {
+    let folder = Path::new("/proc").join(process.to_string());
+    let (_, ticks) = stat(&folder)?;
+    let threads = folder.join("task").read_dir().ok()?.filter_map(Result::ok);
+    let awake = threads.filter(|thread| matches!(stat(&thread.path()), Some(('R' | 'D', _)))).count() as u32;
+    // The thread that looks is awake, too.
+    Some((TICK.saturating_mul(ticks), awake.saturating_sub((process == std::process::id()).into())))
+}
+
+/// The state and the ticks of processor time of a process or thread: fields 3, 14 and 15 of `proc_pid_stat(5)`.
+fn stat(folder: &Path) -> Option<(char, u32)> {
+    let text = std::fs::read_to_string(folder.join("stat")).ok()?;
+    // The second field is a name in brackets, which may contain anything.
+    let mut fields = text.rsplit_once(") ")?.1.split(' ');
+    let state = fields.next()?.chars().next()?;
+    let (user, system) = (fields.nth(10)?.parse::<u32>().ok()?, fields.next()?.parse::<u32>().ok()?);
+    Some((state, user.saturating_add(system)))
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use std::process::Command;
+
+    use super::*;
+
+    /// Looks at a shell until 300 ms have counted. Returns the processor time that it has used by then.
+    fn used_at_the_limit(script: &str) -> Duration {
+        let mut child = Command::new("nice").args(["sh", "-c", script]).spawn().unwrap();
+        let mut time = RunTime::start(child.id());
+        while time.elapsed() < Duration::from_millis(300) {
+            std::thread::sleep(TICK);
+        }
+        let used = look(child.id()).unwrap().0;
+        child.kill().unwrap();
+        child.wait().unwrap();
+        used
+    }
+
+    #[test]
+    fn a_busy_process_gets_its_processor_time_and_a_sleeping_one_reaches_the_limit() {
+        assert!(used_at_the_limit("while :; do :; done") >= Duration::from_millis(250));
+        assert!(used_at_the_limit("exec sleep 1000") < Duration::from_millis(250));
+    }
+}

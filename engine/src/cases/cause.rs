@@ -1,0 +1,86 @@
+//! The identity of a violation: the rule, and the step that broke it. It is known when a run ends, and it is what every
+//! command means by "the same bug".
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+use sim::invariants::process::no_panic;
+use sim::{Outcome, Verdict};
+
+/// The identity of a violation.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Cause {
+    /// The invariant.
+    pub invariant: String,
+    /// Which rule of it. For a panic: its file and its words, without the line, which moves with every edit.
+    pub rule: String,
+    /// The [step](sim::Step) in words, if the violation [has one](Outcome::step). Files before version 4 have none.
+    pub step: Option<String>,
+}
+
+impl Cause {
+    /// The cause of a violation of this rule at this step.
+    pub fn new(invariant: &str, rule: &str, step: Option<String>) -> Self {
+        let rule = if invariant == no_panic::NAME { no_panic::stable(rule) } else { rule.to_string() };
+        Cause { invariant: invariant.to_string(), rule, step }
+    }
+
+    /// The cause of the violation at which a run ended, if it did.
+    pub fn of(outcome: &Outcome) -> Option<Self> {
+        let Verdict::Violated(violation) = &outcome.verdict else { return None };
+        Some(Cause::new(violation.invariant, violation.rule, outcome.step.map(|step| step.to_string())))
+    }
+
+    /// Twelve hex digits that stand for it in names of files and in reports.
+    pub fn id(&self) -> String {
+        blake3::hash(self.to_string().as_bytes()).to_hex()[..12].to_string()
+    }
+
+    /// The rule and the step, as they follow the name of the invariant.
+    pub fn words(&self) -> String {
+        match &self.step {
+            Some(step) => format!("{}, on {step}", self.rule),
+            None => self.rule.clone(),
+        }
+    }
+}
+
+impl fmt::Display for Cause {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.invariant, self.words())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use scenarios::ScenarioType;
+
+    use super::*;
+    use crate::cases::systems::{Engine, SYSTEMS};
+
+    fn first_cause(kind: ScenarioType, bug: &str) -> Cause {
+        let (scenario, mut engine) = (kind.create_scenario(), Engine::without_coverage(&SYSTEMS[0]));
+        let run = |seed| Cause::of(&engine.run(&scenario.random_case("vsr", &[bug.to_string()], seed), false));
+        (0..200).find_map(run).expect("the bug is found")
+    }
+
+    #[test]
+    fn a_cause_names_the_step_that_was_wrong() {
+        let cause = first_cause(ScenarioType::ByzantineInflatedCommit, "dvc-inflated-commit");
+        assert_eq!(
+            cause.to_string(),
+            "vsr_prefix_property: a view started with a commit number past the log, on DoViewChange while changing views"
+        );
+    }
+
+    /// Reports and the names of files contain it.
+    #[test]
+    fn the_id_depends_on_rule_and_step_but_not_on_the_line_of_a_panic() {
+        let id = |invariant, rule, step: Option<&str>| Cause::new(invariant, rule, step.map(str::to_string)).id();
+        assert_eq!(id("liveness", "a", None), blake3::hash(b"liveness: a").to_hex()[..12]);
+        assert_ne!(id("durability", "a", Some("a start")), id("durability", "a", Some("a timer while normal")));
+        let panic = |rule| id("no_panic", rule, None);
+        assert_eq!(panic("panicked at a/src/b.rs:7: x"), panic("panicked at a/src/b.rs:9: x"));
+        assert_ne!(panic("panicked at a/src/b.rs:7: x"), panic("panicked at a/src/c.rs:7: x"));
+    }
+}

@@ -1,0 +1,149 @@
+//! `vopr known add`: writes the causes of failure files into a list of known causes. Also the option `--known`.
+
+use std::fmt::Write;
+use std::path::{Path, PathBuf};
+
+use clap::{Args, Subcommand};
+use serde_json::{Value, json};
+
+use crate::arguments::{Common, Printed};
+use crate::commands::failure::guard::LimitArguments;
+use crate::commands::failure::{kmb_files, read_kmb};
+use engine::base::error::Error;
+use engine::base::{exit, files, format, terminal};
+use engine::cases::cause::Cause;
+use engine::cases::judge::{Ended, Judge};
+use engine::cases::known::{self, Day, Entry, Known};
+use engine::cases::systems::SystemEntry;
+
+/// The known causes at which a run ends without being a failure.
+#[derive(Args)]
+pub(crate) struct KnownArguments {
+    /// A TOML file of known causes: a run ends at one, and is no failure (repeatable); docs/known.md
+    #[arg(long, env = "VOPR_KNOWN", value_name = "FILE", value_parser = clap::builder::OsStringValueParser::new())]
+    known: Vec<std::ffi::OsString>,
+}
+
+impl KnownArguments {
+    /// The files. An empty name stands for none, so that a command can do without the one of `vopr.toml`.
+    fn files(&self) -> Vec<PathBuf> {
+        self.known.iter().filter(|name| !name.is_empty()).map(PathBuf::from).collect()
+    }
+
+    /// All of them. A mistake or an expired entry is an error.
+    pub fn resolve(&self, system: &SystemEntry) -> Result<Known, Error> {
+        Known::read_all(system, &self.files())
+    }
+}
+
+/// What `vopr known` does.
+#[derive(Subcommand)]
+pub(crate) enum Command {
+    /// Replay failure files, and add their causes to the file that --known names [default: known.toml]
+    Add(Add),
+}
+
+/// The arguments of `vopr known add`.
+#[derive(Args)]
+#[command(after_help = "\
+Examples:
+  vopr known add failures/failure-20261218-025723.kmb --reason 'issue 417'
+  vopr known add failures/ --reason 'found before the gate was on' --expires 2027-06-01")]
+pub(crate) struct Add {
+    /// .kmb files, and folders of them
+    #[arg(required = true, value_name = "FILE")]
+    from: Vec<PathBuf>,
+    /// Why the causes are known, such as the number of an issue
+    #[arg(long, value_name = "TEXT")]
+    reason: String,
+    /// The day from which the entries are an error, as YYYY-MM-DD
+    #[arg(long, value_name = "DAY", value_parser = known::parse_day)]
+    expires: Option<Day>,
+    #[command(flatten)]
+    known: KnownArguments,
+    #[command(flatten)]
+    limits: LimitArguments,
+}
+
+/// Runs the command.
+pub(crate) fn run(common: &Common, Command::Add(arguments): &Command) -> Result<u8, Error> {
+    let path = match &arguments.known.files()[..] {
+        [] => PathBuf::from("known.toml"),
+        [path] => path.clone(),
+        _ => return Err(Error::usage("the causes go into one file; name only that one with --known")),
+    };
+    let mut text = if path.exists() { files::read_toml(&path, "a list of known causes")? } else { String::new() };
+    let mut judge = Judge::of_this_program(arguments.limits.of_a_run())?;
+    let mut report = Report { path: &path, files: Vec::new() };
+    for file in kmb_files(&arguments.from)? {
+        let kmb = read_kmb(&file)?;
+        let system = SystemEntry::find(&kmb.case.system)?;
+        let cause = match judge.run(&kmb.case)?.ended {
+            Ended::Violated(cause) => cause,
+            Ended::Passed => return Err(refused(&file, "its run breaks no invariant")),
+            Ended::Died(how) => {
+                return Err(refused(&file, &format!("the system dies at it ({how}), so no run could end there")));
+            }
+        };
+        let is_new = !Known::parse(system, &text, &format::path(&path))?.covers(&cause);
+        if is_new {
+            let entry = Entry {
+                rule: format!("{}: {}", cause.invariant, cause.rule),
+                step: cause.step.clone(),
+                reason: arguments.reason.clone(),
+            };
+            known::append(&mut text, &entry, arguments.expires);
+            // What is written can be read: the reason is not empty, and the day is not over.
+            Known::parse(system, &text, &format!("{} stays as it is", format::path(&path)))?;
+        }
+        report.files.push((file, cause, is_new));
+    }
+    if report.added() > 0 {
+        files::write_named(&path, text.as_bytes())
+            .map_err(|error| Error::io("write", &path, &error, "name another file with --known"))?;
+    }
+    report.print(common.format).map(|()| exit::CLEAN)
+}
+
+fn refused(file: &Path, why: &str) -> Error {
+    Error::usage(format!("{}: {why}; nothing was added, leave this file out", format::path(file)))
+}
+
+struct Report<'a> {
+    path: &'a Path,
+    /// Each failure file with its cause, and whether that was added.
+    files: Vec<(PathBuf, Cause, bool)>,
+}
+
+impl Report<'_> {
+    fn added(&self) -> usize {
+        self.files.iter().filter(|(.., is_new)| *is_new).count()
+    }
+}
+
+impl Printed for Report<'_> {
+    fn human(&self) -> String {
+        let mut text = String::new();
+        for (_, cause, _) in self.files.iter().filter(|(.., is_new)| *is_new) {
+            let _ = writeln!(text, "added {}", format::printable(&cause.to_string()));
+        }
+        let (added, files) =
+            (terminal::count(self.added(), "cause", "causes"), terminal::count(self.files.len(), "file", "files"));
+        text + &format!("{added} added to {}, from {files}\n", format::path(self.path))
+    }
+
+    fn json(&self) -> Value {
+        let file = |(file, cause, is_new): &(PathBuf, Cause, bool)| json!({ "file": file.to_string_lossy(), "id": cause.id(), "cause": cause, "added": is_new });
+        json!({
+            "version": terminal::JSON_VERSION, "command": "known add", "known": self.path.to_string_lossy(),
+            "files": self.files.iter().map(file).collect::<Vec<_>>(),
+        })
+    }
+
+    fn compact(&self) -> String {
+        let line = |(file, cause, is_new): &(PathBuf, Cause, bool)| {
+            format!("{} {} {}\n", cause.id(), if *is_new { "added" } else { "known" }, format::path(file))
+        };
+        self.files.iter().map(line).collect()
+    }
+}
