@@ -82,6 +82,14 @@ corpus-min runs="20000" bytes="20000" *targets:
 fuzz-corpus target:
     {{ vopr }} corpus unpack {{ target }} --output fuzz/corpus/{{ target }}
 
+# vopr on kimberlite-vsr with the corrections, target/release/vopr-corrected: `just corrected --only 3,12 my.edit`.
+corrected *arguments:
+    systems/kimberlite/corrected/build {{ arguments }}
+
+# The corrections as a series of patches for the crate's maintainers: `just corrected-patches > corrections.patch`.
+corrected-patches *arguments:
+    @scripts/edit-crate systems/kimberlite/corrected/corrections --patches {{ arguments }}
+
 # All that CI checks.
 ci:
     .ci/run
