@@ -1,4 +1,4 @@
-# A campaign as a step of a GitHub workflow. It continues from the last one, and fails if it finds something.
+# A campaign as a step of a GitHub workflow. It continues from the last one, and fails if it finds a cause that is not known.
 #
 #     - uses: OWNER/vopr@main
 #       with:
@@ -7,49 +7,66 @@ name: vopr
 description: Searches a replicated system for broken invariants
 inputs:
   program:
-    description: The program with your system, such as target/release/my-system. Without one, the reference protocol is searched.
+    description: The program with your system, such as target/release/my-system. Without one, vopr itself is built, with the systems that it has.
     default: ""
   arguments:
-    description: What to search and for how long, as the command `fuzz` has it.
+    description: What to search and for how long, as the command `fuzz` has it. Quotes keep an argument whole; nothing is expanded.
     default: --targets all --time 10m
+  known:
+    description: A file of known causes. A run ends at one, and is no failure. Without it, that of vopr.toml counts.
+    default: ""
   directory:
     description: The data directory, with the corpus and the findings. It is kept for the next campaign.
     default: failures
   alerts:
-    description: "Whether findings become code scanning alerts. The job needs the permission `security-events: write` for that."
+    description: "Whether findings become code scanning alerts. The job needs the permission `security-events: write` for that, and in a private repository `actions: read`."
     default: "false"
 runs:
   using: composite
   steps:
-    - uses: actions/cache/restore@v4
+    # The legs of a matrix share the name of their job, and each needs a cache and an artifact of its own.
+    - id: job
+      shell: bash
+      env:
+        MATRIX: ${{ toJSON(matrix) }}
+      run: |
+        name=vopr-$GITHUB_JOB
+        [ "$MATRIX" = null ] || name=$name-$(cksum <<< "$MATRIX" | cut -d ' ' -f 1)
+        echo "name=$name" >> "$GITHUB_OUTPUT"
+    - uses: actions/cache/restore@v5
       with:
         path: ${{ inputs.directory }}
-        key: vopr-${{ github.job }}-${{ github.run_id }}-${{ github.run_attempt }}
-        restore-keys: vopr-${{ github.job }}-
+        key: ${{ steps.job.outputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: ${{ steps.job.outputs.name }}-
     - if: inputs.program == ''
       shell: bash
       run: cargo install --locked --path "$GITHUB_ACTION_PATH/vopr"
-    - shell: bash
+    - id: campaign
+      shell: bash
       env:
         PROGRAM: ${{ inputs.program }}
         ARGUMENTS: ${{ inputs.arguments }}
+        KNOWN: ${{ inputs.known }}
         DIRECTORY: ${{ inputs.directory }}
-      # The arguments are several words.
+      # xargs splits words at quotes as a shell does, but runs nothing in them.
       run: |
         mkdir -p "$DIRECTORY"
-        ${PROGRAM:-vopr} fuzz $ARGUMENTS --output-dir "$DIRECTORY" --sarif-output "$DIRECTORY/vopr.sarif"
+        xargs printf '%s\0' <<< "${PROGRAM:-vopr} fuzz $ARGUMENTS" > "$RUNNER_TEMP/vopr-words"
+        words=()
+        while IFS= read -r -d '' word; do words+=("$word"); done < "$RUNNER_TEMP/vopr-words"
+        "${words[@]}" ${KNOWN:+"--known=$KNOWN"} --output-dir "$DIRECTORY" --sarif-output "$DIRECTORY/vopr.sarif"
     - if: always()
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: ${{ inputs.directory }}
-        key: vopr-${{ github.job }}-${{ github.run_id }}-${{ github.run_attempt }}
+        key: ${{ steps.job.outputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
     - if: always() && inputs.alerts == 'true'
-      uses: github/codeql-action/upload-sarif@v3
+      uses: github/codeql-action/upload-sarif@v4
       with:
         sarif_file: ${{ inputs.directory }}/vopr.sarif
     - if: always()
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
-        name: vopr-${{ github.job }}
+        name: ${{ steps.job.outputs.name }}
         path: ${{ inputs.directory }}/*.kmb
         if-no-files-found: ignore

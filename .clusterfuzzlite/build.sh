@@ -1,26 +1,35 @@
 #!/usr/bin/env bash
 # Builds the fuzz targets as ClusterFuzzLite and OSS-Fuzz want them in $OUT: for each an executable, its seeds and its
-# options. VOPR_FUZZ_TARGETS names some of them only, for tests/oss-fuzz-build.
+# options. `kimberlite_NAME` is the target NAME with Kimberlite and its known causes compiled in. VOPR_FUZZ_TARGETS names some
+# of them only, for tests/oss-fuzz-build.
 set -eu
 cd "$SRC/vopr"
 
-# The sanitizer and the fuzzing engine are in RUSTFLAGS and CUSTOM_LIBFUZZER_PATH already; cargo-fuzz adds what it needs to
-# see the edges of the code. Debug assertions are worth their price in a search for bugs. Traces of comparisons are not: they
-# take more than half of the time, and the mutator of the protocol targets does not use them.
-targets=${VOPR_FUZZ_TARGETS:-$(cargo fuzz list)}
-# All in one call if none is named, so that Cargo builds them on all cores.
-for target in ${VOPR_FUZZ_TARGETS:-""}; do
-    cargo fuzz build -O --debug-assertions --sanitizer none --no-trace-compares ${target:+"$target"}
-done
+kimberlite="byzantine_dvc byzantine_prepare byzantine_start_view combined crash_recovery view_change_race"
+# shellcheck disable=SC2086 # several names
+names=${VOPR_FUZZ_TARGETS:-$(cargo fuzz list; printf 'kimberlite_%s\n' $kimberlite)}
 
-output=${CARGO_TARGET_DIR:-fuzz/target}/x86_64-unknown-linux-gnu/release
-for target in $targets; do
-    cp "$output/$target" "$OUT/"
+for name in $names; do
+    target=${name#kimberlite_} features=
+    [ "$target" = "$name" ] || features=--features=kimberlite
+    if [ "$SANITIZER" = coverage ]; then
+        # Their wrapper of Cargo makes this of `cargo fuzz build`, but leaves the features out.
+        RUSTFLAGS="$RUSTFLAGS -Cdebug-assertions=no --remap-path-prefix fuzz_targets=$PWD/fuzz/fuzz_targets" \
+            cargo build --manifest-path fuzz/Cargo.toml --bin "$target" ${features:+"$features"}
+        output=debug
+    else
+        # The sanitizer and the fuzzing engine are in RUSTFLAGS and CUSTOM_LIBFUZZER_PATH already; cargo-fuzz adds what it needs
+        # to see the edges of the code. Debug assertions are worth their price in a search for bugs. Traces of comparisons are
+        # not: they take more than half of the time, and the mutator of the protocol targets does not use them.
+        cargo fuzz build -O --debug-assertions --sanitizer none --no-trace-compares ${features:+"$features"} "$target"
+        output=x86_64-unknown-linux-gnu/release
+    fi
+    cp "${CARGO_TARGET_DIR:-fuzz/target}/$output/$target" "$OUT/$name"
     # A header and 127 actions; inputs are whole actions, so nothing is gained by growing them byte by byte. A format's
     # inputs may be larger.
     options="max_len = 2048
 len_control = 0"
-    seeds=$OUT/${target}_seed_corpus.zip
+    seeds=$OUT/${name}_seed_corpus.zip
     case $target in
         kmb_reader | corpus_reader | disk_records | message_codec) options="max_len = 65536" ;;
         plan_decoder) ;;
@@ -28,7 +37,7 @@ len_control = 0"
         *) options="$options
 entropic = 0" ;;
     esac
-    printf '[libfuzzer]\n%s\ntimeout = 30\n' "$options" > "$OUT/$target.options"
+    printf '[libfuzzer]\n%s\ntimeout = 30\n' "$options" > "$OUT/$name.options"
     case $target in
         disk_records | message_codec) ;;
         kmb_reader) python3 -m zipfile -c "$seeds" corpus/regressions/*.kmb ;;

@@ -1,4 +1,20 @@
-FROM gcr.io/oss-fuzz-base/base-builder-rust
+# Copyright 2026 Google LLC
+#
+# Licensed under the Apache License, Version 2.0 (the "License");
+# you may not use this file except in compliance with the License.
+# You may obtain a copy of the License at
+#
+#      http://www.apache.org/licenses/LICENSE-2.0
+#
+# Unless required by applicable law or agreed to in writing, software
+# distributed under the License is distributed on an "AS IS" BASIS,
+# WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+# See the License for the specific language governing permissions and
+# limitations under the License.
+#
+################################################################################
+
+FROM gcr.io/oss-fuzz-base/base-builder-rust:ubuntu-24-04
 # The image's own nightly is older than the 2024 edition. This one is what tests/oss-fuzz-build was tried with.
 ENV RUSTUP_TOOLCHAIN=nightly-2026-05-20
 RUN rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal

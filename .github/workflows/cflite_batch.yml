@@ -6,6 +6,10 @@ on:
   workflow_dispatch:
 permissions:
   contents: read
+  # Corpora, builds and coverage are artifacts of earlier runs, which it lists and downloads.
+  actions: read
+  # For the findings as code scanning alerts.
+  security-events: write
 jobs:
   fuzz:
     runs-on: ubuntu-latest
@@ -14,6 +18,7 @@ jobs:
         with:
           language: rust
           sanitizer: address
+          github-token: ${{ secrets.GITHUB_TOKEN }}
       - uses: google/clusterfuzzlite/actions/run_fuzzers@v1
         with:
           github-token: ${{ secrets.GITHUB_TOKEN }}
@@ -21,3 +26,8 @@ jobs:
           mode: batch
           sanitizer: address
           output-sarif: true
+      - if: always() && hashFiles('cifuzz-sarif/results.sarif') != ''
+        uses: github/codeql-action/upload-sarif@v4
+        with:
+          sarif_file: cifuzz-sarif/results.sarif
+          checkout_path: cifuzz-sarif

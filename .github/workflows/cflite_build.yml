@@ -5,6 +5,8 @@ on:
     branches: [main]
 permissions:
   contents: read
+  # Corpora, builds and coverage are artifacts of earlier runs, which it lists and downloads.
+  actions: read
 jobs:
   build:
     runs-on: ubuntu-latest
@@ -16,4 +18,5 @@ jobs:
         with:
           language: rust
           sanitizer: address
+          github-token: ${{ secrets.GITHUB_TOKEN }}
           upload-build: true

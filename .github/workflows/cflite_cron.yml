@@ -6,6 +6,8 @@ on:
   workflow_dispatch:
 permissions:
   contents: read
+  # Corpora, builds and coverage are artifacts of earlier runs, which it lists and downloads.
+  actions: read
 jobs:
   prune:
     runs-on: ubuntu-latest
@@ -14,6 +16,7 @@ jobs:
         with:
           language: rust
           sanitizer: address
+          github-token: ${{ secrets.GITHUB_TOKEN }}
       - uses: google/clusterfuzzlite/actions/run_fuzzers@v1
         with:
           github-token: ${{ secrets.GITHUB_TOKEN }}
@@ -27,6 +30,7 @@ jobs:
         with:
           language: rust
           sanitizer: coverage
+          github-token: ${{ secrets.GITHUB_TOKEN }}
       - uses: google/clusterfuzzlite/actions/run_fuzzers@v1
         with:
           github-token: ${{ secrets.GITHUB_TOKEN }}

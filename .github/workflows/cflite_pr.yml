@@ -5,6 +5,10 @@ on:
     paths: ["**.rs", "**/Cargo.toml", "fuzz/**", "corpus/**", ".clusterfuzzlite/**"]
 permissions:
   contents: read
+  # Corpora, builds and coverage are artifacts of earlier runs, which it lists and downloads.
+  actions: read
+  # For the findings as code scanning alerts.
+  security-events: write
 jobs:
   fuzz:
     runs-on: ubuntu-latest
@@ -24,3 +28,8 @@ jobs:
           mode: code-change
           sanitizer: address
           output-sarif: true
+      - if: always() && hashFiles('cifuzz-sarif/results.sarif') != ''
+        uses: github/codeql-action/upload-sarif@v4
+        with:
+          sarif_file: cifuzz-sarif/results.sarif
+          checkout_path: cifuzz-sarif

@@ -10,7 +10,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install stable --profile minimal --component rustfmt,clippy && rustup default stable
       # For the address sanitizer in tests/oss-fuzz-build.
       - run: rustup toolchain install nightly --profile minimal
@@ -18,7 +18,7 @@ jobs:
   advisories:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       # The advisory database is fetched from the network; licences and sources are also a test (tests/repository/dependencies.rs).
       - uses: EmbarkStudios/cargo-deny-action@v2
         with:

@@ -10,7 +10,7 @@ jobs:
   advisories:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       # Not in .ci/run: it would take minutes to install cargo-deny, and the database of advisories comes from the network.
       - uses: EmbarkStudios/cargo-deny-action@v2
         with:
@@ -19,7 +19,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install stable --profile minimal --component rustfmt,clippy && rustup default stable
       - run: rustup toolchain install nightly --profile minimal
       # A commit gets one of the long checks. Here are all of them.
@@ -28,7 +28,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install nightly --profile minimal && rustup default nightly
       - run: cargo install cargo-fuzz --version 0.13.2 --locked
       # All targets; .ci/run builds one of each kind.
@@ -37,7 +37,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       # What a user gets from the registry: the command, and a crate of each kind that it begins.
       - run: tests/packages
@@ -45,7 +45,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: cargo build --release --locked --bin vopr
       - run: cargo build --locked -p vopr --example dying --example mutants
@@ -57,7 +57,7 @@ jobs:
     env:
       VOPR_SEEDS: "300"
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: cargo install cargo-mutants --locked
       # Another part every night, so that all changes have been tried after eighty. What is missed is in the log.

@@ -1,11 +1,4 @@
 //! The fuzz target `byzantine_dvc`. `vopr scenarios` describes it.
 #![no_main]
 
-use libfuzzer_sys::{fuzz_mutator, fuzz_target, fuzzer_mutate};
-
-fuzz_target!(|input: &[u8]| engine::search::fuzz_entry::run("byzantine_dvc", input));
-
-// Mutates actions; part of the calls use libFuzzer's own mutations of bytes.
-fuzz_mutator!(|data: &mut [u8], size: usize, max_size: usize, seed: u32| {
-    engine::search::fuzz_entry::mutate("byzantine_dvc", data, size, max_size, seed, fuzzer_mutate)
-});
+engine::fuzz_target!("byzantine_dvc", vopr_fuzz::setup());

@@ -1,11 +1,4 @@
 //! The fuzz target `repair_budget`. `vopr scenarios` describes it.
 #![no_main]
 
-use libfuzzer_sys::{fuzz_mutator, fuzz_target, fuzzer_mutate};
-
-fuzz_target!(|input: &[u8]| engine::search::fuzz_entry::run("repair_budget", input));
-
-// Mutates actions; part of the calls use libFuzzer's own mutations of bytes.
-fuzz_mutator!(|data: &mut [u8], size: usize, max_size: usize, seed: u32| {
-    engine::search::fuzz_entry::mutate("repair_budget", data, size, max_size, seed, fuzzer_mutate)
-});
+engine::fuzz_target!("repair_budget", vopr_fuzz::setup());

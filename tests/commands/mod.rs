@@ -10,6 +10,7 @@ mod lists;
 mod matrix;
 mod outside;
 mod packing;
+mod projects;
 mod reports;
 mod running;
 mod scenario_files;

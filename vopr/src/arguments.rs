@@ -14,6 +14,8 @@ use engine::search::targets;
 use scenarios::Scenario;
 use serde_json::Value;
 
+use crate::{defaults, spellings};
+
 /// The heading of these options in the help of a command.
 const EVERYWHERE: &str = "Options of every command";
 
@@ -23,6 +25,9 @@ pub(crate) struct Common {
     /// The format of the results
     #[arg(long, global = true, value_enum, default_value = "human", help_heading = EVERYWHERE)]
     pub format: Format,
+    /// The same as --format json
+    #[arg(long, global = true, hide = true, conflicts_with = "format")]
+    pub json: bool,
     /// When to use colours
     #[arg(long, global = true, value_enum, default_value = "auto", value_name = "WHEN", help_heading = EVERYWHERE)]
     pub color: Color,
@@ -108,10 +113,11 @@ pub(crate) struct ScenarioArguments {
 impl ScenarioArguments {
     /// The selected scenarios as this system runs them, those from files last. An unknown name is an error.
     pub fn resolve(&self, system: &SystemEntry) -> Result<Vec<Scenario>, Error> {
+        let names: Vec<_> = self.scenarios.iter().map(|name| spellings::scenario(name)).collect();
         let mut selection = match (self.scenarios.is_empty(), self.phase, self.files.is_empty()) {
             (true, None, true) => targets::scenarios(&["all".to_string()], None)?,
             (true, None, false) => Vec::new(),
-            _ => targets::scenarios(&self.scenarios, self.phase)?,
+            _ => targets::scenarios(&names, self.phase)?,
         };
         for path in &self.files {
             selection.push(targets::scenario_file(path)?);
@@ -123,7 +129,7 @@ impl ScenarioArguments {
 /// Which system is tested, and what is wrong with it.
 #[derive(Args, Clone)]
 pub(crate) struct SystemArguments {
-    /// The system under test
+    /// The system under test; VOPR_SYSTEM and vopr.toml set the default
     #[arg(long, value_name = "NAME", default_value = default_system().name)]
     pub system: String,
     /// Switch a planted bug on (repeatable; `vopr bugs` lists them)
@@ -132,6 +138,11 @@ pub(crate) struct SystemArguments {
 }
 
 impl SystemArguments {
+    /// Whether the option, `VOPR_SYSTEM`, `vopr.toml` or a program of one's own has named the system.
+    pub fn was_named(&self) -> bool {
+        defaults::is_system_named() || self.system != default_system().name
+    }
+
     /// Looks up the system and the bugs. An unknown name is an error.
     pub fn resolve(&self) -> Result<(&'static SystemEntry, Vec<String>), Error> {
         let system = SystemEntry::find(&self.system)?;

@@ -1,5 +1,6 @@
 //! The command line: dispatches to the commands, and prints the error that one of them ended with.
 
+use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::ExitCode;
 #[cfg(unix)]
@@ -7,8 +8,9 @@ use std::sync::Arc;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
-use crate::arguments::{Common, stop_at_interrupt};
-use crate::commands::{failure, known, new, overview, search};
+use crate::arguments::{Common, Format, stop_at_interrupt};
+use crate::commands::{failure, init, known, new, overview, search};
+use crate::{defaults, spellings};
 use engine::base::error::Error;
 use engine::base::{exit, files, terminal, text};
 use engine::cases::subprocess::exit_code_here;
@@ -28,7 +30,8 @@ struct Arguments {
 
 const AFTER_HELP: &str = "\
 Exit codes: 0 all passed, 1 a violation was found (or the runs proved nothing), 2 wrong usage, 3 I/O.
-Variables: VOPR_DATA_DIR, VOPR_SEED, VOPR_ITERATIONS, VOPR_NO_COLOR, NO_COLOR.";
+Variables: VOPR_SYSTEM, VOPR_KNOWN, VOPR_DATA_DIR, VOPR_SEED, VOPR_ITERATIONS, VOPR_NO_COLOR, NO_COLOR.
+The nearest vopr.toml has the defaults of the first three.";
 
 #[derive(Subcommand)]
 enum Command {
@@ -78,6 +81,8 @@ enum Command {
     Bugs(overview::bugs::Arguments),
     /// Begin a crate that tests a system of your own
     New(new::Arguments),
+    /// Set up an existing workspace: vopr.toml, targets for cargo-fuzz, ClusterFuzzLite and a workflow
+    Init(init::Arguments),
     /// Print a script that completes commands and options in a shell
     Completions {
         /// The shell
@@ -129,13 +134,31 @@ pub fn main_with<S: System>() -> ExitCode {
     main()
 }
 
+/// Runs the program that a `vopr.toml` means by `command`, where its system is built in and patched to be the project's code.
+pub fn main_of_project() -> ExitCode {
+    start(true)
+}
+
 /// Runs the program.
 pub fn main() -> ExitCode {
+    start(systems::default_system().name != systems::SYSTEMS[0].name)
+}
+
+/// `is_own`: this program contains the code of a project.
+fn start(is_own: bool) -> ExitCode {
     // By default the signal ends the process when a file reaches its size limit. With a handler the write fails instead, as
     // on a full disk.
     #[cfg(unix)]
     let _ = signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default());
-    let arguments = match parse() {
+    let (command, line) = spellings::accept(Arguments::command(), std::env::args_os().collect());
+    let command = match defaults::apply(command, &line, is_own) {
+        Ok(command) => command,
+        Err(error) => {
+            terminal::tell_error(&error);
+            return ExitCode::from(error.exit_code());
+        }
+    };
+    let arguments = match parse(command, line) {
         Ok(arguments) => arguments,
         Err(error) => {
             // Help and version arrive here as well. clap selects the stream for each.
@@ -160,8 +183,7 @@ pub fn main() -> ExitCode {
 }
 
 /// Reads the command line. A program with a system of its own says so in its version.
-fn parse() -> Result<Arguments, clap::Error> {
-    let mut command = Arguments::command();
+fn parse(mut command: clap::Command, line: Vec<OsString>) -> Result<Arguments, clap::Error> {
     let system = systems::default_system();
     if system.name != systems::SYSTEMS[0].name {
         let version = format!("{}, with the system {} {}", env!("CARGO_PKG_VERSION"), system.name, system.version);
@@ -173,8 +195,15 @@ fn parse() -> Result<Arguments, clap::Error> {
         let named = examples.map(|text| text.replace("  vopr ", &format!("  {} ", text::program())));
         if let Some(named) = named { subcommand.after_help(named) } else { subcommand }
     });
-    let mut matches = command.try_get_matches_from_mut(std::env::args_os())?;
-    Arguments::from_arg_matches_mut(&mut matches).map_err(|error| error.format(&mut command))
+    let mut matches = command.try_get_matches_from_mut(line)?;
+    for note in spellings::idle(&matches) {
+        terminal::tell(&format!("note: {note}"));
+    }
+    let mut arguments = Arguments::from_arg_matches_mut(&mut matches).map_err(|error| error.format(&mut command))?;
+    if arguments.common.json {
+        arguments.common.format = Format::Json;
+    }
+    Ok(arguments)
 }
 
 fn run(arguments: Arguments) -> Result<u8, Error> {
@@ -205,6 +234,7 @@ fn run(arguments: Arguments) -> Result<u8, Error> {
         Command::Scenarios(arguments) => overview::scenarios::run(common, &arguments),
         Command::Bugs(arguments) => overview::bugs::run(common, &arguments),
         Command::New(arguments) => new::run(common, &arguments),
+        Command::Init(arguments) => init::run(common, &arguments),
         Command::Completions { shell } => {
             let mut script = Vec::new();
             clap_complete::generate(shell, &mut Arguments::command(), text::program(), &mut script);
@@ -232,6 +262,6 @@ mod tests {
 
     #[test]
     fn the_arguments_are_valid() {
-        Arguments::command().debug_assert();
+        spellings::accept(Arguments::command(), Vec::new()).0.debug_assert();
     }
 }

@@ -8,12 +8,14 @@ mod cli;
 mod commands;
 #[cfg(feature = "dashboard")]
 mod dashboard;
+mod defaults;
 mod libfuzzer;
 mod reports;
+mod spellings;
 #[cfg(feature = "tui")]
 mod tui;
 
-pub use cli::{main, main_with};
+pub use cli::{main, main_of_project, main_with};
 pub use engine::cases::systems;
 pub use engine::search::check::{check, check_bugs, check_ignoring, check_known};
 /// The built-in scenarios, and what a program needs to [add](scenarios::add) its own.

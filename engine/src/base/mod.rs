@@ -6,6 +6,7 @@ pub mod exit;
 pub mod files;
 pub mod format;
 pub mod printed;
+pub mod project;
 pub mod run_time;
 pub mod stopwatch;
 pub mod table;

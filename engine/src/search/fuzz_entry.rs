@@ -1,47 +1,97 @@
 //! The entry point of the targets in `fuzz/`, for cargo-fuzz, AFL++ and other external fuzzers.
 //!
 //! A violation is saved as a `.kmb` file in `$VOPR_DATA_DIR` (or `./failures/`). Then the target panics, so that the
-//! fuzzer saves its own artifact as well. `VOPR_BUGS=name,name` switches planted bugs on, and `VOPR_SYSTEM=name`
-//! selects the system.
+//! fuzzer saves its own artifact as well. A run that ends at a known cause is neither. `VOPR_BUGS=name,name` switches planted
+//! bugs on; `VOPR_SYSTEM=name` and `VOPR_KNOWN=file` take the place of what a [`Setup`] has compiled in.
 //!
 //! If the system kills the process or hangs, this code cannot save anything. The fuzzer keeps the input, and
 //! `vopr repro --target NAME` converts it to a `.kmb` file.
 
-use std::cell::RefCell;
-use std::path::PathBuf;
+mod setup;
+mod shrinking;
 
-use sim::{Case, Verdict, Violation};
+use std::cell::{Cell, RefCell};
+use std::fmt::{self, Write};
+use std::path::{Path, PathBuf};
+
+use sim::invariants::process::no_panic;
+use sim::{Case, Outcome};
 
 use crate::base::error::Error;
-use crate::cases::kmb::{Kmb, Origin};
-use crate::cases::systems::{Engine, SYSTEMS, SystemEntry};
+use crate::base::{format, terminal};
+use crate::cases::cause::Cause;
+use crate::cases::description;
+use crate::cases::kmb::{Kmb, Origin, read_bounded};
+use crate::cases::systems::{Engine, SystemEntry};
 use crate::search::fuzzing::SAVED_OF_A_RULE;
 use crate::search::mutator::{MutateBytes, Mutator};
 use crate::search::targets::Target;
 use crate::search::{counters, formats};
+use setup::Settings;
+pub use setup::Setup;
+
+/// Defines a fuzz target for cargo-fuzz: `fuzz_target!("combined")`, or with a [`Setup`] as the second argument. The crate
+/// has to depend on `libfuzzer-sys`, and the file to begin with `#![no_main]`.
+#[macro_export]
+macro_rules! fuzz_target {
+    ($target:literal) => {
+        $crate::fuzz_target!($target, $crate::search::fuzz_entry::Setup::default());
+    };
+    ($target:literal, $setup:expr) => {
+        /// `cargo fuzz fmt` prints an input by the `Debug` of its type.
+        struct Input<'a>(&'a [u8]);
+
+        impl<'a> ::libfuzzer_sys::arbitrary::Arbitrary<'a> for Input<'a> {
+            fn arbitrary(
+                bytes: &mut ::libfuzzer_sys::arbitrary::Unstructured<'a>,
+            ) -> ::libfuzzer_sys::arbitrary::Result<Self> {
+                bytes.bytes(bytes.len()).map(Input)
+            }
+        }
+
+        impl ::std::fmt::Debug for Input<'_> {
+            fn fmt(&self, to: &mut ::std::fmt::Formatter<'_>) -> ::std::fmt::Result {
+                $crate::search::fuzz_entry::describe($target, self.0, to)
+            }
+        }
+
+        ::libfuzzer_sys::fuzz_target!(
+            init: $crate::search::fuzz_entry::start($target, $setup),
+            |input: Input<'_>| $crate::search::fuzz_entry::run($target, input.0)
+        );
+
+        ::libfuzzer_sys::fuzz_mutator!(|data: &mut [u8], size: usize, max_size: usize, seed: u32| {
+            $crate::search::fuzz_entry::mutate($target, data, size, max_size, seed, ::libfuzzer_sys::fuzzer_mutate)
+        });
+    };
+}
 
 struct Entry {
     engine: Engine,
     target: Target,
-    bugs: Vec<String>,
-    output_directory: PathBuf,
+    settings: Settings,
+    mutator: Mutator,
+    /// The input that libFuzzer minimizes, and its cause. No other cause is a crash then.
+    minimized: Option<(Vec<u8>, Option<Cause>)>,
 }
 
 thread_local! {
+    static SETUP: Cell<Setup> = Cell::default();
     static ENTRY: RefCell<Option<Entry>> = const { RefCell::new(None) };
-    static MUTATOR: RefCell<Option<Mutator>> = const { RefCell::new(None) };
 }
 
 /// Runs one input of a target, and reports to libFuzzer which states it reached.
 ///
 /// # Panics
 /// If the input breaks an invariant that is owed, or if the target or an environment variable has an unknown name.
+// A frame of its own in a stack trace, so that the frames that ClusterFuzz compares do not name the target.
+#[inline(never)]
 pub fn run(target: &str, input: &[u8]) {
     let ran = with_entry(target, |entry| {
-        entry.run(input, counters::publish);
-        with_mutator(target, |mutator| {
-            mutator.saw(input, entry.engine.reached(), entry.engine.moments(), entry.engine.simulated());
-        });
+        let is_known = entry.run(input, counters::publish);
+        let Entry { engine, mutator, .. } = entry;
+        let saw = if is_known { Mutator::saw_known } else { Mutator::saw };
+        saw(mutator, input, engine.reached(), engine.moments(), engine.simulated());
     });
     ran.unwrap_or_else(|error| panic!("{error}"));
 }
@@ -54,7 +104,7 @@ pub fn run(target: &str, input: &[u8]) {
 pub fn test(target: &str, input: &[u8], publish: fn(&[u32])) {
     match formats::reader(target) {
         Some(read) => read(input),
-        None => with_entry(target, |entry| entry.run(input, publish)).unwrap_or_else(|error| panic!("{error}")),
+        None => with_entry(target, |entry| _ = entry.run(input, publish)).unwrap_or_else(|error| panic!("{error}")),
     }
 }
 
@@ -67,10 +117,24 @@ pub fn prepare(target: &str) -> Result<(), Error> {
     if formats::is_format(target) { Ok(()) } else { with_entry(target, |_| ()) }
 }
 
+/// [Prepares](prepare) a target with what is compiled in. At an error, it prints that and ends the process.
+pub fn start(target: &str, setup: Setup) {
+    SETUP.set(setup);
+    if let Err(error) = prepare(target) {
+        terminal::tell_error(&error);
+        std::process::exit(error.exit_code().into());
+    }
+}
+
 fn with_entry<T>(target: &str, body: impl FnOnce(&mut Entry) -> T) -> Result<T, Error> {
     ENTRY.with_borrow_mut(|entry| {
         if entry.is_none() {
-            *entry = Some(Entry::new(target)?);
+            let mut new = Entry::new(target, SETUP.get().settings()?)?;
+            terminal::tell(&new.subject());
+            if let Some(file) = shrinking::file(&std::env::args_os().skip(1).collect::<Vec<_>>()) {
+                new.minimize(read_bounded(&file).map_err(|error| Error::io("read", &file, &error, "check the path"))?);
+            }
+            *entry = Some(new);
         }
         Ok(body(entry.as_mut().expect("it was just made")))
     })
@@ -81,102 +145,206 @@ fn with_entry<T>(target: &str, body: impl FnOnce(&mut Entry) -> T) -> Result<T, 
 /// # Panics
 /// If the target or an environment variable has an unknown name.
 pub fn mutate(target: &str, data: &mut [u8], size: usize, max_size: usize, seed: u32, bytes: MutateBytes) -> usize {
-    with_mutator(target, |mutator| mutator.mutate(data, size, max_size, seed, Some(bytes)))
+    let mutated = with_entry(target, |entry| match &entry.minimized {
+        Some((input, _)) => shrinking::shorter(input, data, max_size, seed),
+        None => entry.mutator.mutate(data, size, max_size, seed, Some(bytes)),
+    });
+    mutated.unwrap_or_else(|error| panic!("{error}"))
 }
 
-fn with_mutator<T>(target: &str, body: impl FnOnce(&mut Mutator) -> T) -> T {
-    MUTATOR.with_borrow_mut(|mutator| {
-        body(mutator.get_or_insert_with(|| {
-            let target = system().and_then(|system| Target::find(system, target, None));
-            Mutator::new(&target.unwrap_or_else(|error| panic!("{error}")).choice)
-        }))
-    })
+/// Writes the plan of an input in words, without running it.
+pub fn describe(target: &str, input: &[u8], to: &mut fmt::Formatter<'_>) -> fmt::Result {
+    to.write_str(&with_entry(target, |entry| entry.plan(input)).unwrap_or_else(|error| error.to_string()))
 }
 
-/// The system selected by `VOPR_SYSTEM`.
-fn system() -> Result<&'static SystemEntry, Error> {
-    std::env::var("VOPR_SYSTEM").map_or(Ok(&SYSTEMS[0]), |name| SystemEntry::find(&name))
+/// The sentence that says on which system a raw input is replayed, since the input does not.
+///
+/// # Errors
+/// If nobody has named the system, and a file in the data directory shows that the input was found on another one.
+pub fn replayed_on(system: &SystemEntry, input: &[u8], directory: &Path, is_named: bool) -> Result<String, Error> {
+    let is_of_input = |kmb: &Kmb| matches!(&kmb.origin, Origin::Fuzz { input: found, .. } if found == input);
+    let other = saved(directory).find(|(_, kmb)| is_of_input(kmb) && kmb.case.system != system.name);
+    let (name, version) = (system.name, system.version);
+    let Some((file, kmb)) = other else {
+        let next = if is_named { "" } else { "; if it was found on another system, name that with --system" };
+        return Ok(format!("the input is run on {name} {version}{next}"));
+    };
+    let (other, file) = (format::printable(&kmb.case.system), format::path(&file));
+    if is_named {
+        return Ok(format!("the input is run on {name} {version}, though it was found on {other} ({file})"));
+    }
+    Err(Error::usage(format!("the input was found on {other} ({file}); add --system {other}, or --system {name}")))
+}
+
+/// The failure files of a directory that can be read.
+fn saved(directory: &Path) -> impl Iterator<Item = (PathBuf, Kmb)> {
+    let paths = directory.read_dir().into_iter().flatten().filter_map(|entry| Some(entry.ok()?.path()));
+    let paths = paths.filter(|path| path.extension().is_some_and(|extension| extension == "kmb"));
+    paths.filter_map(|path| Kmb::read(&path).ok().map(|kmb| (path, kmb)))
+}
+
+/// The lines by which tools tell two causes apart. They come last, since the last match of a parser counts.
+///
+/// libFuzzer stops minimizing when the `DEDUP_TOKEN` changes. ClusterFuzz takes what follows `panic: ` as the first line of the
+/// crash state, and compares states that contain `FuzzerHash=` exactly, not by likeness. It replaces digits at the end of a
+/// word, hence the `h`; and after a colon it would look for the words of an assertion.
+fn group(cause: &Cause) -> String {
+    let (id, words) = (cause.id(), format::printable(&cause.to_string()).replace(':', ""));
+    format!("DEDUP_TOKEN: {id}\npanic: FuzzerHash={id}h {words}")
+}
+
+#[inline(never)]
+fn crash(report: &str) -> ! {
+    panic!("{report}")
 }
 
 impl Entry {
-    fn new(target: &str) -> Result<Self, Error> {
-        let system = system()?;
-        let bugs: Vec<String> = std::env::var("VOPR_BUGS")
-            .unwrap_or_default()
-            .split(',')
-            .map(|name| name.trim().to_string())
-            .filter(|name| !name.is_empty())
-            .collect();
-        Ok(Entry {
-            engine: Engine::for_search(system),
-            target: Target::find(system, target, None)?,
-            bugs: system.normalized_bugs(&bugs)?,
-            output_directory: std::env::var_os("VOPR_DATA_DIR").unwrap_or_else(|| "./failures/".into()).into(),
-        })
+    fn new(target: &str, settings: Settings) -> Result<Self, Error> {
+        let target = Target::find(settings.system, target, None)?;
+        let (engine, mutator) = (Engine::for_search(settings.system), Mutator::new(&target.choice));
+        Ok(Entry { engine, target, settings, mutator, minimized: None })
     }
 
-    fn run(&mut self, input: &[u8], publish: fn(&[u32])) {
-        let system = self.engine.system();
-        let case = self.target.case(&self.bugs, input);
+    /// What is tested, in a sentence.
+    fn subject(&self) -> String {
+        let Settings { system, is_named, known, .. } = &self.settings;
+        if !is_named && system.name == <vsr::Vsr as sim::System>::NAME {
+            return "vopr: no system is named, so this tests vopr's reference protocol and not your code; \
+                    docs/fuzzing.md says how to name one"
+                .to_string();
+        }
+        let known = terminal::count(known.entries().len(), "known cause", "known causes");
+        format!("vopr: this tests {} {}, with {known}", system.name, system.version)
+    }
+
+    fn plan(&self, input: &[u8]) -> String {
+        let case = self.target.case(&self.settings.bugs, input);
+        let Case { system, scenario, seed, .. } = &case;
+        let mut text = format!("scenario {scenario} on {system}, seed {seed}{}", format::bug_options(&case.bugs));
+        for (number, action) in (1..).zip(description::actions(&case, None)) {
+            let _ = write!(text, "\n{number:>3}. {action}");
+        }
+        text
+    }
+
+    fn minimize(&mut self, input: Vec<u8>) {
+        let outcome = self.engine.run(&self.target.case(&self.settings.bugs, &input), false);
+        self.minimized = Some((input, Cause::of(&outcome)));
+    }
+
+    /// Returns whether the run ended at a cause that is no crash.
+    fn run(&mut self, input: &[u8], publish: fn(&[u32])) -> bool {
+        let case = self.target.case(&self.settings.bugs, input);
         let outcome = self.engine.run(&case, false);
         publish(self.engine.reached());
-        let Verdict::Violated(violation) = &outcome.verdict else { return };
-        let (invariant, rule) = (violation.invariant, violation.rule);
-        if let Some(file) = self.known(&case, violation) {
-            panic!("{invariant} ({rule}) broken, as in {}", file.display());
+        let Some(cause) = Cause::of(&outcome) else { return false };
+        let is_another = self.minimized.as_ref().is_some_and(|(_, wanted)| wanted.as_ref() != Some(&cause));
+        if is_another || self.settings.known.covers(&cause) {
+            return true;
         }
-        let origin = Origin::Fuzz { target: self.target.name.clone(), input: input.to_vec() };
-        let saved = Kmb::new(case, system.version, origin, Some(&outcome)).write_new(&self.output_directory);
-        let saved = saved.map_or_else(|error| format!("not saved: {error}"), |path| path.display().to_string());
-        panic!("{invariant} ({rule}) broken: {saved}");
+        crash(&self.report(input, case, &outcome, &cause))
+    }
+
+    /// Saves a violation, unless it is saved already, and says how to replay it.
+    fn report(&self, input: &[u8], case: Case, outcome: &Outcome, cause: &Cause) -> String {
+        let Settings { system, bugs, directory, .. } = &self.settings;
+        let file = if let Some(file) = self.equivalent(&case, cause) {
+            format!(", as in {}", format::path(&file))
+        } else {
+            let origin = Origin::Fuzz { target: self.target.name.clone(), input: input.to_vec() };
+            match Kmb::new(case, system.version, origin, Some(outcome)).write_new(directory) {
+                Ok(file) => format!(": {}", format::path(&file)),
+                Err(error) => format!(": not saved: {error}"),
+            }
+        };
+        let (target, bugs) = (&self.target.name, format::bug_options(bugs));
+        let mut replay =
+            format!("to replay the input: vopr repro INPUT --target {target} --system {}{bugs}", system.name);
+        if cfg!(debug_assertions) && cause.invariant == no_panic::NAME {
+            replay.push_str("\nthis build has debug assertions, and a release build may not panic there");
+        }
+        format!("{} ({}) broken{file}\n{replay}\n{}", cause.invariant, format::printable(&cause.words()), group(cause))
     }
 
     /// The saved file of an equivalent violation, if there is one. As in `vopr fuzz`, a few files are saved for each
-    /// rule, each of another scenario. AFL++ runs a crashing input many times, each time in another process.
-    fn known(&self, case: &Case, violation: &Violation) -> Option<PathBuf> {
-        let mut known = Vec::new();
-        for path in self.output_directory.read_dir().ok()?.filter_map(|entry| Some(entry.ok()?.path())) {
-            if path.extension().is_none_or(|extension| extension != "kmb") {
-                continue;
-            }
-            let Ok(kmb) = Kmb::read(&path) else { continue };
-            let same_system = (&kmb.case.system, &kmb.case.bugs) == (&case.system, &case.bugs)
-                && kmb.system_version == self.engine.system().version;
-            if same_system && kmb.expected.is_some_and(|it| it.matches(violation)) {
-                known.push((kmb.case.scenario != case.scenario, path));
-            }
-        }
+    /// cause, each of another scenario. AFL++ runs a crashing input many times, each time in another process.
+    fn equivalent(&self, case: &Case, cause: &Cause) -> Option<PathBuf> {
+        let is_same = |kmb: &Kmb| {
+            (&kmb.case.system, &kmb.case.bugs) == (&case.system, &case.bugs)
+                && kmb.system_version == self.settings.system.version
+                && kmb.cause().as_ref() == Some(cause)
+        };
+        let same = saved(&self.settings.directory).filter(|(_, kmb)| is_same(kmb));
+        let mut same: Vec<_> = same.map(|(path, kmb)| (kmb.case.scenario != case.scenario, path)).collect();
         // A file of the same scenario is sorted first.
-        known.sort();
-        let enough = known.len() >= SAVED_OF_A_RULE;
-        known.into_iter().next().filter(|(other, _)| enough || !other).map(|(_, path)| path)
+        same.sort();
+        let enough = same.len() >= SAVED_OF_A_RULE;
+        same.into_iter().next().filter(|(other, _)| enough || !other).map(|(_, path)| path)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use sim::plan::codec;
+    use std::panic::{AssertUnwindSafe, catch_unwind};
 
     use super::*;
+    use crate::cases::known::{self, Known};
+    use crate::cases::systems::SYSTEMS;
+
+    /// The empty input breaks an invariant in it.
+    fn entry(directory: &Path) -> Entry {
+        let (bugs, directory) = (vec!["dvc-inflated-commit".to_string()], directory.to_path_buf());
+        let settings = Settings { system: &SYSTEMS[0], is_named: false, bugs, known: Known::default(), directory };
+        Entry::new("byzantine_dvc", settings).unwrap()
+    }
+
+    fn crash_of(entry: &mut Entry) -> Option<String> {
+        let ended = catch_unwind(AssertUnwindSafe(|| entry.run(&[], |slots| assert!(!slots.is_empty()))));
+        ended.err().map(|words| *words.downcast::<String>().expect("words"))
+    }
 
     /// AFL++ runs a crashing input repeatedly.
     #[test]
     fn a_violation_is_saved_once_for_a_scenario() {
         let directory = tempfile::tempdir().unwrap();
-        let mut entry = Entry::new("byzantine_dvc").unwrap();
-        entry.bugs = vec!["dvc-inflated-commit".to_string()];
-        entry.output_directory = directory.path().to_path_buf();
-        let mut run = |scenario: u8| {
-            let input = codec::encode(&sim::Plan { scenario, ..sim::Plan::default() });
-            let ended = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| entry.run(&input, |_| ())));
-            (
-                ended.expect_err("it breaks").downcast::<String>().expect("words"),
-                directory.path().read_dir().unwrap().count(),
-            )
-        };
-        let (first, files) = run(0);
-        assert!(first.contains("broken: ") && files == 1, "{first}");
-        let (second, files) = run(0);
-        assert!(second.contains("broken, as in ") && files == 1, "{second}");
+        let mut entry = entry(directory.path());
+        let first = crash_of(&mut entry).expect("it breaks");
+        assert!(first.contains("broken: ") && saved(directory.path()).count() == 1, "{first}");
+        let second = crash_of(&mut entry).expect("it breaks");
+        assert!(second.contains("broken, as in ") && saved(directory.path()).count() == 1, "{second}");
+        assert!(second.contains("--target byzantine_dvc --system vsr --bug dvc-inflated-commit\n"), "{second}");
+        let cause = saved(directory.path()).find_map(|(_, kmb)| kmb.cause()).unwrap();
+        assert!(second.lines().last().unwrap().starts_with(&format!("panic: FuzzerHash={}h ", cause.id())), "{second}");
+    }
+
+    #[test]
+    fn a_known_cause_is_no_crash_and_neither_is_another_one_while_minimizing() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut entry = entry(directory.path());
+        entry.minimize(Vec::new());
+        assert!(crash_of(&mut entry).is_some());
+        let (_, cause) = entry.minimized.replace((Vec::new(), Some(Cause::new("liveness", "other", None)))).unwrap();
+        assert_eq!(crash_of(&mut entry), None);
+        entry.minimized = None;
+        entry.settings.known = Known::parse(&SYSTEMS[0], &known::table(&cause.unwrap(), "planted", None), "").unwrap();
+        assert_eq!(crash_of(&mut entry), None);
+    }
+
+    #[test]
+    fn the_system_is_always_named() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut entry = entry(directory.path());
+        assert!(entry.subject().contains("reference protocol and not your code"));
+        assert!(entry.plan(&[]).contains(" on vsr, seed "), "{}", entry.plan(&[]));
+        crash_of(&mut entry).expect("it breaks");
+        let replayed = |input: &[u8], is_named| replayed_on(&SYSTEMS[0], input, directory.path(), is_named);
+        assert!(replayed(&[], false).unwrap().starts_with("the input is run on vsr "));
+
+        let (_, mut kmb) = saved(directory.path()).next().unwrap();
+        kmb.case.system = "other".to_string();
+        kmb.write_new(directory.path()).unwrap();
+        assert!(replayed(&[], false).unwrap_err().to_string().contains("add --system other"));
+        assert!(replayed(&[], true).unwrap().contains("though it was found on other"));
+        assert!(replayed(&[1], false).is_ok());
     }
 }

@@ -1,7 +1,9 @@
 //! The commands, one per file. Each parses its arguments, calls the engine once, and prints the result.
 
 pub(crate) mod failure;
+pub(crate) mod init;
 pub(crate) mod known;
 pub(crate) mod new;
 pub(crate) mod overview;
+mod scaffold;
 pub(crate) mod search;

@@ -7,11 +7,9 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 
 use crate::arguments::{Common, Format};
+use crate::commands::scaffold::{self, Files, NO_KNOWN, Scaffold, dependency, release_profile, root_from};
 use engine::base::error::Error;
-use engine::base::{exit, files, terminal, text};
-
-/// The manifest of vopr's own workspace.
-const WORKSPACE: &str = include_str!("../../templates/workspace.toml");
+use engine::base::{exit, terminal, text};
 
 /// The arguments of `vopr new`.
 #[derive(Args)]
@@ -30,7 +28,7 @@ pub(crate) struct Arguments {
 
 /// What is to be tested.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum Kind {
+pub(crate) enum Kind {
     /// The code of a replica that does no I/O itself. The example is primary-backup replication
     StateMachine,
     /// A library that leaves disk, network and state machine to its user. The example is omnipaxos
@@ -51,7 +49,7 @@ struct Example {
     profiles: &'static str,
     /// What finds its planted bug.
     campaign: &'static str,
-    /// The known violations of the library, which its tests ignore.
+    /// The known causes of the library.
     known: Option<&'static str>,
 }
 
@@ -107,30 +105,14 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let folder = text::not_an_option(&arguments.folder);
     let name = folder.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     check_name(name)?;
-    let example = arguments.kind.example();
-    let write = |file: &str, content: &str| {
-        let path = folder.join(file);
-        files::write_absent(&path, content.as_bytes())
-            .map_err(|error| Error::io("write", &path, &error, "choose another place"))
-    };
     fs::create_dir_all(folder.parent().unwrap_or(Path::new(".")))
         .and_then(|()| fs::create_dir(&folder))
-        .and_then(|()| fs::create_dir(folder.join("src")).and_then(|()| fs::create_dir(folder.join("tests"))))
         .map_err(|error| Error::io("create", &folder, &error, "choose a new folder"))?;
-    for (file, content) in example.files {
-        // The simulator is compiled for the new system in its program, and not in its library as for those built in.
-        let content = content.split("\n/// A world of [`").next().unwrap_or_default();
-        write(&format!("src/{file}"), &content.replace(&format!("\"{}\"", example.name), &format!("\"{name}\"")))?;
-    }
-    let library = name.replace('-', "_");
+    let (mut files, scaffold) = example(".", name, arguments.kind, "fuzz");
+    files.extend(scaffold.files());
+    scaffold::write(&folder, files)?;
+    let example = arguments.kind.example();
     let replica = example.replica;
-    write("src/main.rs", &main_file(&library, replica))?;
-    write("tests/scenarios.rs", &test_file(&library, replica, example.known.is_some()))?;
-    if let Some(known) = example.known {
-        write("known.toml", known)?;
-    }
-    write("Cargo.toml", &manifest(name, arguments.kind, &example))?;
-    write(".gitignore", "/target/\n/failures/\n")?;
     let commands = [
         format!("cd {}", text::path_argument(&folder)),
         format!("cargo run --release -- fuzz {} --time 60s", example.campaign),
@@ -152,8 +134,50 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     Ok(exit::CLEAN)
 }
 
+/// The files of a crate with an example, in this folder of a project, and what the project's other files depend on.
+pub(crate) fn example(folder: &str, name: &str, kind: Kind, fuzz: &'static str) -> (Files, Scaffold) {
+    let example = kind.example();
+    let (library, replica) = (name.replace('-', "_"), example.replica);
+    let mut files = vec![
+        ("Cargo.toml".to_string(), manifest(name, kind, &example)),
+        (".gitignore".to_string(), "/target/\n/failures/\n".to_string()),
+        ("known.toml".to_string(), example.known.unwrap_or(NO_KNOWN).to_string()),
+        ("src/main.rs".to_string(), main_file(&library, replica)),
+        ("tests/scenarios.rs".to_string(), test_file(&library, replica)),
+    ];
+    files.extend(example.files.iter().map(|(file, content)| {
+        // The simulator is compiled for the new system in its program, and not in its library as for those built in.
+        let content = content.split("\n/// A world of [`").next().unwrap_or_default();
+        (format!("src/{file}"), content.replace(&format!("\"{}\"", example.name), &format!("\"{name}\"")))
+    }));
+    let mut scaffold = scaffold(folder, name, &format!("{library}::{replica}"), fuzz);
+    scaffold.system = Some(name.to_string());
+    scaffold.targets.push("crash_recovery".to_string());
+    (files.into_iter().map(|(file, content)| (within(folder, &file), content)).collect(), scaffold)
+}
+
+/// A project whose system is `replica`, of the package in this folder.
+pub(crate) fn scaffold(folder: &str, package: &str, replica: &str, fuzz: &'static str) -> Scaffold {
+    let (engine, path) = (dependency("engine", "engine", ""), root_from(fuzz) + &within(folder, ""));
+    let manifest = if folder == "." { String::new() } else { format!(" --manifest-path {folder}/Cargo.toml") };
+    Scaffold {
+        system: None,
+        command: format!("cargo run --release{manifest} --"),
+        known: within(folder, "known.toml"),
+        fuzz,
+        targets: vec!["combined".to_string()],
+        setup: format!("Setup::of::<{replica}>()"),
+        package: String::new(),
+        dependencies: format!("{engine}{package} = {{ path = \"{path}\", default-features = false }}\n"),
+    }
+}
+
+fn within(folder: &str, file: &str) -> String {
+    if folder == "." { file.to_string() } else { format!("{folder}/{file}") }
+}
+
 /// Checks what Cargo and a `.kmb` file demand of a name.
-fn check_name(name: &str) -> Result<(), Error> {
+pub(crate) fn check_name(name: &str) -> Result<(), Error> {
     let letters = |symbol: char| symbol.is_ascii_lowercase() || symbol.is_ascii_digit() || "-_".contains(symbol);
     if name.starts_with(|first: char| first.is_ascii_lowercase()) && name.len() <= 40 && name.chars().all(letters) {
         return Ok(());
@@ -164,33 +188,18 @@ fn check_name(name: &str) -> Result<(), Error> {
     )))
 }
 
-/// Where this program's crates are: on the disk if it was built from a checkout, otherwise in the registry.
-fn crates(packages: &[(&str, &str, &str)]) -> String {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().filter(|root| root.join("sim/Cargo.toml").is_file());
-    let version = env!("CARGO_PKG_VERSION");
-    let lines = packages.iter().map(|(name, package, folder)| {
-        let place = match root {
-            Some(root) => format!("path = '{}'", root.join(folder).display()),
-            None => format!("version = \"{version}\""),
-        };
-        format!("{name} = {{ package = \"{package}\", {place} }}\n")
-    });
-    lines.collect()
-}
-
 fn manifest(name: &str, kind: Kind, Example { dependencies, profiles, .. }: &Example) -> String {
-    let mut packages = vec![("sim", "vopr-sim", "sim"), ("vopr", "vopr", "vopr")];
+    let program = ", optional = true, default-features = false, features = [\"dashboard\", \"tui\"]";
+    let mut crates = dependency("sim", "sim", "") + &dependency("vopr", "vopr", program);
     if kind == Kind::StateMachine {
-        packages.push(("properties", "vopr-properties", "properties"));
+        crates += &dependency("properties", "properties", "");
     } else {
-        packages.push(("host", "vopr-host", "systems/host"));
+        crates += &dependency("host", "systems/host", "");
     }
     if kind == Kind::Async {
-        packages.push(("async-host", "vopr-async-host", "systems/async-host"));
+        crates += &dependency("async-host", "systems/async-host", "");
     }
-    let crates = crates(&packages);
-    let (_, release) = WORKSPACE.split_once("\n[profile.release.package]\n").expect("a section of vopr's own manifest");
-    let release = format!("[profile.release.package]\n{}", release.split("\n\n").next().unwrap_or_default());
+    let release = release_profile();
     format!(
         r#"[package]
 name = "{name}"
@@ -200,6 +209,18 @@ default-run = "{name}"
 
 [dependencies]
 {dependencies}{crates}
+# The targets in fuzz/ need the library alone.
+[features]
+default = ["vopr"]
+
+[[bin]]
+name = "{name}"
+required-features = ["vopr"]
+
+[[test]]
+name = "scenarios"
+required-features = ["vopr"]
+
 # A test makes thousands of runs.
 [profile.dev]
 opt-level = 1
@@ -210,11 +231,7 @@ opt-level = 1
 [profile.dev.package.blake3]
 opt-level = 1
 {profiles}
-# As in vopr's own workspace. With `CARGO_TARGET_DIR` set to its target folder, what both need is compiled once.
-[profile.release]
-debug = "line-tables-only"
 {release}
-
 [workspace]
 "#
     )
@@ -231,12 +248,7 @@ fn main() -> std::process::ExitCode {{
     )
 }
 
-fn test_file(library: &str, replica: &str, has_known: bool) -> String {
-    let check = if has_known {
-        format!("vopr::check_ignoring::<{replica}>(\"known.toml\")")
-    } else {
-        format!("vopr::check::<{replica}>()")
-    };
+fn test_file(library: &str, replica: &str) -> String {
     format!(
         "//! The scenarios that apply to this system, and its planted bugs. `VOPR_ITERATIONS=1000 cargo test` makes more runs.
 
@@ -244,7 +256,7 @@ use {library}::{replica};
 
 #[test]
 fn every_scenario_passes() {{
-    {check};
+    vopr::check_known::<{replica}>(\"known.toml\");
 }}
 
 #[test]

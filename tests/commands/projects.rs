@@ -1,0 +1,171 @@
+//! In a user's repository: `vopr.toml`, `vopr init`, the spellings of Kimberlite's justfile, and the step of the GitHub action.
+//! `tests/checkout` and `tests/oss-fuzz-build` build what `vopr init` writes.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use predicates::str::contains;
+use serde_json::Value;
+
+use crate::support::{command, directory, json, kmb_files, stdout, vopr};
+
+/// Every run of this breaks `vsr_prefix_property`.
+const FAILING: &str = "run --scenario byzantine_inflated_commit --bug dvc-inflated-commit --iterations 3 --seed 1";
+const KNOWN: &str = "[[known]]\nrule = 'vsr_prefix_property'\nreason = 'planted'\n";
+
+fn write(root: &Path, file: &str, text: &str) {
+    let path = root.join(file);
+    fs::create_dir_all(path.parent().expect("a folder")).and_then(|()| fs::write(path, text)).expect("written");
+}
+
+fn contents(folder: &Path) -> BTreeMap<PathBuf, String> {
+    let paths = fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry").path());
+    let read = |path: PathBuf| match fs::read_to_string(&path) {
+        Ok(text) => BTreeMap::from([(path, text)]),
+        Err(_) => contents(&path),
+    };
+    paths.flat_map(read).collect()
+}
+
+#[test]
+fn the_nearest_file_gives_the_defaults_and_its_paths_are_relative_to_it() {
+    let root = directory();
+    write(root.path(), "vopr.toml", "\u{FEFF}known = 'ours/known.toml'\r\ndata-dir = 'found'\r\n");
+    write(root.path(), "ours/known.toml", KNOWN);
+    let deep = root.path().join("a/b");
+    fs::create_dir_all(&deep).expect("a folder");
+    vopr(&deep, FAILING).assert().code(0);
+    vopr(&deep, FAILING).env("VOPR_KNOWN", "").args(["--save-failures", "--no-minimize"]).assert().code(1);
+    assert!(!kmb_files(&root.path().join("found")).is_empty());
+    write(&deep, "vopr.toml", "");
+    vopr(&deep, FAILING).assert().code(1);
+}
+
+#[test]
+fn an_option_outranks_the_variable_and_that_the_file() {
+    let here = directory();
+    write(here.path(), "vopr.toml", "known = 'known.toml'\nsystem = 'ours'\n");
+    write(here.path(), "known.toml", KNOWN);
+    for line in [FAILING, "bugs", "corpus stats clock"] {
+        vopr(here.path(), line).assert().code(2).stderr(contains("vopr.toml: line 2: unknown system `ours`"));
+    }
+    let with = |variable: &str, option: &str| {
+        vopr(here.path(), &format!("{FAILING} {option}")).env("VOPR_SYSTEM", variable).assert()
+    };
+    with("other", "").code(2).stderr(contains("VOPR_SYSTEM: unknown system `other`"));
+    // The known causes are those of another system.
+    with("vsr", "").code(1);
+    with("other", "--system vsr").code(1);
+}
+
+#[test]
+fn a_mistake_in_the_file_is_named_and_keeps_nobody_from_the_help() {
+    let here = directory();
+    write(here.path(), "vopr.toml", "\nsystme = 'vsr'\n");
+    let message = "vopr.toml: line 2: there is no key `systme`; did you mean `system`?";
+    vopr(here.path(), "stats").assert().code(2).stderr(contains(message));
+    vopr(here.path(), "run --help").assert().code(0);
+}
+
+#[test]
+fn a_program_without_the_code_of_the_project_does_not_pass_in_its_place() {
+    let here = directory();
+    write(here.path(), "vopr.toml", "system = 'vsr'\ncommand = 'cargo run --'\n");
+    let run = "run --scenario baseline --iterations 1";
+    vopr(here.path(), run).assert().code(2).stderr(contains("`cargo run --` does"));
+    vopr(here.path(), &format!("{run} --system vsr")).assert().code(0).stderr(contains("warning: this program"));
+    vopr(here.path(), "scenarios").assert().code(0).stderr("");
+}
+
+#[test]
+fn the_command_lines_of_kimberlites_justfile_are_understood() {
+    let here = directory();
+    let scenarios = |line: &str| {
+        let result = json(&mut vopr(here.path(), line), 0);
+        let of = |it: &Value| format!("{} {}", it["name"].as_str().expect("a name"), it["runs"]);
+        result["scenarios"].as_array().expect("a list").iter().map(of).collect::<Vec<_>>()
+    };
+    assert_eq!(scenarios("--scenario multi-tenant -n 2 -s 1 --json"), ["multi_tenant_isolation 2"]);
+    assert_eq!(scenarios("--json --color never -v -n 1 --seed 1 --scenario swizzle"), ["swizzle_clogging 1"]);
+    assert_eq!(scenarios("--no-faults -n 3 -s 1 --json --disable-invariant linearizability"), ["baseline 3"]);
+    assert_eq!(stdout(&mut vopr(here.path(), "--list-scenarios"), 0), stdout(&mut vopr(here.path(), "scenarios"), 0));
+    let idle = vopr(here.path(), "--scenario baseline -n 1 --max-events 10000 --core-invariants-only").assert().code(0);
+    idle.stderr(contains("--max-events has no effect")).stderr(contains("--core-invariants-only has no effect"));
+    vopr(here.path(), "--no-such-option").assert().code(2).stderr(contains("--no-such-option"));
+}
+
+#[test]
+fn init_adds_an_example_to_a_workspace_and_replaces_nothing() {
+    let here = directory();
+    vopr(here.path(), "init").assert().code(2).stderr(contains("there is no Cargo.toml"));
+    for file in ["Cargo.toml", ".gitignore", "fuzz/Cargo.toml", ".clusterfuzzlite/build.sh"] {
+        write(here.path(), file, "# ours\n");
+    }
+    let before = contents(here.path());
+    let done = json(&mut vopr(here.path(), "init --kind library --json"), 0);
+    assert_eq!(done["kept"], serde_json::json!([".clusterfuzzlite/build.sh"]));
+    let after = contents(here.path());
+    assert!(before.iter().all(|(path, text)| after[path] == *text));
+    let read = |file: &str| &after[&here.path().join(file)];
+    assert!(read("vopr/fuzz/src/lib.rs").contains("::OmniPaxos>()"));
+    assert!(read("vopr/fuzz/src/lib.rs").contains("include_str!(\"../../../vopr/known.toml\")"));
+    assert!(read(".github/workflows/vopr.yml").contains("--manifest-path vopr/Cargo.toml -- fuzz combined"));
+    assert_eq!(json(&mut vopr(here.path(), "init --json"), 0)["written"], serde_json::json!([]));
+    assert_eq!(contents(here.path()), after);
+}
+
+#[test]
+fn init_gives_an_adapter_what_it_lacks() {
+    let here = directory();
+    vopr(here.path(), "new mine").assert().code(0);
+    let fuzz = here.path().join("mine/fuzz");
+    let before = fs::read_to_string(fuzz.join("src/lib.rs")).expect("it is there");
+    fs::remove_dir_all(&fuzz).expect("removed");
+    assert!(stdout(&mut vopr(here.path(), "init mine"), 0).contains("The system is mine::PrimaryBackup."));
+    assert_eq!(fs::read_to_string(fuzz.join("src/lib.rs")).expect("it is there"), before);
+}
+
+#[test]
+fn in_a_checkout_of_kimberlite_only_the_launcher_joins_the_workspace() {
+    let here = directory();
+    let manifest =
+        "[workspace]\r\nmembers = [\r\n    \"crates/a\", # ours\r\n]\r\ndefault-members = [\"crates/a\"]\r\n";
+    write(here.path(), "Cargo.toml", manifest);
+    write(here.path(), "crates/kimberlite-vsr/Cargo.toml", "");
+    vopr(here.path(), "init").assert().code(2).stderr(contains("has no crates/kimberlite-crypto"));
+    for name in ["crypto", "kernel", "properties", "types"] {
+        write(here.path(), &format!("crates/kimberlite-{name}/Cargo.toml"), "");
+    }
+    for _ in 0..2 {
+        vopr(here.path(), "init").assert().code(0);
+        assert_eq!(
+            fs::read_to_string(here.path().join("Cargo.toml")).expect("it is there"),
+            "[workspace]\r\nmembers = [\r\n    \"crates/vopr-launcher\",\r\n    \"crates/a\", # ours\r\n]\r\n\
+             default-members = [\"crates/vopr-launcher\", \"crates/a\"]\r\n"
+        );
+    }
+    let patched = contents(here.path()).into_iter().filter(|(_, text)| text.contains("[patch.crates-io]\n"));
+    let patched: Vec<_> = patched.map(|(path, _)| path).collect();
+    assert_eq!(patched, ["fuzz/Cargo.toml", "vopr/Cargo.toml"].map(|file| here.path().join(file)));
+}
+
+#[cfg(unix)]
+#[test]
+fn the_action_keeps_quoted_arguments_whole_and_passes_the_known_causes() {
+    let action = include_str!("../../action.yml");
+    let (_, step) = action.split_once("- id: campaign").expect("the step");
+    let script = step.split_once("run: |\n").and_then(|(_, rest)| rest.split_once("\n    - ")).expect("its script").0;
+    let here = directory();
+    write(here.path(), "our known.toml", KNOWN);
+    let run = |arguments: &str, known: &str| {
+        let mut bash = command(Path::new("bash"), here.path(), "-eo pipefail -c");
+        bash.arg(script).env("RUNNER_TEMP", here.path()).env("PROGRAM", format!("'{}'", env!("CARGO_BIN_EXE_vopr")));
+        bash.env("DIRECTORY", "our failures").env("ARGUMENTS", arguments).env("KNOWN", known).assert()
+    };
+    let campaign = "byzantine_inflated_commit --bug dvc-inflated-commit --runs 1 --seed 1 --no-minimize";
+    run(&format!("{campaign} --toward 'views >= 1'"), "our known.toml").code(0).stdout(contains("views >= 1"));
+    run(campaign, "").code(1);
+    run("'$(touch ran)'", "").code(2);
+    assert!(!here.path().join("ran").exists());
+}

@@ -1,0 +1,197 @@
+//! `vopr init`: sets vopr up in an existing workspace. It replaces no file, so it can be run again.
+
+mod kimberlite;
+
+use std::fmt::Write;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use serde_json::{Value, json};
+
+use crate::arguments::{Common, Printed};
+use crate::commands::new::{self, Kind};
+use crate::commands::scaffold::{self, Files, NO_KNOWN, Scaffold};
+use engine::base::error::Error;
+use engine::base::{exit, files, terminal, text};
+
+/// The folder of the program, where the workspace has none yet.
+const FOLDER: &str = "vopr";
+
+/// The arguments of `vopr init`.
+#[derive(Args)]
+#[command(after_help = "\
+Examples:
+  vopr init                      in a checkout of Kimberlite, or in a crate that calls `vopr::main_with`
+  vopr init --kind library       in the workspace of a consensus library: with an example of an adapter in vopr/")]
+pub(crate) struct Arguments {
+    /// The root of the workspace
+    #[arg(default_value = ".")]
+    folder: PathBuf,
+    /// What the workspace has, if it needs an adapter [default: state-machine]
+    #[arg(long, value_enum)]
+    kind: Option<Kind>,
+}
+
+/// What was done.
+#[derive(Default)]
+struct Done {
+    /// What is tested, in a sentence.
+    subject: String,
+    written: Vec<String>,
+    kept: Vec<String>,
+    /// Files to which lines were added.
+    extended: Vec<String>,
+    next: Vec<String>,
+    notes: Vec<String>,
+}
+
+/// Runs the command.
+pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
+    let root = &text::not_an_option(&arguments.folder);
+    let manifest = root.join("Cargo.toml");
+    if !manifest.is_file() {
+        let (root, new) = (text::path(root), text::command("new NAME"));
+        return Err(Error::usage(format!(
+            "there is no Cargo.toml in {root}; name a workspace, or begin one with {new}"
+        )));
+    }
+    // The targets of a project have other flags and dependencies than these, so they stay apart.
+    let is_ours = fs::read_to_string(root.join("fuzz/Cargo.toml")).is_ok_and(|text| text.contains("vopr-engine"));
+    let fuzz = if is_ours || !root.join("fuzz").exists() { "fuzz" } else { "vopr/fuzz" };
+    let mut done = Done::default();
+    let mut longer_manifest = None;
+    let (mut all, scaffold) = if kimberlite::is_checkout(root) {
+        no_kind(arguments, "vopr has the adapter of Kimberlite")?;
+        longer_manifest = kimberlite::with_launcher(&files::read_toml(&manifest, "a manifest")?, &manifest)?;
+        done.subject = "The crates of this checkout of Kimberlite are tested.".to_string();
+        kimberlite::files(root, fuzz)?
+    } else if let Some(adapter) = Adapter::find(root)? {
+        if adapter.folder == "." {
+            no_kind(arguments, "this crate is an adapter already")?;
+        }
+        done.subject = format!("The system is {}.", text::printable(&adapter.replica));
+        let Adapter { folder, package, replica } = adapter;
+        let scaffold = new::scaffold(folder, &package, &replica, fuzz);
+        (vec![(scaffold.known.clone(), NO_KNOWN.to_string())], scaffold)
+    } else {
+        done.subject =
+            format!("{FOLDER}/src/lib.rs is a working example, to be replaced by the adapter of your system.");
+        new::example(FOLDER, &name_of(root), arguments.kind.unwrap_or(Kind::StateMachine), fuzz)
+    };
+    all.extend(scaffold.files());
+    done.write(root, all)?;
+    if let Some(text) = longer_manifest {
+        let written = fs::write(&manifest, text);
+        written.map_err(|error| Error::io("write", &manifest, &error, "make it writable, and run this again"))?;
+        done.extended.push("Cargo.toml".to_string());
+    }
+    done.advise(root, &scaffold);
+    done.print(common.format).map(|()| exit::CLEAN)
+}
+
+fn no_kind(arguments: &Arguments, why: &str) -> Result<(), Error> {
+    arguments.kind.map_or(Ok(()), |_| Err(Error::usage(format!("{why}; leave out --kind"))))
+}
+
+/// The name of a new adapter and of its system. It differs from that of the crate under test, on which it will depend.
+fn name_of(root: &Path) -> String {
+    let folder = root.canonicalize().ok().and_then(|root| Some(root.file_name()?.to_str()?.to_lowercase()));
+    let name = folder.map(|folder| format!("{folder}-vopr"));
+    name.filter(|name| new::check_name(name).is_ok()).unwrap_or_else(|| "my-system".to_string())
+}
+
+/// A crate whose program is vopr with a system of its own.
+struct Adapter {
+    folder: &'static str,
+    package: String,
+    /// The path of the type of its replicas.
+    replica: String,
+}
+
+impl Adapter {
+    fn find(root: &Path) -> Result<Option<Adapter>, Error> {
+        for folder in [".", FOLDER] {
+            let main = fs::read_to_string(root.join(folder).join("src/main.rs")).unwrap_or_default();
+            let replica = main.split_once("vopr::main_with::<").and_then(|(_, rest)| rest.split_once(">()"));
+            let Some((replica, _)) = replica else { continue };
+            let path = root.join(folder).join("Cargo.toml");
+            let manifest: Option<toml::Table> = files::read_toml(&path, "a manifest")?.parse().ok();
+            let package = manifest.as_ref().and_then(|manifest| manifest.get("package")?.get("name")?.as_str());
+            let package = package.ok_or_else(|| Error::usage(format!("{} names no package", text::path(&path))))?;
+            if !root.join(folder).join("src/lib.rs").is_file() || !replica.contains("::") {
+                let (replica, main) = (text::printable(replica), text::path(&path.with_file_name("src/main.rs")));
+                return Err(Error::usage(format!(
+                    "{main}: fuzz targets cannot reach `{replica}`; put it into the library, and name it there by its whole path"
+                )));
+            }
+            return Ok(Some(Adapter { folder, package: package.to_string(), replica: replica.to_string() }));
+        }
+        if root.join(FOLDER).join("Cargo.toml").exists() {
+            return Err(Error::usage(format!(
+                "{FOLDER}/ is a crate that does not call `vopr::main_with`; move it away"
+            )));
+        }
+        Ok(None)
+    }
+}
+
+impl Done {
+    fn write(&mut self, root: &Path, mut all: Files) -> Result<(), Error> {
+        match fs::read_to_string(root.join(".gitignore")) {
+            Ok(text) if text.lines().any(|line| line.trim().trim_matches('/') == "failures") => {}
+            Ok(_) => self.notes.push("findings go to failures/; add /failures/ to .gitignore".to_string()),
+            Err(_) => all.push((".gitignore".to_string(), "/failures/\n".to_string())),
+        }
+        (self.written, self.kept) = scaffold::write(root, all)?;
+        Ok(())
+    }
+
+    fn advise(&mut self, root: &Path, Scaffold { command, fuzz, targets, .. }: &Scaffold) {
+        let has_toolchain = ["rust-toolchain", "rust-toolchain.toml"].iter().any(|file| root.join(file).exists());
+        let cargo = if has_toolchain { "cargo +stable" } else { "cargo" };
+        let run = format!("fuzz run -s none {}", targets[0]);
+        self.next = vec![
+            format!("{command} run --scenario all --iterations 100"),
+            format!("{command} fuzz combined --time 60s"),
+            match *fuzz {
+                "fuzz" => format!("{cargo} {run}"),
+                _ if kimberlite::is_checkout(root) => format!("cd {FOLDER} && cargo {run}"),
+                _ => format!("{cargo} {run} --fuzz-dir {fuzz}"),
+            },
+        ];
+        if let Some(checkout) = scaffold::checkout() {
+            let checkout = text::path(&checkout);
+            self.notes
+                .push(format!("the manifests take vopr from {checkout}; for CI, name a version or a Git repository"));
+        }
+    }
+}
+
+impl Printed for Done {
+    fn human(&self) -> String {
+        let mut text = String::new();
+        for (verb, files) in [("wrote", &self.written), ("kept", &self.kept), ("added to", &self.extended)] {
+            for file in files {
+                let _ = writeln!(text, "{verb:>8} {file}");
+            }
+        }
+        let _ = writeln!(text, "\n{}\n\n    {}", self.subject, self.next.join("\n    "));
+        if !self.notes.is_empty() {
+            let _ = writeln!(text, "\nnote: {}", self.notes.join("\nnote: "));
+        }
+        text
+    }
+
+    fn json(&self) -> Value {
+        let Done { written, kept, extended, next, notes, .. } = self;
+        json!({
+            "version": terminal::JSON_VERSION, "command": "init", "written": written, "kept": kept, "extended": extended,
+            "next": next, "notes": notes,
+        })
+    }
+
+    fn compact(&self) -> String {
+        self.written.iter().chain(&self.extended).fold(String::new(), |text, file| text + file + "\n")
+    }
+}

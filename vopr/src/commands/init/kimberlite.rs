@@ -1,0 +1,132 @@
+//! `vopr init` in a checkout of Kimberlite.
+//!
+//! The program is a workspace of its own in `vopr/`, where the checkout's crates and the keyed hash take the place of the
+//! published ones. So no build of the product sees either patch. Only a launcher without dependencies joins the checkout's
+//! workspace, to make `cargo run --bin vopr` work.
+
+use std::fmt::Write;
+use std::path::Path;
+
+use serde::Deserialize;
+use toml::Spanned;
+
+use crate::commands::scaffold::{Files, Scaffold, dependency, release_profile, root_from};
+use engine::base::error::Error;
+use engine::base::text;
+use engine::cases::systems::SystemEntry;
+use engine::search::targets::Target;
+
+/// All of these are replaced, since the adapter and the consensus crate exchange their types.
+const CRATES: [&str; 5] =
+    ["kimberlite-crypto", "kimberlite-kernel", "kimberlite-properties", "kimberlite-types", "kimberlite-vsr"];
+
+const LAUNCHER: &str = "crates/vopr-launcher";
+
+macro_rules! template {
+    ($file:literal) => {
+        include_str!(concat!("../../../templates/kimberlite/", $file)).to_string()
+    };
+}
+
+pub(super) fn is_checkout(root: &Path) -> bool {
+    root.join("crates/kimberlite-vsr/Cargo.toml").is_file()
+}
+
+/// The files of the program and the launcher, and what the others depend on.
+pub(super) fn files(root: &Path, fuzz: &'static str) -> Result<(Files, Scaffold), Error> {
+    if let Some(name) = CRATES.iter().find(|name| !root.join("crates").join(name).join("Cargo.toml").is_file()) {
+        return Err(Error::usage(format!("this checkout of Kimberlite has no crates/{name}, which the adapter needs")));
+    }
+    let vopr = dependency("vopr", "vopr", ", features = [\"kimberlite\"]");
+    let manifest = format!(
+        r#"# vopr with the crates of this checkout. A workspace of its own, so that its patches reach no other build.
+[package]
+name = "vopr-checkout"
+version = "0.0.0"
+edition = "2024"
+publish = false
+
+[dependencies]
+{vopr}
+{}
+[workspace]
+
+{}"#,
+        patches("../"),
+        release_profile()
+    );
+    let main = "//! vopr with the crates of this checkout.\n\nfn main() -> std::process::ExitCode {\n    vopr::main_of_project()\n}\n";
+    let toolchain = "# vopr needs a newer Rust than the product may.\n[toolchain]\nchannel = \"stable\"\n";
+    let config = "# Whatever the product's configuration says: these make each build slower by minutes.\n\
+                  [profile.release]\nlto = false\ncodegen-units = 16\n";
+    let files = vec![
+        ("vopr/Cargo.toml".into(), manifest),
+        ("vopr/src/main.rs".into(), main.into()),
+        ("vopr/build.rs".into(), template!("build.rs")),
+        ("vopr/known.toml".into(), crate::commands::scaffold::NO_KNOWN.into()),
+        ("vopr/mac/Cargo.toml".into(), template!("mac.toml")),
+        ("vopr/mac/src/lib.rs".into(), template!("mac.rs")),
+        ("vopr/rust-toolchain.toml".into(), toolchain.into()),
+        ("vopr/.cargo/config.toml".into(), config.into()),
+        ("vopr/.gitignore".into(), "/target/\n".into()),
+        (format!("{LAUNCHER}/Cargo.toml"), template!("launcher.toml")),
+        (format!("{LAUNCHER}/src/main.rs"), template!("launcher.rs")),
+    ];
+    // A build without the system cannot tell which targets apply to it.
+    let targets = SystemEntry::find("kimberlite").and_then(|system| Target::several(system, &["all".to_string()]));
+    let targets = targets.map_or(vec!["combined".into()], |all| all.into_iter().map(|target| target.name).collect());
+    let (root, engine) = (root_from(fuzz), dependency("engine", "engine", ", features = [\"kimberlite\"]"));
+    let scaffold = Scaffold {
+        system: Some("kimberlite".into()),
+        command: "cargo run --bin vopr --".into(),
+        known: "vopr/known.toml".into(),
+        fuzz,
+        targets,
+        setup: "Setup::built_in(\"kimberlite\")".into(),
+        package: format!("build = \"{root}vopr/build.rs\"\n"),
+        dependencies: format!("{engine}\n{}", patches(&root)),
+    };
+    Ok((files, scaffold))
+}
+
+fn patches(root: &str) -> String {
+    let mut table = format!(
+        "[patch.crates-io]\n# A keyed hash in the place of signatures, for speed. Without this line they are real.\n\
+         ed25519-dalek = {{ path = \"{root}vopr/mac\" }}\n"
+    );
+    for name in CRATES {
+        let _ = writeln!(table, "{name} = {{ path = \"{root}crates/{name}\" }}");
+    }
+    table
+}
+
+#[derive(Deserialize)]
+struct Manifest {
+    workspace: Workspace,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "kebab-case")]
+struct Workspace {
+    members: Spanned<Vec<String>>,
+    default_members: Option<Spanned<Vec<String>>>,
+}
+
+/// The manifest of the workspace with the launcher among its members, as `cargo new` would add it, and among those that a
+/// command without `-p` is about. All other bytes stay. `None` if nothing is missing.
+pub(super) fn with_launcher(manifest: &str, path: &Path) -> Result<Option<String>, Error> {
+    let Manifest { workspace } = toml::from_str(manifest).map_err(|error| {
+        Error::usage(format!("{} is not the manifest of a workspace: {}", text::path(path), error.message()))
+    })?;
+    let lists = [Some(workspace.members), workspace.default_members].into_iter().flatten();
+    let lacks = |list: &Spanned<Vec<String>>| !list.get_ref().iter().any(|it| it == LAUNCHER || it == "crates/*");
+    let mut places: Vec<usize> = lists.filter(lacks).map(|list| list.span().start + 1).collect();
+    places.sort_unstable();
+    let mut longer = manifest.to_string();
+    for place in places.iter().rev() {
+        let newline = ["\n", "\r\n"].into_iter().find(|newline| manifest[*place..].starts_with(newline));
+        let entry = newline.map_or(format!("\"{LAUNCHER}\", "), |newline| format!("{newline}    \"{LAUNCHER}\","));
+        longer.insert_str(*place, &entry);
+    }
+    Ok((!places.is_empty()).then_some(longer))
+}

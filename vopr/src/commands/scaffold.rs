@@ -1,0 +1,167 @@
+//! What `vopr new` and `vopr init` both write: `vopr.toml`, the targets for cargo-fuzz, the files of ClusterFuzzLite and a
+//! workflow. Paths are relative to the root of the project, with `/` between their parts.
+
+use std::fmt::Write;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use engine::base::error::Error;
+use engine::base::files;
+
+/// The manifest of vopr's own workspace.
+const WORKSPACE: &str = include_str!("../../templates/workspace.toml");
+
+/// A list of known causes that has none yet.
+pub(crate) const NO_KNOWN: &str =
+    "# Known causes: a run ends at one, and is no failure. The command `known add FILE.kmb --reason TEXT` adds them.\n";
+
+/// Files with their contents.
+pub(crate) type Files = Vec<(String, String)>;
+
+/// A project, as far as its files for fuzzers and CI depend on it.
+pub(crate) struct Scaffold {
+    /// The system; `None` for that of the program.
+    pub system: Option<String>,
+    /// What starts the program.
+    pub command: String,
+    /// The file of known causes.
+    pub known: String,
+    /// The folder of the targets: `fuzz`, or `vopr/fuzz`.
+    pub fuzz: &'static str,
+    pub targets: Vec<String>,
+    /// The call that makes the `Setup` of the targets.
+    pub setup: String,
+    /// More keys of the package of the targets.
+    pub package: String,
+    /// Its dependencies besides libFuzzer, and more tables.
+    pub dependencies: String,
+}
+
+impl Scaffold {
+    /// The files.
+    pub fn files(&self) -> Files {
+        let Scaffold { command, known, fuzz, setup, .. } = self;
+        let system = self.system.as_ref().map_or(String::new(), |system| format!("system = {}\n", string(system)));
+        let filled = |text: &str| text.replace("@COMMAND@", command).replace("@KNOWN@", known).replace("@FUZZ@", fuzz);
+        let project = format!(
+            "# Every command of vopr reads this file. Options and variables outrank it.
+{system}known = \"{known}\"
+data-dir = \"failures\"
+# What starts the program that contains the code of this project. Any other vopr points to it.
+command = \"{command}\"
+"
+        );
+        let library = format!(
+            "//! What is compiled into the fuzz targets, since ClusterFuzz sets no variables.
+
+use engine::search::fuzz_entry::Setup;
+
+/// The system and its known causes.
+pub fn setup() -> Setup {{
+    let known = include_str!(\"../{}{known}\");
+    {setup}.known(\"{known}\", known)
+}}
+",
+            root_from(fuzz)
+        );
+        let mut files = vec![
+            ("vopr.toml".into(), project),
+            (format!("{fuzz}/Cargo.toml"), self.manifest()),
+            (format!("{fuzz}/.gitignore"), "/target/\n/corpus/\n/artifacts/\n/coverage/\n".into()),
+            (format!("{fuzz}/src/lib.rs"), library),
+            (".clusterfuzzlite/project.yaml".into(), "language: rust\n".into()),
+            (".clusterfuzzlite/Dockerfile".into(), include_str!("../../templates/project/Dockerfile").into()),
+            (".clusterfuzzlite/build.sh".into(), filled(include_str!("../../templates/project/build.sh"))),
+            (".github/workflows/vopr.yml".into(), filled(include_str!("../../templates/project/workflow.yml"))),
+        ];
+        files.extend(self.targets.iter().map(|target| {
+            let source = format!(
+                "//! The name of any target or scenario of vopr can take the place of this one.\n#![no_main]\n\n\
+                 engine::fuzz_target!(\"{target}\", vopr_targets::setup());\n"
+            );
+            (format!("{fuzz}/fuzz_targets/{target}.rs"), source)
+        }));
+        files
+    }
+
+    fn manifest(&self) -> String {
+        let Scaffold { package, dependencies, .. } = self;
+        let mut manifest = format!(
+            r#"[package]
+name = "vopr-targets"
+version = "0.0.0"
+edition = "2024"
+publish = false
+{package}
+[package.metadata]
+cargo-fuzz = true
+
+[dependencies]
+libfuzzer-sys = "0.4.13"
+{dependencies}
+# A fuzzing build has other flags than the rest.
+[workspace]
+"#
+        );
+        for target in &self.targets {
+            let _ = write!(
+                manifest,
+                "\n[[bin]]\nname = \"{target}\"\npath = \"fuzz_targets/{target}.rs\"\ntest = false\ndoc = false\nbench = false\n"
+            );
+        }
+        manifest
+    }
+}
+
+/// The way from a folder back to the root, such as `../../`.
+pub(crate) fn root_from(folder: &str) -> String {
+    "../".repeat(folder.split('/').count())
+}
+
+/// A text as a value of TOML: every string of JSON is one.
+pub(crate) fn string(text: &str) -> String {
+    engine::base::text::escape_json(serde_json::Value::from(text).to_string())
+}
+
+/// The checkout of vopr that this program was built from, if it is still there.
+pub(crate) fn checkout() -> Option<PathBuf> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent()?;
+    root.join("sim/Cargo.toml").is_file().then(|| root.to_path_buf())
+}
+
+/// A dependency on a crate of this program: in its checkout, or else in the registry. `more` are further keys.
+pub(crate) fn dependency(name: &str, folder: &str, more: &str) -> String {
+    let place = match checkout() {
+        Some(root) => format!("path = {}", string(&root.join(folder).to_string_lossy())),
+        None => format!("version = \"{}\"", env!("CARGO_PKG_VERSION")),
+    };
+    let package = if name == "vopr" { String::new() } else { format!("package = \"vopr-{name}\", ") };
+    format!("{name} = {{ {package}{place}{more} }}\n")
+}
+
+/// The profile of a program that contains vopr.
+pub(crate) fn release_profile() -> String {
+    let (_, release) = WORKSPACE.split_once("\n[profile.release.package]\n").expect("a section of vopr's own manifest");
+    format!(
+        "# As in vopr's own workspace. With `CARGO_TARGET_DIR` set to its target folder, what both need is compiled once.
+[profile.release]
+debug = \"line-tables-only\"
+[profile.release.package]
+{}
+",
+        release.split("\n\n").next().unwrap_or_default()
+    )
+}
+
+/// Writes the files that do not exist. Returns the names of those, and of the others.
+pub(crate) fn write(root: &Path, all: Files) -> Result<(Vec<String>, Vec<String>), Error> {
+    let (mut written, mut kept) = (Vec::new(), Vec::new());
+    for (name, content) in all {
+        let path = root.join(&name);
+        let is_new = fs::create_dir_all(path.parent().unwrap_or(root))
+            .and_then(|()| files::write_absent(&path, content.as_bytes()))
+            .map_err(|error| Error::io("write", &path, &error, "make room for it"))?;
+        if is_new { written.push(name) } else { kept.push(name) }
+    }
+    Ok((written, kept))
+}

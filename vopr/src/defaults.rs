@@ -1,0 +1,85 @@
+//! Gives the options of a command their defaults from `VOPR_SYSTEM` and from `vopr.toml`. Options are found by their ids, so
+//! every command that has one is reached.
+
+use std::ffi::{OsStr, OsString};
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use clap::parser::ValueSource;
+use clap::{Arg, Command};
+
+use engine::base::error::Error;
+use engine::base::project::{self, Project};
+use engine::base::terminal::{DOUBTFUL, styled};
+use engine::base::{terminal, text};
+use engine::cases::systems::{SystemEntry, default_system};
+
+/// Commands that have to work beside a `vopr.toml` with a mistake. Workers are told everything by their parents.
+const WITHOUT: [&str; 5] = ["new", "init", "completions", "man", "worker-"];
+
+static NAMED: AtomicBool = AtomicBool::new(false);
+
+/// Whether an option, the variable, `vopr.toml` or the program itself has named the system.
+pub(crate) fn is_system_named() -> bool {
+    NAMED.load(Ordering::Relaxed)
+}
+
+/// The command with the defaults for this command line. `is_own`: this program contains the code of a project.
+pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result<Command, Error> {
+    // Mistakes in the line are reported when it is read again.
+    let Ok(all) = command.clone().ignore_errors(true).try_get_matches_from(line) else { return Ok(command) };
+    let (mut matches, mut chosen) = (&all, &command);
+    while let Some((name, inner)) = matches.subcommand() {
+        let Some(subcommand) = chosen.find_subcommand(name) else { return Ok(command) };
+        (matches, chosen) = (inner, subcommand);
+    }
+    if all.subcommand_name().is_none_or(|name| WITHOUT.iter().any(|without| name.starts_with(without))) {
+        return Ok(command);
+    }
+    let has = |id: &str| chosen.get_arguments().any(|argument| argument.get_id() == id);
+    let (has_system, has_file) = (has("system"), has("file") && chosen.get_name() != "hunt");
+    let option = (has_system && matches.value_source("system") == Some(ValueSource::CommandLine))
+        .then(|| matches.get_one::<String>("system").cloned())
+        .flatten();
+    let (project, variable) = (Project::find()?.unwrap_or_default(), project::system_variable());
+
+    // Another vopr would test its own copy of a library, and pass whatever the project's code does.
+    if let Some(own) = project.command.as_ref().filter(|_| !is_own && (has_system || has_file)) {
+        let (file, own) = (text::path(&project.file), text::printable(own));
+        let lacks = format!("this program does not contain the code of the project; {file} says that `{own}` does");
+        if has_system && option.is_none() && variable.is_none() {
+            return Err(Error::usage(format!("{lacks}; use that, or name a system of this one with --system")));
+        }
+        if !all.contains_id("here") {
+            terminal::tell(&format!("{} {lacks}", styled(DOUBTFUL, "warning:")));
+        }
+    }
+
+    let default = variable.as_ref().or(project.system.as_ref());
+    if let Some(name) = default {
+        project::name_system(name);
+        if has_system && option.is_none() {
+            let in_file = format!("{}: line {}", text::path(&project.file), project.system_line);
+            let source = if variable.is_some() { "VOPR_SYSTEM" } else { &in_file };
+            SystemEntry::find(name).map_err(|error| Error::usage(format!("{source}: {error}")))?;
+        }
+    }
+    let named = option.as_deref().or(default.map(String::as_str));
+    NAMED.store(is_own || named.is_some(), Ordering::Relaxed);
+    // The known causes of one system would hide the bugs of another.
+    let built_in = default_system().name;
+    let is_its_system = named.unwrap_or(built_in) == project.system.as_deref().unwrap_or(built_in);
+    let leaked = |path: &Path| -> &'static OsStr { path.as_os_str().to_os_string().leak() };
+    Ok(each_argument(command, &|argument| match (argument.get_id().as_str(), &project.data_dir) {
+        ("system", _) if let Some(name) = project::named_system() => argument.default_value(name),
+        ("known", _) if is_its_system => argument.default_values(project.known.iter().map(|file| leaked(file))),
+        (_, Some(folder)) if argument.get_env() == Some("VOPR_DATA_DIR".as_ref()) => {
+            argument.default_value(leaked(folder))
+        }
+        _ => argument,
+    }))
+}
+
+fn each_argument(command: Command, change: &dyn Fn(Arg) -> Arg) -> Command {
+    command.mut_args(change).mut_subcommands(|subcommand| each_argument(subcommand, change))
+}

@@ -1,0 +1,40 @@
+//! `cargo run --bin vopr -- ARGUMENTS` builds the program in `vopr/` for release, and runs it.
+//!
+//! That program is a workspace of its own: its signatures are a keyed hash, which no build of this workspace may contain.
+
+use std::env;
+use std::path::{self, Path, PathBuf};
+use std::process::{Command, ExitCode};
+
+fn main() -> ExitCode {
+    run().unwrap_or_else(|error| {
+        eprintln!("error: {error}");
+        ExitCode::from(2)
+    })
+}
+
+fn run() -> Result<ExitCode, Box<dyn std::error::Error>> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../vopr");
+    let target = env::var_os("CARGO_TARGET_DIR");
+    let target = path::absolute(target.map_or(folder.join("target"), PathBuf::from))?;
+    let mut build = Command::new("cargo");
+    build.args(["build", "--release", "--target-dir"]);
+    // Rustup has set the variable to the toolchain of this workspace; `vopr/` names its own.
+    build.arg(&target).env_remove("RUSTUP_TOOLCHAIN");
+    if !build.current_dir(&folder).status()?.success() {
+        return Err("the program in vopr/ cannot be built".into());
+    }
+    let mut program = Command::new(target.join("release/vopr-checkout"));
+    program.args(env::args_os().skip(1));
+    // In the place of this process, so that signals reach it.
+    #[cfg(unix)]
+    {
+        use std::os::unix::process::CommandExt;
+        Err(program.arg0("vopr").exec().into())
+    }
+    #[cfg(not(unix))]
+    {
+        let code = program.status()?.code().ok_or("vopr was killed")?;
+        Ok(u8::try_from(code)?.into())
+    }
+}

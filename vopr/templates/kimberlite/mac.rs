@@ -1,0 +1,1 @@
+../../../systems/kimberlite/mac/src/lib.rs
