@@ -149,6 +149,7 @@ impl Scenario {
             palette: Palette::with_lies(Vec::leak(file.palette.faults), Vec::leak(file.palette.lies)),
             own: Own { script: script.map(|kind| kind.entry().1), rules, bare: false },
             lacks: |_| None,
+            refuses: |_| None,
             reads_past_log: false,
         };
         // Reports and failure files name a scenario. An exported one may be run as it is.

@@ -185,6 +185,8 @@ pub struct Scenario {
     own: Own,
     /// What the system under test lacks, see [`Scenario::of_system`].
     lacks: variant::Lacks,
+    /// Why a case does not apply to that system.
+    refuses: variant::Refuses,
     /// Whether it can answer reads that have no entry in the log.
     reads_past_log: bool,
 }
@@ -255,6 +257,7 @@ impl Scenario {
             palette: entry.palette,
             own: Own { script: Some(entry), rules: Vec::new(), bare: false },
             lacks: |_| None,
+            refuses: |_| None,
             reads_past_log: false,
         }
     }

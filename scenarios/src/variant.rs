@@ -12,11 +12,19 @@ use crate::{Own, Scenario, phases::phase_0_core};
 /// Why a system lacks a part; `None` if it has it.
 pub(crate) type Lacks = fn(Part) -> Option<&'static str>;
 
+/// Why a case does not apply to a system; `None` if it does.
+pub(crate) type Refuses = fn(&Case) -> Option<&'static str>;
+
+/// The scenarios that have an even number of replicas, but work with one more.
+const EVEN: [&str; 2] = ["byzantine_leader_race", "repair_ewma_selection"];
+
 /// The parts that a scenario merely has among others. A system that lacks them runs the scenario without them.
 fn optional(scenario: &str) -> &'static [Part] {
     match scenario {
         "combined" => &Part::ALL,
-        "time_compression" => &[Part::Clocks, Part::Scrubber],
+        "time_compression" => &[Part::Clocks, Part::Sessions, Part::Scrubber],
+        // Clients can choose their session numbers themselves.
+        "client_session_crash" | "client_session_view_change_lockout" => &[Part::Sessions],
         "reconfig_remove_replicas" => &[Part::Quorums],
         // Whatever happens to the clocks must not matter to a system that measures only spans of time.
         "clock_drift" | "clock_ntp_failure" | "clock_backward_jump" => &[Part::Clocks],
@@ -39,6 +47,7 @@ impl Scenario {
     #[must_use]
     pub fn of_system<S: System>(mut self) -> Scenario {
         self.lacks = S::lacks;
+        self.refuses = S::not_applicable;
         self.reads_past_log = S::READS_PAST_LOG;
         self.palette.system_faults = if self.palette.faults.contains(&Fault::Crash) { S::FAULTS } else { &[] };
         self.palette.system_lies = if self.palette.lies.is_empty() { &[] } else { S::LIES };
@@ -72,7 +81,8 @@ impl Scenario {
     pub(crate) fn variant(&self, seed: u64) -> Option<Scenario> {
         let script = self.own.script?;
         let optional = optional(script.name);
-        if optional.is_empty() || self.config != (script.config)() {
+        let is_even = EVEN.contains(&script.name);
+        if optional.is_empty() && !is_even || self.config != (script.config)() {
             return None;
         }
         let other = if script.name == "combined" { phase_0_core::other_config(&self.config, seed) } else { None };
@@ -82,7 +92,28 @@ impl Scenario {
                 part.remove_from(&mut config.cluster);
             }
         }
+        if is_even {
+            self.fit(&mut config, |cluster| {
+                cluster.replicas += 1;
+                let majority = cluster.replicas / 2 + 1;
+                cluster.replication_quorum = cluster.replication_quorum.max(majority);
+                cluster.view_change_quorum = cluster.view_change_quorum.max(majority);
+            });
+        } else if optional.contains(&Part::Membership) && config.cluster.reconfigures() {
+            self.fit(&mut config, |cluster| Part::Membership.remove_from(cluster));
+        }
         (config != self.config).then(|| Scenario { config, ..self.clone() })
+    }
+
+    /// Changes the cluster if the system refuses it as it is, and accepts it then.
+    fn fit(&self, config: &mut Config, change: impl FnOnce(&mut Cluster)) {
+        let mut case = Case { config: config.clone(), marks: Vec::new(), ..self.case("", &[], 0, 0, Vec::new()) };
+        if (self.refuses)(&case).is_some() {
+            change(&mut case.config.cluster);
+            if (self.refuses)(&case).is_none() {
+                *config = case.config;
+            }
+        }
     }
 }
 

@@ -1,45 +1,96 @@
 //! The invariants that the crate does not promise, and the scenarios that do not apply to it.
 
-use sim::protocol::observation::Fault;
-use sim::{Case, How, Mark, MessageKind};
+use sim::observers::mark::Phase;
+use sim::protocol::observation::{DropReason, Fault};
+use sim::{Case, How, Mark, MessageKind, Part};
 
 const NO_DISK: &str = "what a replica keeps is in its memory: a crash leaves the committed log, no disk";
 
-const OWN_SHARE: &str =
-    "what a replica counts of itself is in no message, so not all votes and acknowledgements are visible";
+const FROM_OTHERS: &str = "a crashed replica gets what it had not committed from the others, not from its disk";
 
-/// The invariants that the crate does not promise.
+const NO_TIMESTAMPS: &str = "its log entries carry no timestamps";
+
+const NO_REGISTRATION: &str = "sessions are registered by a call that ReplicaState does not offer";
+
+const OWN_BUDGET: &str = "its repairs have a budget of their own, which a rule of `steps` checks";
+
+const STEPS_DOWN: &str = "it has no time for that; a rule of `steps` checks that it steps down at all";
+
+/// The invariants, and single rules of them, that the crate does not promise.
 pub const EXEMPT: &[(&str, &str)] = &[
-    ("vsr_recovery_safety", "a crashed replica recovers from the others, not from its disk"),
+    ("recovered without an acknowledged entry", FROM_OTHERS),
+    ("recovered with another entry than it acknowledged", FROM_OTHERS),
     ("corruption_detection", NO_DISK),
-    ("commit_quorum", OWN_SHARE),
-    ("view_quorum", OWN_SHARE),
     ("scrub_completeness", NO_DISK),
     ("scrub_rate", NO_DISK),
     ("scrub_repair", NO_DISK),
-    ("hash_chain", "entries do not name the entry before them"),
-    ("commit_timestamp_order", "entries carry no timestamps"),
-    ("clock_offset_detection", "entries carry no timestamps"),
-    ("message_deduplication", "its sessions promise to know committed requests, not to give each one place"),
-    ("kernel_command_validation", "the workload's operations are names to its kernel, which cannot judge them"),
-    ("session_eviction", "sessions are registered by a call that ReplicaState does not offer"),
-    ("resource_limits", "what it holds beside its log is not visible, and its log has no bound"),
-    ("repair_budget", "its repairs have a fixed budget, and their end is not visible"),
-    ("repair_efficiency", "its repairs have a fixed budget, and their end is not visible"),
+    ("commit_timestamp_order", NO_TIMESTAMPS),
+    ("clock_offset_detection", NO_TIMESTAMPS),
+    ("session_eviction", NO_REGISTRATION),
+    ("the log is longer than its slots", "its log has no bound"),
+    ("too many requests are under way", OWN_BUDGET),
+    ("a request is too large", OWN_BUDGET),
+    ("a request asks for what is not missing", OWN_BUDGET),
+    ("a request never ends", OWN_BUDGET),
+    ("repair_efficiency", "it asks slow peers again at random, not after a number of requests"),
     ("state_transfer", "a state is the log itself; there are no durable checkpoints"),
-    ("reconfiguration_safety", "see what is not applicable"),
-    ("primary_abdication", "how soon a leader steps down that is cut off is not promised"),
+    (
+        "a configuration does not follow from the one before",
+        "a change is one entry, for which a rule of `steps` demands majorities of the old and the new members",
+    ),
+    ("leads on without a quorum", STEPS_DOWN),
     ("availability", "how soon half dead leaders are replaced is not promised"),
     ("keeping_up", "how soon a replica catches up is not promised"),
 ];
 
-/// What a run of the crate can show instead of a mark: it does not report what it refuses, and it has no disk.
+/// Why the crate lacks a part of a cluster.
+pub fn lacks(part: Part) -> Option<&'static str> {
+    match part {
+        Part::Clocks => Some(NO_TIMESTAMPS),
+        Part::Sessions => Some(NO_REGISTRATION),
+        Part::Scrubber => Some("its scrubber looks at the log in memory"),
+        Part::Liars | Part::Membership | Part::Quorums => None,
+    }
+}
+
+/// What a run of the crate can show instead of a mark.
 pub fn shows(mark: Mark) -> Option<Mark> {
     match mark {
+        // It does not report what it refuses, and its liars do not conspire.
         Mark::LieRefused(kind, field, how, _) => Some(Mark::LieDeliveredIn(kind, field, how)),
-        // Its liars do not conspire.
-        Mark::DiskFailed | Mark::LieDeliveredIn(_, _, How::Agree) => None,
+        Mark::LieDeliveredIn(_, _, How::Agree) => None,
+        // No backup watches whether its leader commits. The leader itself steps down.
+        Mark::CommitStalled => Some(Mark::Abdicated),
+        // A replica that was absent may get all that it lacks with the next view. A run has to show that it lacked much.
+        Mark::ConcurrentRepairs(_) | Mark::RepairsRequested(_) => Some(Mark::CommittedInTrouble(20)),
+        Mark::RepairsAmongSlowPeers(_) => Some(Mark::Injected(Fault::Delay, 2)),
+        // Nobody compares the clocks. What was done to them has to leave the cluster as it is.
+        Mark::ClockDriftedAway => Some(Mark::Injected(Fault::NoNtp, 1)),
+        Mark::ClockSetWrong => Some(Mark::Injected(Fault::WrongNtp, 1)),
+        Mark::SetBackWhileCut => Some(Mark::Injected(Fault::ClockStep, 1)),
+        // The members are visible once their change is committed.
+        Mark::CutWhileJoint => Some(Mark::Dropped(DropReason::Cut)),
+        // It has no disk, checkpoints, timestamps or registered sessions, forwards no requests, and does not retire.
+        Mark::DiskFailed
+        | Mark::ScrubTours(_)
+        | Mark::StateTransferStarted
+        | Mark::StateInstalled
+        | Mark::CommittedAfterTransfer
+        | Mark::TimestampedAfterSetBack
+        | Mark::EvictedCameBack(_)
+        | Mark::Forwarded
+        | Mark::CommittedIn(Phase::Joint)
+        | Mark::Retired(_) => None,
         mark => Some(mark),
+    }
+}
+
+/// Changes what a case asks for the sake of the reference protocol, which survives false claims by larger quorums. The crate is
+/// judged by its majorities. A false claim may stop it; without one, liveness demands that all requests are answered.
+pub fn adapt(case: &mut Case) {
+    Part::Quorums.remove_from(&mut case.config.cluster);
+    if !case.liars.is_empty() {
+        case.marks.retain(|mark| !matches!(mark, Mark::Committed(_)));
     }
 }
 
@@ -51,55 +102,33 @@ pub fn is_about_repairs(mark: Mark) -> bool {
     )
 }
 
-/// Why a scenario does not apply to the crate.
+/// Why a scenario does not apply to the crate, for another reason than a part that it lacks.
 pub fn not_applicable(case: &Case) -> Option<&'static str> {
     let cluster = &case.config.cluster;
-    if cluster.members > 0 {
-        return Some(
-            "a reconfiguration's placeholder command is refused by the kernel, and the leader hangs (a finding)",
-        );
-    }
-    if cluster.replicas.is_multiple_of(2) {
+    if cluster.replicas.is_multiple_of(2) || cluster.size().is_multiple_of(2) {
         return Some("its clusters have an odd number of replicas");
     }
-    let majority = cluster.replicas / 2 + 1;
-    if cluster.byzantine == 0 && (cluster.replication_quorum, cluster.view_change_quorum) != (majority, majority) {
+    if cluster.reconfigures() && case.scenario == "combined" {
+        return Some("it asks for any members, and those of the crate are an odd number");
+    }
+    // These scenarios have larger quorums for the sake of the reference protocol, and are not about them.
+    let by_the_way = cluster.byzantine > 0 || case.scenario == "reconfig_remove_replicas";
+    if Part::Quorums.is_in(cluster) && !by_the_way {
         return Some("its quorums are majorities");
-    }
-    if cluster.sessions_max > 0 {
-        return Some("sessions are registered by a call that ReplicaState does not offer");
-    }
-    if cluster.scrub_iops > 0 {
-        return Some("its scrubber looks at the log in memory");
-    }
-    let long = case.marks.iter().any(|mark| matches!(mark, Mark::VirtualSeconds(_)));
-    if cluster.clock_ping > 0 && !long {
-        return Some("its log entries carry no timestamps");
     }
     let disk = |fault: Fault| {
         fault.damages() || matches!(fault, Fault::DiskError | Fault::DiskSlow | Fault::DiskFull | Fault::PowerLoss)
     };
-    for mark in &case.marks {
-        match mark {
-            Mark::Injected(fault, _) if disk(*fault) => return Some(NO_DISK),
-            Mark::Rejected(kind) if !matches!(kind, MessageKind::Prepare | MessageKind::StartView) => {
-                return Some("it does not say what it refuses");
-            }
-            Mark::RejectedBecause(_) => return Some("it does not say what it refuses"),
-            mark if is_about_repairs(*mark) => {
-                return Some("its repairs have a fixed budget, and their end is not visible");
-            }
-            Mark::FoundDamage | Mark::Misread | Mark::HoleFilled => return Some(NO_DISK),
-            Mark::Checkpointed(_)
-            | Mark::StateTransferStarted
-            | Mark::StateInstalled
-            | Mark::CommittedAfterTransfer => {
-                return Some("its replicas drop no log for a checkpoint");
-            }
-            Mark::Forwarded => return Some("its replicas forward no requests"),
-            Mark::Abdicated | Mark::CommitStalled => return Some("a leader does not say that it steps down"),
-            _ => {}
+    // A scenario that pauses replicas, too, is not about disks alone.
+    let pauses = case.marks.iter().any(|mark| matches!(mark, Mark::Injected(Fault::Pause, _)));
+    case.marks.iter().find_map(|mark| match mark {
+        Mark::Injected(fault, _) if disk(*fault) && !pauses => Some(NO_DISK),
+        Mark::FoundDamage | Mark::Misread | Mark::HoleFilled => Some(NO_DISK),
+        Mark::Rejected(kind) if !matches!(kind, MessageKind::Prepare | MessageKind::StartView) => {
+            Some("it does not say what it refuses")
         }
-    }
-    None
+        Mark::RejectedBecause(_) => Some("it does not say what it refuses"),
+        Mark::Checkpointed(_) => Some("its replicas drop no log for a checkpoint"),
+        _ => None,
+    })
 }

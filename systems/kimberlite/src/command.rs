@@ -5,7 +5,7 @@
 
 use kimberlite_kernel::{Command, Effect};
 use kimberlite_types::{DataClass, Placement, StreamName};
-use kimberlite_vsr::ClientId as SessionId;
+use kimberlite_vsr::{ClientId as SessionId, LogEntry};
 use sim::{ClientId, Request};
 
 /// The kernel command of a request.
@@ -26,10 +26,26 @@ pub fn session(request: &Request) -> SessionId {
     SessionId::new(u64::from(request.client.0) << 32 | u64::from(request.session))
 }
 
-/// The request whose command the kernel applied, if this effect shows one.
-pub fn applied(effect: &Effect) -> Option<Request> {
+/// The name of the stream that an entry creates.
+pub fn name(entry: &LogEntry) -> Option<&str> {
+    let Command::CreateStreamWithAutoId { stream_name, .. } = &entry.command else { return None };
+    Some(stream_name.as_str())
+}
+
+/// The request that an entry has, if a client made its command.
+pub fn of_entry(entry: &LogEntry) -> Option<Request> {
+    request(name(entry)?)
+}
+
+/// Whether the entry stands for a change of the members. The crate logs an append for that, which no client asks for.
+pub fn is_change_of_members(entry: &LogEntry) -> bool {
+    matches!(entry.command, Command::AppendBatch { .. })
+}
+
+/// The name of the stream that the kernel has created, if this effect shows one.
+pub fn created(effect: &Effect) -> Option<&str> {
     let Effect::StreamMetadataWrite(stream) = effect else { return None };
-    request(stream.stream_name.as_str())
+    Some(stream.stream_name.as_str())
 }
 
 fn request(name: &str) -> Option<Request> {
@@ -55,6 +71,6 @@ mod tests {
     fn requests_are_decoded_from_the_kernels_effects() {
         let request = Request { client: ClientId(7), session: 3, number: 0x1_0000, payload: vec![0, 255, 16].into() };
         let (_, effects) = apply_committed(State::new(), command(&request)).unwrap();
-        assert_eq!(effects.iter().filter_map(applied).collect::<Vec<_>>(), [request]);
+        assert_eq!(effects.iter().filter_map(created).filter_map(super::request).collect::<Vec<_>>(), [request]);
     }
 }

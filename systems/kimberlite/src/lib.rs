@@ -4,7 +4,8 @@
 //! `ReplicaState::process`, sends the resulting messages, and returns to a replica its messages to itself
 //! (`replica.rs`). It reports observations by reading the crate's public state after each step (`observe.rs`). Requests
 //! of the simulated workload are encoded in kernel commands (`command.rs`), and what the crate's kernel has applied is
-//! executed by the model of the store. `tamper.rs` and `own_lies.rs` have the lies.
+//! executed by the model of the store. `steps` judges each step by the messages that the replica had received.
+//! `tamper.rs` and `own_lies.rs` have the lies.
 //!
 //! After a crash, a replica keeps what `ReplicaEvent::Crash` keeps: the committed log and nothing else. It gets the
 //! rest from the others (`ReplicaState::start_recovery`), so at most a minority may be down or recovering at a time.
@@ -13,14 +14,23 @@
 //!
 //! Left out: standbys, upgrades, and what `not_applicable` lists. The crate reads clocks and draws random numbers, so a
 //! run has to be inside `hermetic::run`.
-#![forbid(unsafe_code)]
 
 mod applicable;
 mod command;
+mod marker;
+mod marks;
+mod members;
 mod observe;
 mod own_lies;
 mod parts;
+#[cfg(feature = "planted")]
+mod planted {
+    //! The planted bugs of the corrected crate: `BUGS`, and `switch`, which sets them for this thread.
+    include!("../corrected/planted.rs");
+}
+mod repairs;
 mod replica;
+mod steps;
 mod tamper;
 mod world;
 

@@ -1,9 +1,9 @@
 //! Observations of a step, derived from the crate's public state and from the messages that it sends.
 
 use kimberlite_vsr::{LogEntry, Message, MessagePayload, OpNumber, ReplicaState, ReplicaStatus};
-use sim::{EntryHash, Env, Observation, Status};
+use sim::{EntryHash, Env, Observation, ReplicaSet, Status, System};
 
-use crate::replica::Kimberlite;
+use crate::{command, members};
 
 /// What was reported of the replica so far.
 #[derive(Default)]
@@ -15,8 +15,12 @@ pub struct Seen {
     status_and_view: Option<(Status, u64)>,
     /// The last view in which it was normal.
     last_normal: u64,
-    /// The status and view for which the timers were last set.
-    pub(crate) timers: Option<(ReplicaStatus, u64)>,
+    /// The last view that it voted for.
+    voted: u64,
+    /// The number of committed changes of the members.
+    epoch: u64,
+    /// The ops from which on it had other members, and these.
+    changes: Vec<(u64, ReplicaSet)>,
 }
 
 fn status(state: &ReplicaState) -> Status {
@@ -40,18 +44,18 @@ fn identity(entry: &LogEntry, parent: EntryHash) -> EntryHash {
     hasher.update(&entry.view.as_u64().to_le_bytes());
     // The checksum covers the command and the request.
     hasher.update(&entry.checksum.to_le_bytes());
-    hasher.update(format!("{:?}", entry.command).as_bytes());
+    hasher.update(command::name(entry).unwrap_or_default().as_bytes());
     let bytes: [u8; 16] = hasher.finalize().as_bytes()[..16].try_into().expect("16 of 32 bytes");
     EntryHash::from_le_bytes(bytes)
 }
 
 impl Seen {
-    /// The state of a replica that starts, and was last normal in this view.
-    pub(crate) fn after(last_normal: u64) -> Self {
-        Seen { last_normal, ..Seen::default() }
+    /// What is left of it for the replica's next start.
+    pub fn after_crash(self) -> Self {
+        Seen { last_normal: self.last_normal, changes: self.changes, ..Seen::default() }
     }
 
-    pub(crate) fn last_normal(&self) -> u64 {
+    pub fn last_normal(&self) -> u64 {
         self.last_normal
     }
 
@@ -60,15 +64,19 @@ impl Seen {
         index.and_then(|index| self.log.get(index)).map_or(0, |(.., identity)| *identity)
     }
 
-    /// Reports the changes of the log.
-    fn observe_log(&mut self, env: &mut Env<'_, Kimberlite>, state: &ReplicaState) {
+    /// How many entries at the beginning of the log are as they were reported.
+    pub fn kept(&self, state: &ReplicaState) -> u64 {
         let same = |(op, seen): (u64, &(u32, u64, EntryHash))| {
             entry_at(state, op).is_some_and(|entry| (entry.checksum, entry.view.as_u64()) == (seen.0, seen.1))
         };
-        let kept = (1..).zip(&self.log).take_while(|seen| same(*seen)).count();
-        if kept < self.log.len() {
-            self.log.truncate(kept);
-            env.observe(Observation::Truncated { op: kept as u64 });
+        (1..).zip(&self.log).take_while(|seen| same(*seen)).count() as u64
+    }
+
+    /// Reports the changes of the log.
+    fn observe_log(&mut self, env: &mut Env<'_, impl System>, state: &ReplicaState, kept: u64) {
+        if kept < self.log.len() as u64 {
+            self.log.truncate(kept as usize);
+            env.observe(Observation::Truncated { op: kept });
         }
         while let Some(entry) = entry_at(state, self.log.len() as u64 + 1) {
             let parent = self.log.last().map_or(0, |(.., identity)| *identity);
@@ -79,22 +87,32 @@ impl Seen {
         }
     }
 
-    /// Reports newly committed entries. Returns whether there are any.
-    pub(crate) fn commit_to(&mut self, env: &mut Env<'_, Kimberlite>, state: &ReplicaState) -> bool {
-        let before = self.commit;
-        let commit = state.commit_number().as_u64();
+    /// Reports newly committed entries. The crate shows its members only as they are after the step: they are reported with the
+    /// last change among these entries.
+    pub fn commit_to(&mut self, env: &mut Env<'_, impl System>, state: &ReplicaState) {
         // A liar can send any commit number. One observation of a missing op suffices; there is no need for one of each
         // op that follows.
-        while self.commit < commit.min(self.log.len() as u64 + 1) {
-            self.commit += 1;
-            env.observe(Observation::Committed { op: self.commit, entry: self.identity_at(self.commit) });
+        let commit = state.commit_number().as_u64();
+        let ops = self.commit + 1..=commit.min(self.log.len() as u64 + 1);
+        let is_change = |op: &u64| entry_at(state, *op).is_some_and(command::is_change_of_members);
+        if let Some(op) = ops.clone().rfind(is_change)
+            && self.changes.last().is_none_or(|(last, _)| *last < op)
+        {
+            self.changes.push((op, members::of(state.config())));
+        }
+        for op in ops {
+            env.observe(Observation::Committed { op, entry: self.identity_at(op) });
+            self.epoch += u64::from(is_change(&op));
+            if let Some((_, members)) = self.changes.iter().copied().find(|(at, _)| *at == op) {
+                env.observe(Observation::ConfigurationAppended { op, old: members, new: members });
+                env.observe(Observation::Reconfigured { epoch: self.epoch, members });
+            }
         }
         self.commit = self.commit.max(commit);
-        self.commit > before
     }
 
-    fn observe_status(&mut self, env: &mut Env<'_, Kimberlite>, state: &ReplicaState, status: Status) {
-        let view = state.view().as_u64();
+    fn observe_status(&mut self, env: &mut Env<'_, impl System>, state: &ReplicaState) {
+        let (status, view) = (status(state), state.view().as_u64());
         if self.status_and_view == Some((status, view)) {
             return;
         }
@@ -107,62 +125,58 @@ impl Seen {
             self.last_normal = view;
         }
     }
-}
 
-impl Kimberlite {
     /// Reports the state that the replica starts with.
-    pub(crate) fn observe_boot(&mut self, env: &mut Env<'_, Self>) {
-        let state = self.state.take().expect("the crate is not at work");
-        let seen = &mut self.seen;
+    pub fn boot(&mut self, env: &mut Env<'_, impl System>, state: &ReplicaState) {
         env.observe(Observation::Loading);
-        seen.observe_log(env, &state);
-        let (view, op) = (state.view().as_u64(), seen.log.len() as u64);
-        env.observe(Observation::Recovered { view, last_normal: seen.last_normal, op });
-        seen.observe_status(env, &state, status(&state));
-        if status(&state) == Status::Normal {
+        self.observe_log(env, state, 0);
+        let (view, op) = (state.view().as_u64(), self.log.len() as u64);
+        env.observe(Observation::Recovered { view, last_normal: self.last_normal, op });
+        self.observe_status(env, state);
+        if status(state) == Status::Normal {
             env.observe(Observation::ViewStarted { view, op, commit: 0, primary: state.is_leader() });
         }
-        seen.commit_to(env, &state);
-        self.state = Some(state);
+        self.commit_to(env, state);
     }
 
-    /// Reports the changes of the replica's view and log in a step.
-    pub(crate) fn observe(&mut self, env: &mut Env<'_, Self>, messages: &[Message]) {
-        let state = self.state.take().expect("the crate is not at work");
-        let seen = &mut self.seen;
-        let view = state.view().as_u64();
-        let normal = status(&state) == Status::Normal;
-        let started = normal && seen.status_and_view != Some((Status::Normal, view));
-        seen.observe_status(env, &state, status(&state));
-        let held = seen.log.len() as u64;
-        seen.observe_log(env, &state);
-        let op = seen.log.len() as u64;
+    /// Reports the changes of the replica's view and log in a step. What a leader counts of itself need not be in any message:
+    /// its vote for its view, and its acknowledgement of each entry that it has.
+    pub fn step(&mut self, env: &mut Env<'_, impl System>, state: &ReplicaState, kept: u64) {
+        let (view, leads) = (state.view().as_u64(), state.is_acting_leader());
+        let started = status(state) == Status::Normal && self.status_and_view != Some((Status::Normal, view));
+        if started && leads && self.voted < view {
+            self.voted = view;
+            let (last_normal, op) = (self.last_normal, self.log.len() as u64);
+            env.observe(Observation::Voted { view, last_normal, op, commit: self.commit });
+        }
+        self.observe_status(env, state);
+        self.observe_log(env, state, kept);
+        let op = self.log.len() as u64;
         if started {
             let commit = state.commit_number().as_u64();
-            env.observe(Observation::ViewStarted { view, op, commit, primary: state.is_leader() });
+            env.observe(Observation::ViewStarted { view, op, commit, primary: leads });
         }
-        // A leader counts its own acknowledgement as soon as it has the entry.
-        let prepares = messages.iter().any(|message| matches!(message.payload, MessagePayload::Prepare(_)));
-        if state.is_acting_leader() && op > held && prepares {
-            env.observe(Observation::Acknowledged { view, op, entry: seen.identity_at(op) });
+        if leads && (op > kept || started && op > 0) {
+            env.observe(Observation::Acknowledged { view, op, entry: self.identity_at(op) });
         }
-        self.state = Some(state);
     }
 
-    /// Reports what a message promises.
-    pub(crate) fn observe_message(&self, env: &mut Env<'_, Self>, message: &Message) {
+    /// Reports what a message of the replica promises.
+    pub fn message(&mut self, env: &mut Env<'_, impl System>, message: &Message) {
         match &message.payload {
             MessagePayload::PrepareOk(ok) => {
                 let op = ok.op_number.as_u64();
-                let entry = self.seen.identity_at(op);
-                env.observe(Observation::Acknowledged { view: ok.view.as_u64(), op, entry });
+                env.observe(Observation::Acknowledged { view: ok.view.as_u64(), op, entry: self.identity_at(op) });
             }
-            MessagePayload::DoViewChange(vote) => env.observe(Observation::Voted {
-                view: vote.view.as_u64(),
-                last_normal: vote.last_normal_view.as_u64(),
-                op: vote.op_number.as_u64(),
-                commit: vote.commit_number.as_u64(),
-            }),
+            MessagePayload::DoViewChange(vote) => {
+                self.voted = vote.view.as_u64();
+                env.observe(Observation::Voted {
+                    view: self.voted,
+                    last_normal: vote.last_normal_view.as_u64(),
+                    op: vote.op_number.as_u64(),
+                    commit: vote.commit_number.as_u64(),
+                });
+            }
             MessagePayload::StateTransferRequest(_) => env.observe(Observation::StateTransferStarted { at_least: 0 }),
             _ => {}
         }

@@ -3,27 +3,36 @@
 //! It follows the crate's own event loop: a leader's message of the current view resets the heartbeat timeout; a
 //! message of the replica to itself is processed at once; a request is passed only to a replica that accepts requests.
 //! The event loop arms two of the crate's timeouts. This host fires all of them.
+//!
+//! A spare takes no part until a change of the members adds it. The hosts that know of the change tell it the new members, as an
+//! operator would, in the greeting of the crate's transport.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use kimberlite_types::Generation;
+use kimberlite_crypto::verified::VerifiedVerifyingKey;
+use kimberlite_types::{Generation, StreamId};
+use kimberlite_vsr::message::Hello;
 use kimberlite_vsr::{
-    ClusterConfig, FrameDecoder, FrameEncoder, Message, MessagePayload, OpNumber, ReplicaEvent, ReplicaOutput,
-    ReplicaState, ReplicaStatus, TimeoutKind,
+    FrameDecoder, FrameEncoder, Message, MessagePayload, OpNumber, ReplicaEvent, ReplicaOutput, ReplicaState,
+    ReplicaStatus, TimeoutKind,
 };
 use sim::base::time::SECOND;
 use sim::config::model::Store;
 use sim::config::spec::Cluster;
 use sim::protocol::lie::LieRule;
 use sim::{
-    Answer, BugSet, Case, ClusterSpec, Env, IoId, IoResult, Liar, Lie, LieClass, Mark, MessageKind, Observation,
-    Operation, RejectReason, ReplicaId, Reply, Request, System, TimerId, Zone,
+    AdminCommand, Answer, BugSet, Case, ClientId, ClusterSpec, Env, IoId, IoResult, Liar, Lie, LieClass, Mark,
+    MessageKind, Observation, Operation, OwnInvariant, Part, RejectReason, ReplicaId, ReplicaSet, Reply, Request,
+    System, Time, TimerId, Zone,
 };
 
-use crate::command;
 use crate::observe::Seen;
-use crate::{applicable, own_lies, tamper};
+use crate::repairs::Repairs;
+use crate::steps::contradiction::{contradiction, is_leaders};
+use crate::steps::evidence::{Evidence, Numbers, Received, Step};
+use crate::steps::rules::{self, Rule};
+use crate::{applicable, command, marks, members, own_lies, steps, tamper};
 
 /// Timer: the leader's heartbeat.
 const TICK: TimerId = TimerId(0);
@@ -37,6 +46,11 @@ const VIEW_CHANGE: TimerId = TimerId(3);
 const RECOVERY: TimerId = TimerId(4);
 /// Timer: all periodic work of the crate.
 const HOUSEKEEPING: TimerId = TimerId(5);
+/// Timer: the leader may have lost its quorum.
+const ABDICATION: TimerId = TimerId(6);
+
+/// A leader has to step down when it has heard no majority for so many periods of that timer.
+const SILENT_PERIODS_MAX: u32 = 4;
 
 /// Wall clocks begin in the year 2023, since the crate has no times before 1970.
 pub(crate) const EPOCH: u64 = 1_700_000_000 * SECOND;
@@ -50,32 +64,74 @@ pub(crate) fn start_monotonic_clock() {
     let _ = kimberlite_vsr::Clock::monotonic_nanos();
 }
 
+/// An applied op, with its request and the answer unless no client made its command.
+type Applied = (u64, Option<(Request, Answer)>);
+
 /// A replica of the crate, with the state of its host.
 pub struct Kimberlite {
-    pub(crate) id: ReplicaId,
-    pub(crate) cluster: Cluster,
+    id: ReplicaId,
+    cluster: Cluster,
     /// `None` while the crate processes an event.
-    pub(crate) state: Option<Box<ReplicaState>>,
-    pub(crate) seen: Seen,
+    state: Option<Box<ReplicaState>>,
+    seen: Seen,
+    evidence: Evidence,
+    repairs: Repairs,
+    /// The rule that the replica broke in its last step.
+    broken: Option<Observation>,
+    /// The keys of all replicas, if one of them may lie.
+    keys: Vec<VerifiedVerifyingKey>,
+    /// The status and view for which the timers were last set.
+    timers: Option<(ReplicaStatus, u64)>,
+    stall: Stall,
+    /// Whether it is a spare that no change has added yet.
+    waits: bool,
+    /// The members of the last change that it knows of.
+    wanted: ReplicaSet,
+    /// The replicas that are known to run.
+    started: ReplicaSet,
     /// The state machine, which executes what the kernel has applied.
     store: Store,
-    /// The applied ops in order, with their answers.
-    applied: Vec<(u64, Request, Answer)>,
+    applied: Vec<Applied>,
     /// The number of its crashes.
     crashes: u64,
+}
+
+/// What has happened to a leader since the timer of its abdication last expired.
+#[derive(Default)]
+struct Stall {
+    /// Its view and commit number then, if ops were waiting.
+    at: Option<(u64, u64)>,
+    /// The senders of the messages since.
+    heard: ReplicaSet,
+    /// The periods in a row without a commit and without a message from a majority.
+    silent: u32,
 }
 
 /// What survives a crash.
 #[derive(Default)]
 pub struct Left {
+    /// `None` for a replica that has not run yet.
     state: Option<Box<ReplicaState>>,
-    applied: Vec<(u64, Request, Answer)>,
+    applied: Vec<Applied>,
     crashes: u64,
-    last_normal: u64,
+    seen: Seen,
+    broken: Option<Observation>,
+}
+
+/// What a host sends when the crate has finished an event. A crash between two of these then hides no step from the invariants.
+enum Outgoing {
+    Message(Message),
+    Reply(Reply),
+}
+
+fn new_state(id: ReplicaId, members: ReplicaSet, cluster: &Cluster) -> Box<ReplicaState> {
+    let mut config = members::config(members);
+    config.max_pipeline_depth = cluster.pipeline_max.into();
+    Box::new(ReplicaState::new(kimberlite_vsr::ReplicaId::new(id.0), config))
 }
 
 impl Kimberlite {
-    pub(crate) fn state(&self) -> &ReplicaState {
+    fn state(&self) -> &ReplicaState {
         self.state.as_ref().expect("the crate is not at work")
     }
 
@@ -83,72 +139,116 @@ impl Kimberlite {
         hermetic::set_clocks(env.monotonic(), EPOCH.saturating_add(env.wall_clock()));
     }
 
-    /// The parts of the state that change if the replica accepts a message.
-    fn progress(&self) -> (u64, ReplicaStatus, u64, u64, usize) {
-        let state = self.state();
-        let [view, op, commit] = [state.view().as_u64(), state.op_number().as_u64(), state.commit_number().as_u64()];
-        (view, state.status(), op, commit, state.log_len())
+    fn step(&mut self, env: &mut Env<'_, Self>, event: ReplicaEvent) {
+        self.work(env, None, |state| state.process(event));
     }
 
-    /// Lets the crate process an event, and then its messages to itself. Returns whether the event had no output.
-    fn step(&mut self, env: &mut Env<'_, Self>, event: ReplicaEvent) -> bool {
-        self.work(env, |state| state.process(event))
-    }
-
+    /// Lets the crate process an event, and then its messages to itself. Returns whether the event had no effect.
     fn work(
         &mut self,
         env: &mut Env<'_, Self>,
+        received: Option<Received<'_>>,
         work: impl FnOnce(ReplicaState) -> (ReplicaState, ReplicaOutput),
     ) -> bool {
         Self::set_clocks(env);
-        let mut own = VecDeque::new();
-        let (state, output) = work(*self.state.take().expect("the crate is not at work"));
-        self.state = Some(Box::new(state));
-        let silent = output.is_empty();
-        self.process_output(env, output, &mut own);
-        while let Some(message) = own.pop_front() {
-            let (state, output) = self.state.take().expect("as above").process(ReplicaEvent::Message(message));
-            self.state = Some(Box::new(state));
-            self.process_output(env, output, &mut own);
+        self.broken = None;
+        let mut outgoing = VecDeque::new();
+        let before = Numbers::of(self.state());
+        self.process(env, received, work, &mut outgoing);
+        let ignored = outgoing.is_empty() && before == Numbers::of(self.state());
+        let id = Some(self.state().replica_id());
+        while let Some(own) = outgoing.iter().position(|next| matches!(next, Outgoing::Message(it) if it.to == id)) {
+            if let Some(Outgoing::Message(message)) = outgoing.remove(own) {
+                let (received, event) = (Received { message: &message, flaw: None }, event_of(&message));
+                self.process(env, Some(received), |state| state.process(event), &mut outgoing);
+            }
+        }
+        for next in outgoing {
+            match next {
+                Outgoing::Reply(reply) => env.reply(reply),
+                Outgoing::Message(message) => match message.to {
+                    None => env.broadcast(&Rc::new(message)),
+                    Some(to) => env.send(ReplicaId(to.as_u8()), Rc::new(message)),
+                },
+            }
         }
         self.set_timers(env);
-        silent
+        ignored
     }
 
-    /// Reports a step, executes what it applied, and sends its messages.
-    fn process_output(&mut self, env: &mut Env<'_, Self>, output: ReplicaOutput, own: &mut VecDeque<Box<Message>>) {
-        self.observe(env, &output.messages);
-        let commit = self.state().commit_number().as_u64();
-        let requests: Vec<Request> = output.effects.iter().filter_map(command::applied).collect();
-        let state = self.state.as_ref().expect("the crate is not at work");
-        if self.seen.commit_to(env, state) {
-            // Each committed command has exactly one such effect, in the order of the log. The last one belongs to the
-            // newest commit.
-            for (op, request) in (commit + 1 - requests.len() as u64..=commit).zip(requests) {
-                let answer = Self::execute(&mut self.store, env, op, &request);
-                self.reply(env, &request, answer);
-                self.applied.push((op, request, answer));
+    /// Makes one step of the crate, judges and reports it, and executes what it applied.
+    fn process(
+        &mut self,
+        env: &mut Env<'_, Self>,
+        received: Option<Received<'_>>,
+        work: impl FnOnce(ReplicaState) -> (ReplicaState, ReplicaOutput),
+        outgoing: &mut VecDeque<Outgoing>,
+    ) {
+        let mut boxed = self.state.take().expect("the crate is not at work");
+        let before = Numbers::of(&boxed);
+        let output;
+        (*boxed, output) = work(*boxed);
+        let state = &*boxed;
+        let (after, kept, last_normal) = (Numbers::of(state), self.seen.kept(state), self.seen.last_normal());
+        let step = Step { received, before, after, last_normal, kept, state, output: &output };
+        if let Some(rule) = self.evidence.judge(&step).or_else(|| self.keeps_members(&step)) {
+            self.breaks(env, rule, state);
+        }
+        self.seen.step(env, state, kept);
+        self.seen.commit_to(env, state);
+        let view = state.is_acting_leader().then_some(after.view);
+        let mut reply = |request: &Request, answer: Answer| {
+            let Request { client, session, number, .. } = *request;
+            outgoing.extend(view.map(|view| Outgoing::Reply(Reply { client, session, number, view, answer })));
+        };
+        let mut created = output.effects.iter().filter_map(command::created).peekable();
+        for op in before.commit + 1..=after.commit.min(after.entries) {
+            let entry = state.log_entry(OpNumber::new(op)).expect("it is within the log");
+            if command::name(entry).is_none_or(|name| created.next_if_eq(&name).is_some()) {
+                let request = command::of_entry(entry);
+                let answer = Self::execute(&mut self.store, env, op, request.as_ref());
+                request.iter().for_each(|request| reply(request, answer));
+                self.applied.push((op, request.map(|request| (request, answer))));
             }
-        } else if let Some(op) = output.committed_op {
-            // Nothing was committed: the crate recognizes the request, and returns the op at which it was committed.
-            let known = self.applied.iter().find(|(applied, ..)| *applied == op.as_u64());
-            if let Some((_, request, answer)) = known.cloned() {
-                self.reply(env, &request, answer);
-            }
+        }
+        // Nothing was committed: the crate recognizes the request, and returns the op at which it was committed.
+        if let Some(op) = output.committed_op.filter(|_| after.commit == before.commit)
+            && let Some((_, Some((request, answer)))) = self.applied.iter().find(|(at, _)| *at == op.as_u64())
+        {
+            reply(request, *answer);
         }
         for message in output.messages {
-            self.observe_message(env, &message);
-            match message.to {
-                None => env.broadcast(&Rc::new(message)),
-                Some(to) if to.as_u8() == self.id.0 => own.push_back(Box::new(message)),
-                Some(to) => env.send(ReplicaId(to.as_u8()), Rc::new(message)),
+            self.seen.message(env, &message);
+            if matches!(message.payload, MessagePayload::RepairRequest(_)) {
+                self.repairs.expire(env.monotonic()).for_each(|ended| env.observe(ended));
+                self.repairs.sent(&message, env.monotonic()).into_iter().for_each(|asked| env.observe(asked));
+                if self.repairs.exceeds_budget() {
+                    self.breaks(env, &rules::REPAIRS, state);
+                }
             }
+            outgoing.push_back(Outgoing::Message(message));
         }
+        self.state = Some(boxed);
     }
 
-    fn execute(store: &mut Store, env: &mut Env<'_, Self>, op: u64, request: &Request) -> Answer {
-        let Request { client, session, number, .. } = *request;
-        let operation = Operation::decode(&request.payload);
+    fn breaks(&mut self, env: &mut Env<'_, Self>, rule: &'static Rule, state: &ReplicaState) {
+        let broken = rule.broken(state);
+        self.broken.get_or_insert(broken);
+        env.observe(broken);
+    }
+
+    /// Whether an initial member has committed one change of the members without effect. A spare starts with the new members.
+    fn keeps_members(&self, step: &Step<'_>) -> Option<&'static Rule> {
+        let ops = step.before.commit + 1..=step.after.commit.min(step.after.entries);
+        let entries = ops.filter_map(|op| step.state.log_entry(OpNumber::new(op)));
+        let changes = entries.filter(|entry| command::is_change_of_members(entry)).count();
+        (changes == 1 && step.before.members == step.after.members && self.cluster.initial().has(self.id))
+            .then_some(&rules::OLD_MEMBERS)
+    }
+
+    fn execute(store: &mut Store, env: &mut Env<'_, Self>, op: u64, request: Option<&Request>) -> Answer {
+        let (client, session, number) = request.map_or((ClientId(0), 0, 0), |it| (it.client, it.session, it.number));
+        let operation = request.and_then(|request| Operation::decode(&request.payload));
         let answer = match &operation {
             Some(operation) => store.execute(op, operation),
             None => Answer { position: op, ..Answer::default() },
@@ -157,11 +257,15 @@ impl Kimberlite {
         answer
     }
 
-    fn reply(&self, env: &mut Env<'_, Self>, request: &Request, answer: Answer) {
-        if self.state().is_acting_leader() {
-            let Request { client, session, number, .. } = *request;
-            env.reply(Reply { client, session, number, view: self.state().view().as_u64(), answer });
+    /// The rule that the replica would break by taking the message in. Only a liar sends such messages.
+    fn flaw(&self, message: &Message) -> Option<&'static Rule> {
+        if self.keys.is_empty() {
+            return None;
         }
+        if self.keys.get(message.from.as_usize()).is_none_or(|key| message.verify(key).is_err()) {
+            return Some(&rules::SIGNATURE);
+        }
+        contradiction(message, self.state().config())
     }
 
     /// Whether the leader's log contains this request or a later one of its session. The crate requires that request
@@ -178,24 +282,16 @@ impl Kimberlite {
 
     fn is_from_leader(&self, message: &Message) -> bool {
         let state = self.state();
-        message.from == state.leader()
-            && message.payload.view() == Some(state.view())
-            && matches!(
-                message.payload,
-                MessagePayload::Heartbeat(_)
-                    | MessagePayload::Prepare(_)
-                    | MessagePayload::Commit(_)
-                    | MessagePayload::StartView(_)
-            )
+        message.from == state.leader() && message.payload.view() == Some(state.view()) && is_leaders(&message.payload)
     }
 
     /// Sets the timers that depend on status and view, when these have changed.
     fn set_timers(&mut self, env: &mut Env<'_, Self>) {
         let (status, view) = (self.state().status(), self.state().view().as_u64());
-        if self.seen.timers == Some((status, view)) {
+        if self.timers == Some((status, view)) {
             return;
         }
-        self.seen.timers = Some((status, view));
+        self.timers = Some((status, view));
         env.set_timer(HEARTBEAT, self.cluster.view_change_timeout);
         if status == ReplicaStatus::ViewChange {
             env.set_timer(VIEW_CHANGE, self.cluster.view_change_timeout);
@@ -217,25 +313,97 @@ impl Kimberlite {
         ] {
             self.step(env, ReplicaEvent::Timeout(kind));
         }
-        self.work(env, ReplicaState::expire_stale_repairs);
+        self.work(env, None, ReplicaState::expire_stale_repairs);
+        self.repairs.expire(env.monotonic()).for_each(|ended| env.observe(ended));
+        self.start_spares(env);
+        marks::report();
+    }
+
+    /// The period of the timeout after which a leader steps down; 0 if the cluster has none.
+    fn abdication_period(&self) -> Time {
+        if self.cluster.abdicate_timeout > 0 {
+            self.cluster.abdicate_timeout
+        } else {
+            self.cluster.commit_stall_timeout
+        }
+    }
+
+    /// Fires that timeout if ops have waited for a whole period. At other times it would end every quiet view (docs/findings, 18).
+    fn abdication(&mut self, env: &mut Env<'_, Self>) {
+        let now = Numbers::of(self.state());
+        let at = (self.state().is_acting_leader() && now.op > now.commit).then_some((now.view, now.commit));
+        let Stall { at: before, mut heard, silent } =
+            std::mem::replace(&mut self.stall, Stall { at, ..Stall::default() });
+        if at.is_none() || at != before {
+            return;
+        }
+        self.step(env, ReplicaEvent::Timeout(TimeoutKind::PrimaryAbdicate));
+        heard.insert(self.id);
+        if !self.state().is_acting_leader() {
+            env.observe(Observation::Abdicated { view: now.view });
+        } else if heard.len() <= now.members.len() / 2 {
+            self.stall.silent = silent + 1;
+            if self.stall.silent == SILENT_PERIODS_MAX {
+                env.observe(rules::NO_ABDICATION.broken(self.state()));
+            }
+        }
+    }
+
+    /// Tells the spares that a change adds of the new members, until they answer.
+    fn start_spares(&self, env: &mut Env<'_, Self>) {
+        for spare in self.wanted.without(self.started).iter() {
+            self.greet(env, spare, self.wanted);
+        }
+    }
+
+    fn greet(&self, env: &mut Env<'_, Self>, to: ReplicaId, members: ReplicaSet) {
+        let sender_id = self.state().replica_id();
+        let hello = MessagePayload::Hello(Hello { sender_id, cluster_hash: members.0.into() });
+        env.send(to, Rc::new(Message::targeted(sender_id, kimberlite_vsr::ReplicaId::new(to.0), hello)));
+    }
+
+    /// The answer to a greeting names no members.
+    fn greeted(&mut self, env: &mut Env<'_, Self>, from: ReplicaId, members: ReplicaSet) {
+        if !members.has(self.id) {
+            return;
+        }
+        if std::mem::take(&mut self.waits) {
+            Self::set_clocks(env);
+            self.state = Some(new_state(self.id, members, &self.cluster));
+            self.start_timers(env);
+            self.set_timers(env);
+        }
+        self.greet(env, from, ReplicaSet::default());
+    }
+
+    fn start_timers(&self, env: &mut Env<'_, Self>) {
+        env.set_timer(TICK, self.cluster.heartbeat);
+        env.set_timer(HOUSEKEEPING, self.cluster.view_change_timeout / 2);
+        env.set_timer(PREPARE, self.cluster.view_change_timeout / 4);
+        if self.abdication_period() > 0 {
+            env.set_timer(ABDICATION, self.abdication_period());
+        }
     }
 }
 
-/// The reason by which the crate's own rules reject a message, if its silence shows that it did. (A vote in a view
-/// change is stored first and checked later.)
-fn rejection(from: ReplicaId, message: &Message) -> Option<RejectReason> {
-    if message.from.as_u8() != from.0 || !message.is_signed() {
-        return Some(RejectReason::BadSignature);
-    }
-    match &message.payload {
-        MessagePayload::Prepare(prepare) if !prepare.entry.verify_checksum() => Some(RejectReason::BadHash),
-        MessagePayload::StartView(start) if start.log_tail.len() > 10_000 => Some(RejectReason::Oversized),
-        MessagePayload::StartView(start) => {
-            let length = start.op_number.as_u64().checked_sub(start.commit_number.as_u64());
-            length.is_some_and(|length| length != start.log_tail.len() as u64).then_some(RejectReason::BadLength)
-        }
-        _ => None,
-    }
+fn event_of(message: &Message) -> ReplicaEvent {
+    ReplicaEvent::Message(Box::new(message.clone()))
+}
+
+/// The reason to refuse a message with this flaw.
+fn reason(flaw: &Rule) -> RejectReason {
+    let reasons = [
+        (&rules::SIGNATURE, RejectReason::BadSignature),
+        (&rules::NOT_LEADER, RejectReason::WrongSender),
+        (&rules::CHECKSUM, RejectReason::BadHash),
+        (&rules::TAIL_HASH, RejectReason::BadHash),
+        (&rules::COMMAND, RejectReason::BadCommand),
+        (&rules::COMMIT_PAST_OP, RejectReason::CommitPastLog),
+        (&rules::OVERSIZED, RejectReason::Oversized),
+        (&rules::TAIL_LENGTH, RejectReason::BadLength),
+        (&rules::EMPTY_RANGE, RejectReason::BadRange),
+    ];
+    reasons.into_iter().find(|(rule, _)| rule.is(flaw)).map_or(RejectReason::BadMetadata, |(_, reason)| reason)
 }
 
 impl System for Kimberlite {
@@ -245,6 +413,13 @@ impl System for Kimberlite {
     const VERSION: &'static str = VERSION;
     const LIES: &'static [LieRule] = own_lies::LIES;
     const EXEMPT: &'static [(&'static str, &'static str)] = applicable::EXEMPT;
+    const INVARIANTS: &'static [OwnInvariant] = steps::INVARIANTS;
+    #[cfg(feature = "planted")]
+    const BUGS: &'static [sim::Bug] = crate::planted::BUGS;
+
+    fn lacks(part: Part) -> Option<&'static str> {
+        applicable::lacks(part)
+    }
 
     fn not_applicable(case: &Case) -> Option<&'static str> {
         applicable::not_applicable(case)
@@ -255,41 +430,54 @@ impl System for Kimberlite {
     }
 
     fn crashes_max(cluster: &Cluster) -> u8 {
-        (cluster.replicas - 1) / 2
+        // A change may leave three members.
+        if cluster.reconfigures() { 1 } else { (cluster.replicas - 1) / 2 }
     }
 
     fn boot(env: &mut Env<'_, Self>, id: ReplicaId, spec: &ClusterSpec, left: Left) -> Self {
         assert!(hermetic::inside(), "the crate reads clocks: it can only be run inside of hermetic::run");
         start_monotonic_clock();
         Self::set_clocks(env);
+        #[cfg(feature = "planted")]
+        crate::planted::switch(spec.bugs);
         let cluster = spec.cluster.clone();
-        let restarted = left.state.is_some();
-        let state = left.state.unwrap_or_else(|| {
-            let replicas = (0..cluster.replicas).map(kimberlite_vsr::ReplicaId::new).collect();
-            let mut config = ClusterConfig::new(replicas);
-            config.max_pipeline_depth = cluster.pipeline_max.into();
-            Box::new(ReplicaState::new(kimberlite_vsr::ReplicaId::new(id.0), config))
-        });
+        let (restarted, all) = (left.state.is_some(), ReplicaSet::first(cluster.replicas));
+        let waits = !restarted && !cluster.initial().has(id);
+        let state = left.state.unwrap_or_else(|| new_state(id, if waits { all } else { cluster.initial() }, &cluster));
+        // A crash in the middle of a step has hidden its observations, while its state is kept.
+        left.broken.into_iter().for_each(|broken| env.observe(broken));
+        let mut seen = left.seen;
+        seen.boot(env, &state);
+        let signers = if cluster.byzantine > 0 { cluster.replicas } else { 0 };
         let mut replica = Kimberlite {
             id,
+            wanted: members::of(state.config()),
+            started: cluster.initial().or(members::set([id].into_iter())),
             cluster,
             state: Some(state),
-            seen: Seen::after(left.last_normal),
+            seen,
+            evidence: Evidence::default(),
+            repairs: Repairs::default(),
+            broken: None,
+            keys: (0..signers).map(|id| members::key(id).verifying_key()).collect(),
+            timers: None,
+            stall: Stall::default(),
+            waits,
             store: Store::default(),
             applied: left.applied,
             crashes: left.crashes,
         };
-        env.set_timer(TICK, replica.cluster.heartbeat);
-        env.set_timer(HOUSEKEEPING, replica.cluster.view_change_timeout / 2);
-        env.set_timer(PREPARE, replica.cluster.view_change_timeout / 4);
-        // The timeout after which a leader steps down is never fired: it would end every quiet view (docs/findings, 18).
-        replica.observe_boot(env);
-        for (op, request, _) in &replica.applied {
-            Self::execute(&mut replica.store, env, *op, request);
+        if waits {
+            replica.wanted = ReplicaSet::default();
+            return replica;
+        }
+        replica.start_timers(env);
+        for (op, executed) in &replica.applied {
+            Self::execute(&mut replica.store, env, *op, executed.as_ref().map(|(request, _)| request));
         }
         if restarted {
             let generation = Generation::new(left.crashes);
-            replica.work(env, |state| state.start_recovery(generation));
+            replica.work(env, None, |state| state.start_recovery(generation));
         } else {
             replica.set_timers(env);
         }
@@ -297,29 +485,67 @@ impl System for Kimberlite {
     }
 
     fn crash(self) -> Left {
-        let Some(state) = self.state else { return Left::default() };
+        let Some(state) = self.state.filter(|_| !self.waits) else { return Left::default() };
         let (state, _) = state.process(ReplicaEvent::Crash);
-        let (applied, crashes, last_normal) = (self.applied, self.crashes + 1, self.seen.last_normal());
-        Left { state: Some(Box::new(state)), applied, crashes, last_normal }
+        let Kimberlite { applied, crashes, broken, .. } = self;
+        Left { state: Some(Box::new(state)), applied, crashes: crashes + 1, seen: self.seen.after_crash(), broken }
     }
 
     fn deliver(&mut self, env: &mut Env<'_, Self>, from: ReplicaId, message: Rc<Message>) {
+        self.started.insert(from);
+        if let MessagePayload::Hello(hello) = &message.payload {
+            return self.greeted(env, from, ReplicaSet(hello.cluster_hash as u8));
+        }
+        if self.waits {
+            return;
+        }
         // Before the message is processed, as in the crate's event loop.
         if self.is_from_leader(&message) {
             env.set_timer(HEARTBEAT, self.cluster.view_change_timeout);
         }
-        let before = self.progress();
-        let silent = self.step(env, ReplicaEvent::Message(Box::new((*message).clone())));
-        if silent
-            && before == self.progress()
-            && let Some(why) = rejection(from, &message)
+        self.stall.heard.insert(from);
+        let flaw = self.flaw(&message);
+        if flaw.is_none() {
+            self.repairs.received(&message).into_iter().for_each(|ended| env.observe(ended));
+        }
+        if let MessagePayload::Prepare(prepare) = &message.payload
+            && let Some(change) = prepare.reconfig.as_ref().filter(|_| self.cluster.reconfigures())
         {
-            env.observe(Observation::Rejected { kind: Self::kind(&message), why });
+            let wanted = members::after(members::of(self.state().config()), change);
+            // A replica that lags behind has other members to change.
+            self.wanted = if wanted.len() % 2 == 1 { wanted } else { self.wanted };
+        }
+        let received = Received { message: &message, flaw };
+        let ignored = self.work(env, Some(received), |state| state.process(event_of(&message)));
+        // The crate does not say what it refuses. Silence after a vote shows nothing: that may have been stored.
+        if let Some(flaw) = flaw.filter(|_| ignored && !matches!(message.payload, MessagePayload::DoViewChange(_))) {
+            env.observe(Observation::Rejected { kind: Self::kind(&message), why: reason(flaw) });
+        }
+    }
+
+    fn admin(&mut self, env: &mut Env<'_, Self>, command: AdminCommand) {
+        let AdminCommand::Reconfigure { members } = command else { return };
+        if !self.cluster.reconfigures() || members.len().is_multiple_of(2) {
+            return env.observe(Observation::ReconfigurationRefused { members, why: RejectReason::BadCommand });
+        }
+        let (state, before) = (self.state(), Numbers::of(self.state()));
+        let mut open = (before.commit + 1..=before.entries).filter_map(|op| state.log_entry(OpNumber::new(op)));
+        // The crate logs a change as an append to stream 0, and hangs if there is none (docs/findings, 14). The first
+        // request creates it.
+        let is_ready = state.can_accept_requests() && state.kernel_state().stream_exists(&StreamId::new(0));
+        if self.waits || !is_ready || members == before.members || open.any(command::is_change_of_members) {
+            return;
+        }
+        self.step(env, ReplicaEvent::ReconfigCommand(members::change(before.members, members)));
+        if self.state().op_number().as_u64() > before.op {
+            env.observe(Observation::ReconfigurationStarted { members });
+            self.wanted = members;
+            self.start_spares(env);
         }
     }
 
     fn request(&mut self, env: &mut Env<'_, Self>, request: Request) {
-        if !self.state().can_accept_requests() || self.is_under_way(&request) {
+        if self.waits || !self.state().can_accept_requests() || self.is_under_way(&request) {
             return;
         }
         let event = ReplicaEvent::ClientRequest {
@@ -360,6 +586,10 @@ impl System for Kimberlite {
                     env.set_timer(RECOVERY, self.cluster.view_change_timeout / 2);
                 }
                 self.step(env, ReplicaEvent::Timeout(TimeoutKind::Recovery));
+            }
+            ABDICATION => {
+                env.set_timer(ABDICATION, self.abdication_period());
+                self.abdication(env);
             }
             _ => {
                 env.set_timer(HOUSEKEEPING, self.cluster.view_change_timeout / 2);

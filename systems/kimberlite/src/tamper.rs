@@ -1,30 +1,21 @@
 //! The lies: a message of the crate with one field changed, signed again with the liar's own key, or wrongly.
 //!
-//! Some lies are detected, according to the crate: a wrong signature, checksum or hash; a stated length that does not
-//! match; a commit number past the log; an empty range. For a careful receiver these have the effect of a lost message.
+//! Some lies can be detected: a wrong signature, checksum or hash; numbers that contradict each other; a sender that does not
+//! lead the view (`steps/contradiction.rs`). For a careful receiver these have the effect of a lost message.
 //! All other false claims are beyond the crate's promise: its quorums are majorities, and the intersection of two of
 //! them may be the liar alone. So they get the class after which only "no panic" and bounded resources are owed.
 
-use kimberlite_crypto::verified::VerifiedSigningKey;
 use kimberlite_kernel::Command;
 use kimberlite_types::{DataClass, Hash, Placement, StreamName};
-use kimberlite_vsr::{CommitNumber, LogEntry, Message, MessagePayload as Payload, OpNumber, StartView, ViewNumber};
-use sim::{Field, How, Liar, Lie, LieClass};
+use kimberlite_vsr::{CommitNumber, LogEntry, Message, MessagePayload as Payload, OpNumber, ViewNumber};
+use sim::{Field, How, Liar, Lie, LieClass, ReplicaSet};
 
+use crate::members::{self, key};
 use crate::own_lies::{self, BEYOND};
+use crate::steps::contradiction::{ENTRIES_MAX, contradiction, hash_of};
 
 /// A number that is larger than any in a run, and small enough to count up to.
 const LARGE: u64 = 1 << 14;
-/// The most entries that the crate accepts in a message.
-const ENTRIES_MAX: usize = 10_000;
-/// The key of a replica. The crate derives its test keys from the replica's number, and has no other interface for
-/// keys.
-fn key(id: u8) -> VerifiedSigningKey {
-    let mut seed = [0; 32];
-    seed[0] = id;
-    seed[1..9].copy_from_slice(b"kimbrlte");
-    VerifiedSigningKey::from_bytes(&seed)
-}
 
 /// The changed message and the class of the lie; `None` if the lie does not apply to the message.
 pub fn tamper(message: &Message, lie: Lie, liar: &mut Liar) -> Option<(Message, LieClass)> {
@@ -46,6 +37,8 @@ pub fn tamper(message: &Message, lie: Lie, liar: &mut Liar) -> Option<(Message, 
         _ => {}
     }
     let class = change(&mut lied.payload, lie, liar)?;
+    let is_refused = contradiction(&lied, &members::config(ReplicaSet::first(liar.replicas))).is_some();
+    let class = if is_refused { LieClass::Contradiction } else { class };
     Some((lied.sign(&key(liar.id.0)), class))
 }
 
@@ -70,20 +63,21 @@ fn change(payload: &mut Payload, lie: Lie, liar: &Liar) -> Option<LieClass> {
         (Payload::DoViewChange(vote), Field::View) => view(&mut vote.view, lie),
         (Payload::DoViewChange(vote), Field::LastNormalView) => view(&mut vote.last_normal_view, lie),
         (Payload::DoViewChange(vote), field) => {
-            log(&mut vote.op_number, &mut vote.commit_number, &mut vote.log_tail, &mut vote.log_tail_hash, field, lie)
+            let numbers = (vote.last_normal_view, &mut vote.op_number, &mut vote.commit_number);
+            log(numbers, &mut vote.log_tail, &mut vote.log_tail_hash, field, lie)
         }
         (Payload::StartView(start), Field::View) => view(&mut start.view, lie),
-        (Payload::StartView(start), field) => log(
-            &mut start.op_number,
-            &mut start.commit_number,
-            &mut start.log_tail,
-            &mut start.log_tail_hash,
-            field,
-            lie,
-        ),
+        (Payload::StartView(start), field) => {
+            let numbers = (start.view, &mut start.op_number, &mut start.commit_number);
+            log(numbers, &mut start.log_tail, &mut start.log_tail_hash, field, lie)
+        }
         (Payload::RepairRequest(asked), field @ (Field::RangeStart | Field::RangeEnd)) => {
             let bound = if field == Field::RangeStart { &mut asked.op_range_start } else { &mut asked.op_range_end };
             false_request(op(bound, lie))
+        }
+        // The crate checks each entry of a repair.
+        (Payload::RepairResponse(answer), field @ Field::EntryHash) => {
+            tail(&mut answer.entries, field, lie).map(|_| LieClass::Contradiction)
         }
         (Payload::RepairResponse(answer), field) => tail(&mut answer.entries, field, lie),
         (Payload::WriteReorderGapRequest(asked), field @ (Field::RangeStart | Field::RangeEnd)) => {
@@ -138,42 +132,36 @@ fn commit(commit: &mut CommitNumber, lie: Lie) -> Option<LieClass> {
 
 /// The log in a vote or at the start of a view. Its hash is computed anew, unless the lie is about the hash.
 fn log(
-    op_number: &mut OpNumber,
-    commit_number: &mut CommitNumber,
+    (view, op_number, commit_number): (ViewNumber, &mut OpNumber, &mut CommitNumber),
     entries: &mut Vec<LogEntry>,
     hash: &mut Hash,
     field: Field,
     lie: Lie,
 ) -> Option<LieClass> {
     match field {
-        Field::Op | Field::TailLength => {
-            op(op_number, lie)?;
-            // The length of the tail no longer matches.
-            Some(LieClass::Contradiction)
-        }
-        Field::Commit => {
-            commit(commit_number, lie)?;
-            Some(LieClass::Contradiction)
-        }
+        Field::Op | Field::TailLength => op(op_number, lie),
+        Field::Commit => commit(commit_number, lie),
         Field::EntryHash if entries.is_empty() => {
             *hash = Hash::from_bytes([lie.amount; 32]);
             Some(LieClass::Contradiction)
         }
         _ => {
-            let class = tail(entries, field, lie)?;
+            let before = op_number.as_u64().saturating_sub(entries.len() as u64);
+            let is_about_size = field == Field::Tail && matches!(lie.how, How::Huge | How::Increase | How::Decrease);
+            if is_about_size {
+                // A log with one entry too many has no other flaw.
+                let length = if lie.how == How::Increase { ENTRIES_MAX + 1 } else { 1 };
+                let ops = (entries.len()..length).map(|index| OpNumber::new(before.saturating_add(index as u64 + 1)));
+                entries.extend(ops.map(|op| LogEntry::new(op, view, forged_command(), None, None, None)));
+            }
+            tail(entries, field, lie)?;
             if lie.how != How::Huge {
-                *op_number = OpNumber::new(commit_number.as_u64() + entries.len() as u64);
+                *op_number = OpNumber::new(before.saturating_add(entries.len() as u64));
             }
             *hash = hash_of(entries);
-            Some(class)
+            Some(BEYOND)
         }
     }
-}
-
-/// The hash of a tail, as the crate computes it for a message.
-fn hash_of(entries: &[LogEntry]) -> Hash {
-    let op = OpNumber::new(entries.len() as u64);
-    StartView::new(ViewNumber::ZERO, op, CommitNumber::ZERO, entries.to_vec()).log_tail_hash
 }
 
 /// A list of entries changed by the lie: shorter, longer, with another end or a wrong checksum.
@@ -218,6 +206,8 @@ fn entry(entry: &mut LogEntry, field: Field, lie: Lie) -> Option<LieClass> {
             return Some(LieClass::Contradiction);
         }
         Field::EntryView => *entry = same(entry, entry.op_number, ViewNumber::new(lie.number(entry.view.as_u64())?)),
+        // Under the checksum of the true command.
+        Field::Command if lie.how == How::Corrupt => entry.command = forged_command(),
         Field::Command => *entry = forged(entry, entry.op_number, entry.view),
         _ => return None,
     }
@@ -228,16 +218,18 @@ fn same(entry: &LogEntry, op: OpNumber, view: ViewNumber) -> LogEntry {
     LogEntry::new(op, view, entry.command.clone(), entry.idempotency_id, entry.client_id, entry.request_number)
 }
 
-/// An entry with a command that no client requested. It must be one that the kernel accepts: a rejected command keeps a
-/// leader in an endless loop (docs/findings), and with it the run.
-fn forged(entry: &LogEntry, op: OpNumber, view: ViewNumber) -> LogEntry {
-    let mut forged = same(entry, op, view);
-    forged.command = Command::CreateStreamWithAutoId {
+/// A command that no client requested. It must be one that the kernel accepts: a rejected command keeps a leader in an endless
+/// loop (docs/findings), and with it the run.
+fn forged_command() -> Command {
+    Command::CreateStreamWithAutoId {
         stream_name: StreamName::new("a lie"),
         data_class: DataClass::Public,
         placement: Placement::Global,
-    };
-    same(&forged, op, view)
+    }
+}
+
+fn forged(entry: &LogEntry, op: OpNumber, view: ViewNumber) -> LogEntry {
+    LogEntry::new(op, view, forged_command(), entry.idempotency_id, entry.client_id, entry.request_number)
 }
 
 #[cfg(test)]
@@ -249,7 +241,7 @@ mod tests {
 
     #[test]
     fn a_lie_is_signed_with_the_liars_own_key_and_no_other() {
-        let told = Commit::new(ViewNumber::new(3), CommitNumber::new(OpNumber::new(5)));
+        let told = Commit::new(ViewNumber::new(2), CommitNumber::new(OpNumber::new(5)));
         let message = Message::broadcast(ReplicaId::new(2), Payload::Commit(told)).sign(&key(2));
         let liar = &mut Liar::new(sim::ReplicaId(2), 5, [0; 32]);
         let lie = |field, how| Lie { kind: MessageKind::Commit, field, how, amount: 1, to: None, count: 1 };

@@ -1,5 +1,6 @@
 //! Runs the crate inside of `hermetic::run`.
 
+use std::borrow::Cow;
 use std::marker::PhantomData;
 
 use educe::Educe;
@@ -10,7 +11,7 @@ use sim::protocol::property::Met;
 use sim::{Branch, Case, Outcome, Runner, System, World};
 use vsr::Vsr;
 
-use crate::{Kimberlite, KimberliteParts};
+use crate::{Kimberlite, KimberliteParts, applicable};
 
 /// What runs the crate, which reads clocks and draws random numbers by itself: each run is inside of `hermetic::run`, on a
 /// thread of its own, in a world of its own.
@@ -18,6 +19,8 @@ use crate::{Kimberlite, KimberliteParts};
 #[educe(Default(bound(false)))]
 struct Hermetic<S> {
     system: PhantomData<S>,
+    /// Changes a case to what is run in its place.
+    adapt: Option<fn(&mut Case)>,
     goal: Option<Goal>,
     pause: Option<(u64, fn())>,
     reached: Vec<u32>,
@@ -41,6 +44,11 @@ impl<S: System> Runner for Hermetic<S> {
     }
     fn run(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
         let outcome;
+        let mut case = Cow::Borrowed(case);
+        if let Some(adapt) = self.adapt {
+            adapt(case.to_mut());
+        }
+        let case = &*case;
         let (goal, pause, printed) = (self.goal.clone(), self.pause, self.printed);
         (outcome, (self.reached, self.moments), self.trace, self.outcomes, self.checks, self.properties) =
             hermetic::run(case.seed, || {
@@ -84,7 +92,7 @@ impl<S: System> Runner for Hermetic<S> {
 
 /// A world of [`Kimberlite`].
 pub fn world() -> Box<dyn Runner> {
-    Box::<Hermetic<Kimberlite>>::default()
+    Box::new(Hermetic::<Kimberlite> { adapt: Some(applicable::adapt), ..Hermetic::default() })
 }
 
 /// A world of the reference protocol with [`KimberliteParts`].

@@ -8,6 +8,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::mpsc::channel;
 use std::time::Duration;
 
+// Without it, the keyed hash that stands in for Ed25519 does not link.
+use kimberlite as _;
 use kimberlite_crypto::verified::VerifiedSigningKey;
 use kimberlite_kernel::Command;
 use kimberlite_types::{DataClass, Generation, Offset, Placement, StreamId, StreamName};

@@ -1,0 +1,159 @@
+//! Steps: what a replica does in a step follows from the messages that it has received.
+//!
+//! Each rule is a stricter form of an invariant of all systems, and a violation has the name of that invariant. Source:
+//! "Viewstamped Replication Revisited", section 4, and the checks that the crate documents for its messages.
+
+use kimberlite_vsr::ReplicaState;
+use sim::{Context, CustomKind, Invariant, Observation, Violation, kinds};
+
+/// A rule for single steps.
+pub struct Rule {
+    invariant: &'static str,
+    /// The observation that it is broken, with the replica's numbers after the step.
+    broken: CustomKind<4>,
+    /// What a correct replica does.
+    expected: &'static str,
+}
+
+impl Rule {
+    /// The observation that the step which led to this state broke the rule.
+    pub fn broken(&'static self, state: &ReplicaState) -> Observation {
+        let numbers =
+            [state.view().as_u64(), state.op_number().as_u64(), state.commit_number().as_u64(), state.log_len() as u64];
+        Observation::Custom { what: self.broken.with(numbers) }
+    }
+
+    /// Whether it is that rule.
+    pub fn is(&self, other: &Rule) -> bool {
+        std::ptr::eq(self, other)
+    }
+}
+
+macro_rules! rules {
+    ($($name:ident $invariant:ident $rule:literal, $expected:literal;)*) => {
+        $(
+            #[doc = $rule]
+            pub static $name: Rule = Rule {
+                invariant: stringify!($invariant),
+                broken: CustomKind::new($rule, ["view", "op", "commit", "entries"]),
+                expected: $expected,
+            };
+        )*
+        static RULES: &[&Rule] = &[$(&$name),*];
+    };
+}
+
+rules! {
+    // A message that has to be refused.
+    SIGNATURE message_authentication "takes in a message that its sender has not signed",
+        "refuses a message without the signature of the replica that it names";
+    NOT_LEADER vsr_agreement "takes in a message of a replica that does not lead its view",
+        "accepts entries, commit numbers and new views from the leader of their view only";
+    EARLIER_VIEW view_monotonic "takes in a message of an earlier view", "ignores a message of a view that it has left";
+    LATER_VIEW log_consistency "takes in a message of a view that it has not entered",
+        "gets the log of a later view before it takes part in that view";
+    UNASKED message_authentication "takes in an answer to no request", "refuses an answer with a nonce that it has not sent";
+    CHECKSUM hash_chain "takes in an entry with a wrong checksum", "refuses an entry whose checksum does not fit";
+    COMMAND kernel_command_validation "takes in a malformed command", "refuses an entry whose command is damaged";
+    ENTRY_OP log_consistency "takes in a Prepare whose entry has another op", "refuses a Prepare that states two ops";
+    ENTRY_VIEW log_consistency "takes in a Prepare whose entry is of a later view",
+        "refuses an entry of a later view than that of its Prepare";
+    COMMIT_PAST_OP vsr_prefix_property "takes in a commit number past the sender's log",
+        "refuses a message whose commit number is higher than its op number";
+    OVERSIZED resource_limits "takes in a message with too many entries", "refuses more than 10,000 entries";
+    TAIL_HASH hash_chain "takes in a log with a wrong hash", "refuses a log whose hash does not fit";
+    TAIL_ORDER log_consistency "takes in a log whose ops are not consecutive", "refuses a log with gaps or repetitions";
+    TAIL_LENGTH log_consistency "takes in a log of another length than stated",
+        "refuses a log that does not reach from its commit number to its op number";
+    EMPTY_RANGE resource_limits "serves a repair of an invalid range", "refuses a range that does not end after its start";
+
+    // The change of a view.
+    EARLY_VOTE view_quorum "votes before a majority wants the view",
+        "sends its DoViewChange when a majority, with itself, has asked for the view";
+    FEW_VOTES view_quorum "starts a view before a majority's votes have arrived",
+        "starts a view when it has the votes of a majority, with its own";
+    COUNTED_LENGTH log_consistency "counts a vote whose log has another length than stated",
+        "starts a view with the votes of a majority that do not contradict themselves";
+    WRONG_LOG vsr_view_change_safety "starts a view with another log than the best of the votes",
+        "chooses the log of the highest last normal view, and of these the longest";
+    LEADER_BEHIND vsr_view_change_safety "starts a view without what the best vote has committed",
+        "gets the entries up to the commit number of the best vote before it leads";
+    OWN_ENTRIES vsr_view_change_safety "keeps its own entries behind the log of a new view",
+        "drops its entries behind the end of the log that a view starts with";
+    SHORT_LOG vsr_view_change_safety "is normal in a view without the log that it started with",
+        "has the whole log of a new view before it counts as normal there";
+    LATE_VOTE needless_view_change "leaves a view for a late wish to start it",
+        "ignores a StartViewChange for the view in which it is normal";
+    NO_ABDICATION primary_abdication "does not step down although it hears no majority",
+        "steps down when its timeout for that has expired four times without a word from a majority";
+
+    // Normal operation.
+    FEW_ACKNOWLEDGEMENTS commit_quorum "commits before a majority's acknowledgements have arrived",
+        "commits what a message calls committed, or what a majority, with itself, has acknowledged in its view";
+    UNTOLD_COMMIT commit_quorum "commits what no message calls committed",
+        "commits, as a backup, up to a commit number that it has received";
+    OTHER_ENTRY log_consistency "acknowledges an entry that it does not have",
+        "acknowledges a Prepare when its log has the entry of that Prepare";
+    NOT_NORMAL view_monotonic "acknowledges although it is not normal", "acknowledges in normal status only";
+    GAP log_consistency "its op number is past the end of its log", "has an entry for each op up to its op number";
+    SURPLUS log_consistency "its log goes on behind its op number", "has no more entries than its op number says";
+    FAR_OP resource_limits "adopts an op number far past its log",
+        "does not adopt an op number that would keep its scrubber busy without bound";
+    NOT_EXECUTED applied_position_monotonic "commits without executing", "gives each command that it commits to its kernel";
+    PREPARED_AGAIN exactly_once "prepares a committed request again", "answers a committed request from its sessions";
+    REPAIRS repair_budget "asks a peer for too many repairs at once",
+        "has at most two requests to a peer that are neither answered nor 500 ms old";
+    OLD_MEMBERS reconfiguration_safety "commits a change of the members and keeps the old ones",
+        "has the new members once it has committed the change";
+
+    // Recovery.
+    FEW_ANSWERS vsr_recovery_safety "ends its recovery before a majority has answered",
+        "recovers from the answers of a majority before it takes part again";
+    RECOVERED_LEADER vsr_recovery_safety "comes back from a recovery as the leader",
+        "leads no view whose entries it may have lost in its crash";
+    NO_LEADERS_ANSWER vsr_recovery_safety "recovers without the answer of the view's leader",
+        "takes the log of a view from the leader of that view";
+    RECOVERING vsr_recovery_safety "votes or answers while it recovers", "says nothing of a log that it may have lost";
+}
+
+/// The invariant; the host has done the checks.
+#[derive(Clone, Debug, Default)]
+pub struct Steps;
+
+impl Invariant for Steps {
+    const NAME: &'static str = "steps";
+    const SENTENCE: &'static str =
+        "Steps: what a replica does in a step follows from the messages that it has received.";
+    const INTERESTS: u128 = kinds::CUSTOM;
+
+    fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+        let Observation::Custom { what } = context.seen.what else { return None };
+        let (rule, [view, op, commit, entries]) =
+            RULES.iter().find_map(|rule| Some((rule, rule.broken.numbers(&what)?)))?;
+        // It costs time only. Like liveness, it is owed once the faults are over, so that a run sees its faults through.
+        if rule.is(&LATE_VOTE) && !context.cluster_view.healed {
+            return None;
+        }
+        let after = format!("view {view}, op number {op}, commit number {commit}, and {entries} entries");
+        let expected = format!("{} {}", context.id, rule.expected);
+        context.violation(rule.invariant, what.name, expected, format!("it did not; after the step it has {after}"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::System;
+
+    use super::*;
+
+    #[test]
+    fn each_rule_has_its_own_words_and_an_invariant_that_is_checked() {
+        let name = |rule: &'static Rule| rule.broken.with([0; 4]).name;
+        for (place, rule) in RULES.iter().enumerate() {
+            assert!(RULES[..place].iter().all(|other| name(other) != name(rule)), "{}", name(rule));
+            assert!(sim::invariants::NAMES.contains(&rule.invariant), "{}", rule.invariant);
+            let is_exempt = |(exempt, _): &(&str, &str)| [rule.invariant, name(rule)].contains(exempt);
+            assert!(!crate::Kimberlite::EXEMPT.iter().any(is_exempt), "{}", name(rule));
+        }
+    }
+}
