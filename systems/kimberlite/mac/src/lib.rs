@@ -3,11 +3,20 @@
 //! In a simulation, a liar cannot forge signatures because it gets only its own key. So a signature need not be hard to
 //! compute, only different for each key and message. Anyone who knows a public key could sign with it here; the crate
 //! under test never does.
-#![forbid(unsafe_code)]
+//!
+//! Outside of a simulation this would be no protection at all. So a program that makes a key with it does not link unless it
+//! contains vopr's system `kimberlite`.
+#![deny(unsafe_code)]
 
 use std::fmt;
 
 use rand_core::RngCore;
+
+// SAFETY: the crate `vopr-kimberlite` defines it with this type. It does nothing.
+#[allow(unsafe_code)]
+unsafe extern "C" {
+    safe fn vopr_stand_in_for_ed25519_links_into_simulators_only();
+}
 
 /// The length of a secret key in bytes.
 pub const SECRET_KEY_LENGTH: usize = 32;
@@ -60,6 +69,7 @@ pub struct SigningKey {
 impl SigningKey {
     /// Creates it from its bytes.
     pub fn from_bytes(secret: &[u8; SECRET_KEY_LENGTH]) -> Self {
+        vopr_stand_in_for_ed25519_links_into_simulators_only();
         SigningKey { secret: *secret, public: VerifyingKey(*blake3::hash(secret).as_bytes()) }
     }
 
@@ -100,6 +110,7 @@ impl VerifyingKey {
     /// # Errors
     /// None. The real implementation rejects bytes that are not a point of its curve.
     pub fn from_bytes(bytes: &[u8; PUBLIC_KEY_LENGTH]) -> Result<Self, SignatureError> {
+        vopr_stand_in_for_ed25519_links_into_simulators_only();
         Ok(VerifyingKey(*bytes))
     }
 
@@ -127,7 +138,12 @@ impl VerifyingKey {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use super::{Signer, SigningKey};
+
+    // SAFETY: this test has no simulator, and so no other definition.
+    #[allow(unsafe_code)]
+    #[unsafe(no_mangle)]
+    extern "C" fn vopr_stand_in_for_ed25519_links_into_simulators_only() {}
 
     #[test]
     fn a_signature_fits_its_own_key_and_message_only() {
