@@ -233,7 +233,7 @@ impl Kimberlite {
 
     fn breaks(&mut self, env: &mut Env<'_, Self>, rule: &'static Rule, state: &ReplicaState) {
         let broken = rule.broken(state);
-        self.broken.get_or_insert(broken);
+        self.broken = Some(broken);
         env.observe(broken);
     }
 
@@ -444,8 +444,7 @@ impl System for Kimberlite {
         let (restarted, all) = (left.state.is_some(), ReplicaSet::first(cluster.replicas));
         let waits = !restarted && !cluster.initial().has(id);
         let state = left.state.unwrap_or_else(|| new_state(id, if waits { all } else { cluster.initial() }, &cluster));
-        // A crash in the middle of a step has hidden its observations, while its state is kept.
-        left.broken.into_iter().for_each(|broken| env.observe(broken));
+        left.broken.and_then(rules::before_crash).into_iter().for_each(|broken| env.observe(broken));
         let mut seen = left.seen;
         seen.boot(env, &state);
         let signers = if cluster.byzantine > 0 { cluster.replicas } else { 0 };

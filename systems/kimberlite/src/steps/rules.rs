@@ -4,7 +4,8 @@
 //! "Viewstamped Replication Revisited", section 4, and the checks that the crate documents for its messages.
 
 use kimberlite_vsr::ReplicaState;
-use sim::{Context, CustomKind, Invariant, Observation, Violation, kinds};
+use sim::base::ids::REPLICAS_MAX;
+use sim::{Config, Context, CustomKind, Invariant, Observation, ReplicaSet, Violation, kinds};
 
 /// A rule for single steps.
 pub struct Rule {
@@ -114,11 +115,29 @@ rules! {
     NO_LEADERS_ANSWER vsr_recovery_safety "recovers without the answer of the view's leader",
         "takes the log of a view from the leader of that view";
     RECOVERING vsr_recovery_safety "votes or answers while it recovers", "says nothing of a log that it may have lost";
+
+    // The crate keeps its state across a crash, even of a step that nobody has seen.
+    BEFORE_CRASH steps "has broken a rule in the step in which it crashed", "follows the rules of `steps` to its crash";
+}
+
+/// The rule that an observation is about, and its numbers.
+fn read(observation: Observation) -> Option<(&'static Rule, &'static str, [u64; 4])> {
+    let Observation::Custom { what } = observation else { return None };
+    RULES.iter().find_map(|rule| Some((*rule, what.name, rule.broken.numbers(&what)?)))
+}
+
+/// What a replica reports at its start if it broke a rule in its last step, since a crash in that step may have hidden it.
+pub fn before_crash(broken: Observation) -> Option<Observation> {
+    let (_, _, numbers) = read(broken).filter(|(rule, ..)| !rule.is(&LATE_VOTE))?;
+    Some(Observation::Custom { what: BEFORE_CRASH.broken.with(numbers) })
 }
 
 /// The invariant; the host has done the checks.
 #[derive(Clone, Debug, Default)]
-pub struct Steps;
+pub struct Steps {
+    /// The numbers of the last step in which each replica was seen to break a rule.
+    last: [Option<[u64; 4]>; REPLICAS_MAX],
+}
 
 impl Invariant for Steps {
     const NAME: &'static str = "steps";
@@ -126,17 +145,22 @@ impl Invariant for Steps {
         "Steps: what a replica does in a step follows from the messages that it has received.";
     const INTERESTS: u128 = kinds::CUSTOM;
 
+    fn reset(&mut self, _: &Config, _: ReplicaSet) {
+        *self = Steps::default();
+    }
+
     fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
-        let Observation::Custom { what } = context.seen.what else { return None };
-        let (rule, [view, op, commit, entries]) =
-            RULES.iter().find_map(|rule| Some((rule, rule.broken.numbers(&what)?)))?;
+        let (rule, words, numbers @ [view, op, commit, entries]) = read(context.seen.what)?;
+        if self.last[context.id.index()].replace(numbers) == Some(numbers) && rule.is(&BEFORE_CRASH) {
+            return None;
+        }
         // It costs time only. Like liveness, it is owed once the faults are over, so that a run sees its faults through.
         if rule.is(&LATE_VOTE) && !context.cluster_view.healed {
             return None;
         }
         let after = format!("view {view}, op number {op}, commit number {commit}, and {entries} entries");
         let expected = format!("{} {}", context.id, rule.expected);
-        context.violation(rule.invariant, what.name, expected, format!("it did not; after the step it has {after}"))
+        context.violation(rule.invariant, words, expected, format!("it did not; after the step it has {after}"))
     }
 }
 
@@ -151,7 +175,11 @@ mod tests {
         let name = |rule: &'static Rule| rule.broken.with([0; 4]).name;
         for (place, rule) in RULES.iter().enumerate() {
             assert!(RULES[..place].iter().all(|other| name(other) != name(rule)), "{}", name(rule));
-            assert!(sim::invariants::NAMES.contains(&rule.invariant), "{}", rule.invariant);
+            assert!(
+                rule.invariant == Steps::NAME || sim::invariants::NAMES.contains(&rule.invariant),
+                "{}",
+                rule.invariant
+            );
             let is_exempt = |(exempt, _): &(&str, &str)| [rule.invariant, name(rule)].contains(exempt);
             assert!(!crate::Kimberlite::EXEMPT.iter().any(is_exempt), "{}", name(rule));
         }
