@@ -109,6 +109,11 @@ impl Config {
                 ));
             }
         }
+        Ok(())
+    }
+
+    /// Whether a run ends in a time that somebody waits for.
+    pub(super) fn check_events(&self) -> Result<(), String> {
         let events = self.events_expected();
         if events > EVENTS_MAX {
             return Err(format!(

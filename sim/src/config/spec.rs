@@ -278,6 +278,18 @@ impl Config {
     /// # Errors
     /// One line that names the first setting that is out of its bounds.
     pub fn check(&self) -> Result<(), String> {
+        self.check_ranges()?;
+        self.check_feasible()?;
+        self.check_events()
+    }
+
+    /// The same without asking whether a correct cluster can do what the configuration asks of it.
+    pub(crate) fn check_bounds(&self) -> Result<(), String> {
+        self.check_ranges()?;
+        self.check_events()
+    }
+
+    fn check_ranges(&self) -> Result<(), String> {
         let Cluster { replicas, replication_quorum, view_change_quorum, byzantine, .. } = self.cluster;
         let within = |name: &str, value: u64, min: u64, max: u64| {
             if (min..=max).contains(&value) {
@@ -368,8 +380,7 @@ impl Config {
         within("heal_at", self.heal_at, 0, 600 * SECOND)?;
         within("heal_max", self.heal_max, MILLISECOND, 600 * SECOND)?;
         self.check_clocks()?;
-        self.check_options()?;
-        self.check_feasible()
+        self.check_options()
     }
 
     /// Checks the options of hosted libraries.

@@ -38,12 +38,21 @@ pub struct Case {
 }
 
 impl Case {
-    /// Checks that the case can be run within bounded time and memory.
+    /// Checks that the case can be run within bounded time and memory, and that a correct cluster can pass it.
     ///
     /// # Errors
     /// One line that says what is wrong.
     pub fn check(&self) -> Result<(), String> {
         self.config.check()?;
+        self.check_bounds()
+    }
+
+    /// Checks only that it can be run within bounded time and memory.
+    ///
+    /// # Errors
+    /// One line that says what is wrong.
+    pub fn check_bounds(&self) -> Result<(), String> {
+        self.config.check_bounds()?;
         if self.actions.len() > ACTIONS_MAX {
             return Err(format!("{} actions; at most {ACTIONS_MAX} are allowed", self.actions.len()));
         }
