@@ -267,7 +267,9 @@ impl Checkers {
     pub fn observe(&mut self, seen: &Seen, cluster_view: &ClusterView) -> Option<Box<Violation>> {
         let kind = seen.what.kind();
         match seen.who {
-            Who::Replica(id) if cluster_view.liars.has(id) && !seen.what.is_one_of(DONE_TO) => None,
+            Who::Replica(id) if cluster_view.liars.has(id) && !seen.what.is_one_of(DONE_TO) => {
+                if self.own.care(&seen.what) { self.judge_liar(seen, id, cluster_view) } else { None }
+            }
             Who::Replica(id) => {
                 self.kinds.0[kind] += 1;
                 if !seen.what.is_one_of(livelock::TALK) {
@@ -288,6 +290,16 @@ impl Checkers {
                 self.judge_client(seen, cluster_view)
             }
         }
+    }
+
+    fn judge_liar(&mut self, seen: &Seen, id: ReplicaId, cluster_view: &ClusterView) -> Option<Box<Violation>> {
+        let me = cluster_view.replicas.get(id.index())?;
+        let context = Context { seen, id, me, cluster_view, history: &self.history, nearness: &self.nearness };
+        let mut first = None;
+        for violation in self.own.judge_liar(&context) {
+            first = first.or(self.ignored.unless_known(Some(violation)));
+        }
+        first
     }
 
     fn judge_replica(

@@ -14,6 +14,7 @@ pub struct OwnInvariant {
     /// What it checks, in one sentence.
     pub sentence: &'static str,
     interests: u128,
+    of_liars: bool,
     create: fn() -> Box<dyn Judge>,
 }
 
@@ -24,6 +25,7 @@ impl OwnInvariant {
             name: I::NAME,
             sentence: I::SENTENCE,
             interests: I::INTERESTS,
+            of_liars: I::OF_LIARS,
             create: || Box::new(I::default()),
         }
     }
@@ -63,6 +65,7 @@ struct Own {
     /// The kinds of observations that interest it, as bits; 0 if it is not promised in this run.
     interested: u128,
     interests: u128,
+    of_liars: bool,
     judge: Box<dyn Judge>,
 }
 
@@ -76,7 +79,12 @@ pub(super) struct OwnInvariants {
 
 impl OwnInvariants {
     pub fn new(list: &[OwnInvariant]) -> Self {
-        let own = |own: &OwnInvariant| Own { interested: 0, interests: own.interests, judge: (own.create)() };
+        let own = |own: &OwnInvariant| Own {
+            interested: 0,
+            interests: own.interests,
+            of_liars: own.of_liars,
+            judge: (own.create)(),
+        };
         OwnInvariants { all: list.iter().map(own).collect(), interested: 0 }
     }
 
@@ -92,6 +100,12 @@ impl OwnInvariants {
     #[inline]
     pub fn care(&self, what: &Observation) -> bool {
         what.is_one_of(self.interested)
+    }
+
+    /// Checks an observation of a liar, by those that judge liars.
+    pub fn judge_liar(&mut self, context: &Context<'_>) -> impl Iterator<Item = Box<Violation>> {
+        let interested = self.all.iter_mut().filter(|own| own.of_liars && context.seen.what.is_one_of(own.interested));
+        interested.filter_map(|own| own.judge.judge(context))
     }
 
     /// Checks an observation. Returns the violations in the order of the list.

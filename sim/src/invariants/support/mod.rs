@@ -36,6 +36,9 @@ pub trait Invariant: Clone + Debug + Default {
     const MESSAGES: &'static [MessageKind] = &MessageKind::ALL;
     /// Whether a violation means that something does not happen. Its explanation then ends with the state of each replica.
     const ABSENCE: bool = false;
+    /// Whether an invariant of a system judges liars, too. A liar runs the ordinary code, so a bug there shows at its own step
+    /// and not in what the liar sends afterwards.
+    const OF_LIARS: bool = false;
 
     /// Whether the invariant is owed at all with this configuration and these liars.
     fn promised(_config: &Config, _liars: ReplicaSet) -> bool {

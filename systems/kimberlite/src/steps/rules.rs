@@ -144,6 +144,7 @@ impl Invariant for Steps {
     const SENTENCE: &'static str =
         "Steps: what a replica does in a step follows from the messages that it has received.";
     const INTERESTS: u128 = kinds::CUSTOM;
+    const OF_LIARS: bool = true;
 
     fn reset(&mut self, _: &Config, _: ReplicaSet) {
         *self = Steps::default();
@@ -152,6 +153,10 @@ impl Invariant for Steps {
     fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         let (rule, words, numbers @ [view, op, commit, entries]) = read(context.seen.what)?;
         if self.last[context.id.index()].replace(numbers) == Some(numbers) && rule.is(&BEFORE_CRASH) {
+            return None;
+        }
+        // Unlike the other rules, this one is owed after any lie. A liar may do to itself what it likes then.
+        if rule.is(&FAR_OP) && !context.cluster_view.correct(context.id) {
             return None;
         }
         // It costs time only. Like liveness, it is owed once the faults are over, so that a run sees its faults through.

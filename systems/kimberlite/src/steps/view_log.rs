@@ -6,18 +6,18 @@
 //!    logs of earlier views, even those with more committed entries.
 //!
 //! Source: "Viewstamped Replication Revisited", section 4.2, step 5: a backup replaces its log by that of the StartView.
-//! Not checked: views whose primary lies.
+//! It holds for a liar, too, whose log is that of the ordinary code.
 
 use std::collections::BTreeMap;
 
-use sim::{Config, Context, EntryHash, Invariant, Observation, ReplicaId, ReplicaSet, Status, Violation, kinds};
+use sim::{Config, Context, EntryHash, Invariant, Observation, ReplicaSet, Status, Violation, kinds};
 
 const NAME: &str = "view_log";
 
 /// The invariant.
 #[derive(Clone, Debug, Default)]
 pub struct ViewLog {
-    /// For each view that a correct primary has started: the number of entries that it started with, and all its entries.
+    /// For each view that a primary has started: the number of entries that it started with, and all its entries.
     views: BTreeMap<u64, (u64, Vec<EntryHash>)>,
 }
 
@@ -26,6 +26,7 @@ impl Invariant for ViewLog {
     const SENTENCE: &'static str =
         "View log: a backup that is normal in a view has the log of that view's primary, or the beginning of it.";
     const INTERESTS: u128 = kinds::VIEW_STARTED | kinds::APPENDED;
+    const OF_LIARS: bool = true;
 
     fn reset(&mut self, _: &Config, _: ReplicaSet) {
         self.views.clear();
@@ -54,11 +55,8 @@ impl Invariant for ViewLog {
 
 impl ViewLog {
     fn follows(&self, context: &Context<'_>, view: u64) -> Option<Box<Violation>> {
-        let Context { id, me, cluster_view, .. } = *context;
+        let Context { id, me, .. } = *context;
         let Some((started_with, _)) = self.views.get(&view) else {
-            if !cluster_view.correct(ReplicaId((view % cluster_view.replicas.len() as u64) as u8)) {
-                return None;
-            }
             return context.violation(
                 NAME,
                 "is normal in a view that no primary has started",
