@@ -68,6 +68,8 @@ pub fn shows(mark: Mark) -> Option<Mark> {
         Mark::ClockDriftedAway => Some(Mark::Injected(Fault::NoNtp, 1)),
         Mark::ClockSetWrong => Some(Mark::Injected(Fault::WrongNtp, 1)),
         Mark::SetBackWhileCut => Some(Mark::Injected(Fault::ClockStep, 1)),
+        // One wish for a view moves all replicas, so a commit hardly ever falls between them.
+        Mark::CommittedDuringViewChange => None,
         // The members are visible once their change is committed.
         Mark::CutWhileJoint => Some(Mark::Dropped(DropReason::Cut)),
         // It has no disk, checkpoints, timestamps or registered sessions, forwards no requests, and does not retire.

@@ -59,6 +59,16 @@ impl Seen {
         self.last_normal
     }
 
+    /// Whether the replica has promised nothing yet.
+    pub fn is_blank(&self) -> bool {
+        self.log.is_empty() && self.voted == 0
+    }
+
+    /// The replicas that have been members after any change.
+    pub fn members_ever(&self) -> ReplicaSet {
+        self.changes.iter().fold(ReplicaSet::default(), |all, (_, members)| all.or(*members))
+    }
+
     fn identity_at(&self, op: u64) -> EntryHash {
         let index = op.checked_sub(1).and_then(|index| usize::try_from(index).ok());
         index.and_then(|index| self.log.get(index)).map_or(0, |(.., identity)| *identity)

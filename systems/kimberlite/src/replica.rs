@@ -367,9 +367,14 @@ impl Kimberlite {
         if !members.has(self.id) {
             return;
         }
-        if std::mem::take(&mut self.waits) {
+        // A change may be lost with its leader, and another one add the same spare.
+        let is_unused = !self.cluster.initial().has(self.id) && self.crashes == 0 && self.seen.is_blank();
+        if std::mem::take(&mut self.waits) || is_unused && members != members::of(self.state().config()) {
             Self::set_clocks(env);
-            self.state = Some(new_state(self.id, members, &self.cluster));
+            let state = new_state(self.id, members, &self.cluster);
+            (self.seen, self.evidence, self.timers) = Default::default();
+            self.seen.boot(env, &state);
+            self.state = Some(state);
             self.start_timers(env);
             self.set_timers(env);
         }
@@ -524,10 +529,14 @@ impl System for Kimberlite {
 
     fn admin(&mut self, env: &mut Env<'_, Self>, command: AdminCommand) {
         let AdminCommand::Reconfigure { members } = command else { return };
-        if !self.cluster.reconfigures() || members.len().is_multiple_of(2) {
+        let (state, before) = (self.state(), Numbers::of(self.state()));
+        let added = members.without(before.members);
+        // An added replica starts empty, like a founder. So it must be new, and such replicas must not be a majority.
+        let returns = !added.and(self.cluster.initial().or(self.seen.members_ever())).is_empty();
+        let is_possible = !members.len().is_multiple_of(2) && !returns && added.len() <= members.len() / 2;
+        if !self.cluster.reconfigures() || !is_possible {
             return env.observe(Observation::ReconfigurationRefused { members, why: RejectReason::BadCommand });
         }
-        let (state, before) = (self.state(), Numbers::of(self.state()));
         let mut open = (before.commit + 1..=before.entries).filter_map(|op| state.log_entry(OpNumber::new(op)));
         // The crate logs a change as an append to stream 0, and hangs if there is none (docs/findings, 14). The first
         // request creates it.

@@ -67,6 +67,15 @@ fn change(payload: &mut Payload, lie: Lie, liar: &Liar) -> Option<LieClass> {
             log(numbers, &mut vote.log_tail, &mut vote.log_tail_hash, field, lie)
         }
         (Payload::StartView(start), Field::View) => view(&mut start.view, lie),
+        // Another entry for the last committed op. With an odd commit number, the lie is about the hash instead.
+        (Payload::StartView(start), Field::EntryHash)
+            if lie.how == How::Forge && start.commit_number.as_u64() % 2 == 0 && start.commit_number.as_u64() > 0 =>
+        {
+            let op = start.commit_number.as_op_number();
+            start.log_tail.insert(0, LogEntry::new(op, ViewNumber::ZERO, forged_command(), None, None, None));
+            start.log_tail_hash = hash_of(&start.log_tail);
+            Some(BEYOND)
+        }
         (Payload::StartView(start), field) => {
             let numbers = (start.view, &mut start.op_number, &mut start.commit_number);
             log(numbers, &mut start.log_tail, &mut start.log_tail_hash, field, lie)
@@ -141,7 +150,7 @@ fn log(
     match field {
         Field::Op | Field::TailLength => op(op_number, lie),
         Field::Commit => commit(commit_number, lie),
-        Field::EntryHash if entries.is_empty() => {
+        Field::EntryHash => {
             *hash = Hash::from_bytes([lie.amount; 32]);
             Some(LieClass::Contradiction)
         }

@@ -37,14 +37,18 @@ pub fn contradiction(message: &Message, members: &ClusterConfig) -> Option<&'sta
         Payload::Prepare(prepare) if prepare.commit_number.as_op_number() > prepare.op_number => {
             Some(&rules::COMMIT_PAST_OP)
         }
-        Payload::DoViewChange(vote) => log(vote.op_number, vote.commit_number, &vote.log_tail, vote.log_tail_hash),
+        Payload::DoViewChange(vote) => {
+            let flaw = log(vote.op_number, vote.commit_number, &vote.log_tail, vote.log_tail_hash)?;
+            // The crate has one check for the length of a vote, and so one cause.
+            Some(if flaw.is(&rules::COMMITTED_OPS) { &rules::TAIL_LENGTH } else { flaw })
+        }
         Payload::StartView(start) => log(start.op_number, start.commit_number, &start.log_tail, start.log_tail_hash),
         Payload::RepairRequest(asked) if asked.op_range_start >= asked.op_range_end => Some(&rules::EMPTY_RANGE),
         _ => None,
     }
 }
 
-/// A tail may begin with committed entries, although those of the published crate do not.
+/// A tail has the entries after the commit number, up to the op number.
 fn log(op: OpNumber, commit: CommitNumber, tail: &[LogEntry], hash: Hash) -> Option<&'static Rule> {
     let (op, commit) = (op.as_u64(), commit.as_u64());
     let follows = |pair: &[LogEntry]| pair[0].op_number.as_u64().checked_add(1) == Some(pair[1].op_number.as_u64());
@@ -59,6 +63,6 @@ fn log(op: OpNumber, commit: CommitNumber, tail: &[LogEntry], hash: Hash) -> Opt
     } else if (tail.len() as u64) < op - commit || tail.last().is_some_and(|last| last.op_number.as_u64() != op) {
         Some(&rules::TAIL_LENGTH)
     } else {
-        None
+        (tail.len() as u64 > op - commit).then_some(&rules::COMMITTED_OPS)
     }
 }

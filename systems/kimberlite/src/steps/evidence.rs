@@ -303,7 +303,8 @@ impl Evidence {
         if after.commit > self.told {
             if step.state.is_acting_leader() {
                 if !self.is_acknowledged(step) {
-                    return Some(&rules::FEW_ACKNOWLEDGEMENTS);
+                    let changes = self.proposed.is_some_and(|(view, op, _)| view == after.view && op <= after.commit);
+                    return Some(if changes { &rules::JOINT_QUORUM } else { &rules::FEW_ACKNOWLEDGEMENTS });
                 }
             // A replica might repair with committed entries only. `commit_quorum` sees whether they are.
             } else if !matches!(step.payload(), Some(Payload::RepairResponse(_) | Payload::PrepareOk(_))) {

@@ -7,6 +7,8 @@
 pub mod contradiction;
 pub mod evidence;
 pub mod rules;
+#[cfg(test)]
+mod tests;
 mod view_log;
 
 use sim::OwnInvariant;

@@ -66,6 +66,8 @@ rules! {
     TAIL_ORDER log_consistency "takes in a log whose ops are not consecutive", "refuses a log with gaps or repetitions";
     TAIL_LENGTH log_consistency "takes in a log of another length than stated",
         "refuses a log that does not reach from its commit number to its op number";
+    COMMITTED_OPS vsr_agreement "takes in entries for ops that the message calls committed",
+        "refuses a new view's log that begins at or before its commit number";
     EMPTY_RANGE resource_limits "serves a repair of an invalid range", "refuses a range that does not end after its start";
 
     // The change of a view.
@@ -104,6 +106,8 @@ rules! {
     PREPARED_AGAIN exactly_once "prepares a committed request again", "answers a committed request from its sessions";
     REPAIRS repair_budget "asks a peer for too many repairs at once",
         "has at most two requests to a peer that are neither answered nor 500 ms old";
+    JOINT_QUORUM reconfiguration_safety "commits without majorities of the old and the new members",
+        "counts, from a change of the members on, the acknowledgements of each set of members by themselves";
     OLD_MEMBERS reconfiguration_safety "commits a change of the members and keeps the old ones",
         "has the new members once it has committed the change";
 
