@@ -1,11 +1,12 @@
 //! The crate's clock, which agrees on a time with the other replicas.
 //!
 //! Its tolerance and the lengths of its windows are constants, much longer than those of the scenarios. So its time runs
-//! faster than that of the simulation, by the ratio of the tolerances.
+//! faster than that of the simulation, by the ratio of the tolerances. Its quorum is fixed, so it is replaced when a
+//! change of the members needs another one.
 
 use kimberlite_vsr::clock::{CLOCK_OFFSET_TOLERANCE_MS, Clock as Kimberlites};
 use sim::base::time::MILLISECOND;
-use sim::config::spec::Cluster;
+use sim::config::spec::{Cluster, clock_quorum};
 use sim::{ReplicaId, ReplicaSet, Time};
 use vsr::bugs::Bugs;
 use vsr::parts::{Agreed, Agreement, Clocks};
@@ -16,8 +17,18 @@ use crate::replica::{EPOCH, start_monotonic_clock};
 #[derive(Clone, Debug)]
 pub struct Clock {
     clock: Kimberlites,
+    /// The clock from before a change of the members, until the new one has a time.
+    earlier: Option<Kimberlites>,
+    id: ReplicaId,
+    byzantine: u8,
     /// How many times faster its time runs.
     rate: u64,
+}
+
+/// A clock with this quorum. The module knows only majorities, and ids below the size of the cluster. So it is told a size with
+/// that majority, and calls itself replica 0.
+fn with_quorum(quorum: usize) -> Kimberlites {
+    Kimberlites::new(kimberlite_vsr::ReplicaId::new(0), 2 * quorum - 1)
 }
 
 impl Clock {
@@ -31,21 +42,29 @@ impl Agreement for Clock {
         let rate = CLOCK_OFFSET_TOLERANCE_MS * MILLISECOND / cluster.clock_tolerance;
         start_monotonic_clock();
         hermetic::set_clocks(clocks.monotonic * rate, EPOCH + clocks.wall * rate);
-        Clock { clock: Kimberlites::new(kimberlite_vsr::ReplicaId::new(id.0), cluster.replicas.into()), rate }
+        let (clock, byzantine) =
+            (with_quorum(clock_quorum(cluster.size().into(), cluster.byzantine)), cluster.byzantine);
+        Clock { clock, earlier: None, id, byzantine, rate }
     }
 
     fn learn(&mut self, clocks: Clocks, from: ReplicaId, asked: Time, wall: Time) -> bool {
         self.set_clocks(clocks);
         let [asked, now] = [asked, clocks.monotonic].map(|time| u128::from(time * self.rate));
         let wall = (EPOCH + wall * self.rate) as i64;
-        self.clock.learn_sample(kimberlite_vsr::ReplicaId::new(from.0), asked, wall, now).is_ok()
+        self.clock.learn_sample(kimberlite_vsr::ReplicaId::new(from.0 ^ self.id.0), asked, wall, now).is_ok()
     }
 
-    fn agree(&mut self, clocks: Clocks, _: ReplicaSet) -> Option<Agreed> {
+    fn agree(&mut self, clocks: Clocks, members: ReplicaSet) -> Option<Agreed> {
         self.set_clocks(clocks);
+        let quorum = clock_quorum(members.len(), self.byzantine);
+        if quorum != self.clock.quorum() {
+            let replaced = std::mem::replace(&mut self.clock, with_quorum(quorum));
+            self.earlier.get_or_insert(replaced);
+        }
         if !matches!(self.clock.synchronize(), Ok(true)) {
             return None;
         }
+        self.earlier = None;
         let interval = self.clock.synchronized_interval()?;
         let (offset, rate) = (interval.lower_bound.midpoint(interval.upper_bound), self.rate as i64);
         Some(Agreed { offset: offset / rate, uncertainty: interval.width() / 2 / self.rate })
@@ -53,7 +72,7 @@ impl Agreement for Clock {
 
     fn time(&mut self, clocks: Clocks) -> Option<Time> {
         self.set_clocks(clocks);
-        let time = self.clock.realtime_synchronized()?;
+        let time = self.clock.realtime_synchronized().or_else(|| self.earlier.as_mut()?.realtime_synchronized())?;
         Some((time as u64).saturating_sub(EPOCH) / self.rate)
     }
 }

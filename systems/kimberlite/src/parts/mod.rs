@@ -40,6 +40,6 @@ impl Parts for KimberliteParts {
 
     fn shows(mark: Mark) -> Option<Mark> {
         // Nothing tells a client that its session was evicted.
-        (!matches!(mark, Mark::ClientsCameBack(_))).then_some(mark)
+        (!matches!(mark, Mark::ClientsCameBack(_) | Mark::EvictedCameBack(_))).then_some(mark)
     }
 }
