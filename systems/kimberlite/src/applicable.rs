@@ -2,7 +2,9 @@
 
 use sim::observers::mark::Phase;
 use sim::protocol::observation::{DropReason, Fault};
-use sim::{Case, How, Mark, MessageKind, Part};
+use sim::{ActionKind, Case, Field, How, Mark, MessageKind, Part};
+
+use crate::tamper;
 
 const NO_DISK: &str = "what a replica keeps is in its memory: a crash leaves the committed log, no disk";
 
@@ -59,6 +61,8 @@ pub fn shows(mark: Mark) -> Option<Mark> {
         // It does not report what it refuses, and its liars do not conspire.
         Mark::LieRefused(kind, field, how, _) => Some(Mark::LieDeliveredIn(kind, field, how)),
         Mark::LieDeliveredIn(_, _, How::Agree) => None,
+        // Its entries have no timestamps by which a primary could make two of one.
+        Mark::LieDeliveredIn(MessageKind::Prepare, Field::Clock, _) => None,
         // No backup watches whether its leader commits. The leader itself steps down.
         Mark::CommitStalled => Some(Mark::Abdicated),
         // A replica that was absent may get all that it lacks with the next view. A run has to show that it lacked much.
@@ -93,6 +97,14 @@ pub fn adapt(case: &mut Case) {
     Part::Quorums.remove_from(&mut case.config.cluster);
     if !case.liars.is_empty() {
         case.marks.retain(|mark| !matches!(mark, Mark::Committed(_)));
+    }
+    // A message with 10,000 entries takes as long as a whole run, and a few of them show all there is to see.
+    for action in &mut case.actions {
+        if let ActionKind::Lie(lie) = &mut action.what
+            && tamper::is_about_size(*lie)
+        {
+            lie.count = lie.count.min(if lie.how == How::Increase { 4 } else { 2 });
+        }
     }
 }
 

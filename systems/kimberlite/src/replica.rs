@@ -237,12 +237,13 @@ impl Kimberlite {
         env.observe(broken);
     }
 
-    /// Whether an initial member has committed one change of the members without effect. A spare starts with the new members.
+    /// Whether an initial member has committed one change of the initial members without effect.
     fn keeps_members(&self, step: &Step<'_>) -> Option<&'static Rule> {
         let ops = step.before.commit + 1..=step.after.commit.min(step.after.entries);
         let entries = ops.filter_map(|op| step.state.log_entry(OpNumber::new(op)));
         let changes = entries.filter(|entry| command::is_change_of_members(entry)).count();
-        (changes == 1 && step.before.members == step.after.members && self.cluster.initial().has(self.id))
+        let initial = self.cluster.initial();
+        (changes == 1 && [step.before.members, step.after.members] == [initial; 2] && initial.has(self.id))
             .then_some(&rules::OLD_MEMBERS)
     }
 

@@ -17,6 +17,11 @@ use crate::steps::contradiction::{ENTRIES_MAX, contradiction, hash_of};
 /// A number that is larger than any in a run, and small enough to count up to.
 const LARGE: u64 = 1 << 14;
 
+/// Whether the lie makes a log about as long as the crate allows.
+pub fn is_about_size(lie: Lie) -> bool {
+    lie.field == Field::Tail && matches!(lie.how, How::Huge | How::Increase | How::Decrease)
+}
+
 /// The changed message and the class of the lie; `None` if the lie does not apply to the message.
 pub fn tamper(message: &Message, lie: Lie, liar: &mut Liar) -> Option<(Message, LieClass)> {
     let mut lied = message.clone();
@@ -37,8 +42,8 @@ pub fn tamper(message: &Message, lie: Lie, liar: &mut Liar) -> Option<(Message, 
         _ => {}
     }
     let class = change(&mut lied.payload, lie, liar)?;
-    let is_refused = contradiction(&lied, &members::config(ReplicaSet::first(liar.replicas))).is_some();
-    let class = if is_refused { LieClass::Contradiction } else { class };
+    let is_refused = || contradiction(&lied, &members::config(ReplicaSet::first(liar.replicas))).is_some();
+    let class = if class == BEYOND && is_refused() { LieClass::Contradiction } else { class };
     Some((lied.sign(&key(liar.id.0)), class))
 }
 
@@ -156,19 +161,18 @@ fn log(
         }
         _ => {
             let before = op_number.as_u64().saturating_sub(entries.len() as u64);
-            let is_about_size = field == Field::Tail && matches!(lie.how, How::Huge | How::Increase | How::Decrease);
-            if is_about_size {
+            if is_about_size(lie) {
                 // A log with one entry too many has no other flaw.
                 let length = if lie.how == How::Increase { ENTRIES_MAX + 1 } else { 1 };
                 let ops = (entries.len()..length).map(|index| OpNumber::new(before.saturating_add(index as u64 + 1)));
                 entries.extend(ops.map(|op| LogEntry::new(op, view, forged_command(), None, None, None)));
             }
-            tail(entries, field, lie)?;
+            let class = tail(entries, field, lie)?;
             if lie.how != How::Huge {
                 *op_number = OpNumber::new(before.saturating_add(entries.len() as u64));
             }
             *hash = hash_of(entries);
-            Some(BEYOND)
+            Some(class)
         }
     }
 }
