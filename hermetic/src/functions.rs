@@ -1,4 +1,4 @@
-//! The three functions that replace those of the C library. They are unsafe, because C code calls them and they call C
+//! The functions that replace those of the C library. They are unsafe, because C code calls them and they call C
 //! code.
 //!
 //! In a run of the current thread they return the run's values. Otherwise they call the C library, whose functions are
@@ -35,6 +35,10 @@ unsafe extern "C" {
 
 type ClockGettime = unsafe extern "C" fn(c_int, *mut Timespec) -> c_int;
 type Getrandom = unsafe extern "C" fn(*mut c_void, usize, c_uint) -> isize;
+type Gettimeofday = unsafe extern "C" fn(*mut [i64; 2], *mut c_void) -> c_int;
+type Time = unsafe extern "C" fn(*mut i64) -> i64;
+type Getentropy = unsafe extern "C" fn(*mut c_void, usize) -> c_int;
+type Arc4randomBuf = unsafe extern "C" fn(*mut c_void, usize);
 type Syscall = unsafe extern "C" fn(c_long, ...) -> c_long;
 
 /// A function of the C library, and its address once it was looked up.
@@ -66,11 +70,17 @@ impl Original {
 
 static CLOCK_GETTIME: Original = Original::new(c"clock_gettime");
 static GETRANDOM: Original = Original::new(c"getrandom");
+static GETTIMEOFDAY: Original = Original::new(c"gettimeofday");
+static TIME: Original = Original::new(c"time");
+static GETENTROPY: Original = Original::new(c"getentropy");
+static ARC4RANDOM_BUF: Original = Original::new(c"arc4random_buf");
 static SYSCALL: Original = Original::new(c"syscall");
 
 /// Makes the linker include these functions. A program that refers to none of them would get the C library's.
 pub(crate) fn link() {
-    black_box([clock_gettime as *const (), getrandom as *const (), syscall as *const ()]);
+    black_box([clock_gettime as *const (), gettimeofday as *const (), time as *const (), syscall as *const ()]);
+    black_box([getrandom as *const (), getentropy as *const (), arc4random as *const ()]);
+    black_box([arc4random_buf as *const (), arc4random_uniform as *const ()]);
 }
 
 /// Fills a buffer from the run's random numbers. Returns false outside of a run.
@@ -135,6 +145,90 @@ pub unsafe extern "C" fn getrandom(buffer: *mut c_void, length: usize, flags: c_
     let original = unsafe { transmute::<*mut c_void, Getrandom>(GETRANDOM.address()) };
     // SAFETY: the caller's promises are those that the original requires.
     unsafe { original(buffer, length, flags) }
+}
+
+/// `gettimeofday(2)`; `now` is a `struct timeval`. The C library reads the kernel's clock without `clock_gettime`.
+///
+/// # Safety
+/// As for the C library's.
+// SAFETY (of the name): as above.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn gettimeofday(now: *mut [i64; 2], zone: *mut c_void) -> c_int {
+    // SAFETY: the address is that of the C library's function of this name, whose promises the caller keeps.
+    let result = unsafe { transmute::<*mut c_void, Gettimeofday>(GETTIMEOFDAY.address())(now, zone) };
+    // SAFETY: the caller passes a writable timeval, or none.
+    if let (Some((_, realtime)), Some(now)) = (state::clocks(), unsafe { now.as_mut() }) {
+        *now = [(realtime / 1_000_000_000) as i64, (realtime / 1_000 % 1_000_000) as i64];
+    }
+    result
+}
+
+/// `time(2)`.
+///
+/// # Safety
+/// As for the C library's.
+// SAFETY (of the name): as above.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn time(copy: *mut i64) -> i64 {
+    let Some((_, realtime)) = state::clocks() else {
+        // SAFETY: as in `gettimeofday`.
+        return unsafe { transmute::<*mut c_void, Time>(TIME.address())(copy) };
+    };
+    let seconds = (realtime / 1_000_000_000) as i64;
+    // SAFETY: the caller passes a writable number, or none.
+    if let Some(copy) = unsafe { copy.as_mut() } {
+        *copy = seconds;
+    }
+    seconds
+}
+
+/// `getentropy(3)`, which refuses more than 256 bytes.
+///
+/// # Safety
+/// As for the C library's.
+// SAFETY (of the name): as above.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn getentropy(buffer: *mut c_void, length: usize) -> c_int {
+    // SAFETY: the caller promises that the buffer has this length.
+    if length <= 256 && unsafe { fill(buffer, length) } {
+        return 0;
+    }
+    // SAFETY: as in `gettimeofday`.
+    unsafe { transmute::<*mut c_void, Getentropy>(GETENTROPY.address())(buffer, length) }
+}
+
+/// `arc4random_buf(3)`. A program that calls it outside of a run needs a C library that has it.
+///
+/// # Safety
+/// As for the C library's.
+// SAFETY (of the name): as above.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn arc4random_buf(buffer: *mut c_void, length: usize) {
+    // SAFETY: the caller promises that the buffer has this length; the rest as in `gettimeofday`.
+    unsafe {
+        if !fill(buffer, length) {
+            transmute::<*mut c_void, Arc4randomBuf>(ARC4RANDOM_BUF.address())(buffer, length);
+        }
+    }
+}
+
+/// `arc4random(3)`.
+// SAFETY (of the name): as above.
+#[unsafe(no_mangle)]
+pub extern "C" fn arc4random() -> u32 {
+    let mut bytes = [0; 4];
+    // SAFETY: the buffer has this length.
+    unsafe { arc4random_buf(bytes.as_mut_ptr().cast(), bytes.len()) };
+    u32::from_le_bytes(bytes)
+}
+
+/// `arc4random_uniform(3)`.
+// SAFETY (of the name): as above.
+#[unsafe(no_mangle)]
+pub extern "C" fn arc4random_uniform(bound: u32) -> u32 {
+    // The smallest numbers are drawn again, so that the others are a multiple of `bound` many.
+    let Some(least) = bound.wrapping_neg().checked_rem(bound) else { return 0 };
+    std::iter::repeat_with(|| arc4random()).find(|number| *number >= least).unwrap_or(0) % bound
 }
 
 /// `syscall(2)`, which version 0.2 of the crate getrandom calls. In C it takes a variable number of arguments. On these

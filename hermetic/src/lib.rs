@@ -19,7 +19,8 @@
 //! `SystemTime::now`, the keys of the standard library's hash maps, `getrandom` 0.2, 0.3 and 0.4, and generators that
 //! it seeds, such as `thread_rng`. On other threads and outside of a run everything behaves as usual.
 //!
-//! The crate defines the C functions `clock_gettime`, `getrandom` and `syscall`. A program that links it calls these
+//! The crate defines the C functions `clock_gettime`, `gettimeofday`, `time`, `getrandom`, `getentropy`, `arc4random` with its
+//! two variants, and `syscall`. A program that links it calls these
 //! instead of the C library's. They check a thread-local variable for a run, and otherwise call the C library. Hash
 //! keys and `thread_rng` are stored per thread and drawn once, so each run has a thread of its own.
 //!

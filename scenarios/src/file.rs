@@ -8,7 +8,9 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use serde::Deserialize;
+use sim::base::words;
 use sim::config::settings::Setting;
+use sim::plan::ACTIONS_MAX;
 use sim::protocol::lie::LieRule;
 use sim::protocol::observation::Fault;
 use sim::{Config, Mark, invariants};
@@ -75,6 +77,11 @@ struct PaletteFile {
     lies: Vec<LieRule>,
 }
 
+/// The number of seeds for which the actions of a script are counted.
+const SEEDS_TRIED: u64 = 20;
+/// The settings that are on or off.
+const SWITCHES: [&str; 4] = ["cluster.pre_vote", "cluster.check_quorum", "cluster.batching", "cluster.reads_past_log"];
+
 /// The highest phase number.
 pub const PHASE_MAX: u8 = 10;
 
@@ -129,13 +136,22 @@ impl Scenario {
         for rule in file.actions {
             let at = rule.span().start;
             let checked = rule.into_inner().checked(config.cluster.replicas);
-            rules.push(checked.map_err(|message| wrong(place(text, at, &message), message))?);
+            let mut rule = checked.map_err(|message| wrong(place(text, at, &message), message))?;
+            if rule.earliest() >= config.heal_at {
+                let (earliest, heal_at) = (words::time(rule.earliest()), words::time(config.heal_at));
+                return Err(wrong(
+                    at,
+                    format!("this action would begin at {earliest}, but all faults end at {heal_at}; raise heal_at"),
+                ));
+            }
+            rule.line = line_of(text, at);
+            rules.push(rule);
         }
         if file.palette.lies.is_empty() == file.palette.faults.contains(&Fault::Lie) {
             let message = "palette: lies are needed where `Lie` is among the faults, and only there".to_string();
             return Err(wrong(text.find("[palette]").unwrap_or(0), message));
         }
-        let scenario = Scenario {
+        let mut scenario = Scenario {
             kind: None,
             file: Some(ScenarioFile { text: text.to_string(), ..ScenarioFile::default() }),
             name: String::leak(name.clone()),
@@ -152,12 +168,19 @@ impl Scenario {
             refuses: |_| None,
             reads_past_log: false,
         };
-        // Reports and failure files name a scenario. An exported one may be run as it is.
+        // A script has more actions for some seeds than for others.
+        let of_script =
+            (0..SEEDS_TRIED).map(|seed| scenario.script_actions(seed, scenario.liar(0)).len()).max().unwrap_or(0);
+        if let Some(rule) = scenario.own.rules.get(ACTIONS_MAX.saturating_sub(of_script)) {
+            return Err(FileError {
+                line: rule.line,
+                message: format!("a run has at most {ACTIONS_MAX} actions, and this is one more"),
+            });
+        }
+        // Reports and failure files name a scenario. An export that was edited, or is from an earlier release, is another one.
         let is_other = |known: Scenario| known.to_toml() != scenario.to_toml() || !scenario.own.rules.is_empty();
         if Scenario::find(scenario.name).is_some_and(is_other) {
-            let message =
-                format!("{} is a built-in scenario, and this one differs from it: name it otherwise", scenario.name);
-            return Err(wrong(file.name.span().start, message));
+            scenario.name = String::leak(format!("{}-from-file", scenario.name));
         }
         Ok(scenario)
     }
@@ -212,11 +235,14 @@ impl File {
             config.settings().iter().filter(|setting| setting.is_time).map(|setting| setting.name).collect();
         let mut given = Vec::new();
         let mut set = |name: String, at: usize, value: &Value| {
+            // An unknown name is the mistake, whatever its value.
+            config.set(&name, 0).map_err(|message| (at, message))?;
             let is_time = times.contains(&name.as_str());
             let number = match value {
                 Value::Integer(1..) if is_time => None,
                 Value::Integer(number) => u64::try_from(*number).ok(),
-                Value::String(text) => time(text),
+                Value::Boolean(on) if SWITCHES.contains(&name.as_str()) => Some(u64::from(*on)),
+                Value::String(text) if is_time => time(text),
                 _ => None,
             };
             let number = number.ok_or_else(|| {
@@ -320,6 +346,13 @@ what = { Crash = { target = "Primary", down = "300ms" } }
     }
 
     #[test]
+    fn an_edited_export_gets_a_name_of_its_own_and_a_switch_may_be_true() {
+        let text = WHOLE.replace("\"mine\"", "\"baseline\"").replace("replicas = 5", "replicas = 5\npre_vote = true");
+        let scenario = Scenario::from_toml(&text).unwrap();
+        assert_eq!((scenario.name, scenario.config.cluster.pre_vote), ("baseline-from-file", 1));
+    }
+
+    #[test]
     fn each_error_names_its_line() {
         let error = |from: &str, to: &str| {
             assert!(WHOLE.contains(from));
@@ -340,7 +373,12 @@ what = { Crash = { target = "Primary", down = "300ms" } }
         assert_eq!(error("[\"Crash\"]", "[\"Lie\"]").0, 12);
         assert_eq!(error("\"Primary\"", "\"Secondary\"").0, 17, "the line of the word, not of the table");
         assert_eq!(error("\"mine\"", "\"my own\"").0, 1);
-        assert_eq!(error("\"mine\"", "\"baseline\"").0, 1, "a built-in scenario");
+        assert_eq!(
+            error("replicas = 5", "replicas = \"5ns\""),
+            (7, "cluster.replicas is \"5ns\"; a number is needed".into())
+        );
+        assert_eq!(error("replicas = 5", "replicas = true").0, 7);
+        assert_eq!(error("\"900ms\"", "\"50ms\"").0, 15, "the action would begin in the heal phase");
         assert_eq!(error("heal_at", "script = \"nothing\"\nheal_at").0, 4);
         assert_eq!(error("heal_at", "invariants = [\"nothing\"]\nheal_at").0, 4);
         assert_eq!(error("heal_at", "toward = \"crashs > 1\"\nheal_at"), (4, "there is no waypoint crashs".into()));

@@ -372,19 +372,43 @@ impl Scenario {
     }
 
     fn own_actions(&self, seed: u64, liar: Option<ReplicaId>) -> Vec<Action> {
-        let mut actions = Vec::new();
-        if self.own.bare {
-            return actions;
-        }
-        if let Some(script) = self.own.script {
-            let draw = Draw::new(seed, script.name);
-            actions = (script.baseline)(&mut Setup { config: &self.config, liar, draw });
-        }
-        let mut draw = Draw::new(seed, "rules");
-        actions.extend(self.own.rules.iter().filter_map(|rule| rule.draw(&mut draw)));
-        // Drops actions that would begin in the heal phase.
-        actions.retain(|action| !matches!(action.when, When::At(at) if at >= self.config.heal_at));
+        let mut actions = self.script_actions(seed, liar);
+        actions.extend(self.rule_actions(seed).into_iter().flatten());
         actions
+    }
+
+    fn script_actions(&self, seed: u64, liar: Option<ReplicaId>) -> Vec<Action> {
+        let Some(script) = self.own.script.filter(|_| !self.own.bare) else { return Vec::new() };
+        let mut actions =
+            (script.baseline)(&mut Setup { config: &self.config, liar, draw: Draw::new(seed, script.name) });
+        actions.retain(|action| self.is_before_healing(action));
+        actions
+    }
+
+    /// For each rule of the file, its action under this seed, if it has one.
+    fn rule_actions(&self, seed: u64) -> Vec<Option<Action>> {
+        let (mut draw, rules) = (Draw::new(seed, "rules"), self.own.rules.iter().filter(|_| !self.own.bare));
+        rules.map(|rule| rule.draw(&mut draw).filter(|action| self.is_before_healing(action))).collect()
+    }
+
+    fn is_before_healing(&self, action: &Action) -> bool {
+        !matches!(action.when, When::At(at) if at >= self.config.heal_at)
+    }
+
+    /// The configuration that it began from: that of its script, or the default.
+    pub fn base_config(&self) -> Config {
+        self.own.script.map_or_else(Config::default, |script| (script.config)())
+    }
+
+    /// For each `[[actions]]` of its file: the line, and its index in a [random case](Scenario::random_case) that has it.
+    pub fn actions_of_file(&self, case: &Case) -> Vec<(usize, Option<usize>)> {
+        let mut from = 0;
+        let mut index = |action: Action| {
+            from += case.actions[from..].iter().position(|other| *other == action)? + 1;
+            Some(from - 1)
+        };
+        let actions = self.own.rules.iter().zip(self.rule_actions(case.seed));
+        actions.map(|(rule, action)| (rule.line, action.and_then(&mut index))).collect()
     }
 
     fn wrap(&self, when: When) -> When {

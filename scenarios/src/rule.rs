@@ -5,7 +5,7 @@
 
 use serde::Deserialize;
 use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
-use sim::{Action, Target, When};
+use sim::{Action, Target, Time, When};
 use toml::{Table, Value};
 
 use crate::draw::Draw;
@@ -19,6 +19,9 @@ pub struct Rule {
     /// The percentage of runs in which it is carried out.
     #[serde(default = "always")]
     chance: u64,
+    /// Its line in the file.
+    #[serde(skip)]
+    pub(crate) line: usize,
 }
 
 fn always() -> u64 {
@@ -34,7 +37,7 @@ impl Rule {
         if self.chance > 100 {
             return Err(format!("chance is {}; it must be between 0 and 100", self.chance));
         }
-        let rule = Rule { when: plain(self.when)?, what: plain(self.what)?, ..self };
+        let rule = Rule { when: plain(self.when, "when")?, what: plain(self.what, "what")?, ..self };
         // Tries every choice, and every range at both ends.
         let choices = count_choices(&rule.when).max(count_choices(&rule.what)) as u64;
         for choice in (0..choices.max(1)).chain([u64::MAX]) {
@@ -55,6 +58,13 @@ impl Rule {
         Ok(rule)
     }
 
+    /// The earliest time at which the action of a checked rule can begin.
+    pub(crate) fn earliest(&self) -> Time {
+        let choices = count_choices(&self.when).max(1) as u64;
+        let actions = (0..choices).filter_map(|choice| self.action(&mut |choices| choice.min(choices - 1)).ok());
+        actions.map(|Action { when: When::At(at) | When::After { delay: at, .. }, .. }| at).min().unwrap_or(0)
+    }
+
     /// The action of the rule in one run, if it is carried out.
     pub(crate) fn draw(&self, draw: &mut Draw) -> Option<Action> {
         if !draw.chance(self.chance) {
@@ -73,17 +83,23 @@ impl Rule {
     }
 }
 
-/// Parses a time with a unit, such as `120ms`, `3s`, `50us`, `7ns`, to nanoseconds.
+/// Parses a time with a unit, such as `120ms`, `1.5 s`, `50us`, `7ns`, to whole nanoseconds.
 pub(crate) fn time(text: &str) -> Option<u64> {
-    let digits = text.find(|symbol: char| !symbol.is_ascii_digit())?;
-    let unit = match text[digits..].trim_start() {
+    let text = text.trim();
+    let (number, unit) = text.split_at(text.find(|symbol: char| !symbol.is_ascii_digit() && !"._".contains(symbol))?);
+    let unit = match unit.trim_start() {
         "ns" => 1,
-        "us" => MICROSECOND,
+        "us" | "\u{b5}s" | "\u{3bc}s" => MICROSECOND,
         "ms" => MILLISECOND,
-        "s" => SECOND,
+        "s" | "sec" => SECOND,
+        "m" | "min" => 60 * SECOND,
         _ => return None,
     };
-    text[..digits].parse::<u64>().ok()?.checked_mul(unit).filter(|time| i64::try_from(*time).is_ok())
+    let number = number.replace('_', "");
+    let (whole, fraction) = number.split_once('.').unwrap_or((&number, ""));
+    let scaled = format!("{whole}{fraction}").parse::<u128>().ok()?.checked_mul(unit.into())?;
+    let scale = 10_u128.checked_pow(fraction.len() as u32)?;
+    i64::try_from(scaled / scale).ok().filter(|_| scaled.is_multiple_of(scale)).map(|time| time as u64)
 }
 
 /// The keys of an action whose values are times.
@@ -99,22 +115,31 @@ fn has_number(value: &Value) -> bool {
     }
 }
 
-/// Replaces all times by numbers, and checks the ranges and choices.
-fn plain(value: Value) -> Result<Value, String> {
+/// Replaces all times by numbers, and checks the ranges and choices. `key` is the field that has the value.
+fn plain(value: Value, key: &str) -> Result<Value, String> {
     Ok(match value {
-        Value::String(text) => match time(&text) {
-            Some(time) => Value::Integer(time as i64),
-            None => Value::String(text),
+        Value::String(text) => match (time(&text), key) {
+            (Some(time), key) if TIMES.contains(&key) => Value::Integer(time as i64),
+            (Some(_), key) => return Err(format!("`{key}` is \"{text}\"; it is no time, so a number is needed")),
+            (None, key) if TIMES.contains(&key) => {
+                return Err(format!("`{key}` is {text:?}; a time such as 300ms is needed"));
+            }
+            (None, _) => Value::String(text),
         },
-        Value::Array(values) => Value::Array(values.into_iter().map(plain).collect::<Result<_, _>>()?),
+        Value::Array(values) => {
+            Value::Array(values.into_iter().map(|value| plain(value, key)).collect::<Result<_, _>>()?)
+        }
         Value::Table(table) => {
             if let Some((key, value)) =
                 table.iter().find(|(key, value)| TIMES.contains(&key.as_str()) && has_number(value))
             {
                 return Err(format!("{key} is {value}; a time needs a unit, such as 300ms"));
             }
-            let table: Table =
-                table.into_iter().map(|(key, value)| Ok((key, plain(value)?))).collect::<Result<_, String>>()?;
+            let field = |(name, value): (String, Value)| {
+                let value = plain(value, if ["between", "pick"].contains(&&*name) { key } else { &name })?;
+                Ok((name, value))
+            };
+            let table: Table = table.into_iter().map(field).collect::<Result<_, String>>()?;
             if let Some(range) = only(&table, "between") {
                 let ends: Vec<i64> = range.as_array().into_iter().flatten().filter_map(Value::as_integer).collect();
                 if !matches!(ends[..], [min, max] if 0 <= min && min <= max)
@@ -184,7 +209,14 @@ mod tests {
     fn times_have_units() {
         assert_eq!(time("120ms"), Some(120 * MILLISECOND));
         assert_eq!((time("3 s"), time("7ns"), time("5us")), (Some(3 * SECOND), Some(7), Some(5 * MICROSECOND)));
-        for wrong in ["", "ms", "1.5s", "12", "-3ms", "5 minutes", "99999999999999999999s", "9999999999999s"] {
+        for (text, micros) in
+            [("1.5s", 1_500_000), ("424.842 ms", 424_842), ("5 \u{b5}s", 5), ("2min", 120_000_000), ("1_000us", 1_000)]
+        {
+            assert_eq!(time(text), Some(micros * MICROSECOND), "{text}");
+        }
+        for wrong in
+            ["", "ms", ".s", "1.5ns", "1.2.3s", "12", "-3ms", "5 minutes", "99999999999999999999s", "9999999999999s"]
+        {
             assert_eq!(time(wrong), None, "{wrong}");
         }
     }
@@ -224,6 +256,7 @@ mod tests {
             "{ PowerLoss = { down = \"soon\" } }",
             "{ PowerLoss = { down = { pick = [] } } }",
             "{ PowerLoss = {} }",
+            "{ Loss = { duration = \"1ms\", per_mille = \"5ns\" } }",
             "{ Explode = {} }",
             "{ PowerLoss = { down = 1 } }",
             "{ PowerLoss = { down = { between = [\"1ms\", 7] } } }",

@@ -36,7 +36,7 @@ fn optional(scenario: &str) -> &'static [Part] {
 fn needs_damage(case: &Case) -> bool {
     case.marks.iter().any(|mark| match mark {
         Mark::FoundDamage => true,
-        Mark::Injected(fault, _) => fault.damages(),
+        Mark::Injected(fault, _) => fault.damages() && *fault != Fault::Wipe,
         _ => false,
     })
 }
@@ -69,10 +69,14 @@ impl Scenario {
         let cluster = &case.config.cluster;
         let lacking = Part::ALL.into_iter().filter(|part| part.is_in(cluster)).find_map(S::lacks);
         let damage = || needs_damage(&case) && S::zones(cluster).is_empty();
+        let wipe = || {
+            case.marks.iter().any(|mark| matches!(mark, Mark::Injected(Fault::Wipe, _))) && S::wipes_max(cluster) == 0
+        };
         let reads = cluster.reads_past_log > 0 && !S::READS_PAST_LOG;
         lacking
             .or_else(|| reads.then_some("its reads have no entry in the log, as those of the system have"))
             .or_else(|| S::not_applicable(&case))
+            .or_else(|| wipe().then_some("none of its replicas may get an empty disk"))
             .or_else(|| damage().then_some("no part of its disk may be damaged"))
     }
 

@@ -72,6 +72,8 @@ fn a_run_is_exported_in_the_formats_of_other_tools() {
         assert_eq!(replicas, Some(3), "{variable}");
     }
 
+    assert!(last["op"]["#map"][2][0]["#bigint"] == "2" && last["op"]["#map"][2][1]["#bigint"].is_string());
+
     let operations = parsed("porcupine").as_array().expect("a list").clone();
     assert!(operations.iter().all(|it| it["Call"].as_u64() < it["Return"].as_u64()));
     assert!(operations.iter().any(|it| !it["Output"].is_null()), "one request was answered");
@@ -82,7 +84,8 @@ fn a_run_is_exported_in_the_formats_of_other_tools() {
     }
 
     let log = export("shiviz");
-    let lines: Vec<&str> = log.lines().collect();
+    let lines: Vec<&str> =
+        log.strip_prefix("(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n").expect("a header").lines().collect();
     let mut own = [0; 3];
     for event in lines.chunks(2) {
         let (replica, clock) = event[1].split_once(' ').expect("a replica and its clock");

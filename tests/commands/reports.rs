@@ -104,7 +104,7 @@ fn the_summary_of_a_step_grows() {
     let replay = format!("```console\nvopr run --scenario {scenario} --seed ");
     assert!(text.contains(&replay) && text.contains(&format!("--bug {bug}\n```")), "{text}");
     let results = check_sarif(&read(here.path(), "report.sarif"));
-    assert!(!results.is_empty() && results[0]["locations"][0]["physicalLocation"].is_null());
+    assert!(!results.is_empty() && results[0]["locations"][0]["physicalLocation"]["region"]["startLine"] == 1);
 }
 
 #[test]

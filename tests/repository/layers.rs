@@ -20,7 +20,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
     ("vopr-hermetic", &[]),
     ("vopr-vsr", &["vopr-sim"]),
     ("vopr-primary-backup", &["vopr-properties", "vopr-sim"]),
-    ("vopr-kimberlite", &["vopr-hermetic", "vopr-sim", "vopr-vsr"]),
+    ("vopr-kimberlite", &["vopr-hermetic", "vopr-properties", "vopr-sim", "vopr-vsr"]),
     ("vopr-host", &["vopr-sim"]),
     ("vopr-c-host", &["vopr-host", "vopr-sim"]),
     ("vopr-raft", &["vopr-host", "vopr-properties", "vopr-sim"]),
@@ -79,11 +79,8 @@ fn crates_depend_only_on_allowed_crates() {
 
 /// The allowed cycles of files within one folder: `impl` blocks of one type, and a trait with the type that its methods
 /// receive.
-const FILE_CIRCLES: &[(&str, &[&str])] = &[
-    ("sim/src/world", &["core", "system"]),
-    ("systems/kimberlite/src", &["observe", "replica"]),
-    ("systems/raft/src", &["adapter", "membership"]),
-];
+const FILE_CIRCLES: &[(&str, &[&str])] =
+    &[("sim/src/world", &["core", "system"]), ("systems/raft/src", &["adapter", "membership"])];
 
 #[test]
 fn no_two_folders_import_each_other() {

@@ -16,6 +16,9 @@ use serde_json::Value;
 
 use crate::{defaults, spellings};
 
+pub(crate) mod known;
+pub(crate) mod limits;
+
 /// The heading of these options in the help of a command.
 const EVERYWHERE: &str = "Options of every command";
 

@@ -2,7 +2,7 @@
 //! finding.
 
 use std::fs::{File, OpenOptions};
-use std::io::{self, ErrorKind, Read, Write};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
@@ -15,17 +15,30 @@ const TEXT_BYTES_MAX: u64 = 1 << 20;
 
 /// Reads a TOML file that a user has written. `what` it is goes into errors.
 pub fn read_toml(path: &Path, what: &str) -> Result<String, Error> {
-    let mut text = String::new();
-    let read = File::open(path).and_then(|file| file.take(TEXT_BYTES_MAX + 1).read_to_string(&mut text));
-    match read {
-        Err(error) if error.kind() == ErrorKind::InvalidData => {
-            Err(Error::usage(format!("{} is no text; {what} is TOML", path.display())))
-        }
-        Err(error) => Err(Error::io("read", path, &error, "check the path")),
-        Ok(_) if text.len() as u64 > TEXT_BYTES_MAX => {
-            Err(Error::usage(format!("{} is larger than {TEXT_BYTES_MAX} bytes", path.display())))
-        }
-        Ok(_) => Ok(text),
+    let mut bytes = Vec::new();
+    let read = File::open(path).and_then(|file| file.take(TEXT_BYTES_MAX + 1).read_to_end(&mut bytes));
+    read.map_err(|error| Error::io("read", path, &error, "check the path"))?;
+    if bytes.len() as u64 > TEXT_BYTES_MAX {
+        return Err(Error::usage(format!("{} is larger than {TEXT_BYTES_MAX} bytes", path.display())));
+    }
+    decode(&bytes).map_err(|line| {
+        Error::usage(format!("{} is no text in UTF-8 from line {line} on; {what} is TOML", path.display()))
+    })
+}
+
+/// A text in UTF-8, or in UTF-16 with its byte order mark, as the redirection of PowerShell writes it. Otherwise the first line
+/// that is neither.
+fn decode(bytes: &[u8]) -> Result<String, usize> {
+    let utf16 = |rest: &[u8], unit: fn([u8; 2]) -> u16| {
+        let (pairs, []) = rest.as_chunks() else { return Err(1) };
+        char::decode_utf16(pairs.iter().copied().map(unit)).collect::<Result<_, _>>().map_err(|_| 1)
+    };
+    match bytes {
+        [0xFF, 0xFE, rest @ ..] => utf16(rest, u16::from_le_bytes),
+        [0xFE, 0xFF, rest @ ..] => utf16(rest, u16::from_be_bytes),
+        _ => str::from_utf8(bytes)
+            .map(str::to_string)
+            .map_err(|error| bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count()),
     }
 }
 
@@ -33,7 +46,7 @@ pub fn read_toml(path: &Path, what: &str) -> Result<String, Error> {
 /// on. Several processes may do so concurrently. The file is synced to the disk before this function returns.
 pub fn write_new(directory: &Path, stem: &str, extension: &str, bytes: &[u8]) -> io::Result<PathBuf> {
     std::fs::create_dir_all(directory)?;
-    let mut file = write_temporary(directory, bytes)?;
+    let mut file = write_temporary(directory, |to| to.write_all(bytes))?;
     for number in 1_u32.. {
         let name = match number {
             1 => format!("{stem}.{extension}"),
@@ -54,23 +67,33 @@ pub fn write_new(directory: &Path, stem: &str, extension: &str, bytes: &[u8]) ->
 
 /// Writes the file that the user named. An existing file is replaced as a whole.
 pub fn write_named(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    stream_named(path, |to| to.write_all(bytes))
+}
+
+/// The same for content that is written piece by piece.
+pub fn stream_named(path: &Path, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
     // A pipe or a device is written to and not replaced.
     if path.metadata().is_ok_and(|metadata| !metadata.is_file()) {
-        return File::options().write(true).open(path)?.write_all(bytes);
+        return buffered(File::options().write(true).open(path)?, content);
     }
     let directory = match path.parent() {
         Some(parent) if !parent.as_os_str().is_empty() => parent,
         _ => Path::new("."),
     };
-    write_temporary(directory, bytes)?.persist(path).map_err(|error| error.error)?;
+    write_temporary(directory, content)?.persist(path).map_err(|error| error.error)?;
     sync_directory(directory);
     Ok(())
+}
+
+fn buffered(file: impl Write, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+    let mut to = io::BufWriter::new(file);
+    content(&mut to).and_then(|()| to.flush())
 }
 
 /// Writes a file of exactly this name. An existing file is left unchanged. Returns whether the file was written.
 pub fn write_absent(path: &Path, bytes: &[u8]) -> io::Result<bool> {
     let directory = path.parent().unwrap_or(Path::new("."));
-    match write_temporary(directory, bytes)?.persist_noclobber(path) {
+    match write_temporary(directory, |to| to.write_all(bytes))?.persist_noclobber(path) {
         Ok(_) => {
             sync_directory(directory);
             Ok(true)
@@ -145,7 +168,10 @@ pub fn try_to_write(folder: &Path) -> io::Result<()> {
     tempfile::tempfile_in(folder)?.write_all(&[0])
 }
 
-fn write_temporary(directory: &Path, bytes: &[u8]) -> io::Result<NamedTempFile> {
+fn write_temporary(
+    directory: &Path,
+    content: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+) -> io::Result<NamedTempFile> {
     let mut builder = temporary();
     #[cfg(unix)]
     {
@@ -158,7 +184,7 @@ fn write_temporary(directory: &Path, bytes: &[u8]) -> io::Result<NamedTempFile> 
         let message = error.to_string();
         io::Error::new(error.kind(), message.split(" at path ").next().unwrap_or_default())
     })?;
-    write_synced(file.as_file_mut(), bytes)?;
+    write_synced(file.as_file_mut(), content)?;
     Ok(file)
 }
 
@@ -173,9 +199,8 @@ impl Durable for File {
     }
 }
 
-fn write_synced(file: &mut impl Durable, bytes: &[u8]) -> io::Result<()> {
-    file.write_all(bytes)?;
-    file.flush()?;
+fn write_synced(file: &mut impl Durable, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+    buffered(&mut *file, content)?;
     file.make_durable()
 }
 
@@ -213,7 +238,7 @@ mod tests {
     #[test]
     fn a_full_disk_is_an_error_at_the_write_or_at_the_sync() {
         for room in [0, 2, 3, 100] {
-            let error = write_synced(&mut SmallDisk(room), b"abc").unwrap_err();
+            let error = write_synced(&mut SmallDisk(room), |to| to.write_all(b"abc")).unwrap_err();
             assert_eq!(error.kind(), io::ErrorKind::StorageFull, "with room for {room} bytes");
         }
     }

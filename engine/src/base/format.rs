@@ -10,7 +10,7 @@ use sim::{Action, Observation, Operation, OperationKind, ReplicaId, ReplicaSet, 
 
 use crate::base::terminal::count;
 
-pub use crate::base::text::{command, path, path_argument, printable, program, quoted, replay};
+pub use crate::base::text::{about, command, path, path_argument, printable, program, quoted, replay};
 pub use sim::base::words::{entry, replicas, spaced, time};
 
 /// Formats a point in virtual time. It is always in milliseconds, so that points can be compared and distinguished at
@@ -43,6 +43,11 @@ pub fn setting(setting: &Setting) -> String {
 /// The options that switch planted bugs on, each preceded by a space.
 pub fn bug_options(bugs: &[String]) -> String {
     bugs.iter().flat_map(|bug| [" --bug ", bug]).collect()
+}
+
+/// The options that ignore these violations, each with a space before it.
+pub fn ignore_options(entries: &[String]) -> String {
+    entries.iter().flat_map(|entry| [" --ignore ".to_string(), quoted(entry)]).collect()
 }
 
 /// Formats an action: when, and what.

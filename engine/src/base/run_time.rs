@@ -47,6 +47,11 @@ impl RunTime {
     }
 }
 
+/// The processor time that this process has used.
+pub fn used() -> Duration {
+    cpu_time::ProcessTime::now().as_duration()
+}
+
 /// The processor time of a process, and how many of its threads run or wait for a processor or a disk.
 fn look(process: u32) -> Option<(Duration, u32)> {
     let folder = Path::new("/proc").join(process.to_string());

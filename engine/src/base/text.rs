@@ -44,7 +44,12 @@ pub fn command(arguments: &str) -> String {
 
 /// The command that runs a failure file again.
 pub fn replay(file: &Path) -> String {
-    format!("{} repro {}", program(), path_argument(file))
+    about("repro", file)
+}
+
+/// A command of this program about a file, to be pasted into a shell.
+pub fn about(command: &str, file: &Path) -> String {
+    format!("{} {command} {}", program(), path_argument(file))
 }
 
 /// A path for people.

@@ -3,7 +3,7 @@
 //!
 //! Several campaigns may write at the same time, so each has a name, which is in all of its lines.
 //!
-//! What is read is untrusted: the length of the file and of a line are bounded, and a line that is not understood is left out.
+//! What is read is untrusted: the length of a line is bounded, and a line that is not understood is left out.
 
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
@@ -20,8 +20,6 @@ use crate::campaigns::reached::Reached;
 
 /// The name of the file.
 pub const NAME: &str = "campaign.jsonl";
-/// Of a longer file, only the last part is read.
-const FILE_BYTES_MAX: u64 = 64 << 20;
 /// A longer line is none of ours.
 const LINE_BYTES_MAX: u64 = 1 << 16;
 /// A campaign's name has no more letters.
@@ -186,12 +184,9 @@ pub fn read(directory: &Path) -> io::Result<impl Iterator<Item = Line>> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => None,
         other => Some(other?),
     };
-    let mut reader = None;
-    if let Some(mut file) = file {
-        // From the middle of a line, which then is not understood.
-        file.seek(SeekFrom::Start(file.metadata()?.len().saturating_sub(FILE_BYTES_MAX)))?;
-        reader = Some(BufReader::new(file.take(FILE_BYTES_MAX)));
-    }
+    // What is appended from now on is left out, so that reading ends.
+    let mut reader =
+        file.map(|file| file.metadata().map(|metadata| BufReader::new(file.take(metadata.len())))).transpose()?;
     let mut bytes = Vec::new();
     let parts = std::iter::from_fn(move || {
         bytes.clear();

@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 use sim::invariants::process::no_panic;
 use sim::{Outcome, Verdict};
 
+use crate::cases::revision;
+
 /// The identity of a violation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Cause {
@@ -22,7 +24,7 @@ impl Cause {
     /// The cause of a violation of this rule at this step.
     pub fn new(invariant: &str, rule: &str, step: Option<String>) -> Self {
         let rule = if invariant == no_panic::NAME { no_panic::stable(rule) } else { rule.to_string() };
-        Cause { invariant: invariant.to_string(), rule, step }
+        Cause { invariant: revision::invariant_of(invariant, &rule).to_string(), rule, step }
     }
 
     /// The cause of the violation at which a run ended, if it did.

@@ -15,6 +15,7 @@ use sim::{Case, Outcome, Verdict};
 use crate::base::files;
 use crate::cases::cause::Cause;
 use crate::cases::limits;
+use crate::cases::revision::REVISION;
 use crate::cases::violation::Violation;
 
 /// The first bytes of every file.
@@ -55,11 +56,15 @@ pub struct Kmb {
     /// The [step](Cause::step) that broke the invariant. The file has it among its notes.
     #[serde(skip)]
     pub step: Option<String>,
+    /// The [revision](REVISION) of the simulator that ran it, likewise; earlier releases do not say.
+    #[serde(skip)]
+    pub revision: Option<u32>,
 }
 
 /// The end of a file of version 4: texts by name. A further name needs no new version.
 type Notes = BTreeMap<String, String>;
 const STEP: &str = "step";
+const REVISION_NOTE: &str = "revision";
 
 /// Where a case came from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -166,6 +171,7 @@ impl Kmb {
             expected: violation.map(Violation::from),
             digest: outcome.map(|outcome| outcome.digest),
             step: outcome.and_then(|outcome| Cause::of(outcome)?.step),
+            revision: Some(REVISION),
         }
     }
 
@@ -189,7 +195,8 @@ impl Kmb {
     pub fn encode(&self) -> Result<Vec<u8>, KmbError> {
         let malformed = |error: bincode::error::EncodeError| KmbError::Malformed(error.to_string());
         let mut body = bincode::serde::encode_to_vec(self, CODEC).map_err(malformed)?;
-        let notes: Notes = self.step.iter().map(|step| (STEP.to_string(), step.clone())).collect();
+        let notes = [(STEP, self.step.clone()), (REVISION_NOTE, self.revision.map(|number| number.to_string()))];
+        let notes: Notes = notes.into_iter().filter_map(|(name, text)| Some((name.to_string(), text?))).collect();
         let mut version = VERSION_WITHOUT_IGNORED;
         if !self.case.ignored.is_empty() || !notes.is_empty() {
             body.extend(bincode::serde::encode_to_vec(&self.case.ignored, CODEC).map_err(malformed)?);
@@ -262,6 +269,7 @@ impl Kmb {
             let (mut notes, length): (Notes, usize) =
                 bincode::serde::decode_from_slice(rest, CODEC).map_err(malformed)?;
             kmb.step = notes.remove(STEP);
+            kmb.revision = notes.get(REVISION_NOTE).and_then(|text| text.parse().ok());
             rest = &rest[length..];
         }
         if !rest.is_empty() {
@@ -273,7 +281,7 @@ impl Kmb {
     /// The case as it stands in the body that this was read from: an older file names fewer settings than would be written
     /// now, and its hash is over what it has. `None` if the rest does not stand there as it would be written.
     fn case_bytes<'a>(&self, body: &'a [u8]) -> Option<&'a [u8]> {
-        let Kmb { vopr_version, system_version, case: _, origin, expected, digest, step: _ } = self;
+        let Kmb { vopr_version, system_version, case: _, origin, expected, digest, step: _, revision: _ } = self;
         let before = bincode::serde::encode_to_vec((vopr_version, system_version), CODEC).ok()?;
         let after = bincode::serde::encode_to_vec((origin, expected, digest), CODEC).ok()?;
         body.strip_prefix(before.as_slice())?.strip_suffix(after.as_slice())
@@ -287,7 +295,7 @@ impl Kmb {
     /// Whether all names and numbers are in bounds.
     fn check(&self) -> Result<(), KmbError> {
         let check = || {
-            limits::check(&self.case)?;
+            limits::check_stored(&self.case)?;
             limits::check_name("vopr version", &self.vopr_version)?;
             limits::check_name("system version", &self.system_version)?;
             match &self.origin {

@@ -3,6 +3,7 @@
 //! A known cause changes no run, so neither a case nor a `.kmb` file says anything about it. That distinguishes it from an
 //! [ignored](crate::cases::ignored) violation, after which the run goes on.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
@@ -14,7 +15,6 @@ use toml::value::{Date, Datetime};
 
 use crate::base::error::{Error, suggestion};
 use crate::base::{files, format, text};
-use crate::campaigns::counts::Counts;
 use crate::cases::cause::Cause;
 use crate::cases::ignored::{self, line_of, today};
 use crate::cases::kmb::Kmb;
@@ -146,7 +146,7 @@ impl Known {
     }
 
     /// Each entry with its number of runs in `counts`.
-    pub fn counted<'a>(&'a self, counts: &'a Counts) -> impl Iterator<Item = (&'a Entry, u64)> {
+    pub fn counted<'a>(&'a self, counts: &'a BTreeMap<String, u64>) -> impl Iterator<Item = (&'a Entry, u64)> {
         self.entries.iter().map(|entry| (entry, counts.get(&entry.to_string()).copied().unwrap_or(0)))
     }
 }

@@ -23,7 +23,16 @@ pub const IGNORED_MAX: usize = 2_000;
 /// # Errors
 /// One line that says what is wrong.
 pub fn check(case: &Case) -> Result<(), String> {
-    case.check()?;
+    case.config.check()?;
+    check_stored(case)
+}
+
+/// The same for a case from a file, whose configuration an earlier release may have accepted: only its bounds count.
+///
+/// # Errors
+/// One line that says what is wrong.
+pub fn check_stored(case: &Case) -> Result<(), String> {
+    case.check_bounds()?;
     check_name("system", &case.system)?;
     check_name("scenario", &case.scenario)?;
     if case.bugs.len() > BugSet::MAX {

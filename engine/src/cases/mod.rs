@@ -11,6 +11,7 @@ pub mod judge;
 pub mod kmb;
 pub mod known;
 pub mod limits;
+pub mod revision;
 pub mod seeds;
 pub mod subprocess;
 pub mod systems;

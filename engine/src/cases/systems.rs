@@ -11,8 +11,8 @@ use sim::protocol::property::{Met, declared};
 use sim::{Branch, Bug, Case, Observation, Outcome, OwnInvariant, Property, Runner, Seen, System};
 
 use crate::base::error::{Error, suggestion};
-use crate::base::{format, printed};
-use crate::cases::limits;
+use crate::base::{format, printed, project};
+use crate::cases::{limits, revision};
 
 /// A system under test that is built in.
 pub struct SystemEntry {
@@ -179,7 +179,8 @@ pub fn default_system() -> &'static SystemEntry {
 
 /// The option that names a system other than the default, with a space before it.
 pub fn system_option(name: &str) -> String {
-    if name == default_system().name { String::new() } else { format!(" --system {}", format::printable(name)) }
+    let is_implied = name == default_system().name && project::named_system().is_none_or(|named| named == name);
+    if is_implied { String::new() } else { format!(" --system {}", format::printable(name)) }
 }
 
 /// Systems that are built in elsewhere.
@@ -233,10 +234,10 @@ impl Engine {
     /// An engine for the system that `case` is about, if the case can be run: everything in it is known and in bounds.
     pub fn for_case(case: &Case) -> Result<Self, Error> {
         let system = SystemEntry::find(&case.system)?;
-        for bug in &case.bugs {
+        for bug in case.bugs.iter().filter(|bug| revision::withdrawn(system.name, bug).is_none()) {
             system.find_bug(bug)?;
         }
-        limits::check(case).map_err(Error::Usage)?;
+        limits::check_stored(case).map_err(Error::Usage)?;
         Ok(Engine::new(system))
     }
 

@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 use sim::invariants::process::no_panic;
 use sim::{ReplicaSet, Time};
 
+use crate::cases::revision;
+
 /// A broken invariant. The order of the fields is that of the `.kmb` file and of all JSON.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Violation {
@@ -45,7 +47,7 @@ impl Violation {
 
     /// Whether `violation` breaks the same rule of the same invariant.
     pub fn matches(&self, violation: &sim::Violation) -> bool {
-        if self.invariant != violation.invariant {
+        if revision::invariant_of(&self.invariant, &self.rule) != violation.invariant {
             return false;
         }
         if self.invariant != no_panic::NAME {

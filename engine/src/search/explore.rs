@@ -21,7 +21,11 @@ use crate::cases::seeds;
 use crate::cases::subprocess::Limits;
 use crate::cases::systems::{Engine, SystemEntry};
 use crate::search::fuzzing::last_input::LastInput;
+use crate::search::idle;
 use crate::search::summary::Tally;
+
+/// A setting of a scenario file is named if it changes none of so many runs.
+const SETTINGS_RUNS: u64 = 10;
 
 /// What to explore, and how.
 #[derive(Clone)]
@@ -113,8 +117,17 @@ impl Exploration {
         if let Some(error) = failed.into_inner().unwrap_or_default() {
             return Err(error);
         }
-        let tally = tally.into_inner().map_err(|_| Error::Internal("a worker panicked".to_string()))?;
-        Ok(Explored { tally, elapsed: started.elapsed() })
+        let mut tally = tally.into_inner().map_err(|_| Error::Internal("a worker panicked".to_string()))?;
+        let elapsed = started.elapsed();
+        // After a failure nobody is misled by a pass.
+        if scenario.file.is_some() && tally.passed > 0 && tally.violated == 0 && !stop.load(Ordering::Relaxed) {
+            let seeds = (0..self.iterations.min(SETTINGS_RUNS))
+                .map(|number| seeds::of_iteration(self.seed, scenario.name, number));
+            let cases: Vec<_> = seeds.map(|seed| self.case(scenario, seed)).collect();
+            tally.ignored_settings =
+                idle::ignored_settings(scenario, &cases, &mut Engine::without_coverage(self.system));
+        }
+        Ok(Explored { tally, elapsed })
     }
 
     fn work(&self, scenario: &Scenario, stop: &AtomicBool, next: &AtomicU64, note: &Path) -> Result<Tally, Error> {
@@ -146,6 +159,7 @@ impl Exploration {
     fn run_one(&self, engine: &mut Engine, scenario: &Scenario, iteration: u64, seed: u64, tally: &mut Tally) {
         let case = self.case(scenario, seed);
         let outcome = engine.run(&case, false);
+        tally.fates.add(scenario, &case, engine);
         counts::add_properties(&mut tally.properties, engine.properties());
         if self.coverage {
             for slot in engine.reached() {

@@ -9,6 +9,7 @@ pub mod explore_process;
 pub mod formats;
 pub mod fuzz_entry;
 pub mod fuzzing;
+pub mod idle;
 pub mod matrix;
 pub mod mutator;
 pub mod packed;

@@ -12,6 +12,7 @@ use crate::campaigns::counts::{self, Counts};
 use crate::cases::cause::Cause;
 use crate::cases::known::Known;
 use crate::cases::violation::Violation;
+use crate::search::idle::Fates;
 
 /// The number of failures kept for each cause. A broken build may fail a thousand times in the same way.
 const FAILURES_KEPT: usize = 3;
@@ -114,6 +115,10 @@ pub struct Tally {
     pub slots: Slots,
     /// The runs that differed when they were repeated: the seed, and where the traces part.
     pub unstable: Vec<(u64, String)>,
+    /// What became of the actions of a scenario file.
+    pub fates: Fates,
+    /// The settings of a scenario file that changed none of its first runs.
+    pub ignored_settings: Vec<String>,
     /// The first few failures of each cause.
     failures: BTreeMap<Cause, Vec<Failure>>,
 }
@@ -186,6 +191,7 @@ impl Tally {
         self.service.merge(&other.service);
         self.digest = self.digest.wrapping_add(other.digest);
         self.slots.merge(&other.slots);
+        self.fates.merge(other.fates);
         self.unstable.extend(other.unstable);
         self.unstable.sort_unstable();
         for (mark, count) in other.missing {

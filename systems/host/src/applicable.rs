@@ -54,7 +54,7 @@ pub fn not_applicable(offers: Offers, case: &Case) -> Option<&'static str> {
         Mark::FoundDamage | Mark::Misread | Mark::HoleFilled | Mark::RejectedBecause(RejectReason::BadHash) => {
             Some("it damages disks, and the library leaves finding that to its user")
         }
-        Mark::Injected(fault, _) if fault.damages() => {
+        Mark::Injected(fault, _) if fault.damages() && *fault != Fault::Wipe => {
             Some("it damages disks, and the library leaves finding that to its user")
         }
         Mark::StateTransferStarted | Mark::StateInstalled | Mark::CommittedAfterTransfer | Mark::Checkpointed(_)

@@ -1,4 +1,4 @@
-//! `vopr known add`: writes the causes of failure files into a list of known causes. Also the option `--known`.
+//! `vopr known add`: writes the causes of failure files into a list of known causes.
 
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
+use crate::arguments::known::KnownArguments;
+use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed};
-use crate::commands::failure::guard::LimitArguments;
 use crate::commands::failure::{kmb_files, read_kmb};
 use engine::base::error::Error;
 use engine::base::{exit, files, format, terminal};
@@ -15,26 +16,6 @@ use engine::cases::cause::Cause;
 use engine::cases::judge::{Ended, Judge};
 use engine::cases::known::{self, Day, Entry, Known};
 use engine::cases::systems::SystemEntry;
-
-/// The known causes at which a run ends without being a failure.
-#[derive(Args)]
-pub(crate) struct KnownArguments {
-    /// A TOML file of known causes: a run ends at one, and is no failure (repeatable); docs/known.md
-    #[arg(long, env = "VOPR_KNOWN", value_name = "FILE", value_parser = clap::builder::OsStringValueParser::new())]
-    known: Vec<std::ffi::OsString>,
-}
-
-impl KnownArguments {
-    /// The files. An empty name stands for none, so that a command can do without the one of `vopr.toml`.
-    fn files(&self) -> Vec<PathBuf> {
-        self.known.iter().filter(|name| !name.is_empty()).map(PathBuf::from).collect()
-    }
-
-    /// All of them. A mistake or an expired entry is an error.
-    pub fn resolve(&self, system: &SystemEntry) -> Result<Known, Error> {
-        Known::read_all(system, &self.files())
-    }
-}
 
 /// What `vopr known` does.
 #[derive(Subcommand)]

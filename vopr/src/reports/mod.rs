@@ -133,7 +133,8 @@ impl ReportArguments {
             let text = report.text(results)?;
             files::write_named(path, text.as_bytes()).map_err(|error| cannot_write(path, &error, report))
         };
-        self.files().map(write).collect()
+        let copied = self.sarif_output.iter().map(|_| sarif::copy_files(results));
+        copied.chain(self.files().map(write)).collect()
     }
 }
 

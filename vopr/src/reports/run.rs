@@ -133,6 +133,14 @@ fn remarks(exploration: &Exploration, scenario: &Scenario, report: &ScenarioRepo
     if let Some(difference) = &report.first_difference {
         let _ = writeln!(text, "    {}", format::printable(difference));
     }
+    let file = scenario.file.as_ref().map_or(String::new(), |file| format::path(&file.path));
+    for (line, why) in &report.actions_never_done {
+        let _ = writeln!(text, "{file}:{line}: {}: {why}", styled(DOUBTFUL, "this action took place in no run"));
+    }
+    for setting in &report.settings_without_effect {
+        let (words, system) = (styled(DOUBTFUL, "changed none of the first runs"), exploration.system.name);
+        let _ = writeln!(text, "{file}: {setting} {words}; {system} may ignore it");
+    }
     if report.verdict.proves_nothing() {
         let why = if report.committed == 0 {
             "no request was committed".to_string()
@@ -163,8 +171,7 @@ fn command(exploration: &Exploration, scenario: &Scenario, seed: &str) -> String
         Some(file) => format!("--scenario-file {}", format::path_argument(&file.path)),
         None => format!("--scenario {}", scenario.name),
     };
-    let ignored: String =
-        exploration.ignored.iter().flat_map(|it| [" --ignore ".to_string(), format::quoted(it)]).collect();
+    let ignored = format::ignore_options(&exploration.ignored);
     let classes = |classes: &Vec<FaultClass>| {
         let names = classes.iter().filter_map(|class| Some(class.to_possible_value()?.get_name().to_string()));
         format!(" --faults {}", names.collect::<Vec<_>>().join(","))

@@ -1,15 +1,16 @@
 //! The report in SARIF 2.1.0 (Static Analysis Results Interchange Format, an OASIS standard): a rule for each invariant, a
-//! result for each finding. What it points to is the failure file, by a path that is relative where that of the output
-//! directory was; code scanning takes that for a path in the repository.
+//! result for each finding. What it points to is a copy of the failure file that is named after its cause, since code scanning
+//! matches the results of two runs by path and fingerprint. The path is relative where that of the output directory was.
 
 use std::fmt::Write;
+use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 use sim::invariants::NAMES;
 
 use crate::reports::results::{Ending, Found, Part, Results};
 use engine::base::error::Error;
-use engine::base::{exit, format};
+use engine::base::{exit, files, format};
 use sim::invariants::sentence;
 
 const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
@@ -66,10 +67,9 @@ fn result(part: &Part, found: &Found) -> Value {
         format::printable(&violation.seen),
         found.replay
     );
-    let mut location = json!({ "logicalLocations": [{ "name": found.scenario, "kind": "scenario" }] });
-    if let Some(file) = &found.file {
-        location["physicalLocation"] = json!({ "artifactLocation": { "uri": uri(&file.display().to_string()) } });
-    }
+    let id = found.cause.id();
+    let mut location = physical(&stable_path(found).display().to_string());
+    location["logicalLocations"] = json!([{ "name": found.scenario, "kind": "scenario" }]);
     let cause = format!("{}\n{}\n{}", violation.invariant, violation.rule, found.shape);
     let mut value = json!({
         "ruleId": violation.invariant,
@@ -78,7 +78,7 @@ fn result(part: &Part, found: &Found) -> Value {
         "message": { "text": text },
         "locations": [location],
         // Of two versions of a fingerprint, a reader takes the latest that both logs have.
-        "partialFingerprints": { "cause/v1": blake3::hash(cause.as_bytes()).to_hex()[..32], "cause/v2": found.cause.id() },
+        "partialFingerprints": { "cause/v1": blake3::hash(cause.as_bytes()).to_hex()[..32], "cause/v2": id, "primaryLocationLineHash": format!("{id}:1") },
         "properties": {
             "rule": violation.rule, "step": found.cause.step, "part": part.name, "replay": found.replay, "plan": found.plan,
             "actionsBefore": found.actions_before, "event": violation.event,
@@ -88,14 +88,38 @@ fn result(part: &Part, found: &Found) -> Value {
     if let Some(index) = NAMES.iter().position(|name| *name == violation.invariant) {
         value["ruleIndex"] = json!(index);
     }
-    if let Some(original) = &found.original {
-        let uri = uri(&original.display().to_string());
-        value["relatedLocations"] = json!([{
-            "physicalLocation": { "artifactLocation": { "uri": uri } },
-            "message": { "text": "what was found, before it was minimized" },
-        }]);
-    }
+    let files = [(&found.original, "what was found, before it was minimized"), (&found.file, "the failure file")];
+    let related = files.into_iter().filter_map(|(file, what)| {
+        let mut location = physical(&file.as_ref()?.display().to_string());
+        location["message"] = json!({ "text": what });
+        Some(location)
+    });
+    value["relatedLocations"] = related.collect();
     value
+}
+
+/// Where the failure file of a cause is copied to; without a file, where that would be by default.
+fn stable_path(found: &Found) -> PathBuf {
+    let directory = found.file.as_deref().and_then(Path::parent).unwrap_or(Path::new("failures"));
+    directory.join("causes").join(format!("{}.kmb", found.cause.id()))
+}
+
+/// Writes the files that the log points to.
+pub(super) fn copy_files(results: &Results) -> Result<(), Error> {
+    for found in results.parts.iter().flat_map(|part| &part.findings) {
+        let (Some(file), copy) = (&found.file, stable_path(found)) else { continue };
+        let copied = copy
+            .parent()
+            .map_or(Ok(()), std::fs::create_dir_all)
+            .and_then(|()| files::write_named(&copy, &std::fs::read(file)?));
+        copied.map_err(|error| Error::io("write", &copy, &error, "make room"))?;
+    }
+    Ok(())
+}
+
+/// The location of a whole file. Code scanning requires a line.
+fn physical(path: &str) -> Value {
+    json!({ "physicalLocation": { "artifactLocation": { "uri": uri(path) }, "region": { "startLine": 1 } } })
 }
 
 fn notification(part: &Part, (how, replay): &(String, Option<String>)) -> Value {

@@ -178,6 +178,12 @@ pub(crate) struct ScenarioReport {
     /// How many runs reached each property of the system.
     #[serde(skip_serializing_if = "Counts::is_empty")]
     pub properties: Counts,
+    /// The actions of its file that took place in no run: their lines, and why.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub actions_never_done: BTreeMap<usize, String>,
+    /// The settings of its file that changed none of the first runs.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub settings_without_effect: Vec<String>,
     /// How many events were simulated.
     pub events: u64,
     /// How many requests were committed.
@@ -248,6 +254,8 @@ impl ScenarioReport {
                 .collect(),
             known: tally.known,
             properties: tally.properties,
+            actions_never_done: tally.fates.never(),
+            settings_without_effect: tally.ignored_settings,
             events: tally.events,
             committed: tally.committed,
             requests_per_second: tally.service.rate(),

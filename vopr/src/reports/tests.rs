@@ -182,8 +182,13 @@ fn sarif_has_a_rule_for_each_invariant_and_a_result_for_each_finding() {
     let index = result["ruleIndex"].as_u64().unwrap() as usize;
     assert_eq!(rules[index]["id"], result["ruleId"]);
     assert_eq!((&result["level"], &result["kind"]), (&"error".into(), &"fail".into()));
+    let id = Kmb::read(&regression()).unwrap().cause().unwrap().id();
     let location = &result["locations"][0]["physicalLocation"]["artifactLocation"]["uri"];
-    assert!(location.as_str().is_some_and(|uri| uri.starts_with("file:///") && uri.ends_with("view-led-twice.kmb")));
+    assert!(
+        location.as_str().is_some_and(|uri| uri.starts_with("file:///") && uri.ends_with(&format!("/causes/{id}.kmb")))
+    );
+    assert_eq!(result["locations"][0]["physicalLocation"]["region"]["startLine"], 1);
+    assert_eq!(result["partialFingerprints"]["primaryLocationLineHash"], format!("{id}:1"));
     assert_eq!(result["relatedLocations"][0]["physicalLocation"]["artifactLocation"]["uri"], "found.kmb");
     let replay = result["properties"]["replay"].as_str().unwrap();
     assert!(replay.starts_with("vopr repro ") && result["message"]["text"].as_str().unwrap().contains(replay));

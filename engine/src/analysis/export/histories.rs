@@ -9,8 +9,6 @@ use sim::{Answer, ClientId, Observation, Operation, OperationKind, Seen, Time};
 /// A request with its answer.
 struct Asked {
     client: ClientId,
-    /// How many times the client had crashed before.
-    crashes: u64,
     operation: Operation,
     at: Time,
     answered: Option<(Time, Answer)>,
@@ -20,20 +18,17 @@ struct Asked {
 fn requests(recorded: &[Seen]) -> Vec<Asked> {
     let mut requests = Vec::new();
     let mut open = BTreeMap::new();
-    let mut crashes = BTreeMap::<ClientId, u64>::new();
     for Seen { at, what, .. } in recorded {
         match *what {
             Observation::Invoked { client, session, number, operation } => {
                 open.insert((client, session, number), requests.len());
-                let crashes = crashes.get(&client).copied().unwrap_or(0);
-                requests.push(Asked { client, crashes, operation, at: *at, answered: None });
+                requests.push(Asked { client, operation, at: *at, answered: None });
             }
             Observation::Answered { client, session, number, answer } => {
                 if let Some(index) = open.remove(&(client, session, number)) {
                     requests[index].answered = Some((*at, answer));
                 }
             }
-            Observation::ClientCrashed { client } => *crashes.entry(client).or_default() += 1,
             _ => {}
         }
     }
@@ -41,13 +36,14 @@ fn requests(recorded: &[Seen]) -> Vec<Asked> {
 }
 
 /// A Jepsen history in EDN, with one operation a line: transactions of one read or write of a register. Appends, reads of a
-/// stream and reads of the past are no operations on registers, and are left out. A process ends with a request that was never
-/// answered, as Jepsen has it.
+/// stream and reads of the past are no operations on registers, and are left out. A process has one request at a time, and ends with
+/// one that was never answered, as Jepsen has it.
 pub(super) fn elle(recorded: &[Seen]) -> String {
     let requests = requests(recorded);
-    let clients = requests.iter().map(|it| u64::from(it.client.0) + 1).max().unwrap_or(1);
+    // When the last request of each process was answered.
+    let mut processes: Vec<(ClientId, Option<Time>)> = Vec::new();
     let mut lines = Vec::new();
-    for Asked { client, crashes, operation, at, answered } in &requests {
+    for Asked { client, operation, at, answered } in &requests {
         let register = |key: u16| u64::from(operation.tenant) << 16 | u64::from(key);
         let (asked, told) = match operation.kind {
             OperationKind::Put { key, value } => {
@@ -64,7 +60,10 @@ pub(super) fn elle(recorded: &[Seen]) -> String {
             | OperationKind::Read { .. }
             | OperationKind::Own { .. } => continue,
         };
-        let process = u64::from(client.0) + crashes * clients;
+        let is_free = |(of, end): &(ClientId, Option<Time>)| of == client && end.is_some_and(|end| end <= *at);
+        let process = processes.iter().position(is_free).unwrap_or(processes.len());
+        processes.resize(processes.len().max(process + 1), (*client, None));
+        processes[process].1 = answered.map(|(at, _)| at);
         let line = |kind: &str, value: &str, at: Time| {
             (at, format!(":type {kind}, :process {process}, :time {at}, :f :txn, :value {value}}}"))
         };

@@ -4,8 +4,7 @@ mod histories;
 mod states;
 mod traces;
 
-use sim::Seen;
-use sim::observers::outcomes::Outcomes;
+use std::io::{self, Write};
 
 use crate::analysis::timeline::build;
 use crate::base::error::Error;
@@ -30,14 +29,23 @@ pub enum Tool {
 
 /// Runs the case of a failure file, and returns the run in the format of `tool`.
 pub fn export(kmb: &Kmb, tool: Tool) -> Result<String, Error> {
+    let mut bytes = Vec::new();
+    exporter(kmb, tool)?(&mut bytes).map_err(|error| Error::Internal(format!("no export: {error}")))?;
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
+}
+
+/// Runs the case of a failure file, and returns a function that writes the run in the format of `tool`.
+pub fn exporter(kmb: &Kmb, tool: Tool) -> Result<impl FnOnce(&mut dyn Write) -> io::Result<()>, Error> {
     let mut engine = Engine::for_case(&kmb.case)?;
     let outcome = engine.run(&kmb.case, true);
-    let (recorded, outcomes): (&[Seen], &Outcomes) = (engine.recorded(), engine.outcomes());
-    Ok(match tool {
-        Tool::Elle => histories::elle(recorded),
-        Tool::Porcupine => histories::porcupine(recorded),
-        Tool::Itf => states::itf(&kmb.case, recorded),
-        Tool::Shiviz => traces::shiviz(recorded, outcomes),
-        Tool::Perfetto => traces::perfetto(&build::timeline(kmb, &engine, &outcome)),
+    Ok(move |to: &mut dyn Write| {
+        let text = match tool {
+            Tool::Elle => histories::elle(engine.recorded()),
+            Tool::Porcupine => histories::porcupine(engine.recorded()),
+            Tool::Itf => return states::itf(&kmb.case, engine.recorded(), to),
+            Tool::Shiviz => traces::shiviz(engine.recorded(), engine.outcomes()),
+            Tool::Perfetto => traces::perfetto(&build::timeline(kmb, &engine, &outcome)),
+        };
+        to.write_all(text.as_bytes())
     })
 }

@@ -100,14 +100,17 @@ pub(super) fn perfetto(timeline: &Timeline) -> String {
     format!("{}\n", json!({ "displayTimeUnit": "ns", "traceEvents": all.events }))
 }
 
-/// Two lines for each event: its text, then the replica with its vector clock. This is what ShiViz reads by default.
+/// ShiViz takes the first line of a file for the expression that matches an event, and the second for the one between runs.
+const SHIVIZ_HEADER: &str = "(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n";
+
+/// Two lines for each event: its text, then the replica with its vector clock.
 pub(super) fn shiviz(recorded: &[Seen], outcomes: &Outcomes) -> String {
     let arrivals =
         outcomes.passages().iter().flat_map(|passage| passage.ends.iter().flatten().map(|end| (*end, passage.sent)));
     let arrivals: BTreeMap<usize, usize> = arrivals.collect();
     let mut clocks = BTreeMap::<u8, BTreeMap<u8, u64>>::new();
     let mut sent = BTreeMap::new();
-    let mut text = String::new();
+    let mut text = SHIVIZ_HEADER.to_string();
     for (index, seen) in recorded.iter().enumerate() {
         let Who::Replica(id) = seen.who else { continue };
         let message = matches!(seen.what, Observation::Sent { .. } | Observation::Delivered { .. });

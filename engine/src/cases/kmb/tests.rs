@@ -25,6 +25,7 @@ fn sample() -> Kmb {
     };
     Kmb {
         step: None,
+        revision: None,
         vopr_version: "0.1.0".into(),
         system_version: "0.1.0".into(),
         case,
@@ -79,7 +80,7 @@ fn a_step_makes_a_file_of_version_4_with_the_same_name() {
     for ignored in [Vec::new(), vec!["liveness".to_string()]] {
         let mut without = sample();
         without.case.ignored = ignored;
-        let with = Kmb { step: Some("a start".to_string()), ..without.clone() };
+        let with = Kmb { step: Some("a start".to_string()), revision: Some(7), ..without.clone() };
         let bytes = with.encode().unwrap();
         assert_eq!((bytes[8], with.name()), (4, without.name()));
         assert!(without.encode().unwrap()[8] < 4);

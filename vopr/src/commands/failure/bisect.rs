@@ -8,8 +8,9 @@ use clap::Args;
 use serde_json::{Value, json};
 use sim::{Case, Seen};
 
+use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed, write_output};
-use crate::commands::failure::guard::{self, LimitArguments};
+use crate::commands::failure::guard;
 use crate::commands::search::run::{jobs_default, parse_jobs};
 use engine::analysis::bisect::search::{Shape, Step};
 use engine::analysis::bisect::{Bisected, Bisecter, draw};

@@ -7,8 +7,9 @@ use clap::Args;
 use serde_json::{Value, json};
 use sim::{Verdict, Violation};
 
+use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed, write_output};
-use crate::commands::failure::guard::{self, LimitArguments};
+use crate::commands::failure::guard;
 use engine::analysis::explain::{Explanation, explain};
 use engine::base::error::Error;
 use engine::base::terminal;
@@ -149,9 +150,9 @@ impl Report<'_> {
         for (name, breaks) in self.bugs() {
             let _ = writeln!(text, "- Planted bug: `{name}`, with which {breaks}");
         }
-        let name = self.file.file_name().unwrap_or_default().to_string_lossy();
-        let _ =
-            writeln!(text, "\nTo replay it:\n\n```sh\nvopr repro {}\n```", format::printable(&name).replace('`', ""));
+        // An indented block of code ends at no character of the name.
+        let name = Path::new(self.file.file_name().unwrap_or_default());
+        let _ = writeln!(text, "\nTo replay it:\n\n    {}", format::replay(name));
         text
     }
 }

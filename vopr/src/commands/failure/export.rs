@@ -3,12 +3,13 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use engine::analysis::export::{Tool, export};
+use engine::analysis::export::{Tool, export, exporter};
 use engine::base::error::Error;
-use engine::base::{exit, format, terminal};
+use engine::base::{exit, files, format, terminal};
 
-use crate::arguments::{Common, write_output};
-use crate::commands::failure::guard::{self, LimitArguments};
+use crate::arguments::Common;
+use crate::arguments::limits::LimitArguments;
+use crate::commands::failure::guard;
 
 /// The arguments of `vopr export`.
 #[derive(Args)]
@@ -28,13 +29,13 @@ pub(crate) struct Arguments {
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     guard::run(common, &arguments.limits, &arguments.file, |kmb| {
-        let text = export(kmb, arguments.to)?;
         match &arguments.output {
             Some(path) => {
-                write_output(path, text.as_bytes())?;
+                files::stream_named(path, exporter(kmb, arguments.to)?)
+                    .map_err(|error| Error::io("write", path, &error, "choose another with --output"))?;
                 terminal::print(&format!("{}\n", format::path(path)))?;
             }
-            None => terminal::print(&text)?,
+            None => terminal::print(&export(kmb, arguments.to)?)?,
         }
         Ok(exit::CLEAN)
     })

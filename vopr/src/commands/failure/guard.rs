@@ -3,9 +3,7 @@
 
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
-use std::time::Duration;
 
-use clap::Args;
 use engine::base::error::Error;
 use engine::base::terminal::tell_error;
 use engine::base::{exit, format, terminal};
@@ -13,28 +11,9 @@ use engine::cases::kmb::Kmb;
 use engine::cases::subprocess::{self, Ending, Excess, Limits};
 use engine::cases::systems::Engine;
 
+use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, stop_at_interrupt};
 use crate::commands::failure::read_kmb;
-use crate::commands::search::fuzz::parse_duration;
-
-/// What the run of a case may take.
-#[derive(Args)]
-pub(crate) struct LimitArguments {
-    /// How much processor time a run may take: 90, 60s, 5m
-    #[arg(long, value_name = "TIME", value_parser = parse_duration, default_value = "10s")]
-    time_limit: Duration,
-    /// How many megabytes of memory it may take
-    #[arg(long, value_name = "MB", default_value_t = Limits::OF_A_RUN.megabytes,
-          value_parser = clap::value_parser!(u64).range(1..))]
-    memory_limit: u64,
-}
-
-impl LimitArguments {
-    /// The limits of a process that makes a single run.
-    pub fn of_a_run(&self) -> Limits {
-        Limits { time: Some(self.time_limit), megabytes: self.memory_limit }
-    }
-}
 
 /// Runs `command` with the failure file in another process that makes a single run. Returns the exit code.
 pub(crate) fn run(

@@ -8,9 +8,10 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use serde_json::{Value, json};
 
+use crate::arguments::limits::LimitArguments;
+use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Printed, write_output};
-use crate::commands::failure::guard::{self, LimitArguments};
-use crate::commands::search::fuzz::parse_duration;
+use crate::commands::failure::guard;
 use crate::commands::search::run::{jobs_default, parse_jobs};
 use engine::analysis::minimize::{Minimized, Minimizer, Strategy};
 use engine::base::error::Error;

@@ -10,33 +10,42 @@ use std::sync::atomic::AtomicBool;
 use anstyle::Style;
 use clap::Args;
 use serde_json::json;
-use sim::{Outcome, Step, Verdict, Violation};
+use sim::{Case, Outcome, Step, Verdict, Violation};
 
+use crate::arguments::known::KnownArguments;
+use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format, OutputDirectory, SystemArguments};
-use crate::commands::failure::guard::{self, LimitArguments};
-use crate::commands::failure::read_kmb;
-use crate::commands::known::KnownArguments;
+use crate::commands::failure::guard;
+use crate::commands::failure::{kmb_files, read_kmb};
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, styled};
-use engine::base::{debugger, exit, files, format, printed};
+use engine::base::{debugger, exit, files, format, printed, run_time};
 use engine::cases::cause::Cause;
 use engine::cases::comparison::Comparison;
 use engine::cases::kmb::{FILE_BYTES_MAX, Kmb, Origin, read_bounded};
+use engine::cases::revision::REVISION;
 use engine::cases::subprocess::{self, Ending};
 use engine::cases::systems::Engine;
+use engine::cases::{description, seeds};
 use engine::search::targets::Target;
+use engine::search::{corpus, fuzz_entry};
 
 /// The arguments of `vopr repro`.
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
   vopr repro failures/failure-20261218-025723.kmb --verbose
+  vopr repro regressions/                                    are all fixed bugs still fixed?
   vopr repro crash-0a1b2c --target byzantine_dvc             an input that cargo-fuzz saved
   gdb -ex run --args vopr repro FILE --break-at 129          stops in the debugger before event 129")]
 pub(crate) struct Arguments {
-    /// The .kmb file, or with --target a raw input of a fuzzer
-    file: PathBuf,
+    /// .kmb files and folders of them, or with --target raw inputs of a fuzzer
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<PathBuf>,
+    /// If a file's violation is still there on another trace, store that trace in the file
+    #[arg(long, conflicts_with_all = ["target", "break_at", "no_check_invariants"])]
+    renew: bool,
     /// The file is a raw input (libFuzzer's crash-..., one of AFL++'s crashes) of this fuzz target
     #[arg(long, value_name = "NAME")]
     target: Option<String>,
@@ -73,22 +82,100 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         subprocess::end_with_parent();
         return run_here(common, arguments, &kmb, record.as_deref());
     }
-    let kmb = match &arguments.target {
-        Some(target) => read_raw(arguments, target)?,
-        None if !arguments.system.bugs.is_empty() => {
-            return Err(Error::usage(
-                "a .kmb file says itself which bugs are on; --bug is for raw inputs, with --target",
-            ));
-        }
-        None => read_kmb(&arguments.file)?,
+    if arguments.target.is_none() && !arguments.system.bugs.is_empty() {
+        return Err(Error::usage("a .kmb file says itself which bugs are on; --bug is for raw inputs, with --target"));
+    }
+    let file = match &arguments.files[..] {
+        [file] if !file.is_dir() => file,
+        _ if arguments.break_at.is_some() => return Err(Error::usage("--break-at is about one file")),
+        _ => return run_many(common, arguments),
     };
-    Engine::for_case(&kmb.case)?;
     if arguments.break_at.is_some() {
+        let kmb = read(arguments, file)?;
         // A debugger follows this process, not another one.
         debugger::expect(format::program())?;
         return run_here(common, arguments, &kmb, None);
     }
-    run_in_another_process(common, arguments, &kmb)
+    let (code, output) = run_in_another_process(common, arguments, file)?;
+    guard::print_output(code, &output)
+}
+
+/// Replays each file. One that cannot be replayed keeps no other from it.
+fn run_many(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
+    let files = if arguments.target.is_some() { raw_files(&arguments.files)? } else { kmb_files(&arguments.files)? };
+    let (mut codes, mut documents, mut printed) = (Vec::new(), Vec::new(), Ok(()));
+    for file in &files {
+        let (code, output) = run_in_another_process(common, arguments, file).unwrap_or_else(|error| {
+            terminal::tell_error(&error);
+            (error.exit_code(), Vec::new())
+        });
+        codes.push(code);
+        let (name, text) = (format::path(file), String::from_utf8_lossy(&output));
+        let text = if text.is_empty() { "error\n" } else { &text };
+        printed = printed.and(match common.format {
+            Format::Human => terminal::print(&format!("{name}:\n{text}\n")),
+            Format::Compact => terminal::print(&format!("{} {name}\n", text.trim_end())),
+            Format::Json => {
+                let mut document = serde_json::from_str(text).unwrap_or_else(|_| json!({ "result": "error" }));
+                document["path"] = json!(file.to_string_lossy());
+                documents.push(document);
+                Ok(())
+            }
+        });
+    }
+    let with = |code| codes.iter().filter(|other| **other == code).count();
+    let (clean, failing) = (with(exit::CLEAN), with(exit::VIOLATION));
+    let totals = format!(
+        "{}: {failing} failing, {clean} not failing, {} not replayed\n",
+        count(files.len(), "file", "files"),
+        files.len() - clean - failing
+    );
+    let totals = match common.format {
+        Format::Human => terminal::print(&totals),
+        Format::Compact => Ok(()),
+        Format::Json => {
+            terminal::print_json(&json!({ "version": terminal::JSON_VERSION, "command": "repro", "files": documents }))
+        }
+    };
+    let code = terminal::exit_code(failing > 0, [printed, totals])?;
+    Ok(if failing > 0 { code } else { codes.into_iter().max().unwrap_or(code) })
+}
+
+/// The raw inputs among these files and in these folders.
+fn raw_files(paths: &[PathBuf]) -> Result<Vec<PathBuf>, Error> {
+    let found = corpus::read(paths)?;
+    match (found.skipped.first(), found.inputs.is_empty()) {
+        (Some(why), _) => Err(Error::usage(format::printable(why))),
+        (None, true) => Err(Error::usage("there is no input to replay; check the path")),
+        (None, false) => Ok(found.inputs.into_iter().map(|input| input.path).collect()),
+    }
+}
+
+/// Reads a failure file or a raw input whose case can be run.
+fn read(arguments: &Arguments, file: &Path) -> Result<Kmb, Error> {
+    let kmb = match &arguments.target {
+        Some(target) => read_raw(arguments, target, file)?,
+        None => read_kmb(file)?,
+    };
+    Engine::for_case(&kmb.case).map(|_| kmb)
+}
+
+/// At most so many other seeds are tried.
+const SEEDS_MAX: u64 = 200;
+
+/// Looks for the violation of a file under other seeds, for a quarter of the time that this process may take. Returns how many
+/// were tried, and the file with the one that shows it.
+fn other_seeds(kmb: &Kmb, arguments: &Arguments) -> Result<(u64, Option<Kmb>), Error> {
+    let (mut engine, mut other) = (Engine::for_case(&kmb.case)?, kmb.clone());
+    let mut tried = 0;
+    while tried < SEEDS_MAX && run_time::used() < arguments.limits.of_a_run().time_of_a_run() / 4 {
+        other.case.seed = seeds::mix(kmb.case.seed, "again", tried);
+        tried += 1;
+        if kmb.is_reproduced_by(&engine.run(&other.case, false)) {
+            return Ok((tried, Some(other)));
+        }
+    }
+    Ok((tried, None))
 }
 
 fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&Path>) -> Result<u8, Error> {
@@ -97,8 +184,21 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
     if let Some(event) = arguments.break_at {
         engine.pause_before(event, debugger::stop);
     }
-    let outcome =
-        if common.verbose { printed::recorded(|| engine.run(&kmb.case, true))? } else { engine.run(&kmb.case, false) };
+    let mut run = |case: &Case| {
+        if common.verbose { printed::recorded(|| engine.run(case, true)) } else { Ok(engine.run(case, false)) }
+    };
+    let mut outcome = run(&kmb.case)?;
+    // With another revision of the simulator the plan may take another course, and miss a bug that is still there.
+    let withdrawn = description::withdrawn(&kmb.case);
+    let is_doubtful = Comparison::of(kmb, &outcome) == Comparison::NoViolation
+        && kmb.revision != Some(REVISION)
+        && withdrawn.is_empty()
+        && !arguments.no_check_invariants
+        && arguments.break_at.is_none();
+    let (tried, reseeded) = if is_doubtful { other_seeds(kmb, arguments)? } else { (0, None) };
+    if let Some(other) = &reseeded {
+        outcome = run(&other.case)?;
+    }
     let comparison = Comparison::of(kmb, &outcome);
     let violation = match &outcome.verdict {
         Verdict::Violated(violation) if !arguments.no_check_invariants => Some(violation),
@@ -106,8 +206,13 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
     };
     let cause = violation.and_then(|_| Cause::of(&outcome));
     let known = cause.as_ref().and_then(|cause| known.find(cause));
-    let record = record.filter(|_| comparison == Comparison::New && known.is_none());
-    let recorded = record.map_or(Ok(()), |file| record_outcome(kmb, &outcome, file));
+    let is_recorded = match comparison {
+        Comparison::New => !arguments.renew && known.is_none(),
+        Comparison::Same | Comparison::OtherTrace => arguments.renew,
+        _ => false,
+    };
+    let record = record.filter(|_| is_recorded);
+    let recorded = record.map_or(Ok(()), |file| record_outcome(reseeded.as_ref().unwrap_or(kmb), &outcome, file));
     let printed = match common.format {
         Format::Json => terminal::print_json(&json!({
             "version": terminal::JSON_VERSION, "command": "repro", "name": kmb.name(), "result": comparison.name(),
@@ -115,6 +220,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
             "same_digest": kmb.digest == Some(outcome.digest),
             "violation": violation.map(engine::cases::violation::Violation::from), "events": outcome.events,
             "cause": cause.as_ref().map(Cause::id), "step": cause.as_ref().map(|cause| &cause.step), "known": known,
+            "other_seeds": tried, "other_seed": reseeded.as_ref().map(|other| other.case.seed.to_string()),
             "ignored": outcome.ignored, "committed": outcome.committed, "virtual_nanoseconds": outcome.time,
         })),
         Format::Compact => terminal::print(&format!(
@@ -129,7 +235,15 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
                 text.extend(engine.story(format::notable).into_iter().map(|line| line + "\n"));
             }
             versions(kmb, &engine, &mut text);
-            describe(&outcome, &mut text);
+            text.push_str(&withdrawn);
+            if is_doubtful {
+                let _ = writeln!(
+                    text,
+                    "another revision of the simulator wrote the file, and its own seed shows no violation; {} tried",
+                    count(tried as usize, "other seed was", "other seeds were")
+                );
+            }
+            describe(kmb, &outcome, &mut text);
             if arguments.no_check_invariants {
                 text.push_str(match kmb.digest {
                     None => "the file has no digest to compare with; invariants were not checked\n",
@@ -146,7 +260,12 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
                 if let Some(entry) = known {
                     let _ = writeln!(text, "a known cause, so no failure: {}", format::printable(&entry.reason));
                 }
-                let _ = writeln!(text, "{}", styled(style(comparison), comparison.words()));
+                let words = match comparison {
+                    _ if reseeded.is_some() => "reproduced: the same violation under another seed",
+                    Comparison::NoViolation if !withdrawn.is_empty() => "not reproduced: no violation without that bug",
+                    _ => comparison.words(),
+                };
+                let _ = writeln!(text, "{}", styled(style(comparison), words));
             }
             if let Some(file) = record {
                 let _ = writeln!(text, "    {}", format::replay(file));
@@ -157,8 +276,9 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
     terminal::exit_code(violation.is_some() && known.is_none(), [recorded, printed])
 }
 
-/// Runs the case in another process, and reports if that process dies.
-fn run_in_another_process(common: &Common, arguments: &Arguments, kmb: &Kmb) -> Result<u8, Error> {
+/// Runs the case of a file in another process. Returns the exit code and the output, which say so if that process dies.
+fn run_in_another_process(common: &Common, arguments: &Arguments, file: &Path) -> Result<(u8, Vec<u8>), Error> {
+    let kmb = &read(arguments, file)?;
     let record = arguments.target.is_some().then(|| kmb.write_new(&arguments.output_directory.path));
     let record = record.and_then(|written| match written {
         Ok(file) => Some(file),
@@ -169,40 +289,45 @@ fn run_in_another_process(common: &Common, arguments: &Arguments, kmb: &Kmb) -> 
             None
         }
     });
-    let ending = guard::start(kmb, record.as_deref(), arguments.limits.of_a_run(), &AtomicBool::new(false))?;
+    let ending = guard::start(
+        kmb,
+        record.as_deref().or(arguments.renew.then_some(file)),
+        arguments.limits.of_a_run(),
+        &AtomicBool::new(false),
+    )?;
     let how = match ending {
         Ending::Exited(code, output) => {
             // If nothing is wrong, the file is not needed.
             if let Some(file) = record.filter(|_| code != exit::VIOLATION) {
                 let _ = std::fs::remove_file(file);
             }
-            return guard::print_output(code, &output);
+            return Ok((code, output));
         }
         Ending::Exceeded(excess) => excess.to_string(),
         Ending::Died(status) => status.to_string(),
     };
-    terminal::exit_code(true, [died(common, kmb, record.as_deref(), &how)])
+    Ok((exit::VIOLATION, died(common, kmb, record.as_deref(), &how)?.into_bytes()))
 }
 
-/// Reports that the process that ran the case has died.
-fn died(common: &Common, kmb: &Kmb, file: Option<&Path>, how: &str) -> Result<(), Error> {
+/// The report that the process that ran the case has died.
+fn died(common: &Common, kmb: &Kmb, file: Option<&Path>, how: &str) -> Result<String, Error> {
     match common.format {
-        Format::Json => terminal::print_json(&json!({
+        Format::Json => terminal::json_line(&json!({
             "version": terminal::JSON_VERSION, "command": "repro", "name": kmb.name(), "result": "died",
             "how": how, "file": file.map(Path::to_string_lossy),
         })),
-        Format::Compact => terminal::print(&format!("{} died\n", kmb.name())),
+        Format::Compact => Ok(format!("{} died\n", kmb.name())),
         Format::Human => {
             let mut text = format!("{}: {how}\n", styled(BAD, "the system, or vopr, died at it"));
             if let Some(file) = file {
                 let _ = writeln!(text, "    {}", format::replay(file));
             }
-            terminal::print(&text)
+            Ok(text)
         }
     }
 }
 
-/// Writes the outcome into the file of a raw input.
+/// Writes the outcome into the file of a raw input, or into one that is renewed.
 fn record_outcome(kmb: &Kmb, outcome: &Outcome, file: &Path) -> Result<(), Error> {
     let kmb = Kmb::new(kmb.case.clone(), &kmb.system_version, kmb.origin.clone(), Some(outcome));
     let bytes = kmb.encode().map_err(|error| Error::Internal(error.to_string()))?;
@@ -210,15 +335,20 @@ fn record_outcome(kmb: &Kmb, outcome: &Outcome, file: &Path) -> Result<(), Error
 }
 
 /// Converts a raw input of a fuzzer to a failure file that expects nothing.
-fn read_raw(arguments: &Arguments, target: &str) -> Result<Kmb, Error> {
+fn read_raw(arguments: &Arguments, target: &str, path: &Path) -> Result<Kmb, Error> {
     let (system, bugs) = arguments.system.resolve()?;
     let target = Target::find(system, target, None)?;
-    let path = &arguments.file;
     let input = read_bounded(path).map_err(|error| Error::io("read", path, &error, "check the path"))?;
     if input.len() > FILE_BYTES_MAX {
         let path = format::path(path);
         return Err(Error::usage(format!("{path}: larger than {FILE_BYTES_MAX} bytes, so no fuzzer's input")));
     }
+    terminal::tell(&fuzz_entry::replayed_on(
+        system,
+        &input,
+        &arguments.output_directory.path,
+        arguments.system.was_named(),
+    )?);
     let case = target.case(&bugs, &input);
     Ok(Kmb::new(case, system.version, Origin::Fuzz { target: target.name, input }, None))
 }
@@ -235,7 +365,7 @@ fn versions(kmb: &Kmb, engine: &Engine, text: &mut String) {
     }
 }
 
-fn describe(outcome: &Outcome, text: &mut String) {
+fn describe(kmb: &Kmb, outcome: &Outcome, text: &mut String) {
     let _ = writeln!(
         text,
         "{} events, {} of virtual time, {} committed, {} actions done, {} skipped, digest {:016x}",
@@ -246,7 +376,8 @@ fn describe(outcome: &Outcome, text: &mut String) {
         outcome.actions_skipped,
         outcome.digest
     );
-    if let Verdict::Vacuous(missing) = &outcome.verdict {
+    // A minimized plan is too short for the marks of its scenario.
+    if let (Verdict::Vacuous(missing), None) = (&outcome.verdict, &kmb.expected) {
         let _ = writeln!(text, "the run proves nothing: it did not show {missing:?}");
     }
     for entry in &outcome.ignored {

@@ -6,8 +6,9 @@ use std::path::PathBuf;
 use clap::Args;
 use serde_json::json;
 
+use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format};
-use crate::commands::failure::guard::{self, LimitArguments};
+use crate::commands::failure::guard;
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, styled};
@@ -121,6 +122,7 @@ fn human(kmb: &Kmb, engine: Option<&Engine>) -> String {
     for (number, action) in (1..).zip(description::actions(case, engine)) {
         let _ = writeln!(text, "    {number:>3}. {action}");
     }
+    text.push_str(&description::withdrawn(case));
     match &kmb.expected {
         None if kmb.digest.is_some() => {
             text.push_str("violation  none: the run missed a mark, or met the goal of a search\n")

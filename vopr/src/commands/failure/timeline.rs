@@ -7,8 +7,9 @@ use serde_json::json;
 use sim::Time;
 use sim::base::time::MILLISECOND;
 
+use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format, write_output};
-use crate::commands::failure::guard::{self, LimitArguments};
+use crate::commands::failure::guard;
 use engine::analysis::timeline::downsample::TOLD_APART;
 use engine::analysis::timeline::text;
 use engine::analysis::timeline::text::Show;

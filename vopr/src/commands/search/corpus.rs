@@ -11,8 +11,8 @@ use serde_json::json;
 use sim::observers::coverage::REGIONS;
 use sim::{Plan, plan::codec};
 
+use crate::arguments::known::KnownArguments;
 use crate::arguments::{Common, Format, OutputDirectory, SystemArguments};
-use crate::commands::known::KnownArguments;
 use engine::base::error::Error;
 use engine::base::exit;
 use engine::base::files::prepare;

@@ -7,8 +7,9 @@ use std::time::Duration;
 
 use clap::Args;
 
+use crate::arguments::known::KnownArguments;
+use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, IgnoreArguments, OutputDirectory, SystemArguments, stop_at_interrupt};
-use crate::commands::known::KnownArguments;
 use crate::commands::search::run::parse_jobs;
 use crate::reports::ReportArguments;
 use crate::reports::results::Results;
@@ -97,27 +98,6 @@ pub(crate) struct Arguments {
 /// At most this many findings of a campaign are minimized.
 const MINIMIZED_MAX: usize = 10;
 
-/// Parses a time such as `90`, `60s`, `5m` or `8h`.
-pub(crate) fn parse_duration(text: &str) -> Result<Duration, String> {
-    let (number, unit) = match text.strip_suffix(['s', 'm', 'h', 'd']) {
-        Some(number) => (number, &text[number.len()..]),
-        None => (text, "s"),
-    };
-    let seconds = match unit {
-        "s" => Some(1),
-        "m" => Some(60),
-        "h" => Some(3_600),
-        "d" => Some(86_400),
-        _ => None,
-    };
-    let number = number.parse().ok().zip(seconds).and_then(|(number, seconds): (u64, u64)| number.checked_mul(seconds));
-    match number {
-        // Above this, sums of points in time could overflow.
-        Some(seconds @ 1..=3_153_600_000) => Ok(Duration::from_secs(seconds)),
-        _ => Err("a time such as 90, 60s, 5m or 8h is needed".to_string()),
-    }
-}
-
 fn parse_goal(text: &str) -> Result<Goal, Error> {
     scenarios::read_goal(text).map_err(|message| Error::usage(format!("--toward: {}", targets::with_nearest(&message))))
 }
@@ -197,20 +177,4 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let failed = summary.failed.take();
     let results = Results::of_campaign(&campaign, &summary);
     arguments.reports.conclude(common.format, &results, failed)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn times_are_understood() {
-        assert_eq!(parse_duration("90"), Ok(Duration::from_secs(90)));
-        assert_eq!(parse_duration("60s"), Ok(Duration::from_mins(1)));
-        assert_eq!(parse_duration("5m"), Ok(Duration::from_mins(5)));
-        assert_eq!(parse_duration("8h"), Ok(Duration::from_hours(8)));
-        for wrong in ["", "s", "0", "-1", "1.5s", "5 m", "5x", "99999999999999999999h", "18446744073709551615d", "ä"] {
-            assert!(parse_duration(wrong).is_err(), "{wrong}");
-        }
-    }
 }

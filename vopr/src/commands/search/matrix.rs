@@ -109,7 +109,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         Format::Json => terminal::print_json(&report.json()),
         Format::Compact => terminal::print(&report.csv()),
     });
-    terminal::exit_code(interrupted || cells.iter().any(Cell::wrong), written)
+    terminal::exit_code(interrupted || cells.is_empty() || cells.iter().any(Cell::wrong), written)
 }
 
 struct Report<'a> {
@@ -196,12 +196,14 @@ impl Report<'_> {
             let _ = match (&cell.bug, &cell.caught) {
                 (None, Some(caught)) => writeln!(
                     text,
-                    "{} the correct protocol breaks {} in {}: vopr run --scenario {} --seed {} --iterations 1",
+                    "{} the correct protocol breaks {} in {}: {} run --scenario {} --seed {} --iterations 1{}",
                     styled(BAD, "wrong:"),
                     caught.invariant,
                     cell.scenario,
+                    engine::base::format::program(),
                     cell.scenario,
-                    caught.seed
+                    caught.seed,
+                    engine::cases::systems::system_option(self.matrix.system.name)
                 ),
                 (bug, _) => writeln!(
                     text,

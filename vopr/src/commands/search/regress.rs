@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use serde_json::{Value, json};
 
+use crate::arguments::known::KnownArguments;
+use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, OutputDirectory, Printed, ScenarioArguments, SystemArguments};
-use crate::commands::failure::guard::LimitArguments;
-use crate::commands::known::KnownArguments;
 use engine::base::error::Error;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, count, grouped, styled, tell};
 use engine::base::{files, format, terminal};

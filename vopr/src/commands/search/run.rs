@@ -7,11 +7,11 @@ use std::sync::atomic::Ordering;
 use clap::Args;
 use scenarios::Scenario;
 
+use crate::arguments::known::KnownArguments;
+use crate::arguments::limits::LimitArguments;
 use crate::arguments::{
     Common, IgnoreArguments, OutputDirectory, ScenarioArguments, SystemArguments, stop_at_interrupt,
 };
-use crate::commands::failure::guard::LimitArguments;
-use crate::commands::known::KnownArguments;
 use crate::reports::ReportArguments;
 use crate::reports::results::Results;
 use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun};

@@ -223,18 +223,18 @@ fn commands(failure: &Failure, directory: &Path) -> Markup {
     let path = |file: &str| format::path_argument(&directory.join(file));
     let smallest = path(failure.smallest_file());
     html! {
-        (frame::command(&["vopr", "repro", &smallest, "--verbose"]))
+        (frame::command(&["repro", &smallest, "--verbose"]))
         @if failure.smallest().expected.is_some() {
-            (frame::command(&["vopr", "show", &smallest, "--events"]))
-            (frame::command(&["vopr", "explain", &smallest]))
-            (frame::command(&["vopr", "timeline", &smallest, "--output", "timeline.html"]))
-            (frame::command(&["vopr", "bisect", &smallest]))
-            @if failure.minimized.is_none() { (frame::command(&["vopr", "minimize", &smallest])) }
+            (frame::command(&["show", &smallest, "--events"]))
+            (frame::command(&["explain", &smallest]))
+            (frame::command(&["timeline", &smallest, "--output", "timeline.html"]))
+            (frame::command(&["bisect", &smallest]))
+            @if failure.minimized.is_none() { (frame::command(&["minimize", &smallest])) }
         } @else {
             // All other commands run the case, and would not end either.
-            (frame::command(&["vopr", "show", &smallest]))
+            (frame::command(&["show", &smallest]))
         }
-        @if failure.minimized.is_some() { (frame::command(&["vopr", "repro", &path(&failure.file)])) }
+        @if failure.minimized.is_some() { (frame::command(&["repro", &path(&failure.file)])) }
     }
 }
 

@@ -70,11 +70,11 @@ pub fn changing(data: &Data, now: u64) -> Markup {
         (failure::causes(data))
         h2 { "Campaigns" }
         @if data.campaigns.is_empty() {
-            p { "None has been here yet. " code { "vopr fuzz combined --time 60s" } " begins one." }
+            p { "None has been here yet. " code { (format::program()) " fuzz combined --time 60s" } " begins one." }
         }
         @for past in data.campaigns.iter().rev().take(CAMPAIGNS_SHOWN) { (campaign(past, now)) }
         @if data.campaigns.len() > CAMPAIGNS_SHOWN {
-            p.muted { "Older ones are left out; " code { "vopr stats --detailed" } " lists all " (data.campaigns.len()) "." }
+            p.muted { "Older ones are left out; " code { (format::program()) " stats --detailed" } " lists all " (data.campaigns.len()) "." }
         }
     }
 }

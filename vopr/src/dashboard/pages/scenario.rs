@@ -91,8 +91,8 @@ pub fn page(scenario: &Scenario, data: &Data) -> Markup {
         h2 { "Failures in the data directory" }
         @if failures.is_empty() { p.muted { "None." } } @else { (failure::table(&failures)) }
         h2 { "To run it" }
-        (frame::command(&["vopr", "run", "--scenario", name, "--iterations", "1000"]))
-        (frame::command(&["vopr", "fuzz", name, "--time", "60s"]))
+        (frame::command(&["run", "--scenario", name, "--iterations", "1000"]))
+        (frame::command(&["fuzz", name, "--time", "60s"]))
         details {
             summary { "Its configuration" }
             (frame::table("Configuration", &["setting", "#value"], &settings))

@@ -89,7 +89,7 @@ pub fn number(number: u64) -> Markup {
 
 /// A command to copy. Paths in it are quoted by [`format::path_argument`].
 pub fn command(arguments: &[&str]) -> Markup {
-    html! { div.command { code { (arguments.join(" ")) } } }
+    html! { div.command { code { (engine::base::format::program()) " " (arguments.join(" ")) } } }
 }
 
 /// A link to a scenario. A scenario from a file has no page.

@@ -6,7 +6,8 @@ use std::process::{Child, Command, Stdio};
 use std::sync::{Mutex, PoisonError};
 
 use engine::base::error::Error;
-use engine::cases::systems::default_system;
+use engine::base::project;
+use engine::cases::systems::{SystemEntry, default_system};
 use engine::search::targets::Target;
 
 /// The longest campaign in minutes.
@@ -37,7 +38,8 @@ impl Campaigns {
     /// One line, if the form asks for something else, or a campaign is running.
     pub fn start(&self, form: &str) -> Result<(), Error> {
         let value = |name: &str| form.split('&').find_map(|part| part.strip_prefix(name)?.strip_prefix('='));
-        let target = Target::find(default_system(), value("target").unwrap_or_default(), None)?.name;
+        let system = project::named_system().map_or(Ok(default_system()), SystemEntry::find)?;
+        let target = Target::find(system, value("target").unwrap_or_default(), None)?.name;
         let minutes = value("minutes").and_then(|minutes| minutes.parse().ok());
         let minutes: u32 = minutes
             .filter(|minutes| (1..=MINUTES_MAX).contains(minutes))

@@ -70,7 +70,7 @@ fn goal(target: &Target, share: &Share) -> String {
     match (&target.toward, &share.met) {
         (None, _) => String::new(),
         (Some(goal), Some(file)) => {
-            format!("{} {goal}\n    {} show {}\n", styled(GOOD, "met:"), format::program(), format::path(file))
+            format!("{} {goal}\n    {}\n", styled(GOOD, "met:"), format::about("show", file))
         }
         (Some(goal), None) => {
             let percent = share.states.furthest(GOAL) * 100 / MET;

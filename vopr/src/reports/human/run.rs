@@ -45,6 +45,9 @@ pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[Sce
         let _ = writeln!(text, "interrupted: the table holds the runs that were done");
     }
     text.push_str(results.whose_code());
+    if verdict == ScenarioVerdict::NotRun {
+        text.push_str("no scenario was run, so nothing is proved\n");
+    }
     let style = match verdict {
         ScenarioVerdict::Passed | ScenarioVerdict::Known => GOOD,
         ScenarioVerdict::Inconclusive

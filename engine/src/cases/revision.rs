@@ -1,0 +1,44 @@
+//! What has changed since earlier releases wrote their files.
+
+/// The revision of the behaviour of the simulator and its adapters. It grows whenever a case gets another trace; `just renew` then
+/// brings the kept files up to date.
+pub const REVISION: u32 = 1;
+
+/// The planted bugs that a system once had, with the reason why they are gone.
+const WITHDRAWN: &[(&str, &str, &str)] =
+    &[("vsr", "outsider-seconds-anyone", "the protocol is correct without the check that it left out")];
+
+/// The rules that have moved, with the invariant that had them and the one that has them now.
+const MOVED: &[(&str, &str, &str)] = &[
+    ("committed without a quorum", "reconfiguration_safety", "commit_quorum"),
+    ("a view started without a quorum", "reconfiguration_safety", "view_quorum"),
+];
+
+/// Why a planted bug that a stored case names is gone, if it is.
+pub fn withdrawn(system: &str, bug: &str) -> Option<&'static str> {
+    WITHDRAWN.iter().find(|(of, name, _)| (*of, *name) == (system, bug)).map(|(.., why)| *why)
+}
+
+/// The invariant that has a stored rule today.
+pub fn invariant_of<'a>(invariant: &'a str, rule: &str) -> &'a str {
+    MOVED.iter().find(|(moved, from, _)| (*moved, *from) == (rule, invariant)).map_or(invariant, |(.., to)| to)
+}
+
+#[cfg(test)]
+mod tests {
+    use scenarios::Scenario;
+
+    use super::*;
+    use crate::cases::systems::{Engine, SYSTEMS};
+
+    /// If this fails after a deliberate change: raise the revision, add its digest, and run `just renew`.
+    #[test]
+    fn the_revision_changes_with_the_traces() {
+        const DIGESTS: [u64; REVISION as usize] = [0];
+        let mut engine = Engine::without_coverage(&SYSTEMS[0]);
+        let built_in = Scenario::all().filter(|scenario| scenario.kind.is_some());
+        let digests = built_in.map(|scenario| engine.run(&scenario.random_case("vsr", &[], 1), false).digest);
+        let digest = digests.fold(0, u64::wrapping_add);
+        assert_eq!(Some(&digest), DIGESTS.last(), "{digest:#x}");
+    }
+}

@@ -1,0 +1,85 @@
+//! The parts of a scenario file that do nothing: actions that never take place, and settings that the system ignores. Its runs
+//! would pass without testing what the file says.
+
+use std::collections::BTreeMap;
+
+use scenarios::Scenario;
+use serde::{Deserialize, Serialize};
+use sim::Case;
+use sim::observers::outcomes::ActionOutcome;
+
+use crate::base::format;
+use crate::cases::limits;
+use crate::cases::systems::Engine;
+
+/// What became of an action. Of several runs, the last variant counts.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+enum Fate {
+    NotDrawn,
+    NotDue,
+    Skipped(String),
+    Done,
+}
+
+/// The actions of a file by their lines, and how far each of them came in any run.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Fates(BTreeMap<usize, Fate>);
+
+impl Fates {
+    /// Adds the last run of an engine.
+    pub fn add(&mut self, scenario: &Scenario, case: &Case, engine: &Engine) {
+        for (line, index) in scenario.actions_of_file(case) {
+            let fate = match index.and_then(|index| engine.outcomes().actions().get(index)) {
+                None => Fate::NotDrawn,
+                Some(ActionOutcome::NotDue) => Fate::NotDue,
+                Some(ActionOutcome::Skipped { why, .. }) => Fate::Skipped(format::skipped(*why).to_string()),
+                Some(ActionOutcome::Done { .. }) => Fate::Done,
+            };
+            self.note(line, fate);
+        }
+    }
+
+    /// Adds other runs.
+    pub fn merge(&mut self, other: Fates) {
+        other.0.into_iter().for_each(|(line, fate)| self.note(line, fate));
+    }
+
+    fn note(&mut self, line: usize, fate: Fate) {
+        if self.0.get(&line).is_none_or(|known| *known < fate) {
+            self.0.insert(line, fate);
+        }
+    }
+
+    /// The line of each action that took place in no run, and why.
+    pub fn never(&self) -> BTreeMap<usize, String> {
+        let why = |fate: &Fate| match fate {
+            Fate::NotDrawn => Some("no case had it".to_string()),
+            Fate::NotDue => Some("it was never due".to_string()),
+            Fate::Skipped(why) => Some(format!("it was skipped, since {why}")),
+            Fate::Done => None,
+        };
+        self.0.iter().filter_map(|(line, fate)| Some((*line, why(fate)?))).collect()
+    }
+}
+
+/// The settings of a scenario that change none of these runs: with the value that the scenario's script has, or else with the
+/// default, every trace is the same. No system has to declare what it reads.
+pub fn ignored_settings(scenario: &Scenario, cases: &[Case], engine: &mut Engine) -> Vec<String> {
+    let given = scenario.config.settings().into_iter().zip(scenario.base_config().settings());
+    // The heal phase belongs to the simulator, and most runs end before its limits.
+    let mut open: Vec<_> =
+        given.filter(|(own, base)| own != base && own.name.contains('.')).map(|(_, base)| base).collect();
+    for case in cases {
+        if open.is_empty() {
+            break;
+        }
+        let digest = engine.run(case, false).digest;
+        open.retain(|setting| {
+            let mut config = case.config.clone();
+            let is_set = config.set(setting.name, setting.value).is_ok();
+            let other = Case { config, ..case.clone() };
+            is_set && limits::check(&other).is_ok() && engine.run(&other, false).digest == digest
+        });
+    }
+    open.iter().map(|setting| setting.name.to_string()).collect()
+}

@@ -1,0 +1,113 @@
+//! `--known` and `vopr known add`: a gate that is green for known causes and red for any other.
+
+use std::fs;
+use std::path::Path;
+
+use predicates::prelude::*;
+
+use crate::support::{directory, json, kmb_files, stdout, vopr};
+
+const OLD: &str = "--bug dvc-inflated-commit";
+const CAUSE: &str =
+    "vsr_prefix_property: a view started with a commit number past the log, on DoViewChange while changing views";
+const RUN: &str = "run --scenario byzantine_inflated_commit --iterations 30 --seed 1 --no-minimize --save-failures";
+
+/// Finds the old bug, and writes known.toml for it.
+fn know(here: &Path) {
+    stdout(&mut vopr(here, &format!("{RUN} {OLD} --output-dir first")), 1);
+    let added = stdout(&mut vopr(here, "known add first --reason issue-7 --expires 9999-01-01"), 0);
+    assert!(added.starts_with(&format!("added {CAUSE}\n1 cause added to known.toml")), "{added}");
+}
+
+#[test]
+fn runs_end_at_a_known_cause_and_fail_at_a_new_one() {
+    let here = directory();
+    know(here.path());
+    let value = json(&mut vopr(here.path(), &format!("{RUN} {OLD} --known known.toml --format json")), 0);
+    let scenario = &value["scenarios"][0];
+    let known = scenario["known"][CAUSE].as_u64().expect("a count");
+    assert!(known > 20 && scenario["violated"] == 0 && value["known"][0]["runs"] == known, "{value}");
+    assert_eq!(known + scenario["passed"].as_u64().unwrap() + scenario["vacuous"].as_u64().unwrap(), 30);
+    assert!(kmb_files(&here.path().join("failures")).is_empty(), "a known cause is no failure");
+
+    let repro = format!("repro {}", value["known"][0]["file"].as_str().expect("a file"));
+    assert!(stdout(&mut vopr(here.path(), &repro), 1).contains(CAUSE));
+    let text = stdout(vopr(here.path(), &repro).env("VOPR_KNOWN", "known.toml"), 0);
+    assert!(text.contains("a known cause, so no failure: issue-7"), "{text}");
+
+    let new = json(
+        &mut vopr(here.path(), &format!("{RUN} {OLD} --bug commit-quorum-minus-one --known known.toml --format json")),
+        1,
+    );
+    assert!(new["scenarios"][0]["violations"]["commit_quorum"].as_u64() > Some(0), "{new}");
+    let fixed = stdout(&mut vopr(here.path(), &format!("{RUN} --known known.toml")), 0);
+    assert!(fixed.contains(&format!("known, but not met: {CAUSE}")), "{fixed}");
+}
+
+#[test]
+fn a_campaign_lists_known_causes_and_keeps_their_states() {
+    let here = directory();
+    know(here.path());
+    let fuzz = format!("fuzz byzantine_dvc {OLD} --runs 200 --seed 1 --known known.toml");
+    let value = json(&mut vopr(here.path(), &format!("{fuzz} --format json")), 0);
+    assert!(value["violated"] == 0 && value["known"][0]["runs"].as_u64() > Some(0), "{value}");
+    let file = value["known"][0]["file"].as_str().expect("a file");
+    assert_eq!(
+        json(&mut vopr(here.path(), &format!("repro {file} --format json")), 1)["result"],
+        "same_violation_same_digest"
+    );
+    assert!(stdout(&mut vopr(here.path(), "stats"), 0).contains(" ended at a known cause\n0 failures"));
+    let corpus =
+        json(&mut vopr(here.path(), &format!("corpus stats byzantine_dvc {OLD} --known known.toml --format json")), 0);
+    assert!(corpus["known"].as_u64() > Some(0), "{corpus}");
+}
+
+#[test]
+fn adding_keeps_the_file_and_refuses_what_shows_no_cause() {
+    let here = directory();
+    let (path, comment) = (here.path().join("known.toml"), "\u{feff}# ours\r\n");
+    fs::write(&path, comment).unwrap();
+    know(here.path());
+    let written = fs::read_to_string(&path).unwrap();
+    assert!(written.starts_with(comment) && written.ends_with("expires = 9999-01-01\r\n"), "{written:?}");
+    assert!(stdout(&mut vopr(here.path(), "known add first --reason again"), 0).starts_with("0 causes added"));
+    fs::write(here.path().join("input"), []).unwrap();
+    stdout(&mut vopr(here.path(), "corpus export baseline input --output-dir passing"), 0);
+    vopr(here.path(), "known add passing --reason x")
+        .assert()
+        .code(2)
+        .stderr(predicate::str::contains("breaks no invariant"));
+    vopr(here.path(), "known add first --known new.toml --reason x --expires 2001-01-01")
+        .assert()
+        .code(2)
+        .stderr(predicate::str::contains("expired"));
+    assert!(fs::read_to_string(&path).unwrap() == written && !here.path().join("new.toml").exists());
+}
+
+#[test]
+fn the_same_rule_at_another_step_is_another_violation_everywhere() {
+    let here = directory();
+    let run = "run --scenario baseline --bug commit-quorum-minus-one --iterations 30 --seed 1 --save-failures --sarif-output sarif";
+    stdout(&mut vopr(here.path(), run), 1);
+    let stats = json(&mut vopr(here.path(), "stats --format json"), 0);
+    let causes = stats["causes"].as_array().expect("a list");
+    assert!(causes.len() > 1 && causes.iter().all(|cause| cause["rule"] == causes[0]["rule"]), "{stats}");
+    let sarif = fs::read_to_string(here.path().join("sarif")).unwrap();
+    for cause in causes {
+        assert!(sarif.contains(&format!("\"cause/v2\": {}", cause["id"])), "{cause}");
+        let file = Path::new("failures").join(cause["files"][0].as_str().expect("a name"));
+        let small = json(
+            &mut vopr(here.path(), &format!("repro {} --format json", file.with_extension("min.kmb").display())),
+            1,
+        );
+        assert_eq!(small["cause"], cause["id"], "the minimizer keeps the cause");
+    }
+    let file = here.path().join("failures").join(causes[0]["files"][0].as_str().expect("a name"));
+    let mut kmb = engine::cases::kmb::Kmb::read(&file).unwrap();
+    kmb.step = causes[1]["step"].as_str().map(str::to_string);
+    fs::write(&file, kmb.encode().unwrap()).unwrap();
+    assert_eq!(
+        json(&mut vopr(here.path(), &format!("repro {} --format json", file.display())), 1)["result"],
+        "other_violation"
+    );
+}

@@ -1,0 +1,28 @@
+//! The option `--known`.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use engine::base::error::Error;
+use engine::cases::known::Known;
+use engine::cases::systems::SystemEntry;
+
+/// The known causes at which a run ends without being a failure.
+#[derive(Args)]
+pub(crate) struct KnownArguments {
+    /// A TOML file of known causes: a run ends at one, and is no failure (repeatable); docs/known.md
+    #[arg(long, env = "VOPR_KNOWN", value_name = "FILE", value_parser = clap::builder::OsStringValueParser::new())]
+    known: Vec<std::ffi::OsString>,
+}
+
+impl KnownArguments {
+    /// The files. An empty name stands for none, so that a command can do without the one of `vopr.toml`.
+    pub fn files(&self) -> Vec<PathBuf> {
+        self.known.iter().filter(|name| !name.is_empty()).map(PathBuf::from).collect()
+    }
+
+    /// All of them. A mistake or an expired entry is an error.
+    pub fn resolve(&self, system: &SystemEntry) -> Result<Known, Error> {
+        Known::read_all(system, &self.files())
+    }
+}
