@@ -61,6 +61,8 @@ pub fn shows(mark: Mark) -> Option<Mark> {
         // It does not report what it refuses, and its liars do not conspire.
         Mark::LieRefused(kind, field, how, _) => Some(Mark::LieDeliveredIn(kind, field, how)),
         Mark::LieDeliveredIn(_, _, How::Agree) => None,
+        // A vote has entries to forge only if some are uncommitted, and the crate does not promise to survive that lie.
+        Mark::LieDeliveredIn(MessageKind::DoViewChange, Field::Tail, How::Forge) => None,
         // Its entries have no timestamps by which a primary could make two of one.
         Mark::LieDeliveredIn(MessageKind::Prepare, Field::Clock, _) => None,
         // No backup watches whether its leader commits. The leader itself steps down.

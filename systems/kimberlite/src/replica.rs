@@ -534,8 +534,9 @@ impl System for Kimberlite {
         let added = members.without(before.members);
         // An added replica starts empty, like a founder. So it must be new, and such replicas must not be a majority.
         let returns = !added.and(self.cluster.initial().or(self.seen.members_ever())).is_empty();
-        let is_possible = !members.len().is_multiple_of(2) && !returns && added.len() <= members.len() / 2;
-        if !self.cluster.reconfigures() || !is_possible {
+        let is_possible = members.len() % 2 == 1 && !returns && added.len() <= members.len() / 2;
+        // A single member would have nobody to recover from.
+        if !self.cluster.reconfigures() || !is_possible || members.len() == 1 {
             return env.observe(Observation::ReconfigurationRefused { members, why: RejectReason::BadCommand });
         }
         let mut open = (before.commit + 1..=before.entries).filter_map(|op| state.log_entry(OpNumber::new(op)));
