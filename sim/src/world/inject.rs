@@ -312,7 +312,8 @@ impl<S: System> Core<S> {
         let most = S::crashes_max(&self.config.cluster);
         let unwell = |id: &ReplicaId| {
             let replica = &self.cluster_view.replicas[id.index()];
-            Some(*id) != target && (!replica.up || replica.status == Status::Recovering)
+            let is_doomed = self.midway.is_some_and(|midway| midway.target == *id);
+            Some(*id) != target && (!replica.up || replica.status == Status::Recovering || is_doomed)
         };
         let down = (0..self.replicas()).map(ReplicaId).filter(unwell).count() as u8;
         down.saturating_add(more) <= most

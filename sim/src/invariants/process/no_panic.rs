@@ -49,6 +49,8 @@ pub const ANY: &str = "panicked";
 const RULES_MAX: usize = 1_000;
 /// A longer message is cut off, in characters.
 const WORDS_MAX: usize = 100;
+/// So many characters of a message tell panics apart.
+const STABLE_WORDS_MAX: usize = 80;
 
 /// The rule that a panic breaks. Assertions are how Rust code states invariants, so each place with its message is a rule of
 /// its own. Numbers in the message depend on the run and are left out.
@@ -73,7 +75,7 @@ fn rule(words: &str, place: &str) -> &'static str {
 /// The first line of a panic's message, without its numbers.
 pub fn message(words: &str) -> String {
     let mut message = String::new();
-    for symbol in words.lines().next().unwrap_or_default().chars().take(WORDS_MAX) {
+    for symbol in words.lines().next().unwrap_or_default().chars() {
         let symbol = match symbol {
             '0'..='9' => '#',
             ' '..='~' => symbol,
@@ -84,7 +86,8 @@ pub fn message(words: &str) -> String {
             message.push(symbol);
         }
     }
-    message
+    // Cut last, or the length of a number would move the end.
+    message.chars().take(WORDS_MAX).collect()
 }
 
 /// The rule of a panic without what changes from build to build: the line, and the version in the name of the crate's folder.
@@ -92,6 +95,9 @@ pub fn stable(rule: &str) -> String {
     let Some((file, rest)) = rule.split_once(".rs:") else { return rule.to_owned() };
     let words = rest.split_once(": ").filter(|(line, _)| line.parse::<u32>().is_ok());
     let words = words.map_or_else(|| rest.trim_start(), |(_, words)| words);
+    // Earlier releases cut the message before they left its numbers out.
+    let words: String = words.chars().take(STABLE_WORDS_MAX).collect();
+    let words = words.trim_end();
     let Some((folder, below)) = file.split_once("/src/") else { return format!("{file}.rs: {words}") };
     let is_version = |text: &str| text.split_once('.').is_some_and(|(major, _)| major.parse::<u32>().is_ok());
     let version = folder.match_indices('-').map(|(at, _)| at).find(|at| is_version(&folder[at + 1..]));
@@ -127,6 +133,8 @@ mod tests {
             assert_eq!(stable(rule("left: 4", place)), wanted);
         }
         assert_eq!(stable(wanted), wanted);
+        let long = |number: u64| rule(&format!("{number} {}", "words ".repeat(30)), "a/src/b.rs:1");
+        assert_eq!(long(7), long(u64::MAX));
         assert_ne!(stable(rule("left: 4", "raft-2pc/src/a/vote.rs:7")), wanted);
     }
 }
