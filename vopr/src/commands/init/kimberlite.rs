@@ -63,7 +63,7 @@ publish = false
         ("vopr/Cargo.toml".into(), manifest),
         ("vopr/src/main.rs".into(), main.into()),
         ("vopr/build.rs".into(), template!("build.rs")),
-        ("vopr/known.toml".into(), crate::commands::scaffold::NO_KNOWN.into()),
+        ("vopr/known.toml".into(), template!("known.toml")),
         ("vopr/mac/Cargo.toml".into(), template!("mac.toml")),
         ("vopr/mac/src/lib.rs".into(), template!("mac.rs")),
         ("vopr/rust-toolchain.toml".into(), toolchain.into()),
