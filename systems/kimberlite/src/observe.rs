@@ -163,6 +163,11 @@ impl Seen {
         self.observe_log(env, state, kept);
         let op = self.log.len() as u64;
         if started {
+            // A leader that has caught up with a change of the members has the votes of the new ones.
+            let mut newly = (self.commit + 1..=state.commit_number().as_u64()).map_while(|op| entry_at(state, op));
+            if leads && newly.any(command::is_change_of_members) {
+                self.commit_to(env, state);
+            }
             let commit = state.commit_number().as_u64();
             env.observe(Observation::ViewStarted { view, op, commit, primary: leads });
         }

@@ -85,6 +85,8 @@ pub struct Kimberlite {
     stall: Stall,
     /// Whether it is a spare that no change has added yet.
     waits: bool,
+    /// The members that a spare was started with.
+    made_with: ReplicaSet,
     /// The members of the last change that it knows of.
     wanted: ReplicaSet,
     /// The replicas that are known to run.
@@ -370,10 +372,11 @@ impl Kimberlite {
         }
         // A change may be lost with its leader, and another one add the same spare.
         let is_unused = !self.cluster.initial().has(self.id) && self.crashes == 0 && self.seen.is_blank();
-        if std::mem::take(&mut self.waits) || is_unused && members != members::of(self.state().config()) {
+        if std::mem::take(&mut self.waits) || is_unused && members != self.made_with {
             Self::set_clocks(env);
             let state = new_state(self.id, members, &self.cluster);
-            (self.seen, self.evidence, self.timers) = Default::default();
+            (self.seen, self.evidence, self.repairs, self.timers) = Default::default();
+            self.made_with = members;
             self.seen.boot(env, &state);
             self.state = Some(state);
             self.start_timers(env);
@@ -468,6 +471,7 @@ impl System for Kimberlite {
             timers: None,
             stall: Stall::default(),
             waits,
+            made_with: ReplicaSet::default(),
             store: Store::default(),
             applied: left.applied,
             crashes: left.crashes,
