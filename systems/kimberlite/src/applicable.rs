@@ -56,6 +56,7 @@ pub fn lacks(part: Part) -> Option<&'static str> {
 }
 
 /// What a run of the crate can show instead of a mark.
+#[allow(clippy::match_same_arms, reason = "each arm has its own reason")]
 pub fn shows(mark: Mark) -> Option<Mark> {
     match mark {
         // It does not report what it refuses, and its liars do not conspire.

@@ -121,6 +121,7 @@ pub struct Left {
 }
 
 /// What a host sends when the crate has finished an event. A crash between two of these then hides no step from the invariants.
+#[allow(clippy::large_enum_variant, reason = "nearly all are messages")]
 enum Outgoing {
     Message(Message),
     Reply(Reply),
@@ -209,7 +210,9 @@ impl Kimberlite {
             if command::name(entry).is_none_or(|name| created.next_if_eq(&name).is_some()) {
                 let request = command::of_entry(entry);
                 let answer = Self::execute(&mut self.store, env, op, request.as_ref());
-                request.iter().for_each(|request| reply(request, answer));
+                if let Some(request) = &request {
+                    reply(request, answer);
+                }
                 self.applied.push((op, request.map(|request| (request, answer))));
             }
         }

@@ -15,6 +15,7 @@ use crate::replica::{EPOCH, start_monotonic_clock};
 
 /// The crate's clock in one replica.
 #[derive(Clone, Debug)]
+#[allow(clippy::struct_field_names, reason = "it wraps the crate's type of the same name")]
 pub struct Clock {
     clock: Kimberlites,
     /// The clock from before a change of the members, until the new one has a time.
