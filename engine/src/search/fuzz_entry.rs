@@ -84,8 +84,6 @@ thread_local! {
 ///
 /// # Panics
 /// If the input breaks an invariant that is owed, or if the target or an environment variable has an unknown name.
-// A frame of its own in a stack trace, so that the frames that ClusterFuzz compares do not name the target.
-#[inline(never)]
 pub fn run(target: &str, input: &[u8]) {
     let ran = with_entry(target, |entry| {
         let is_known = entry.run(input, counters::publish);
@@ -193,11 +191,6 @@ fn group(cause: &Cause) -> String {
     format!("DEDUP_TOKEN: {id}\npanic: FuzzerHash={id}h {words}")
 }
 
-#[inline(never)]
-fn crash(report: &str) -> ! {
-    panic!("{report}")
-}
-
 impl Entry {
     fn new(target: &str, settings: Settings) -> Result<Self, Error> {
         let target = Target::find(settings.system, target, None)?;
@@ -242,7 +235,7 @@ impl Entry {
         if is_another || self.settings.known.covers(&cause) {
             return true;
         }
-        crash(&self.report(input, case, &outcome, &cause))
+        panic!("{}", self.report(input, case, &outcome, &cause))
     }
 
     /// Saves a violation, unless it is saved already, and says how to replay it.
