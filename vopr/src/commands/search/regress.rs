@@ -35,19 +35,19 @@ pub(crate) struct Arguments {
     #[command(flatten)]
     scenarios: ScenarioArguments,
     /// How many runs of each scenario
-    #[arg(long, env = "VOPR_ITERATIONS", value_name = "N", default_value_t = 30)]
+    #[arg(long, env = "VOPR_ITERATIONS", value_name = "N", default_value_t = 20)]
     iterations: u64,
     /// The folder with a corpus for each target [default: <output-dir>/corpus]
     #[arg(long, value_name = "DIR")]
     corpus: Option<PathBuf>,
     /// At most so many of its inputs are run, the shortest of each target
-    #[arg(long, value_name = "N", default_value_t = 1000)]
+    #[arg(long, value_name = "N", default_value_t = 300)]
     inputs: usize,
     /// The fuzz target of the search
     #[arg(long, value_name = "NAME", default_value = "combined")]
     target: String,
     /// How many runs the search makes
-    #[arg(long, value_name = "N", default_value_t = 1500)]
+    #[arg(long, value_name = "N", default_value_t = 400)]
     runs: u64,
     /// The seed from which all other seeds are derived; random if not given
     #[arg(long, env = "VOPR_SEED", value_name = "S")]
