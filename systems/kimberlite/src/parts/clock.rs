@@ -62,6 +62,10 @@ impl Agreement for Clock {
             let replaced = std::mem::replace(&mut self.clock, with_quorum(quorum));
             self.earlier.get_or_insert(replaced);
         }
+        // A single member has its own time, and the module says nothing of that.
+        if quorum == 1 {
+            return Some(Agreed { offset: 0, uncertainty: 0 });
+        }
         if !matches!(self.clock.synchronize(), Ok(true)) {
             return None;
         }
