@@ -4,7 +4,7 @@
 //! The module has the last word on whether a request was executed before. This host adds what the module leaves to it: the
 //! answers, the registrations, and which requests are in the log.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use kimberlite_types::Timestamp;
 use kimberlite_vsr::{ClientSessions, ClientSessionsConfig, OpNumber};
@@ -24,8 +24,12 @@ pub struct Clients {
     executed: Vec<(Request, u64, Answer)>,
     /// The newest registration of each client, and the session that it got.
     registered: BTreeMap<ClientId, (u32, u32)>,
-    /// The newest request in the log of each client, by session and number, that is not executed yet.
-    logged: BTreeMap<ClientId, (u32, u32)>,
+    /// The requests in the log that are not executed yet. Those of a client's earlier sessions may be among them.
+    logged: BTreeSet<(ClientId, u32, u32)>,
+}
+
+fn name(request: &Request) -> (ClientId, u32, u32) {
+    (request.client, request.session, request.number)
 }
 
 impl Clients {
@@ -44,7 +48,7 @@ impl ClientTable for Clients {
             sessions: ClientSessions::new(ClientSessionsConfig { max_sessions }),
             executed: Vec::new(),
             registered: BTreeMap::new(),
-            logged: BTreeMap::new(),
+            logged: BTreeSet::new(),
         }
     }
 
@@ -87,7 +91,7 @@ impl ClientTable for Clients {
     }
 
     fn session_status(&self, request: &Request, _: u64) -> SessionStatus {
-        let is_logged = self.logged.get(&request.client) == Some(&(request.session, request.number));
+        let is_logged = self.logged.contains(&name(request));
         if self.is_registration(request) {
             return match self.registered.get(&request.client) {
                 Some((number, session)) if *number == request.number => {
@@ -112,9 +116,7 @@ impl ClientTable for Clients {
     }
 
     fn log(&mut self, request: &Request, op: u64) {
-        let asked = (request.session, request.number);
-        let newest = self.logged.entry(request.client).or_insert(asked);
-        *newest = (*newest).max(asked);
+        self.logged.insert(name(request));
         if !self.is_registration(request) {
             let _ = self.sessions.record_uncommitted(session(request), request.number.into(), OpNumber::new(op));
         }
@@ -144,12 +146,12 @@ impl ClientTable for Clients {
         self.executed.push((request.clone(), op, answer));
         let sessions = &self.sessions;
         self.executed.retain(|(known, ..)| sessions.check_duplicate(session(known), known.number.into()).is_some());
-        self.logged.retain(|client, asked| *client != request.client || *asked > (request.session, request.number));
+        self.logged.remove(&name(request));
     }
 
     fn register(&mut self, request: &Request, op: u64) -> Option<(ClientId, u32)> {
         self.registered.insert(request.client, (request.number, u32::try_from(op).unwrap_or(u32::MAX)));
-        self.logged.retain(|client, asked| *client != request.client || *asked > (0, request.number));
+        self.logged.remove(&name(request));
         None
     }
 }
