@@ -12,8 +12,8 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use sim::Case;
 use sim::observers::coverage::Moment;
-use sim::{Case, Time};
 
 use crate::base::error::Error;
 use crate::base::run_time::RunTime;
@@ -60,12 +60,12 @@ impl fmt::Display for Ended {
 pub struct Judged {
     /// How it ended.
     pub ended: Ended,
+    /// Whether it passed with all its marks, and without a violation beyond the promise.
+    pub is_clean: bool,
     /// The violation, if it ended at one.
     pub violation: Option<Violation>,
     /// The digest of its trace.
     pub digest: u64,
-    /// Its length in virtual time.
-    pub time: Time,
     /// The number of its events.
     pub events: u64,
     /// The slots of the coverage map that it reached, if they were asked for.
@@ -242,8 +242,8 @@ fn judge(kept: &mut Option<(Engine, Vec<String>)>, frame: &[u8]) -> Result<Judge
     Ok(Judged {
         ended: Cause::of(&outcome).map_or(Ended::Passed, Ended::Violated),
         violation: if let sim::Verdict::Violated(violation) = &outcome.verdict { Some(violation.into()) } else { None },
+        is_clean: outcome.verdict == sim::Verdict::Passed && outcome.beyond_the_promise.is_none(),
         digest: outcome.digest,
-        time: outcome.time,
         events: outcome.events,
         reached,
         moments,

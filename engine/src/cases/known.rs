@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 use sim::invariants::ignored::covers;
-use sim::{Outcome, Step};
+use sim::{Outcome, Step, Violation};
 use toml::Spanned;
 use toml::value::{Date, Datetime};
 
@@ -143,6 +143,14 @@ impl Known {
     /// The known cause at which a run ended, if it did.
     pub fn ends(&self, outcome: &Outcome) -> Option<&Entry> {
         self.find(&Cause::of(outcome)?)
+    }
+
+    /// Whether a run ended at a known cause, or went on broken after a known rule was violated beyond the promise. A search gains
+    /// little from either.
+    pub fn is_met_by(&self, outcome: &Outcome) -> bool {
+        let is_known =
+            |beyond: &Violation| self.entries.iter().any(|entry| covers(&entry.rule, beyond.invariant, beyond.rule));
+        self.ends(outcome).is_some() || outcome.beyond_the_promise.as_ref().is_some_and(is_known)
     }
 
     /// Each entry with its number of runs in `counts`.

@@ -236,7 +236,7 @@ impl Harness for Worker {
         let outcome = self.engine.run(&case, false);
         counters::publish(self.engine.reached());
         let known = self.known.ends(&outcome).cloned();
-        let saw = if known.is_some() { Mutator::saw_known } else { Mutator::saw };
+        let saw = if self.known.is_met_by(&outcome) { Mutator::saw_known } else { Mutator::saw };
         saw(&mut self.mutator, input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
         for slot in self.engine.reached() {
             if self.runs > self.seeds {

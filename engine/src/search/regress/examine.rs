@@ -18,7 +18,7 @@ use crate::cases::seeds;
 /// The minimization of a case tries at most so many others.
 const CANDIDATES_MAX: u32 = 80;
 /// Fresh seeds are run in batches, until the result is clear.
-const BATCH: u64 = 40;
+const BATCH: u64 = 30;
 const BATCHES_MAX: u64 = 8;
 /// The chance that one test calls two builds different that are not. A comparison makes some tens of tests.
 const CHANCE_MAX: f64 = 1e-5;
@@ -55,11 +55,6 @@ impl Signs {
     }
 }
 
-/// Whether the first run fails, and the second one passes or lasts longer.
-fn fails_sooner(one: &Judged, other: &Judged) -> bool {
-    one.failed() && (!other.failed() || one.time < other.time)
-}
-
 /// Tests whether a smaller case flips as the first one did.
 struct Flips<'a, 'b> {
     builds: &'a mut Builds<'b>,
@@ -81,10 +76,7 @@ impl Test for Flips<'_, '_> {
                 return false;
             };
             let ((here, there), (wanted, other)) = (self.side.first(&results), self.side.first(&self.results));
-            let flips = here.ended == wanted.ended
-                && there.ended != wanted.ended
-                && there.failed() <= other.failed()
-                && fails_sooner(here, there) >= fails_sooner(wanted, other);
+            let flips = here.ended == wanted.ended && there.ended != wanted.ended && there.is_clean >= other.is_clean;
             if flips {
                 self.results = results;
             }
@@ -114,7 +106,7 @@ impl Regress<'_> {
                 flip.case.clone(),
                 flip.results.clone(),
                 Rates::default(),
-                !there.failed() && self.is_own(builds, side, &here.ended),
+                there.is_clean && self.is_own(builds, side, &here.ended),
             )
         } else {
             let (case, results) = minimize(builds, side, flip)?;
@@ -140,10 +132,12 @@ impl Regress<'_> {
         ended: &Ended,
         counts: &Counts,
     ) -> Result<(Rates, bool), Error> {
-        let (mut rates, mut passing, mut lasting) = (Rates::default(), Signs::default(), Signs::default());
         // How many random runs fail only in the earlier build, and only in this one.
         let only = [counts.at_random.1, counts.at_random.0];
         let (&worse, &better) = side.first(&only);
+        // Runs that a fix lets get further reach older bugs, some of them under every seed.
+        let is_expected = Signs(better, worse).is_significant() && !self.is_own(builds, side, ended);
+        let (mut rates, mut signs) = (Rates::default(), Signs::default());
         for _ in 0..BATCHES_MAX {
             for _ in 0..BATCH {
                 let seed = seeds::mix(self.seed, "fresh", rates.seeds);
@@ -152,20 +146,15 @@ impl Regress<'_> {
                 rates.before += u64::from(results[0].failed());
                 rates.now += u64::from(results[1].failed());
                 let (here, there) = side.first(&results);
-                passing.add(here.failed() && !there.failed(), there.failed() && !here.failed());
-                lasting.add(here.ended == *ended && fails_sooner(here, there), fails_sooner(there, here));
+                signs.add(here.failed() && there.is_clean, there.failed() && here.is_clean);
             }
-            let signs = if self.is_own(builds, side, ended) {
-                // A new bug may strike before an old one that would have ended the run anyway.
-                lasting
-            } else if Signs(better, worse).is_significant() {
-                // Runs that a fix lets get further reach older bugs, some of them under every seed.
-                return Ok((rates, false));
-            } else {
-                passing
-            };
-            if signs.is_significant() || !signs.is_promising() {
-                return Ok((rates, signs.is_significant()));
+            // A plan that mostly failed anyway has not been broken by the change.
+            let is_doubled = side == Side::Before || rates.now > 2 * rates.before;
+            if is_expected || !is_doubled || !signs.is_promising() {
+                break;
+            }
+            if signs.is_significant() {
+                return Ok((rates, true));
             }
         }
         Ok((rates, false))

@@ -106,9 +106,9 @@ struct Builds<'a> {
 }
 
 impl Builds<'_> {
-    /// The case as the build of a side runs it.
+    /// The case as the build of a side runs it. A searched or minimized plan need not show the marks of its scenario to pass.
     fn case(&self, side: Side, case: &Case) -> Case {
-        Case { bugs: side.first(self.bugs).0.clone(), ..case.clone() }
+        Case { marks: Vec::new(), bugs: side.first(self.bugs).0.clone(), ..case.clone() }
     }
 
     /// Runs a case in both at the same time; `with_coverage` is about this build.
@@ -167,20 +167,20 @@ impl Regress<'_> {
         !is_known && !side.first(&builds.seen).1.contains(ended)
     }
 
-    /// The cases that fail on this side and pass on the other, or fail there in another way and never in this one. They are grouped
+    /// The cases that fail on this side and pass on the other, or fail in a way that the other never shows. They are grouped
     /// by how they end; the most promising of a group come first.
     fn flips<'s>(&self, side: Side, survey: &'s Survey, builds: &Builds<'_>) -> BTreeMap<&'s Ended, Vec<&'s Flip>> {
         let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for flip in &survey.flips {
             let (here, there) = side.first(&flip.results);
-            if here.failed() && (!there.failed() || self.is_own(builds, side, &here.ended)) {
+            if here.failed() && (there.is_clean || self.is_own(builds, side, &here.ended)) {
                 groups.entry(&here.ended).or_default().push(flip);
             }
         }
         for flips in groups.values_mut() {
             flips.sort_by_key(|flip| {
                 let (here, there) = side.first(&flip.results);
-                (there.failed(), there.time <= here.time, flip.case.actions.len(), here.events)
+                (!there.is_clean, flip.case.actions.len(), here.events)
             });
         }
         groups

@@ -88,7 +88,7 @@ impl Survey {
         let origin = Origin::Fuzz { target: target.name.clone(), input: input.to_vec() };
         let results = self.add(builds, target.case(&[], input), origin, mutator.is_some())?;
         if let (Some([before, now]), Some(mutator)) = (results, mutator) {
-            let saw = if before.failed() { Mutator::saw_known } else { Mutator::saw };
+            let saw = if before.is_clean { Mutator::saw } else { Mutator::saw_known };
             saw(mutator, input, &now.reached, &now.moments, now.events);
         }
         Ok(())
@@ -110,8 +110,8 @@ impl Survey {
         let [before, now] = &results;
         counts.cases += 1;
         counts.changed += u64::from(before.digest != now.digest);
-        counts.worse += u64::from(now.failed() && !before.failed());
-        counts.better += u64::from(before.failed() && !now.failed());
+        counts.worse += u64::from(now.failed() && before.is_clean);
+        counts.better += u64::from(before.failed() && now.is_clean);
         counts.deaths += u64::from(matches!(now.ended, Ended::Died(_)));
         if before.ended != now.ended {
             let results =
