@@ -90,6 +90,10 @@ corrected *arguments:
 corrected-patches *arguments:
     @scripts/edit-crate systems/kimberlite/corrected/corrections --patches {{ arguments }}
 
+# After a deliberate change of the traces: stores the new ones in the kept failure files, and lists what each shows.
+renew:
+    tests/kept-files --renew cargo run --release --quiet --bin vopr --features raft,raftbare,omnipaxos,openraft,textbook-raft --
+
 # All that CI checks.
 ci:
     .ci/run
@@ -100,7 +104,7 @@ attack seconds="600" seed="1":
     cargo build --quiet -p vopr --example dying --example mutants
     tests/attack target/release/vopr target/debug/examples {{ seconds }} {{ seed }}
 
-# Whether guided search beats random search, for every planted bug: docs/guidance.md.
+# Whether guided search beats random search, for every planted bug: docs/measurements.md.
 bench-bugs *arguments:
     {{ vopr }} bench bugs {{ arguments }}
 

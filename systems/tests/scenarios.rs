@@ -56,10 +56,9 @@ fn omnipaxos_shows_what_each_scenario_is_for() {
     shows_what_each_scenario_is_for::<OmniPaxos>();
 }
 
-/// So does `vopr new --kind async`, whose crate begins with the same list.
 #[test]
 fn openraft_shows_what_each_scenario_is_for_but_for_its_known_faults() {
-    check_ignoring::<OpenRaft>("../openraft/known.toml");
+    check_ignoring::<OpenRaft>("openraft-ignored.toml");
 }
 
 #[test]

@@ -101,6 +101,16 @@ pub fn adapt(case: &mut Case) {
     if !case.liars.is_empty() {
         case.marks.retain(|mark| !matches!(mark, Mark::Committed(_)));
     }
+    // Only a minority may be down, and crashes beyond that are skipped. This scenario's follow each other closely.
+    if case.scenario == "crash_during_commit" {
+        let cluster = &mut case.config.cluster;
+        (cluster.replicas, cluster.replication_quorum, cluster.view_change_quorum) = (5, 3, 3);
+        for action in &mut case.actions {
+            if let ActionKind::Crash { down, .. } | ActionKind::CrashMidway { down, .. } = &mut action.what {
+                *down /= 5;
+            }
+        }
+    }
     // A message with 10,000 entries takes as long as a whole run, and a few of them show all there is to see.
     for action in &mut case.actions {
         if let ActionKind::Lie(lie) = &mut action.what
