@@ -52,6 +52,15 @@ pub struct Entry {
 }
 
 impl Entry {
+    /// The entry that covers exactly this cause.
+    pub fn of(cause: &Cause, reason: &str) -> Self {
+        Entry {
+            rule: format!("{}: {}", cause.invariant, cause.rule),
+            step: cause.step.clone(),
+            reason: reason.to_string(),
+        }
+    }
+
     fn covers(&self, cause: &Cause) -> bool {
         covers(&self.rule, &cause.invariant, &cause.rule) && (self.step.is_none() || self.step == cause.step)
     }
@@ -210,8 +219,8 @@ mod tests {
     }
 
     fn table(cause: &Cause, reason: &str, expires: Option<Day>) -> String {
-        let (rule, mut text) = (format!("{}: {}", cause.invariant, cause.rule), String::new());
-        append(&mut text, &Entry { rule, step: cause.step.clone(), reason: reason.to_string() }, expires);
+        let mut text = String::new();
+        append(&mut text, &Entry::of(cause, reason), expires);
         text
     }
 

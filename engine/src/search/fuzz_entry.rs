@@ -319,7 +319,7 @@ mod tests {
         let (_, cause) = entry.minimized.replace((Vec::new(), Some(Cause::new("liveness", "other", None)))).unwrap();
         assert_eq!(crash_of(&mut entry), None);
         entry.minimized = None;
-        entry.settings.known = Known::parse(&SYSTEMS[0], &known::table(&cause.unwrap(), "planted", None), "").unwrap();
+        entry.settings.known.add(known::Entry::of(&cause.unwrap(), "planted"));
         assert_eq!(crash_of(&mut entry), None);
     }
 

@@ -68,12 +68,7 @@ pub(crate) fn run(common: &Common, Command::Add(arguments): &Command) -> Result<
         };
         let is_new = !Known::parse(system, &text, &format::path(&path))?.covers(&cause);
         if is_new {
-            let entry = Entry {
-                rule: format!("{}: {}", cause.invariant, cause.rule),
-                step: cause.step.clone(),
-                reason: arguments.reason.clone(),
-            };
-            known::append(&mut text, &entry, arguments.expires);
+            known::append(&mut text, &Entry::of(&cause, &arguments.reason), arguments.expires);
             // What is written can be read: the reason is not empty, and the day is not over.
             Known::parse(system, &text, &format!("{} stays as it is", format::path(&path)))?;
         }
