@@ -154,11 +154,12 @@ fn a_campaign_continues_from_the_log_of_the_previous_one() {
     // It continues with the inputs of the first campaign, so it may find other violations, but not the same ones as
     // new.
     let new = second["findings"].as_array().expect("a list");
-    assert!(new.iter().all(|new| findings.iter().all(|known| known["rule"] != new["rule"])), "{second}");
+    let cause = |finding: &serde_json::Value| (finding["rule"].clone(), finding["step"].clone());
+    assert!(new.iter().all(|new| findings.iter().all(|known| cause(known) != cause(new))), "{second}");
     let again = second["again"].as_array().expect("a list");
     assert!(!again.is_empty());
     for known in again {
-        let first = findings.iter().find(|finding| finding["rule"] == known["rule"]).expect("it was found");
+        let first = findings.iter().find(|finding| cause(finding) == cause(known)).expect("it was found");
         assert_eq!((&known["file"], &known["invariant"]), (&first["file"], &first["invariant"]));
     }
     let now = kmb_files(&here.path().join("failures"));

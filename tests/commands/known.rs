@@ -87,13 +87,15 @@ fn adding_keeps_the_file_and_refuses_what_shows_no_cause() {
 #[test]
 fn the_same_rule_at_another_step_is_another_violation_everywhere() {
     let here = directory();
-    let run = "run --scenario baseline --bug commit-quorum-minus-one --iterations 30 --seed 1 --save-failures --sarif-output sarif";
+    let run = "run --scenario swizzle_clogging --scenario crash_during_commit --bug view-change-stale-log --iterations 30 --seed 1 \
+               --save-failures --sarif-output sarif";
     stdout(&mut vopr(here.path(), run), 1);
     let stats = json(&mut vopr(here.path(), "stats --format json"), 0);
-    let causes = stats["causes"].as_array().expect("a list");
-    assert!(causes.len() > 1 && causes.iter().all(|cause| cause["rule"] == causes[0]["rule"]), "{stats}");
+    let all = stats["causes"].as_array().expect("a list");
+    let causes: Vec<_> = all.iter().filter(|cause| cause["rule"] == "a primary dropped a committed entry").collect();
+    assert!(causes.len() > 1, "{stats}");
     let sarif = fs::read_to_string(here.path().join("sarif")).unwrap();
-    for cause in causes {
+    for cause in &causes {
         assert!(sarif.contains(&format!("\"cause/v2\": {}", cause["id"])), "{cause}");
         let file = Path::new("failures").join(cause["files"][0].as_str().expect("a name"));
         let small = json(

@@ -57,7 +57,10 @@ fn a_campaign_reports_its_findings_in_three_formats() {
         let uri = result["locations"][0]["physicalLocation"]["artifactLocation"]["uri"].as_str().expect("a file");
         assert!(here.path().join(uri).is_file(), "{uri}");
         let smallest = finding["minimized"]["file"].as_str().or(finding["file"].as_str());
-        assert_eq!(smallest, Some(uri));
+        // A copy under the name of the cause, so that the alert stays the same from one campaign to the next.
+        assert!(uri.contains("/causes/"), "{uri}");
+        let bytes = |file: &str| std::fs::read(here.path().join(file)).expect("a file");
+        assert_eq!(smallest.map(bytes), Some(bytes(uri)));
         // The printed command reproduces the failure.
         let replay = result["properties"]["replay"].as_str().expect("a command");
         let arguments = replay.strip_prefix("vopr ").expect("vopr itself");

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use engine::cases::kmb::Kmb;
+use engine::cases::systems::{Engine, SYSTEMS};
 
 use crate::support::{directory, failing, json, stdout, vopr};
 
@@ -19,7 +20,7 @@ fn repro(name: &str, code: i32) -> String {
 fn a_configuration_that_is_refused_today_still_opens() {
     assert!(
         stdout(vopr(directory().path(), "show").arg(stored("time-compression.kmb")), 0)
-            .contains("commit_timestamp_order")
+            .contains("clock_offset_detection: a timestamp is false")
     );
     assert!(repro("time-compression.kmb", 1).contains("reproduced: the same violation"));
 }
@@ -47,9 +48,24 @@ fn an_exported_scenario_runs() {
 }
 
 #[test]
+fn a_bug_that_another_revision_misses_is_not_called_fixed() {
+    let text = repro("gone-ewma-inverted.kmb", 0);
+    assert!(text.contains("another revision of the simulator") && !text.contains("fixed"), "{text}");
+}
+
+#[test]
 fn a_bug_that_another_revision_misses_is_found_under_another_seed_and_renewed() {
     let here = directory();
-    fs::copy(stored("gone-ewma-inverted.kmb"), here.path().join("old.kmb")).unwrap();
+    let mut kmb = Kmb::read(&failing().files[0]).unwrap();
+    let mut engine = Engine::without_coverage(&SYSTEMS[0]);
+    // As after a change of the simulator: the plan misses the bug under its own seed.
+    let misses = (0..200).any(|seed| {
+        kmb.case.seed = seed;
+        !matches!(engine.run(&kmb.case, false).verdict, sim::Verdict::Violated(_))
+    });
+    assert!(misses);
+    kmb.revision = None;
+    fs::write(here.path().join("old.kmb"), kmb.encode().unwrap()).unwrap();
     let text = stdout(&mut vopr(here.path(), "repro old.kmb --renew"), 1);
     assert!(text.contains("another revision of the simulator") && text.contains("under another seed"), "{text}");
     assert_eq!(json(&mut vopr(here.path(), "repro old.kmb --format json"), 1)["result"], "same_violation_same_digest");

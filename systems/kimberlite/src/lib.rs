@@ -26,7 +26,7 @@ mod parts;
 #[cfg(feature = "planted")]
 mod planted {
     //! The planted bugs of the corrected crate: `BUGS`, and `switch`, which sets them for this thread.
-    include!("../corrected/planted.rs");
+    include!("../corrected/bugs.in");
 }
 mod repairs;
 mod replica;

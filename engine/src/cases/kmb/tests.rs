@@ -265,7 +265,7 @@ fn a_case_that_cannot_be_run_is_refused() {
     refused(|kmb| kmb.case.liars = ReplicaSet(0b1000_0000));
     refused(|kmb| kmb.case.scenario = "\u{1b}[2J".into());
     refused(|kmb| kmb.case.bugs = vec!["x".into(); sim::BugSet::MAX + 1]);
-    refused(|kmb| kmb.case.ignored = vec!["liveness".into(); 101]);
+    refused(|kmb| kmb.case.ignored = vec!["liveness".into(); limits::IGNORED_MAX + 1]);
     refused(|kmb| kmb.case.ignored = vec!["liveness: \u{1b}[2J".into()]);
     refused(|kmb| kmb.case.actions[0].when = When::At(u64::MAX));
     refused(|kmb| kmb.case.actions = vec![kmb.case.actions[0]; 300]);
@@ -311,14 +311,11 @@ fn shipped_files_are_written_as_they_were_read() {
             } else if path.extension().is_some_and(|extension| extension == "kmb") {
                 let bytes = std::fs::read(&path).unwrap();
                 let kmb = Kmb::decode(&bytes).unwrap();
-                // A list of ignored violations comes last, if there is one.
-                let ignored = match &kmb.case.ignored[..] {
-                    [] => Vec::new(),
-                    ignored => bincode::serde::encode_to_vec(ignored, CODEC).unwrap(),
-                };
-                let (body, written) =
-                    (bytes[HEADER_BYTES..].strip_suffix(&ignored[..]).unwrap(), kmb.encode().unwrap());
-                let written = written.strip_suffix(&ignored[..]).unwrap();
+                // What later versions have added comes last, if there is any.
+                let written = kmb.encode().unwrap();
+                let added = &written[HEADER_BYTES + bincode::serde::encode_to_vec(&kmb, CODEC).unwrap().len()..];
+                let body = bytes[HEADER_BYTES..].strip_suffix(added).unwrap();
+                let written = written.strip_suffix(added).unwrap();
                 // An older file has fewer settings in its case, and the rest as it would be written now.
                 let (case, case_now) =
                     (kmb.case_bytes(body).unwrap(), kmb.case_bytes(&written[HEADER_BYTES..]).unwrap());

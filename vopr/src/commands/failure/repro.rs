@@ -263,6 +263,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
                 let words = match comparison {
                     _ if reseeded.is_some() => "reproduced: the same violation under another seed",
                     Comparison::NoViolation if !withdrawn.is_empty() => "not reproduced: no violation without that bug",
+                    _ if is_doubtful => "not reproduced: the bug is gone, or this plan misses it now",
                     _ => comparison.words(),
                 };
                 let _ = writeln!(text, "{}", styled(style(comparison), words));
