@@ -230,18 +230,18 @@ impl Entry {
         let case = self.target.case(&self.settings.bugs, input);
         let outcome = self.engine.run(&case, false);
         publish(self.engine.reached());
-        let Some(cause) = Cause::of(&outcome) else { return false };
-        let is_another = self.minimized.as_ref().is_some_and(|(_, wanted)| wanted.as_ref() != Some(&cause));
-        if is_another || self.settings.known.covers(&cause) {
+        let Some(broken) = Cause::of(&outcome) else { return false };
+        let is_another = self.minimized.as_ref().is_some_and(|(_, wanted)| wanted.as_ref() != Some(&broken));
+        if is_another || self.settings.known.covers(&broken) {
             return true;
         }
-        panic!("{}", self.report(input, case, &outcome, &cause))
+        panic!("{}", self.report(input, case, &outcome, &broken))
     }
 
     /// Saves a violation, unless it is saved already, and says how to replay it.
-    fn report(&self, input: &[u8], case: Case, outcome: &Outcome, cause: &Cause) -> String {
+    fn report(&self, input: &[u8], case: Case, outcome: &Outcome, broken: &Cause) -> String {
         let Settings { system, bugs, directory, .. } = &self.settings;
-        let file = if let Some(file) = self.equivalent(&case, cause) {
+        let file = if let Some(file) = self.equivalent(&case, broken) {
             format!(", as in {}", format::path(&file))
         } else {
             let origin = Origin::Fuzz { target: self.target.name.clone(), input: input.to_vec() };
@@ -253,19 +253,24 @@ impl Entry {
         let (target, bugs) = (&self.target.name, format::bug_options(bugs));
         let mut replay =
             format!("to replay the input: vopr repro INPUT --target {target} --system {}{bugs}", system.name);
-        if cfg!(debug_assertions) && cause.invariant == no_panic::NAME {
+        if cfg!(debug_assertions) && broken.invariant == no_panic::NAME {
             replay.push_str("\nthis build has debug assertions, and a release build may not panic there");
         }
-        format!("{} ({}) broken{file}\n{replay}\n{}", cause.invariant, format::printable(&cause.words()), group(cause))
+        format!(
+            "{} ({}) broken{file}\n{replay}\n{}",
+            broken.invariant,
+            format::printable(&broken.words()),
+            group(broken)
+        )
     }
 
     /// The saved file of an equivalent violation, if there is one. As in `vopr fuzz`, a few files are saved for each
     /// cause, each of another scenario. AFL++ runs a crashing input many times, each time in another process.
-    fn equivalent(&self, case: &Case, cause: &Cause) -> Option<PathBuf> {
+    fn equivalent(&self, case: &Case, broken: &Cause) -> Option<PathBuf> {
         let is_same = |kmb: &Kmb| {
             (&kmb.case.system, &kmb.case.bugs) == (&case.system, &case.bugs)
                 && kmb.system_version == self.settings.system.version
-                && kmb.cause().as_ref() == Some(cause)
+                && kmb.cause().as_ref() == Some(broken)
         };
         let same = saved(&self.settings.directory).filter(|(_, kmb)| is_same(kmb));
         let mut same: Vec<_> = same.map(|(path, kmb)| (kmb.case.scenario != case.scenario, path)).collect();

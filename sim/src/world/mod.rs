@@ -278,7 +278,7 @@ impl<S: System> World<S> {
                         self.deliver_unacceptable(from, to, message, wrong_signature);
                     } else {
                         self.call(to, Handling::Message(S::kind(&message)), |replica, env| {
-                            replica.deliver(env, from, message)
+                            replica.deliver(env, from, message);
                         });
                     }
                 }
@@ -439,7 +439,7 @@ impl<S: System> World<S> {
                 self.core.replace_disk(target);
             }
             Effect::Command { to, command } => {
-                self.call(to, Handling::Command, |replica, env| replica.admin(env, command))
+                self.call(to, Handling::Command, |replica, env| replica.admin(env, command));
             }
             Effect::Branch { action } => self.branch_begins(action),
             Effect::Heal => {
@@ -447,7 +447,7 @@ impl<S: System> World<S> {
                 self.heal();
             }
             Effect::Starve { target, span } => {
-                self.call(target, Handling::Command, |replica, env| replica.starve(env, span))
+                self.call(target, Handling::Command, |replica, env| replica.starve(env, span));
             }
             Effect::PowerLoss { down } => {
                 for id in (0..self.core.replicas()).map(ReplicaId) {

@@ -27,7 +27,9 @@ impl<'a> Results<'a> {
         directory: Option<&Path>,
     ) -> Results<'a> {
         let mut known = Counts::new();
-        scenarios.iter().for_each(|scenario| counts::add(&mut known, &scenario.known));
+        for scenario in scenarios {
+            counts::add(&mut known, &scenario.known);
+        }
         let verdict = match whole(scenarios) {
             ScenarioVerdict::Passed | ScenarioVerdict::Known | ScenarioVerdict::NotRun if interrupted => {
                 ScenarioVerdict::Interrupted

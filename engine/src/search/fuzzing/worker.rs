@@ -312,16 +312,18 @@ impl Worker {
 
     /// Counts a violation, and saves and reports it unless there are enough files of its cause.
     fn judge(&mut self, case: &Case, input: &[u8], outcome: &Outcome) -> std::io::Result<()> {
-        let (Verdict::Violated(violation), Some(cause)) = (&outcome.verdict, Cause::of(outcome)) else { return Ok(()) };
+        let (Verdict::Violated(violation), Some(broken)) = (&outcome.verdict, Cause::of(outcome)) else {
+            return Ok(());
+        };
         self.violated += 1;
-        if !self.seen.contains_key(&cause)
-            && let Some(name) = self.found_before(&cause, outcome)
+        if !self.seen.contains_key(&broken)
+            && let Some(name) = self.found_before(&broken, outcome)
         {
-            self.seen.insert(cause.clone(), vec![String::new(); SAVED_OF_A_RULE]);
-            send(&Message::Again { cause, name });
+            self.seen.insert(broken.clone(), vec![String::new(); SAVED_OF_A_RULE]);
+            send(&Message::Again { cause: broken, name });
             return Ok(());
         }
-        let seen = self.seen.entry(cause).or_default();
+        let seen = self.seen.entry(broken).or_default();
         if seen.len() < SAVED_OF_A_RULE && !seen.contains(&case.scenario) {
             seen.push(case.scenario.clone());
             send(&Message::Found(self.save(case, input, BrokenRule::from(violation), outcome)?));

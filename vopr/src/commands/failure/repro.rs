@@ -123,7 +123,7 @@ fn run_many(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             }
         });
     }
-    let with = |code| codes.iter().filter(|other| **other == code).count();
+    let with = |code| codes.iter().copied().filter(|other| code == *other).count();
     let (clean, failing) = (with(exit::CLEAN), with(exit::VIOLATION));
     let totals = format!(
         "{}: {failing} failing, {clean} not failing, {} not replayed\n",

@@ -125,7 +125,7 @@ fn human(kmb: &Kmb, engine: Option<&Engine>) -> String {
     text.push_str(&description::withdrawn(case));
     match &kmb.expected {
         None if kmb.digest.is_some() => {
-            text.push_str("violation  none: the run missed a mark, or met the goal of a search\n")
+            text.push_str("violation  none: the run missed a mark, or met the goal of a search\n");
         }
         None => text.push_str("violation  none: the system under test, or vopr, died at this input\n"),
         Some(violation) => {

@@ -96,8 +96,11 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     terminal::exit_code(report.of(Kind::Regression) > 0, [report.print(common.format)])
 }
 
+/// A target and its inputs.
+type Corpus = (Target, Vec<Vec<u8>>);
+
 /// The kept inputs of each target, and its seed corpus. The targets share the limit.
-fn corpora(system: &'static SystemEntry, arguments: &Arguments) -> Result<Vec<(Target, Vec<Vec<u8>>)>, Error> {
+fn corpora(system: &'static SystemEntry, arguments: &Arguments) -> Result<Vec<Corpus>, Error> {
     if let Some(folder) = &arguments.corpus {
         folder.read_dir().map_err(|error| Error::io("read", folder, &error, "check the path"))?;
     }
