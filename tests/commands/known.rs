@@ -97,11 +97,12 @@ fn the_same_rule_at_another_step_is_another_violation_everywhere() {
     let sarif = fs::read_to_string(here.path().join("sarif")).unwrap();
     for cause in &causes {
         assert!(sarif.contains(&format!("\"cause/v2\": {}", cause["id"])), "{cause}");
-        let file = Path::new("failures").join(cause["files"][0].as_str().expect("a name"));
-        let small = json(
-            &mut vopr(here.path(), &format!("repro {} --format json", file.with_extension("min.kmb").display())),
-            1,
-        );
+        let files = cause["files"].as_array().expect("a list").iter();
+        let small = files
+            .map(|name| Path::new("failures").join(name.as_str().expect("a name")).with_extension("min.kmb"))
+            .find(|file| here.path().join(file).exists())
+            .expect("one of its files is minimized");
+        let small = json(&mut vopr(here.path(), &format!("repro {} --format json", small.display())), 1);
         assert_eq!(small["cause"], cause["id"], "the minimizer keeps the cause");
     }
     let file = here.path().join("failures").join(causes[0]["files"][0].as_str().expect("a name"));

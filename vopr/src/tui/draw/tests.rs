@@ -92,9 +92,9 @@ fn failures_in_80_by_24() {
         &expect![[r"
              vopr   1 Targets   2 Campaign   3 Failures (4)   4 Timeline   ./failures/
             ┌ 2 failures ──────────────────────────────────────────────────────────────────┐
-            │vsr_view_change_safety: Crash + Isolate                                       │
+            │vsr_view_change_safety: committed past a view that started without it         │
             │  failure-1.kmb                      3 of 3 actions, crash_during_view_change │
-            │liveness: Crash + lie about Repair.EntryHash                                  │
+            │liveness: replicas differ in their logs                                       │
             │  failure-2.kmb                      2 actions, byzantine_invalid_repair_range│
             │unreadable  evil�[2J.kmb: not a .kmb file (for a raw fuzzer input, say of whic│
             │unreadable  short.kmb: cut off or overlong: the body has 49 bytes instead of 1│
