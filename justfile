@@ -24,9 +24,9 @@ vopr-quick: (vopr-full "100")
 vopr-full iterations="10000":
     {{ vopr }} run --scenario all --iterations {{ iterations }} --jobs {{ num_cpus() }} --save-failures
 
-# Which scenario catches which planted bug, with 10,000 runs of each scenario on the correct protocol: docs/kill-matrix.md.
+# Which scenario catches which planted bug, with 10,000 runs of each scenario on the correct protocol: results/kill-matrix.md.
 kill-matrix:
-    {{ vopr }} matrix --own --iterations 20000 --correct-iterations 10000 --seed 1 --jobs {{ num_cpus() }} --output docs/kill-matrix.md
+    {{ vopr }} matrix --own --iterations 20000 --correct-iterations 10000 --seed 1 --jobs {{ num_cpus() }} --output results/kill-matrix.md
 
 # Replays a failure.
 vopr-repro file:
@@ -92,17 +92,17 @@ corrected-patches *arguments:
 
 # After a deliberate change of the traces: stores the new ones in the kept failure files, and lists what each shows.
 renew:
-    tests/kept-files --renew cargo run --release --quiet --bin vopr --features raft,raftbare,omnipaxos,openraft,textbook-raft --
+    scripts/kept-files --renew cargo run --release --quiet --bin vopr --features raft,raftbare,omnipaxos,openraft,textbook-raft --
 
 # All that CI checks.
 ci:
     .ci/run
 
-# Hostile input, kills and deaths for so many seconds: tests/attack says what has to hold.
+# Hostile input, kills and deaths for so many seconds: scripts/attack says what has to hold.
 attack seconds="600" seed="1":
     cargo build --release --quiet --bin vopr
     cargo build --quiet -p vopr --example dying --example mutants
-    tests/attack target/release/vopr target/debug/examples {{ seconds }} {{ seed }}
+    scripts/attack target/release/vopr target/debug/examples {{ seconds }} {{ seed }}
 
 # Whether guided search beats random search, for every planted bug: docs/measurements.md.
 bench-bugs *arguments:

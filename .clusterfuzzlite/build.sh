@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the fuzz targets as ClusterFuzzLite and OSS-Fuzz want them in $OUT: for each an executable, its seeds and its
 # options. `kimberlite_NAME` is the target NAME with Kimberlite and its known causes compiled in. VOPR_FUZZ_TARGETS names some
-# of them only, for tests/oss-fuzz-build.
+# of them only, for scripts/oss-fuzz-build.
 set -eu
 cd "$SRC/vopr"
 

@@ -12,7 +12,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install stable --profile minimal --component rustfmt,clippy && rustup default stable
-      # For the address sanitizer in tests/oss-fuzz-build.
+      # For the address sanitizer in scripts/oss-fuzz-build.
       - run: rustup toolchain install nightly --profile minimal
       - run: .ci/run
   advisories:

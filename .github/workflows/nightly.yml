@@ -1,4 +1,4 @@
-# What takes too long for every change, the attack of tests/attack for ten minutes, and what changes without one: advisories.
+# What takes too long for every change, the attack of scripts/attack for ten minutes, and what changes without one: advisories.
 name: nightly
 on:
   schedule:
@@ -32,7 +32,7 @@ jobs:
       - run: rustup toolchain install nightly --profile minimal && rustup default nightly
       - run: cargo install cargo-fuzz --version 0.13.2 --locked
       # All targets; .ci/run builds one of each kind.
-      - run: tests/oss-fuzz-build
+      - run: scripts/oss-fuzz-build
   packages:
     runs-on: ubuntu-latest
     timeout-minutes: 40
@@ -40,7 +40,7 @@ jobs:
       - uses: actions/checkout@v6
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       # What a user gets from the registry: the command, and a crate of each kind that it begins.
-      - run: tests/packages
+      - run: scripts/packages
   attack:
     runs-on: ubuntu-latest
     timeout-minutes: 40
@@ -50,7 +50,7 @@ jobs:
       - run: cargo build --release --locked --bin vopr
       - run: cargo build --locked -p vopr --example dying --example mutants
       # Another seed every night. It is printed, and with it the attack is the same.
-      - run: tests/attack target/release/vopr target/debug/examples 600 ${{ github.run_number }}
+      - run: scripts/attack target/release/vopr target/debug/examples 600 ${{ github.run_number }}
   mutation-score:
     runs-on: ubuntu-latest
     timeout-minutes: 60
@@ -61,4 +61,4 @@ jobs:
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: cargo install cargo-mutants --locked
       # Another part every night, so that all changes have been tried after eighty. What is missed is in the log.
-      - run: tests/mutation-score $((GITHUB_RUN_NUMBER % 80))/80
+      - run: scripts/mutation-score $((GITHUB_RUN_NUMBER % 80))/80

@@ -1,4 +1,4 @@
-//! The runs in docs/findings of the bugs in raft, raftbare, openraft and omnipaxos: each still breaks its rule, and a version without the
+//! The runs in results/findings of the bugs in raft, raftbare, openraft and omnipaxos: each still breaks its rule, and a version without the
 //! bug passes the same plan. (Versions that need a workspace of their own are tested there. `.ci/run` replays the runs
 //! of kimberlite.)
 //!
@@ -16,9 +16,9 @@ use scenarios::Scenario;
 use sim::{Case, System, Verdict, World};
 use textbook_raft::TextbookRaft;
 
-/// The failure files in a folder of docs/findings.
+/// The failure files in a folder of results/findings.
 fn files(folder: &str) -> Vec<(String, Kmb)> {
-    files_in(&Path::new("../../docs/findings").join(folder))
+    files_in(&Path::new("../../results/findings").join(folder))
 }
 
 fn files_in(folder: &Path) -> Vec<(String, Kmb)> {
@@ -123,8 +123,8 @@ fn the_runs_of_an_earlier_version_of_openraft_pass() {
         let verdict = run::<OpenRaft>(&kmb);
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
     }
-    let seven = include_str!("../../docs/findings/openraft-0.9.24/seven-replicas.toml");
-    let restart = include_str!("../../docs/findings/openraft-0.9.24/restart-without-log.toml");
+    let seven = include_str!("../../results/findings/openraft-0.9.24/seven-replicas.toml");
+    let restart = include_str!("../../results/findings/openraft-0.9.24/restart-without-log.toml");
     for text in [seven, restart] {
         let scenario = Scenario::from_toml(text).expect("a scenario").of_system::<OpenRaft>();
         for seed in 1..=20 {

@@ -1,4 +1,4 @@
-//! `vopr new` and `vopr export`: what leaves vopr for other crates and tools. `tests/packages` builds what `vopr new` writes.
+//! `vopr new` and `vopr export`: what leaves vopr for other crates and tools. `scripts/packages` builds what `vopr new` writes.
 
 use std::fs;
 use std::path::Path;

@@ -1,5 +1,5 @@
 //! In a user's repository: `vopr.toml`, `vopr init`, the spellings of Kimberlite's justfile, and the step of the GitHub action.
-//! `tests/checkout` and `tests/oss-fuzz-build` build what `vopr init` writes.
+//! `scripts/checkout` and `scripts/oss-fuzz-build` build what `vopr init` writes.
 
 use std::collections::BTreeMap;
 use std::fs;

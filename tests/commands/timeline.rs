@@ -6,7 +6,7 @@ use std::process::Command;
 use crate::support::{chromium, directory, json, stdout, vopr};
 
 fn example() -> String {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/examples/view-led-twice.kmb").display().to_string()
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../results/examples/view-led-twice.kmb").display().to_string()
 }
 
 #[test]

@@ -79,7 +79,7 @@ fn the_picture_in_the_readme_is_what_timeline_draws() {
     let picture = "docs/images/crash-loop-wipes-disk.svg";
     assert!(page("README.md").contains(picture), "README.md does not show {picture}");
     let here = directory();
-    let example = root().join("docs/examples/crash-loop-wipes-disk.kmb");
+    let example = root().join("results/examples/crash-loop-wipes-disk.kmb");
     vopr(here.path(), "timeline --output drawn.svg").arg(example).assert().code(0);
     let drawn = fs::read_to_string(here.path().join("drawn.svg")).expect("a drawing");
     expect_test::expect_file![root().join(picture)].assert_eq(&drawn);

@@ -1,5 +1,5 @@
 //! Writes mutants of a failure file whose checksums are valid, so that a reader gets to see their content:
-//! `mutants FILE SEED COUNT FOLDER`. tests/attack runs them.
+//! `mutants FILE SEED COUNT FOLDER`. scripts/attack runs them.
 
 use std::path::Path;
 

@@ -149,17 +149,20 @@ impl Known {
         self.find(cause).is_some()
     }
 
-    /// The known cause at which a run ended, if it did.
+    /// The known cause at which a run ended, if it did. A run that broke a known rule beyond the promise went on broken, so
+    /// what it ends at counts for that rule.
     pub fn ends(&self, outcome: &Outcome) -> Option<&Entry> {
-        self.find(&Cause::of(outcome)?)
+        self.find(&Cause::of(outcome)?).or_else(|| self.beyond_the_promise(outcome))
     }
 
-    /// Whether a run ended at a known cause, or went on broken after a known rule was violated beyond the promise. A search gains
-    /// little from either.
+    /// Whether a run ended at a known cause, or went on broken after one. A search gains little from either.
     pub fn is_met_by(&self, outcome: &Outcome) -> bool {
-        let is_known =
-            |beyond: &Violation| self.entries.iter().any(|entry| covers(&entry.rule, beyond.invariant, beyond.rule));
-        self.ends(outcome).is_some() || outcome.beyond_the_promise.as_ref().is_some_and(is_known)
+        self.ends(outcome).or_else(|| self.beyond_the_promise(outcome)).is_some()
+    }
+
+    fn beyond_the_promise(&self, outcome: &Outcome) -> Option<&Entry> {
+        let Violation { invariant, rule, .. } = outcome.beyond_the_promise.as_ref()?;
+        self.entries.iter().find(|entry| covers(&entry.rule, invariant, rule))
     }
 
     /// Each entry with its number of runs in `counts`.

@@ -232,7 +232,7 @@ impl Entry {
         publish(self.engine.reached());
         let Some(broken) = Cause::of(&outcome) else { return false };
         let is_another = self.minimized.as_ref().is_some_and(|(_, wanted)| wanted.as_ref() != Some(&broken));
-        if is_another || self.settings.known.covers(&broken) {
+        if is_another || self.settings.known.ends(&outcome).is_some() {
             return true;
         }
         panic!("{}", self.report(input, case, &outcome, &broken))

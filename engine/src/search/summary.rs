@@ -138,6 +138,7 @@ impl Tally {
         self.service.merge(&outcome.service);
         self.digest = self.digest.wrapping_add(crate::cases::seeds::mix(outcome.digest, "digest", iteration));
         counts::add_one_each(&mut self.ignored, &outcome.ignored);
+        let name = known.ends(&outcome).map(ToString::to_string);
         if let Some(violation) = outcome.beyond_the_promise {
             *self.beyond.entry(violation.invariant.to_string()).or_default() += 1;
         }
@@ -150,7 +151,6 @@ impl Tally {
                 }
             }
             (Verdict::Violated(violation), Some(cause)) => {
-                let name = known.find(&cause).map(ToString::to_string);
                 let failure =
                     Failure { iteration, seed, violation: Violation::from(&violation), cause, digest: outcome.digest };
                 if let Some(name) = name {

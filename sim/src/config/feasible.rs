@@ -2,7 +2,7 @@
 //! room for all requests, a run that ends before the cluster can converge. With them, the invariants about time would blame
 //! the system.
 //!
-//! The bounds are rough, and rather too strict. `tests/attack` tries random configurations against them.
+//! The bounds are rough, and rather too strict. `scripts/attack` tries random configurations against them.
 
 use crate::base::time::{SECOND, Time, transfer};
 use crate::base::words::time;

@@ -1,6 +1,6 @@
 //! The reference protocol passes random runs of every scenario, and they show what the scenario is for.
 //!
-//! These are runs of `vopr run` and of `vopr fuzz`, as tests of this crate, so that `tests/mutation-score` needs nothing else
+//! These are runs of `vopr run` and of `vopr fuzz`, as tests of this crate, so that `scripts/mutation-score` needs nothing else
 //! to notice a fault in it. `VOPR_SEEDS` sets how many there are of each scenario.
 
 use scenarios::{Draw, Scenario, ScenarioType};

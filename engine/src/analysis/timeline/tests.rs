@@ -16,7 +16,7 @@ fn repository(path: &str) -> PathBuf {
 }
 
 fn example() -> Kmb {
-    Kmb::read(&repository("docs/examples/view-led-twice.kmb")).expect("it is well formed")
+    Kmb::read(&repository("results/examples/view-led-twice.kmb")).expect("it is well formed")
 }
 
 fn regressions() -> Vec<Kmb> {
@@ -205,7 +205,7 @@ fn the_text_of_a_small_failure() {
     let mut timeline = build::replay(&example()).expect("it runs");
     timeline.keep_relevant();
     let text = |show| anstream::adapter::strip_str(&text::render(&timeline, 100, show)).to_string();
-    expect_test::expect_file![repository("docs/examples/view-led-twice.txt")].assert_eq(&text(ALL));
+    expect_test::expect_file![repository("results/examples/view-led-twice.txt")].assert_eq(&text(ALL));
     let plain = text(Show { messages: false, faults: false });
     assert!(!plain.contains("action") && plain.lines().count() < 25, "{plain}");
 }

@@ -302,7 +302,7 @@ fn an_endless_file_is_read_no_further_than_the_limit() {
 #[test]
 fn shipped_files_are_written_as_they_were_read() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let mut folders = vec![root.join("corpus/regressions"), root.join("docs/findings")];
+    let mut folders = vec![root.join("corpus/regressions"), root.join("results/findings")];
     let (mut files, mut whole) = (0, 0);
     while let Some(folder) = folders.pop() {
         for path in folder.read_dir().unwrap().map(|entry| entry.unwrap().path()) {

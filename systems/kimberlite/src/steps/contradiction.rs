@@ -43,6 +43,9 @@ pub fn contradiction(message: &Message, members: &ClusterConfig) -> Option<&'sta
             Some(if flaw.is(&rules::COMMITTED_OPS) { &rules::TAIL_LENGTH } else { flaw })
         }
         Payload::StartView(start) => log(start.op_number, start.commit_number, &start.log_tail, start.log_tail_hash),
+        Payload::RecoveryResponse(answer) if answer.commit_number.as_op_number() > answer.op_number => {
+            Some(&rules::COMMIT_PAST_OP)
+        }
         Payload::RepairRequest(asked) if asked.op_range_start >= asked.op_range_end => Some(&rules::EMPTY_RANGE),
         _ => None,
     }

@@ -170,6 +170,13 @@ impl Evidence {
                 self.votes.push((from, vote.clone(), flaw));
             }
         }
+        // The crate may count an answer with a false commit number and still adopt another one.
+        if let (Payload::RecoveryResponse(answer), Some(flaw)) = (&message.payload, flaw)
+            && flaw.is(&rules::COMMIT_PAST_OP)
+        {
+            self.answers.push((from, answer.view.as_u64()));
+            return None;
+        }
         if flaw.is_some() {
             return flaw;
         }
@@ -224,7 +231,10 @@ impl Evidence {
         }
         let leaders = (ReplicaId(step.state.leader().as_u8()), step.after.view);
         let by_answer = step.after.is_normal() && matches!(step.payload(), Some(Payload::RecoveryResponse(_)));
-        if members::set(self.answers.iter().map(|(from, _)| *from)).len() < step.majority() {
+        // An answer has its effect together with others, so the flawed one may have arrived earlier.
+        if step.after.commit > step.after.op {
+            Some(&rules::COMMIT_PAST_OP)
+        } else if members::set(self.answers.iter().map(|(from, _)| *from)).len() < step.majority() {
             Some(&rules::FEW_ANSWERS)
         } else if step.state.is_acting_leader() {
             Some(&rules::RECOVERED_LEADER)

@@ -205,7 +205,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
         _ => None,
     };
     let cause = violation.and_then(|_| Cause::of(&outcome));
-    let known = cause.as_ref().and_then(|cause| known.find(cause));
+    let known = violation.and_then(|_| known.ends(&outcome));
     let is_recorded = match comparison {
         Comparison::New => !arguments.renew && known.is_none(),
         Comparison::Same | Comparison::OtherTrace => arguments.renew,

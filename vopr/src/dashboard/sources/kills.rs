@@ -1,5 +1,5 @@
 //! The measured kill matrix: which scenario caught which planted bug of the reference protocol. It is read from
-//! docs/kill-matrix.md, which `vopr matrix` wrote, when vopr is built.
+//! results/kill-matrix.md, which `vopr matrix` wrote, when vopr is built.
 
 use std::sync::OnceLock;
 

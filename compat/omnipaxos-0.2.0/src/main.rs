@@ -3,7 +3,7 @@
 //! The known bug of this version: a leader synchronizes a follower of its own last round from the end of the leader's
 //! log, even if the follower's log is shorter. This leaves a gap that is not detected (fixed in 0.2.1).
 
-#[path = "../../earlier.rs"]
+#[path = "../../omnipaxos.rs"]
 mod earlier;
 
 // Under these names the shared files find each other.

@@ -4,19 +4,19 @@
 //! are new: the runtime, the network, the storage, and the node that uses them.
 #![forbid(unsafe_code)]
 
-#[path = "../../src/content.rs"]
+#[path = "../../../systems/openraft/src/content.rs"]
 mod content;
-#[path = "../../src/exempt.rs"]
+#[path = "../../../systems/openraft/src/exempt.rs"]
 mod exempt;
-#[path = "../../src/members.rs"]
+#[path = "../../../systems/openraft/src/members.rs"]
 mod members;
-#[path = "../../src/moment.rs"]
+#[path = "../../../systems/openraft/src/moment.rs"]
 mod moment;
 pub mod network;
 pub mod node;
 pub mod runtime;
 pub mod storage;
-#[path = "../../src/store.rs"]
+#[path = "../../../systems/openraft/src/store.rs"]
 mod store;
 mod types;
 

@@ -29,7 +29,7 @@ mod tests {
     use scenarios::Scenario;
     use sim::{Verdict, World};
 
-    const FINDINGS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/findings/openraft-0.9.24");
+    const FINDINGS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../results/findings/openraft-0.9.24");
 
     /// Whether one of the first 20 random runs breaks this rule. `systems/tests` has the same runs of 0.9.25, which pass.
     fn finds(scenario: &str, rule: &str) -> bool {
@@ -43,13 +43,13 @@ mod tests {
 
     #[test]
     fn a_commit_without_a_quorum_is_found() {
-        let scenario = include_str!("../../../../docs/findings/openraft-0.9.24/seven-replicas.toml");
+        let scenario = include_str!("../../../results/findings/openraft-0.9.24/seven-replicas.toml");
         assert!(finds(scenario, "committed without a quorum"));
     }
 
     #[test]
     fn a_snapshot_that_is_never_sent_is_found() {
-        let scenario = include_str!("../../../../docs/findings/openraft-0.9.24/restart-without-log.toml");
+        let scenario = include_str!("../../../results/findings/openraft-0.9.24/restart-without-log.toml");
         assert!(finds(scenario, "a replica that fell behind got no state in time"));
     }
 

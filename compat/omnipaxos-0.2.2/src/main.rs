@@ -7,7 +7,7 @@
 //! decided index before it appends the entries that it lacks. It appends them at that index, which may be past the end
 //! of its log (no longer in 0.2.4).
 
-#[path = "../../earlier.rs"]
+#[path = "../../omnipaxos.rs"]
 mod earlier;
 
 // Under these names the shared files find each other.

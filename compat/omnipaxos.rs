@@ -1,16 +1,16 @@
 //! `vopr` with an earlier version of `omnipaxos` in addition to its other systems: what the workspaces of those versions
 //! share. Each builds these files with its own version of the crate.
 
-#[path = "src/adapter.rs"]
+#[path = "../systems/omnipaxos/src/adapter.rs"]
 pub mod adapter;
 #[cfg(test)]
-#[path = "tests/cluster/mod.rs"]
+#[path = "../systems/omnipaxos/tests/cluster/mod.rs"]
 pub mod cluster;
-#[path = "src/before_0_2_3.rs"]
+#[path = "../systems/omnipaxos/src/before_0_2_3.rs"]
 pub mod library;
-#[path = "src/links.rs"]
+#[path = "../systems/omnipaxos/src/links.rs"]
 pub mod links;
-#[path = "src/store.rs"]
+#[path = "../systems/omnipaxos/src/store.rs"]
 pub mod store;
 
 use std::process::ExitCode;
@@ -42,10 +42,10 @@ pub fn finds(scenario: &str, runs: u64, rule: &str) -> bool {
     })
 }
 
-/// Whether the run in docs/findings still breaks its rule.
+/// Whether the run in results/findings still breaks its rule.
 #[cfg(test)]
 pub fn breaks(file: &str) -> bool {
-    let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/findings").join(NAME);
+    let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../results/findings").join(NAME);
     let kmb = engine::cases::kmb::Kmb::read(&folder.join(file)).expect("a failure file");
     let expected = kmb.expected.expect("a violation");
     let verdict = sim::World::<OmniPaxos>::new().run(&kmb.case, false).verdict;
