@@ -46,7 +46,7 @@ pub fn finds(scenario: &str, runs: u64, rule: &str) -> bool {
 #[cfg(test)]
 pub fn breaks(file: &str) -> bool {
     let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../results/findings").join(NAME);
-    let kmb = engine::cases::kmb::Kmb::read(&folder.join(file)).expect("a failure file");
+    let kmb = engine::stored::kmb::Kmb::read(&folder.join(file)).expect("a failure file");
     let expected = kmb.expected.expect("a violation");
     let verdict = sim::World::<OmniPaxos>::new().run(&kmb.case, false).verdict;
     matches!(verdict, sim::Verdict::Violated(violation) if expected.matches(&violation))

@@ -1,6 +1,6 @@
 //! What is compiled into the targets, those for AFL++ as well.
 
-use engine::search::fuzz_entry::Setup;
+use engine::entry::fuzz_entry::Setup;
 
 /// With the feature `kimberlite`, that system and its known causes.
 #[cfg(feature = "kimberlite")]

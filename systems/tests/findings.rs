@@ -7,7 +7,7 @@
 
 use std::path::Path;
 
-use engine::cases::kmb::Kmb;
+use engine::stored::kmb::Kmb;
 use omnipaxos_system::{OmniPaxos, OmniPaxosStrict};
 use openraft_system::OpenRaft;
 use raft_system::{Raft, RaftAlpha, RaftOptions};

@@ -2,7 +2,7 @@
 //! twice, and at least 95 % of the runs show what the scenario is for. The version with the known bug that is part of this build does not pass the same runs. (Versions that need a
 //! workspace of their own are tested there, see docs/systems.md.)
 
-use engine::search::check::{check_bugs, check_ignoring};
+use engine::entry::check::{check_bugs, check_ignoring};
 use omnipaxos_system::OmniPaxos;
 use openraft_system::OpenRaft;
 use raft_system::{Raft, RaftAlpha, RaftAsyncWrites, RaftTwoWrites};

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use engine::cases::kmb::Kmb;
-use engine::cases::systems::Engine;
-use engine::search::packed::Packed;
 use engine::search::targets::Target;
+use engine::stored::kmb::Kmb;
+use engine::stored::packed::Packed;
+use engine::systems::Engine;
 use scenarios::{Choice, FuzzTarget, TARGETS};
 use sim::{Case, Plan, Verdict, plan::codec};
 
@@ -33,7 +33,7 @@ fn seeds(target: &FuzzTarget) -> BTreeMap<String, Vec<u8>> {
 
 /// The target as `vopr fuzz` decodes it. That depends on the faults that the system adds to its scenarios.
 fn decoder(target: &FuzzTarget) -> Target {
-    Target::find(&engine::cases::systems::SYSTEMS[0], target.name, None).expect("a target")
+    Target::find(&engine::systems::SYSTEMS[0], target.name, None).expect("a target")
 }
 
 /// Runs the whole corpus on the correct protocol: no input is a finding. Each scenario of a target has an input named
@@ -41,7 +41,7 @@ fn decoder(target: &FuzzTarget) -> Target {
 /// corpus.
 #[test]
 fn no_input_of_the_corpus_breaks_an_invariant_and_every_scenario_has_one() {
-    let mut engine = Engine::new(&engine::cases::systems::SYSTEMS[0]);
+    let mut engine = Engine::new(&engine::systems::SYSTEMS[0]);
     let mut bytes = 0;
     for target in TARGETS {
         let (seeds, decoder) = (seeds(target), decoder(target));
@@ -96,7 +96,7 @@ fn the_corpus_is_a_packed_file_for_each_target_and_a_failure_file_for_each_regre
 /// fault, the input named after its file breaks the same invariant.
 #[test]
 fn the_corpus_has_inputs_for_the_fixed_faults() {
-    let mut engine = Engine::new(&engine::cases::systems::SYSTEMS[0]);
+    let mut engine = Engine::new(&engine::systems::SYSTEMS[0]);
     let mut remembered = 0;
     for file in files(&corpus().join("regressions")) {
         let kmb = Kmb::read(&file).expect("a failure file");

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use engine::cases::kmb::Kmb;
+use engine::stored::kmb::Kmb;
 use sim::{Action, ActionKind, ReplicaId, Target, When};
 
 use crate::support::{Failing, directory, failing, json, stdout, vopr};

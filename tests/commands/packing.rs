@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use engine::search::packed::Packed;
+use engine::stored::packed::Packed;
 
 use crate::support::{directory, json, json_either_way, vopr};
 

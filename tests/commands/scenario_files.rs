@@ -1,6 +1,6 @@
 //! `vopr run --scenario-file`, `vopr fuzz --scenario-file` and `vopr scenarios --export`.
 
-use engine::cases::systems::{Engine, SYSTEMS};
+use engine::systems::{Engine, SYSTEMS};
 use predicates::prelude::*;
 use scenarios::{Scenario, ScenarioType};
 use sim::Verdict;

@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use engine::cases::kmb::Kmb;
-use engine::cases::systems::{Engine, SYSTEMS};
+use engine::stored::kmb::Kmb;
+use engine::systems::{Engine, SYSTEMS};
 
 use crate::support::{directory, failing, json, stdout, vopr};
 

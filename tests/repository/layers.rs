@@ -148,7 +148,7 @@ fn modules(source: &str) -> BTreeMap<Module, String> {
     let mut modules = BTreeMap::new();
     let mut tests = BTreeSet::new();
     for file in rust_files(source) {
-        let text = without_comments(&fs::read_to_string(&file).expect("text"));
+        let text = without_released_paths(&without_comments(&fs::read_to_string(&file).expect("text")));
         let relative = file.strip_prefix(root().join(source)).expect("in the crate").with_extension("");
         let mut module: Module = relative.iter().map(|part| part.to_string_lossy().into_owned()).collect();
         if matches!(module.last().map(String::as_str), Some("mod" | "lib" | "main")) {
@@ -166,11 +166,17 @@ fn without_comments(text: &str) -> String {
     text.lines().map(|line| line.split("//").next().unwrap_or_default()).collect::<Vec<_>>().join("\n")
 }
 
+/// A hidden `pub use` keeps the path of an earlier release, and is no dependency.
+fn without_released_paths(text: &str) -> String {
+    let mut parts = text.split("#[doc(hidden)]\npub use ");
+    let first = parts.next().unwrap_or_default().to_string();
+    parts.fold(first, |code, part| code + part.split_once(';').map_or("", |(_, rest)| rest))
+}
+
 /// The code before the tests of a file, and the modules that are files of tests.
 fn without_tests(text: &str, file: &Path) -> (String, Vec<Module>) {
     let (mut code, mut tests) = (String::new(), Vec::new());
     let folder: Module = file.parent().into_iter().flatten().map(|it| it.to_string_lossy().into_owned()).collect();
-    let own: Module = file.iter().map(|it| it.to_string_lossy().into_owned()).collect();
     let mut rest = text;
     while let Some((before, after)) = rest.split_once("#[cfg(test)]") {
         code.push_str(before);
@@ -178,15 +184,13 @@ fn without_tests(text: &str, file: &Path) -> (String, Vec<Module>) {
         let Some((item, name)) = after.split_once("mod ") else { continue };
         let name: String = name.chars().take_while(|it| it.is_alphanumeric() || *it == '_').collect();
         let declares = after[item.len() + 4 + name.len()..].starts_with(';');
-        if item.contains(['{', '(']) && !item.contains("#[path") {
+        if item.contains(['{', '(']) {
             continue;
         }
         if !declares {
             return (code, tests);
         }
-        // The tests are in another file: beside this one, in this one's folder, or at the path given by `#[path]`.
-        let path = item.split_once("path = \"").and_then(|(_, path)| path.split_once(".rs")).map(|(path, _)| path);
-        tests.extend([[&folder[..], &[path.unwrap_or(&name).to_string()]].concat(), [&own[..], &[name]].concat()]);
+        tests.push([&folder[..], &[name]].concat());
     }
     code.push_str(rest);
     (code, tests)

@@ -81,7 +81,7 @@ fn code_inside_a_run_uses_nothing_nondeterministic() {
     }
 }
 
-/// A file that no other file declares is not compiled.
+/// A file that no other file declares is not compiled. A module with a folder is its `mod.rs`.
 #[test]
 fn every_file_is_a_module() {
     let read = |file: PathBuf| fs::read_to_string(file).unwrap_or_default();
@@ -94,8 +94,7 @@ fn every_file_is_a_module() {
             let (parent, module) = (module.parent().expect("a folder"), module.file_name().expect("a name"));
             let declaration = format!("mod {};", module.to_string_lossy());
             let parents = ["lib.rs", "main.rs", "mod.rs"].map(|name| parent.join(name));
-            let declared =
-                parents.into_iter().chain([parent.with_extension("rs")]).any(|file| read(file).contains(&declaration));
+            let declared = parents.into_iter().any(|file| read(file).contains(&declaration));
             let by_path = [format!("\"{name}\"]"), format!("/{name}\"]")].iter().any(|path| whole.contains(path));
             let root = ["lib.rs", "main.rs"].contains(&&*name);
             assert!(root || declared || by_path, "{}: no `{declaration}`", file.display());

@@ -1,7 +1,7 @@
 //! A data directory that somebody else has filled, and names that are not plain.
 #![cfg(unix)]
 
-use engine::cases::kmb::Kmb;
+use engine::stored::kmb::Kmb;
 use serde_json::json;
 
 use crate::runs::pipes::{exits, script};

@@ -1,6 +1,6 @@
 //! The limits of time and memory that every command has which runs the case of a failure file.
 
-use engine::cases::systems::{Engine, SYSTEMS};
+use engine::systems::{Engine, SYSTEMS};
 use scenarios::{Draw, ScenarioType};
 use sim::Verdict;
 use sim::base::time::MILLISECOND;

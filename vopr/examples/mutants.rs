@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use engine::cases::kmb::{HEADER_BYTES, Kmb};
+use engine::stored::kmb::{HEADER_BYTES, Kmb};
 use scenarios::Draw;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {

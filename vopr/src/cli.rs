@@ -13,9 +13,9 @@ use crate::commands::{failure, init, known, new, overview, search};
 use crate::{defaults, spellings};
 use engine::base::error::Error;
 use engine::base::{exit, files, terminal, text};
-use engine::cases::subprocess::exit_code_here;
-use engine::cases::systems::{self, SystemEntry};
+use engine::process::subprocess::exit_code_here;
 use engine::search::explore_process;
+use engine::systems::{self, SystemEntry};
 use sim::System;
 
 /// Finds bugs in consensus protocols before production does.
@@ -250,7 +250,7 @@ fn run(arguments: Arguments) -> Result<u8, Error> {
         #[cfg(feature = "tui")]
         Command::WorkerTui => overview::tui::steps(),
         Command::WorkerExplore => explore_process::work(&stop_at_interrupt()?),
-        Command::WorkerJudge => engine::cases::judge::serve(),
+        Command::WorkerJudge => engine::process::judge::serve(),
         Command::WorkerFuzz(arguments) => search::fuzz_worker::run(arguments),
         Command::WorkerBench(arguments) => search::bench_trial::run(arguments),
     }

@@ -12,7 +12,7 @@ use engine::base::error::Error;
 use engine::base::project::{self, Project};
 use engine::base::terminal::{DOUBTFUL, styled};
 use engine::base::{terminal, text};
-use engine::cases::systems::{SystemEntry, default_system};
+use engine::systems::{SystemEntry, default_system};
 
 /// Commands that have to work beside a `vopr.toml` with a mistake. Workers are told everything by their parents.
 const WITHOUT: [&str; 5] = ["new", "init", "completions", "man", "worker-"];

@@ -16,7 +16,7 @@ mod spellings;
 mod tui;
 
 pub use cli::{main, main_of_project, main_with};
-pub use engine::cases::systems;
-pub use engine::search::check::{check, check_bugs, check_ignoring, check_known};
+pub use engine::entry::check::{check, check_bugs, check_ignoring, check_known};
+pub use engine::systems;
 /// The built-in scenarios, and what a program needs to [add](scenarios::add) its own.
 pub use scenarios;

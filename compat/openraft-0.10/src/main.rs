@@ -23,7 +23,7 @@ fn main() -> std::process::ExitCode {
 mod tests {
     use std::path::Path;
 
-    use engine::cases::kmb::Kmb;
+    use engine::stored::kmb::Kmb;
     use openraft_system::OpenRaft;
     use scenarios::ScenarioType;
     use sim::{Verdict, World};

@@ -24,7 +24,7 @@ fn main() -> std::process::ExitCode {
 mod tests {
     use std::path::Path;
 
-    use engine::cases::kmb::Kmb;
+    use engine::stored::kmb::Kmb;
     use openraft_system::OpenRaft;
     use scenarios::Scenario;
     use sim::{Verdict, World};

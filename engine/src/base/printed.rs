@@ -27,7 +27,7 @@ static FILE: Mutex<Option<(File, usize)>> = Mutex::new(None);
 /// Executes `code`. A recorded run in it has what the process prints ([`Engine::notes`]). Where there is no Unix, it is
 /// printed as usual.
 ///
-/// [`Engine::notes`]: crate::cases::systems::Engine::notes
+/// [`Engine::notes`]: crate::systems::Engine::notes
 ///
 /// # Errors
 /// One line, if there is no place for the file.

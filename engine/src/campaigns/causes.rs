@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use sim::{Action, ActionKind};
 
 use crate::campaigns::finding::Finding;
-use crate::cases::kmb::Kmb;
+use crate::stored::kmb::Kmb;
 
 /// Findings with one cause, as numbers of the list that they are from. The first is the one with the fewest actions.
 pub type Group = Vec<usize>;

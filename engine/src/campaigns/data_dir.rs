@@ -11,9 +11,10 @@ use crate::campaigns::campaign_log;
 use crate::campaigns::campaign_log::{Line, Progress, Record, Started};
 use crate::campaigns::causes::shape;
 use crate::campaigns::counts::{self, Counts};
-use crate::cases::kmb::{Kmb, Origin, ReadError};
+use crate::cases::cause;
 use crate::cases::violation::Violation;
-use crate::cases::{cause, description};
+use crate::stored::description;
+use crate::stored::kmb::{Kmb, Origin, ReadError};
 
 /// Files after these are not looked at.
 pub const FILES_MAX: usize = 10_000;

@@ -58,7 +58,7 @@ mod tests {
     use scenarios::ScenarioType;
 
     use super::*;
-    use crate::cases::systems::{Engine, SYSTEMS};
+    use crate::systems::{Engine, SYSTEMS};
 
     fn first_cause(kind: ScenarioType, bug: &str) -> Cause {
         let (scenario, mut engine) = (kind.create_scenario(), Engine::without_coverage(&SYSTEMS[0]));

@@ -1,18 +1,17 @@
-//! Cases outside of a run: the systems that run them, the violations that come of it, the files that hold both, and what
-//! can be said of one.
+//! Cases outside of a run: their seeds and limits, changes of their actions, and the violations that come of them.
 
 pub mod action_changes;
 pub mod cause;
-pub mod comparison;
-pub mod description;
 pub mod fault_classes;
-pub mod ignored;
-pub mod judge;
-pub mod kmb;
-pub mod known;
 pub mod limits;
 pub mod revision;
 pub mod seeds;
-pub mod subprocess;
-pub mod systems;
 pub mod violation;
+
+// Paths of earlier releases.
+#[doc(hidden)]
+pub use crate::{
+    process::subprocess,
+    stored::{comparison, description, ignored, kmb},
+    systems,
+};

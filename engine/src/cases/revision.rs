@@ -29,7 +29,7 @@ mod tests {
     use scenarios::Scenario;
 
     use super::*;
-    use crate::cases::systems::{Engine, SYSTEMS};
+    use crate::systems::{Engine, SYSTEMS};
 
     /// If this fails after a deliberate change: raise the revision, add its digest, and run `just renew`.
     #[test]

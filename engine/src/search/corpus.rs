@@ -11,11 +11,11 @@ use sim::{Case, Plan, Verdict, plan::codec};
 
 use crate::base::error::Error;
 use crate::base::files;
-use crate::cases::kmb::{FILE_BYTES_MAX, Kmb, Origin, read_bounded};
-use crate::cases::systems::Engine;
-use crate::search::packed::{self, Packed, is_packed};
 use crate::search::summary::Slots;
 use crate::search::targets::Target;
+use crate::stored::kmb::{FILE_BYTES_MAX, Kmb, Origin, read_bounded};
+use crate::stored::packed::{self, Packed, is_packed};
+use crate::systems::Engine;
 
 /// A file of a corpus.
 pub struct Input {
@@ -311,7 +311,7 @@ mod tests {
 
     #[test]
     fn a_case_converts_to_an_input_or_to_the_reason_why_not() {
-        let system = &crate::cases::systems::SYSTEMS[0];
+        let system = &crate::systems::SYSTEMS[0];
         let target = Target::find(system, "crash_recovery", None).unwrap();
         let kmb = |case: Case| Kmb::new(case, "1", Origin::Run { seed: 1, scenario: "x".into() }, None);
         let action = codec::decode_action(&[7; 16]);

@@ -16,13 +16,13 @@ use crate::base::error::Error;
 use crate::base::format;
 use crate::campaigns::counts;
 use crate::cases::fault_classes::{FaultClass, restrict};
-use crate::cases::known::Known;
 use crate::cases::seeds;
-use crate::cases::subprocess::Limits;
-use crate::cases::systems::{Engine, SystemEntry};
+use crate::process::subprocess::Limits;
 use crate::search::fuzzing::last_input::LastInput;
 use crate::search::idle;
 use crate::search::summary::Tally;
+use crate::stored::known::Known;
+use crate::systems::{Engine, SystemEntry};
 
 /// A setting of a scenario file is named if it changes none of so many runs.
 const SETTINGS_RUNS: u64 = 10;

@@ -18,13 +18,13 @@ use crate::base::error::Error;
 use crate::base::exit;
 use crate::base::terminal;
 use crate::cases::fault_classes::FaultClass;
-use crate::cases::kmb::{Kmb, Origin};
-use crate::cases::known::Known;
-use crate::cases::subprocess::{self, Ending, Excess, Limits};
-use crate::cases::systems::SystemEntry;
+use crate::process::subprocess::{self, Ending, Excess, Limits};
 use crate::search::explore::{Exploration, Explored, note};
 use crate::search::fuzzing::last_input::Left;
 use crate::search::targets;
+use crate::stored::kmb::{Kmb, Origin};
+use crate::stored::known::Known;
+use crate::systems::SystemEntry;
 
 /// The hidden command that calls [`work`].
 pub const COMMAND: &str = "worker-explore";

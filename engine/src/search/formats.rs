@@ -11,8 +11,8 @@ use vsr::state::membership::Membership;
 use vsr::state::sessions::Sessions;
 use vsr::storage::layout::{SUPERBLOCK_BYTES, SUPERBLOCK_WORDS, Superblock};
 
-use crate::cases::kmb::{Kmb, KmbError};
-use crate::search::packed::{self, Packed};
+use crate::stored::kmb::{Kmb, KmbError};
+use crate::stored::packed::{self, Packed};
 
 /// Reads an input, and panics if a check fails.
 pub type Reader = fn(&[u8]);

@@ -10,7 +10,7 @@ use sim::observers::outcomes::ActionOutcome;
 
 use crate::base::format;
 use crate::cases::limits;
-use crate::cases::systems::Engine;
+use crate::systems::Engine;
 
 /// What became of an action. Of several runs, the last variant counts.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

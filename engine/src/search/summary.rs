@@ -10,9 +10,9 @@ use sim::{Outcome, Verdict};
 
 use crate::campaigns::counts::{self, Counts};
 use crate::cases::cause::Cause;
-use crate::cases::known::Known;
 use crate::cases::violation::Violation;
 use crate::search::idle::Fates;
+use crate::stored::known::Known;
 
 /// The number of failures kept for each cause. A broken build may fail a thousand times in the same way.
 const FAILURES_KEPT: usize = 3;

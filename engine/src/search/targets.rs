@@ -9,8 +9,8 @@ use sim::{Case, plan::codec};
 use crate::base::error::{Error, suggestion};
 use crate::base::{files, format};
 use crate::cases::limits;
-use crate::cases::systems::{SYSTEMS, SystemEntry};
 use crate::search::formats;
+use crate::systems::{SYSTEMS, SystemEntry};
 
 /// The scenario with this name.
 pub fn scenario(name: &str) -> Result<Scenario, Error> {

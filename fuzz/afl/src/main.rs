@@ -13,10 +13,10 @@ pub static mut __afl_ijon_enabled: u32 = 1;
 
 fn main() {
     let target = std::env::args().nth(1).unwrap_or_default();
-    engine::search::fuzz_entry::start(&target, compiled_in::setup());
+    engine::entry::fuzz_entry::start(&target, compiled_in::setup());
     // `false` installs no hook that aborts at every panic. Panics of replicas are caught, and become findings with a
     // `.kmb` file.
-    afl::fuzz(false, |input| engine::search::fuzz_entry::test(&target, input, publish));
+    afl::fuzz(false, |input| engine::entry::fuzz_entry::test(&target, input, publish));
 }
 
 /// Reports the slots that a run reached to AFL++.

@@ -16,6 +16,7 @@
 
 mod admin;
 pub mod branch;
+mod call;
 pub mod case;
 mod core;
 mod event;
@@ -578,9 +579,7 @@ fn events_max(config: &Config) -> u64 {
 }
 
 #[cfg(test)]
-#[path = "tests/world.rs"]
 mod tests;
 
 #[cfg(test)]
-#[path = "tests/passes.rs"]
 mod passes;

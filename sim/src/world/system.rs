@@ -1,7 +1,4 @@
-//! The trait that a system under test implements, and `Env`, the replica's interface to everything else. Last, what the
-//! world does around each call of a replica.
-
-use properties::simulation;
+//! The trait that a system under test implements, and `Env`, the replica's interface to everything else.
 
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet, TimerId};
 use crate::base::storage::{IoId, IoResult, Zone};
@@ -11,7 +8,6 @@ use crate::config::part::Part;
 use crate::config::spec::Cluster;
 use crate::config::workload::{Reply, Request};
 use crate::invariants::OwnInvariant;
-use crate::invariants::process::property;
 use crate::observers::mark::Mark;
 use crate::protocol::lie::{Liar, Lie, LieClass, LieRule};
 use crate::protocol::observation::{Fault, MessageKind, Observation, RejectReason, Who};
@@ -332,51 +328,12 @@ impl<S: System> Env<'_, S> {
     #[inline(always)]
     pub fn observe(&mut self, what: Observation) {
         if self.core.effects_left > 0 {
-            self.core.observe(crate::protocol::observation::Who::Replica(self.id), what);
+            self.core.observe(Who::Replica(self.id), what);
         }
     }
 
     /// The client ids of this run are below this number.
     pub fn clients(&self) -> ClientId {
         self.core.clients()
-    }
-}
-
-impl<S: System> Core<S> {
-    /// Counts what a replica did in this event, when it has handled it or before it crashes.
-    #[inline]
-    pub(super) fn step_ends(&mut self, id: ReplicaId) {
-        self.coverage.step_ends(id, self.now, self.event, || self.nodes[id.index()].device.disk.pending_zones());
-    }
-
-    /// Runs code of a replica: its panics and its properties are those of the replica.
-    #[inline]
-    pub(super) fn run_code<T>(&mut self, id: ReplicaId, code: impl FnOnce(&mut Self) -> T) -> T {
-        self.running = Some(id);
-        simulation::listen();
-        let result = code(self);
-        self.take_output();
-        self.running = None;
-        if simulation::end() {
-            self.judge_properties(id);
-        }
-        result
-    }
-
-    /// Observes the properties to which the replica's code came, and judges them.
-    #[inline(never)]
-    pub(super) fn judge_properties(&mut self, id: ReplicaId) {
-        let mut reports = Vec::new();
-        simulation::take(&mut reports);
-        // What a replica does after it crashed in the middle of an event does not happen.
-        let crashed = self.effects_left == 0;
-        for report in reports.iter().filter(|_| !crashed) {
-            if let Some(what) = self.properties.take_in(report) {
-                self.observe(Who::Replica(id), what);
-            }
-            if report.is_broken() && !self.liars.has(id) {
-                self.broken(property::violation(self.now, self.event, id, report));
-            }
-        }
     }
 }

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 use engine::base::error::Error;
-use engine::cases::known::Known;
-use engine::cases::systems::SystemEntry;
+use engine::stored::known::Known;
+use engine::systems::SystemEntry;
 
 /// The known causes at which a run ends without being a failure.
 #[derive(Args)]

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use clap::Args;
-use engine::cases::subprocess::Limits;
+use engine::process::subprocess::Limits;
 
 /// What the run of a case may take.
 #[derive(Args)]

@@ -13,9 +13,9 @@ use crate::commands::failure::{kmb_files, read_kmb};
 use engine::base::error::Error;
 use engine::base::{exit, files, format, terminal};
 use engine::cases::cause::Cause;
-use engine::cases::judge::{Ended, Judge};
-use engine::cases::known::{self, Day, Entry, Known};
-use engine::cases::systems::SystemEntry;
+use engine::process::judge::{Ended, Judge};
+use engine::stored::known::{self, Day, Entry, Known};
+use engine::systems::SystemEntry;
 
 /// What `vopr known` does.
 #[derive(Subcommand)]

@@ -54,7 +54,7 @@ command = \"{command}\"
         let library = format!(
             "//! What is compiled into the fuzz targets, since ClusterFuzz sets no variables.
 
-use engine::search::fuzz_entry::Setup;
+use engine::entry::fuzz_entry::Setup;
 
 /// The system and its known causes.
 pub fn setup() -> Setup {{

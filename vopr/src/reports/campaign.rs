@@ -8,10 +8,10 @@ use crate::reports::known;
 use crate::reports::results::{Ending, Found, Own, Part, Results};
 use engine::base::format;
 use engine::campaigns::finding::Smaller;
-use engine::cases::kmb::Kmb;
-use engine::cases::systems::system_option;
 use engine::search::fuzzing::campaign::{Campaign, Share, Summary};
 use engine::search::targets::Target;
+use engine::stored::kmb::Kmb;
+use engine::systems::system_option;
 
 impl<'a> Results<'a> {
     /// The results of a campaign.

@@ -8,7 +8,7 @@ use serde::Serialize;
 use engine::base::terminal::{DOUBTFUL, count, styled};
 use engine::base::{format, text};
 use engine::campaigns::counts::Counts;
-use engine::cases::known::{Entry, Known};
+use engine::stored::known::{Entry, Known};
 
 /// A known cause, and the runs that ended at it.
 #[derive(Serialize)]

@@ -13,10 +13,10 @@ use engine::base::terminal::{BAD, styled};
 use engine::campaigns::causes::shape;
 use engine::campaigns::finding::Smaller;
 use engine::cases::cause::Cause;
-use engine::cases::kmb::Kmb;
-use engine::cases::systems::SYSTEMS;
 use engine::cases::violation::Violation;
 use engine::search::fuzzing::campaign::{Campaign, Summary};
+use engine::stored::kmb::Kmb;
+use engine::systems::SYSTEMS;
 
 /// The outcome of a part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

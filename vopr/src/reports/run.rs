@@ -13,8 +13,8 @@ use engine::base::format;
 use engine::base::terminal::{BAD, DOUBTFUL, styled};
 use engine::campaigns::counts::{self, Counts};
 use engine::cases::fault_classes::FaultClass;
-use engine::cases::systems::system_option;
 use engine::search::explore::Exploration;
+use engine::systems::system_option;
 
 impl<'a> Results<'a> {
     /// The results of an exploration. `scenarios` are the reports of the first of the selected scenarios; there are fewer

@@ -11,13 +11,13 @@ use crate::reports::scenario::{FailureReport, ScenarioReport, ScenarioVerdict};
 use engine::base::terminal::{BAD, styled};
 use engine::campaigns::finding::Smaller;
 use engine::cases::fault_classes::FaultClass;
-use engine::cases::kmb::Kmb;
 use engine::cases::violation::BrokenRule;
 use engine::search::explore::Exploration;
 use engine::search::fuzzing::Death;
 use engine::search::fuzzing::campaign::{Campaign, Known, Share, Summary};
 use engine::search::summary::Tally;
 use engine::search::targets::Target;
+use engine::stored::kmb::Kmb;
 
 /// A result with four parts: failed with one finding, passed, skipped, died.
 fn results() -> Results<'static> {
@@ -79,7 +79,7 @@ fn a_scenario_passes_if_nearly_all_runs_show_what_it_is_for() {
     let verdict = |runs: u64, vacuous: u64, faults: Option<Vec<FaultClass>>| {
         let mut tally = Tally::default();
         (tally.runs, tally.passed, tally.vacuous) = (runs, runs - vacuous, vacuous);
-        let exploration = Exploration { faults, ..Exploration::new(&engine::cases::systems::SYSTEMS[0], 7) };
+        let exploration = Exploration { faults, ..Exploration::new(&engine::systems::SYSTEMS[0], 7) };
         let scenario = scenarios::ScenarioType::ALL[0].create_scenario();
         ScenarioReport::new(&scenario, tally, Duration::ZERO, &exploration, Vec::new()).verdict
     };
@@ -102,7 +102,7 @@ fn the_json_of_a_run_is_pinned() {
     let failure =
         FailureReport { iteration: 1, seed, violation, step: None, digest, file: Some("a".into()), minimized };
     let kind = scenarios::ScenarioType::ALL[0].create_scenario();
-    let exploration = Exploration { coverage: true, ..Exploration::new(&engine::cases::systems::SYSTEMS[0], 7) };
+    let exploration = Exploration { coverage: true, ..Exploration::new(&engine::systems::SYSTEMS[0], 7) };
     let report = ScenarioReport::new(&kind, Tally::default(), Duration::from_millis(500), &exploration, vec![failure]);
     let exploration = Exploration { coverage: false, ..exploration };
     let scenarios = [report, ScenarioReport::not_applicable(&kind, &exploration, "why")];
@@ -122,13 +122,13 @@ fn the_json_of_a_run_is_pinned() {
 
 #[test]
 fn the_json_of_a_campaign_is_pinned() {
-    let system = &engine::cases::systems::SYSTEMS[0];
+    let system = &engine::systems::SYSTEMS[0];
     let campaign = Campaign {
         name: "nightly".to_string(),
         system,
         bugs: Vec::new(),
-        known: engine::cases::known::Known::default(),
-        limits: engine::cases::subprocess::Limits::OF_A_RUN,
+        known: engine::stored::known::Known::default(),
+        limits: engine::process::subprocess::Limits::OF_A_RUN,
         targets: vec![Target::find(system, "clock", None).unwrap()],
         scenario_file: None,
         time: None,

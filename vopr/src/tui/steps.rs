@@ -17,9 +17,9 @@ use sim::{Observation, Outcome, Seen, Verdict, Who};
 use engine::base::error::Error;
 use engine::base::format;
 use engine::base::run_time::RunTime;
-use engine::cases::kmb::{Kmb, read_stored};
-use engine::cases::subprocess::{self, Limits};
-use engine::cases::systems::Engine;
+use engine::process::subprocess::{self, Limits};
+use engine::stored::kmb::{Kmb, read_stored};
+use engine::systems::Engine;
 
 /// The number of steps that are kept. Of a longer run, these are the last ones.
 const STEPS_MAX: usize = 200_000;

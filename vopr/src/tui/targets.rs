@@ -3,7 +3,7 @@
 use scenarios::{Scenario, ScenarioType, TARGETS};
 
 use crate::tui::list::List;
-use engine::cases::systems::SystemEntry;
+use engine::systems::SystemEntry;
 
 /// The durations of a campaign, as for `vopr fuzz --time`. The first one means until it is stopped.
 pub const TIMES: [&str; 5] = ["", "60s", "10m", "1h", "8h"];

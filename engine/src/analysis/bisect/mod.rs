@@ -22,8 +22,8 @@ use serde::Serialize;
 use sim::{Begun, Branch, Case, Onward, Seen, Verdict};
 
 use crate::base::error::Error;
-use crate::cases::systems::Engine;
 use crate::cases::violation::Violation;
+use crate::systems::Engine;
 use search::{Curve, Point, Search};
 
 /// The result of a bisection.
@@ -155,7 +155,7 @@ mod tests {
     /// A primary that commits with one acknowledgement too few.
     fn failing() -> Case {
         let scenario = ScenarioType::CrashDuringCommit.create_scenario();
-        let mut engine = Engine::new(&crate::cases::systems::SYSTEMS[0]);
+        let mut engine = Engine::new(&crate::systems::SYSTEMS[0]);
         let bugs = ["skipped-fsync".to_string()];
         (0..200)
             .map(|seed| scenario.random_case("vsr", &bugs, seed))

@@ -8,8 +8,8 @@ use std::io::{self, Write};
 
 use crate::analysis::timeline::build;
 use crate::base::error::Error;
-use crate::cases::kmb::Kmb;
-use crate::cases::systems::Engine;
+use crate::stored::kmb::Kmb;
+use crate::systems::Engine;
 
 /// A format of another tool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -20,10 +20,10 @@ use sim::{Case, Outcome, Step, Verdict};
 use crate::base::error::Error;
 use crate::base::{exit, text};
 use crate::campaigns::finding::Smaller;
-use crate::cases::kmb::read_bounded;
 use crate::cases::limits;
-use crate::cases::subprocess::{self, Ending, Limits};
-use crate::cases::systems::Engine;
+use crate::process::subprocess::{self, Ending, Limits};
+use crate::stored::kmb::read_bounded;
+use crate::systems::Engine;
 
 mod reductions;
 pub(crate) mod shrink;
@@ -248,7 +248,7 @@ mod tests {
     /// A case that breaks an invariant and has more actions than it needs.
     fn failing() -> Case {
         let scenario = ScenarioType::CrashDuringCommit.create_scenario();
-        let mut engine = Engine::new(&crate::cases::systems::SYSTEMS[0]);
+        let mut engine = Engine::new(&crate::systems::SYSTEMS[0]);
         (0..200)
             .map(|seed| scenario.random_case("vsr", &["skipped-fsync".to_string()], seed))
             .filter(|case| case.actions.len() >= 5)
@@ -265,7 +265,7 @@ mod tests {
     #[test]
     fn the_result_breaks_the_same_rule_and_needs_every_action() {
         let case = failing();
-        let mut engine = Engine::new(&crate::cases::systems::SYSTEMS[0]);
+        let mut engine = Engine::new(&crate::systems::SYSTEMS[0]);
         let wanted = broken(&mut engine, &case).expect("it fails");
         for strategy in [Strategy::Delta, Strategy::Binary, Strategy::Linear] {
             let small = minimize(&case, strategy, 1);
@@ -284,7 +284,7 @@ mod tests {
     #[test]
     fn anchored_actions_happen_as_before() {
         let scenario = ScenarioType::SwizzleClogging.create_scenario();
-        let mut engine = Engine::new(&crate::cases::systems::SYSTEMS[0]);
+        let mut engine = Engine::new(&crate::systems::SYSTEMS[0]);
         let mut fastened = 0;
         for seed in 0..20 {
             let case = scenario.random_case("vsr", &[], seed);

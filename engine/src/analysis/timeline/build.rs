@@ -9,8 +9,8 @@ use crate::analysis::timeline::model::{
 };
 use crate::base::error::Error;
 use crate::base::format;
-use crate::cases::kmb::Kmb;
-use crate::cases::systems::Engine;
+use crate::stored::kmb::Kmb;
+use crate::systems::Engine;
 
 /// Runs the case in a failure file and builds its timeline.
 pub fn replay(kmb: &Kmb) -> Result<Timeline, Error> {

@@ -7,7 +7,7 @@ use sim::Time;
 use crate::analysis::timeline::model::{MarkKind, State};
 use crate::analysis::timeline::text::Show;
 use crate::analysis::timeline::{build, page, svg, text};
-use crate::cases::kmb::Kmb;
+use crate::stored::kmb::Kmb;
 
 const ALL: Show = Show { messages: true, faults: true };
 

@@ -18,15 +18,15 @@ use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::finding::Finding;
 use crate::campaigns::reached::States;
 use crate::cases::cause::Cause;
-use crate::cases::kmb::Kmb;
-use crate::cases::known;
-use crate::cases::subprocess::Limits;
-use crate::cases::systems::SystemEntry;
 use crate::cases::violation::BrokenRule;
+use crate::process::subprocess::Limits;
 use crate::search::fuzzing::last_input::Hashes;
 use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
 use crate::search::targets::Target;
+use crate::stored::kmb::Kmb;
+use crate::stored::known;
+use crate::systems::SystemEntry;
 
 /// The parameters of a campaign.
 pub struct Campaign {

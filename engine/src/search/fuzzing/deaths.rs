@@ -3,11 +3,11 @@
 
 use crate::base::files;
 use crate::campaigns::campaign_log::Record;
-use crate::cases::kmb::{Kmb, Origin};
 use crate::search::fuzzing::campaign::Running;
 use crate::search::fuzzing::last_input::{Left, hash};
 use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
 use crate::search::targets::Target;
+use crate::stored::kmb::{Kmb, Origin};
 
 impl Running<'_> {
     /// How many workers have died.

@@ -10,7 +10,7 @@ use std::time::Duration;
 use crate::base::error::Error;
 use crate::base::files::append_to;
 use crate::base::run_time::RunTime;
-use crate::cases::subprocess::{Excess, Limits};
+use crate::process::subprocess::{Excess, Limits};
 use crate::search::fuzzing::Message;
 use crate::search::fuzzing::last_input::Left;
 use crate::search::fuzzing::worker::STATUS_EVERY;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use crate::base::error::Error;
 use crate::search::corpus::seeds_of;
-use crate::search::packed::Packed;
+use crate::stored::packed::Packed;
 
 /// The folders with the seeds of one target, in the format of libFuzzer.
 pub struct SeedCorpus {

@@ -16,11 +16,8 @@ use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::finding::Finding;
 use crate::campaigns::reached::States;
 use crate::cases::cause::Cause;
-use crate::cases::kmb::{Kmb, Origin};
-use crate::cases::known::{Entry, Known};
-use crate::cases::subprocess;
-use crate::cases::systems::{Engine, SystemEntry};
 use crate::cases::violation::BrokenRule;
+use crate::process::subprocess;
 use crate::search::counters;
 use crate::search::fuzzing::campaign::files_in;
 use crate::search::fuzzing::last_input::{Hashes, LastInput, hash, read_hashes};
@@ -28,6 +25,9 @@ use crate::search::fuzzing::opening;
 use crate::search::fuzzing::{Driver, Harness, INPUT_BYTES_MAX, Message, Next, SAVED_OF_A_RULE};
 use crate::search::mutator::{MutateBytes, Mutator};
 use crate::search::targets::Target;
+use crate::stored::kmb::{Kmb, Origin};
+use crate::stored::known::{Entry, Known};
+use crate::systems::{Engine, SystemEntry};
 
 /// The interval at which the worker reports its progress to the parent.
 pub(super) const STATUS_EVERY: Duration = Duration::from_millis(500);

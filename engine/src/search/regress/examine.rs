@@ -12,8 +12,8 @@ use super::{Builds, Difference, Kind, Regress, Side};
 use crate::analysis::minimize::Strategy;
 use crate::analysis::minimize::shrink::{Shrink, Test};
 use crate::base::error::Error;
-use crate::cases::judge::{Ended, Judged};
 use crate::cases::seeds;
+use crate::process::judge::{Ended, Judged};
 
 /// The minimization of a case tries at most so many others.
 const CANDIDATES_MAX: u32 = 80;

@@ -11,12 +11,12 @@ use scenarios::Scenario;
 use sim::Case;
 
 use crate::base::error::Error;
-use crate::cases::judge::{Ended, Judge, Judged};
-use crate::cases::kmb::Kmb;
-use crate::cases::known::Known;
-use crate::cases::subprocess::Limits;
-use crate::cases::systems::SystemEntry;
+use crate::process::judge::{Ended, Judge, Judged};
+use crate::process::subprocess::Limits;
 use crate::search::targets::Target;
+use crate::stored::kmb::Kmb;
+use crate::stored::known::Known;
+use crate::systems::SystemEntry;
 
 mod examine;
 mod survey;

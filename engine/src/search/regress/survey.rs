@@ -5,12 +5,12 @@ use sim::Case;
 
 use super::{Builds, Regress};
 use crate::base::error::Error;
-use crate::cases::judge::{Ended, Judged};
-use crate::cases::kmb::Origin;
 use crate::cases::seeds;
+use crate::process::judge::{Ended, Judged};
 use crate::search::fuzzing::INPUT_BYTES_MAX;
 use crate::search::mutator::Mutator;
 use crate::search::targets::Target;
+use crate::stored::kmb::Origin;
 
 /// The survey ends after so many deaths of this build, since a run that hangs takes as long as a thousand others.
 const DEATHS_MAX: u64 = 3;

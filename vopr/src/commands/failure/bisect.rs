@@ -18,7 +18,7 @@ use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, grouped, styled};
 use engine::base::{exit, format};
-use engine::cases::kmb::Kmb;
+use engine::stored::kmb::Kmb;
 
 /// The number of events printed before and after the jump.
 const AROUND: usize = 6;

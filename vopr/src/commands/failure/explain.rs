@@ -15,8 +15,8 @@ use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, styled};
 use engine::base::{exit, format};
-use engine::cases::kmb::Kmb;
-use engine::cases::systems::{Engine, SystemEntry};
+use engine::stored::kmb::Kmb;
+use engine::systems::{Engine, SystemEntry};
 
 /// The arguments of `vopr explain`.
 #[derive(Args)]

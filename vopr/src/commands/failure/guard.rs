@@ -7,9 +7,9 @@ use std::sync::atomic::AtomicBool;
 use engine::base::error::Error;
 use engine::base::terminal::tell_error;
 use engine::base::{exit, format, terminal};
-use engine::cases::kmb::Kmb;
-use engine::cases::subprocess::{self, Ending, Excess, Limits};
-use engine::cases::systems::Engine;
+use engine::process::subprocess::{self, Ending, Excess, Limits};
+use engine::stored::kmb::Kmb;
+use engine::systems::Engine;
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, stop_at_interrupt};

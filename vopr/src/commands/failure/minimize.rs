@@ -18,8 +18,8 @@ use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{DOUBTFUL, GOOD, Progress, grouped, styled};
 use engine::base::{exit, format};
-use engine::cases::kmb::Kmb;
-use engine::cases::systems::SystemEntry;
+use engine::stored::kmb::Kmb;
+use engine::systems::SystemEntry;
 
 /// The arguments of `vopr minimize`.
 #[derive(Args)]

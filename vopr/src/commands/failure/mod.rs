@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 use engine::base::error::Error;
 use engine::base::format;
-use engine::cases::kmb::{Kmb, ReadError};
+use engine::stored::kmb::{Kmb, ReadError};
 
 /// Reads the failure file that the user named.
 pub(crate) fn read_kmb(path: &Path) -> Result<Kmb, Error> {

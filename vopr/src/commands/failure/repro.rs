@@ -22,14 +22,16 @@ use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, styled};
 use engine::base::{debugger, exit, files, format, printed, run_time};
 use engine::cases::cause::Cause;
-use engine::cases::comparison::Comparison;
-use engine::cases::kmb::{FILE_BYTES_MAX, Kmb, Origin, read_bounded};
 use engine::cases::revision::REVISION;
-use engine::cases::subprocess::{self, Ending};
-use engine::cases::systems::Engine;
-use engine::cases::{description, seeds};
+use engine::cases::seeds;
+use engine::entry::fuzz_entry;
+use engine::process::subprocess::{self, Ending};
+use engine::search::corpus;
 use engine::search::targets::Target;
-use engine::search::{corpus, fuzz_entry};
+use engine::stored::comparison::Comparison;
+use engine::stored::description;
+use engine::stored::kmb::{FILE_BYTES_MAX, Kmb, Origin, read_bounded};
+use engine::systems::Engine;
 
 /// The arguments of `vopr repro`.
 #[derive(Args)]

@@ -13,9 +13,9 @@ use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, styled};
 use engine::base::{exit, format, printed};
-use engine::cases::description;
-use engine::cases::kmb::{Kmb, Origin};
-use engine::cases::systems::Engine;
+use engine::stored::description;
+use engine::stored::kmb::{Kmb, Origin};
+use engine::systems::Engine;
 
 /// The arguments of `vopr show`.
 #[derive(Args)]

@@ -16,7 +16,7 @@ use engine::analysis::timeline::text::Show;
 use engine::analysis::timeline::{Timeline, build, page, svg};
 use engine::base::error::Error;
 use engine::base::{exit, format, printed, terminal};
-use engine::cases::kmb::Kmb;
+use engine::stored::kmb::Kmb;
 
 /// The range of widths in which the text is readable.
 const WIDTH: std::ops::RangeInclusive<usize> = 60..=1000;

@@ -13,8 +13,8 @@ use toml::Spanned;
 use crate::commands::scaffold::{Files, Scaffold, dependency, release_profile, root_from};
 use engine::base::error::Error;
 use engine::base::text;
-use engine::cases::systems::SystemEntry;
 use engine::search::targets::Target;
+use engine::systems::SystemEntry;
 
 /// All of these are replaced, since the adapter and the consensus crate exchange their types.
 const CRATES: [&str; 5] =

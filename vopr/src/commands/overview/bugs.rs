@@ -9,7 +9,7 @@ use engine::base::error::Error;
 use engine::base::table::Table;
 use engine::base::terminal;
 use engine::base::text::program;
-use engine::cases::systems::{SystemEntry, default_system, system_option};
+use engine::systems::{SystemEntry, default_system, system_option};
 
 /// The arguments of `vopr bugs`.
 #[derive(Args)]

@@ -14,7 +14,7 @@ use engine::base::error::Error;
 use engine::base::terminal::{DOUBTFUL, styled, tell};
 use engine::base::{exit, terminal};
 use engine::campaigns::data_dir::Data;
-use engine::cases::subprocess;
+use engine::process::subprocess;
 
 /// The arguments of `vopr dashboard`.
 #[derive(Args)]

@@ -10,7 +10,7 @@ use crate::tui::Interface;
 use crate::tui::steps::Recording;
 use engine::base::error::Error;
 use engine::base::{exit, terminal};
-use engine::cases::subprocess;
+use engine::process::subprocess;
 
 /// The arguments of `vopr tui`.
 #[derive(Args)]

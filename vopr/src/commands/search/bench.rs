@@ -14,11 +14,11 @@ use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::Progress;
 use engine::base::{exit, files, format};
-use engine::cases::systems::{SystemEntry, default_system};
-use engine::search::bench::report::Report;
-use engine::search::bench::trial::Arm;
-use engine::search::bench::{Benchmark, Settings, needles, plot};
+use engine::measure::bench::report::Report;
+use engine::measure::bench::trial::Arm;
+use engine::measure::bench::{Benchmark, Settings, needles, plot};
 use engine::search::mutator::Change;
+use engine::systems::{SystemEntry, default_system};
 
 /// The version of the file of trials.
 const VERSION: u32 = 1;

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 use engine::base::error::Error;
-use engine::cases::subprocess;
-use engine::search::bench::trial::{self, Arm, Options};
+use engine::measure::bench::trial::{self, Arm, Options};
+use engine::process::subprocess;
 use engine::search::mutator::Change;
 
 use crate::arguments::SystemArguments;

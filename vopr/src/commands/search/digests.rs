@@ -9,8 +9,8 @@ use crate::arguments::SystemArguments;
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::cases::seeds;
-use engine::cases::systems::Engine;
 use engine::search::targets;
+use engine::systems::Engine;
 
 /// The arguments of `vopr digests`.
 #[derive(Args)]

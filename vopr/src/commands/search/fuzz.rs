@@ -17,7 +17,7 @@ use engine::analysis::minimize;
 use engine::base::error::Error;
 use engine::campaigns::{campaign_log, causes};
 use engine::cases::seeds;
-use engine::cases::subprocess::Limits;
+use engine::process::subprocess::Limits;
 use engine::search::fuzzing::campaign::{Campaign, create_corpora};
 use engine::search::fuzzing::worker::MEMORY_MEGABYTES_MAX;
 use engine::search::targets::{self, Target};

@@ -16,8 +16,8 @@ use engine::base::table::Table;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, styled};
 use engine::cases::seeds;
-use engine::cases::systems::{SystemEntry, default_system};
-use engine::search::matrix::{Caught, Cell, Matrix};
+use engine::measure::matrix::{Caught, Cell, Matrix};
+use engine::systems::{SystemEntry, default_system};
 
 /// The arguments of `vopr matrix`.
 #[derive(Args)]
@@ -203,7 +203,7 @@ impl Report<'_> {
                     engine::base::format::program(),
                     cell.scenario,
                     caught.seed,
-                    engine::cases::systems::system_option(self.matrix.system.name)
+                    engine::systems::system_option(self.matrix.system.name)
                 ),
                 (bug, _) => writeln!(
                     text,

@@ -12,12 +12,12 @@ use crate::arguments::{Common, OutputDirectory, Printed, ScenarioArguments, Syst
 use engine::base::error::Error;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, count, grouped, styled, tell};
 use engine::base::{files, format, terminal};
-use engine::cases::judge::Ended;
 use engine::cases::seeds;
-use engine::cases::systems::SystemEntry;
+use engine::process::judge::Ended;
 use engine::search::corpus;
 use engine::search::regress::{Counts, Difference, Kind, Rates, Regress};
 use engine::search::targets::Target;
+use engine::systems::SystemEntry;
 
 /// The arguments of `vopr regress`.
 #[derive(Args)]

@@ -20,11 +20,11 @@ use engine::base::error::Error;
 use engine::base::terminal::{Progress, grouped};
 use engine::cases::cause::Cause;
 use engine::cases::fault_classes::FaultClass;
-use engine::cases::kmb::{Kmb, Origin};
 use engine::cases::seeds;
 use engine::search::explore::{Exploration, Explored};
 use engine::search::explore_process::Death;
 use engine::search::summary::{Failure, Tally};
+use engine::stored::kmb::{Kmb, Origin};
 
 /// The arguments of `vopr run`.
 #[derive(Args)]

@@ -9,8 +9,8 @@ use crate::dashboard::sources::replay::{Explanation, Replay};
 use engine::base::format;
 use engine::base::terminal::count;
 use engine::campaigns::data_dir::{Cause, Data, Failure};
-use engine::cases::description;
-use engine::cases::kmb::Kmb;
+use engine::stored::description;
+use engine::stored::kmb::Kmb;
 
 /// The anchor of the failures of an invariant in the list.
 pub fn anchor(invariant: &str) -> String {

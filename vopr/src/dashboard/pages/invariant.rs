@@ -15,7 +15,7 @@ use crate::dashboard::sources::kills;
 use crate::dashboard::sources::kills::Kill;
 use engine::base::terminal::grouped;
 use engine::campaigns::data_dir::Data;
-use engine::cases::systems::SYSTEMS;
+use engine::systems::SYSTEMS;
 
 pub fn page(data: &Data) -> Markup {
     let all: Vec<Scenario> = Scenario::all().collect();

@@ -8,7 +8,7 @@ use crate::dashboard::parts::frame;
 use crate::dashboard::sources::kills;
 use engine::base::format;
 use engine::campaigns::data_dir::{Data, Failure};
-use engine::cases::systems::SYSTEMS;
+use engine::systems::SYSTEMS;
 
 /// The topics of the phases, in order.
 const PHASES: [&str; 11] = [

@@ -7,8 +7,8 @@ use std::sync::{Mutex, PoisonError};
 
 use engine::base::error::Error;
 use engine::base::project;
-use engine::cases::systems::{SystemEntry, default_system};
 use engine::search::targets::Target;
+use engine::systems::{SystemEntry, default_system};
 
 /// The longest campaign in minutes.
 pub const MINUTES_MAX: u32 = 24 * 60;

@@ -58,7 +58,7 @@ mod tests {
     use scenarios::ScenarioType;
 
     use super::*;
-    use engine::cases::systems::SYSTEMS;
+    use engine::systems::SYSTEMS;
 
     #[test]
     fn the_page_is_understood_and_every_name_in_it_is_known() {

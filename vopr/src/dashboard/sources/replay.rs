@@ -15,11 +15,11 @@ use engine::base::error::Error;
 use engine::base::run_time::RunTime;
 use engine::base::{exit, format};
 use engine::campaigns::data_dir::Failure;
-use engine::cases::comparison::Comparison;
-use engine::cases::description;
-use engine::cases::kmb::{Kmb, read_stored};
-use engine::cases::subprocess::{self, Limits, Output};
-use engine::cases::systems::Engine;
+use engine::process::subprocess::{self, Limits, Output};
+use engine::stored::comparison::Comparison;
+use engine::stored::description;
+use engine::stored::kmb::{Kmb, read_stored};
+use engine::systems::Engine;
 
 /// The maximum number of concurrent replays.
 const AT_ONCE: usize = 2;

@@ -11,10 +11,10 @@ use engine::campaigns::causes;
 use engine::campaigns::causes::Group;
 use engine::campaigns::counts::{self, Counts};
 use engine::campaigns::finding::{Finding, Smaller};
-use engine::cases::systems::system_option;
 use engine::cases::violation::BrokenRule;
 use engine::search::fuzzing::campaign::{Campaign, Known, Share, Summary};
 use engine::search::targets::Target;
+use engine::systems::system_option;
 use sim::observers::coverage::{GOAL, MET};
 
 /// The text.

@@ -9,11 +9,11 @@ use serde_json::json;
 use engine::base::error::Error;
 use engine::base::files::{self, prepare};
 use engine::base::terminal::{self, grouped};
-use engine::cases::kmb::read_bounded;
-use engine::cases::systems::SYSTEMS;
 use engine::search::corpus::{self, Input, seeds_of};
-use engine::search::packed::{self, INPUT_BYTES_MAX, Packed};
 use engine::search::targets::Target;
+use engine::stored::kmb::read_bounded;
+use engine::stored::packed::{self, INPUT_BYTES_MAX, Packed};
+use engine::systems::SYSTEMS;
 
 use crate::arguments::{Common, Format, OutputDirectory};
 

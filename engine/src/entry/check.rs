@@ -1,0 +1,167 @@
+//! Tests of a system under test as plain functions: for `#[test]`, without the command line.
+//!
+//! `VOPR_ITERATIONS` and `VOPR_SEED` set the number of runs of each scenario (100) and the seed of all runs (1), as they do
+//! for `vopr run`. `VOPR_KNOWN` names a file of known causes.
+
+use std::path::{Path, PathBuf};
+
+use scenarios::Scenario;
+use sim::{Action, ActionKind, System, Verdict, Violation, When};
+
+use crate::base::text;
+use crate::cases::seeds;
+use crate::search::vacuity;
+use crate::stored::ignored;
+use crate::stored::kmb::{Kmb, Origin};
+use crate::stored::known::Known;
+use crate::systems::{Engine, SystemEntry};
+
+/// Where failure files go: that of the command line.
+const FAILURES: &str = "./failures";
+
+fn setting(name: &str, default: u64) -> u64 {
+    std::env::var(name).map_or(default, |text| {
+        text.parse().unwrap_or_else(|_| panic!("{name} is \"{}\"; it must be a number", text::printable(&text)))
+    })
+}
+
+/// The known causes in this file and in the one that `VOPR_KNOWN` names.
+fn known(system: &SystemEntry, file: Option<&Path>) -> Known {
+    let named = std::env::var_os("VOPR_KNOWN").filter(|path| !path.is_empty()).map(PathBuf::from);
+    let files: Vec<PathBuf> = file.map(Path::to_path_buf).into_iter().chain(named).collect();
+    Known::read_all(system, &files).unwrap_or_else(|error| panic!("{error}"))
+}
+
+/// The scenarios that make sense for a system.
+fn applicable(system: &SystemEntry) -> Vec<Scenario> {
+    let all = Scenario::all().map(|scenario| system.scenario(scenario));
+    all.filter(|scenario| system.not_applicable(scenario).is_none()).collect()
+}
+
+/// Runs scenarios of one system with these planted bugs, and counts those of the last scenario that show nothing.
+struct Runs<'a> {
+    engine: Engine,
+    bugs: &'a [String],
+    ignored: Vec<String>,
+    known: Known,
+    vacuous: u64,
+}
+
+impl Runs<'_> {
+    /// The first violation among so many runs of a scenario, with a failure file of it.
+    fn first_violation(&mut self, scenario: &Scenario, runs: u64) -> Option<(Violation, Kmb)> {
+        self.vacuous = 0;
+        let base = setting("VOPR_SEED", 1);
+        (0..runs).find_map(|iteration| {
+            let system = self.engine.system();
+            let seed = seeds::of_iteration(base, scenario.name, iteration);
+            let mut case = scenario.random_case(system.name, self.bugs, seed);
+            case.ignored.clone_from(&self.ignored);
+            let outcome = self.engine.run(&case, false);
+            if self.known.ends(&outcome).is_some() {
+                return None;
+            }
+            let origin = Origin::Run { seed, scenario: scenario.name.to_string() };
+            let kmb = Kmb::new(case, system.version, origin, Some(&outcome));
+            match outcome.verdict {
+                Verdict::Violated(violation) => Some((violation, kmb)),
+                Verdict::Vacuous(_) => {
+                    self.vacuous += 1;
+                    None
+                }
+                Verdict::Passed => None,
+            }
+        })
+    }
+}
+
+/// Runs a case from its boot, and again from copies of the replicas in the middle of the run, if they can be copied. Returns
+/// whether both runs are the same.
+fn goes_on_from_copies(system: &'static SystemEntry, scenario: &Scenario) -> bool {
+    let mut engine = Engine::for_search(system);
+    let seed = seeds::of_iteration(setting("VOPR_SEED", 1), scenario.name, 0);
+    let mut case = scenario.random_case(system.name, &[], seed);
+    let middle = When::At(case.config.heal_at / 2);
+    case.actions.push(Action { when: middle, what: ActionKind::Branch { draws: 1 } });
+    engine.run(&case, false) == engine.run(&case, false)
+}
+
+/// Runs every scenario that applies to the system, without a planted bug.
+///
+/// # Panics
+/// At the first violation, with the command that replays it; if the runs of a scenario show that more than one in 20 misses
+/// what the scenario is for; if a run is not the same when it is repeated, or when it goes on from copies of the replicas; and if no
+/// scenario applies.
+pub fn check<S: System>() {
+    check_all(const { &SystemEntry::of::<S>() }, Vec::new(), None);
+}
+
+/// The same as [`check`], but a run that ends at one of the known causes in a file is no failure; `docs/known.md` describes it.
+///
+/// # Panics
+/// As [`check`] does, and if the file is wrong or an entry has expired.
+pub fn check_known<S: System>(file: impl AsRef<Path>) {
+    check_all(const { &SystemEntry::of::<S>() }, Vec::new(), Some(file.as_ref()));
+}
+
+/// The same as [`check`], but goes on after the known violations in a file; `docs/known.md` describes it.
+///
+/// # Panics
+/// As [`check`] does, and if the file is wrong or an entry has expired.
+pub fn check_ignoring<S: System>(file: impl AsRef<Path>) {
+    let system: &'static SystemEntry = const { &SystemEntry::of::<S>() };
+    check_all(system, ignored::read(system, file.as_ref()).unwrap_or_else(|error| panic!("{error}")), None);
+}
+
+fn check_all(system: &'static SystemEntry, ignored: Vec<String>, file: Option<&Path>) {
+    let runs = setting("VOPR_ITERATIONS", 100);
+    let scenarios = applicable(system);
+    assert!(!scenarios.is_empty(), "no scenario applies to {}", system.name);
+    let (engine, known) = (Engine::without_coverage(system), known(system, file));
+    let mut checked = Runs { engine, bugs: &[], ignored, known, vacuous: 0 };
+    let mut shown = 0;
+    for scenario in &scenarios {
+        if let Some((violation, kmb)) = checked.first_violation(scenario, runs) {
+            let (Violation { expected, seen, .. }, cause) = (violation, kmb.cause().expect("it has a violation"));
+            let replay = match kmb.write_new(Path::new(FAILURES)) {
+                Ok(file) => format!("cargo run --release -- repro {}", text::path_argument(&file)),
+                Err(error) => format!("no failure file: {error}"),
+            };
+            panic!("{cause}, in {}\n  expected {expected}\n  saw {seen}\n  {replay}", scenario.name);
+        }
+        assert!(
+            goes_on_from_copies(system, scenario),
+            "{}: a run differs when it is repeated from the middle, with copies of the replicas: what does `System::copy` leave out?",
+            scenario.name
+        );
+        let (name, vacuous) = (scenario.name, checked.vacuous);
+        assert!(!vacuity::is_too_many(vacuous, runs), "{vacuous} of {runs} runs of {name} do not show what it is for");
+        shown += runs - vacuous;
+    }
+    assert!(shown > 0, "no run shows what its scenario is for");
+}
+
+/// Checks that each planted bug of the system is found, under an invariant that it names, by one of the scenarios that it
+/// names. A bug that names none is for a search, and not looked for.
+///
+/// # Panics
+/// If a bug is not found in 20 times as many runs as [`check`] makes, or under another invariant, or if none of its scenarios
+/// applies to the system.
+pub fn check_bugs<S: System>() {
+    let system: &'static SystemEntry = const { &SystemEntry::of::<S>() };
+    let runs = 20 * setting("VOPR_ITERATIONS", 100);
+    for bug in S::BUGS.iter().filter(|bug| !bug.scenarios.is_empty()) {
+        let bugs = [bug.name.to_string()];
+        let (engine, known) = (Engine::without_coverage(system), known(system, None));
+        let mut planted = Runs { engine, bugs: &bugs, ignored: Vec::new(), known, vacuous: 0 };
+        let mut scenarios = applicable(system);
+        scenarios.retain(|scenario| bug.scenarios.contains(&scenario.name));
+        assert!(!scenarios.is_empty(), "{}: none of {:?} applies to {}", bug.name, bug.scenarios, system.name);
+        let found: Vec<_> =
+            scenarios.iter().filter_map(|it| planted.first_violation(it, runs)).map(|(it, _)| it).collect();
+        assert!(!found.is_empty(), "{}: not found in {runs} runs of {:?}", bug.name, bug.scenarios);
+        for Violation { invariant, rule, .. } in found {
+            assert!(bug.caught_by.contains(&invariant), "{}: found as {invariant}: {rule}", bug.name);
+        }
+    }
+}

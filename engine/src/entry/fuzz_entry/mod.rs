@@ -1,0 +1,348 @@
+//! The entry point of the targets in `fuzz/`, for cargo-fuzz, AFL++ and other external fuzzers.
+//!
+//! A violation is saved as a `.kmb` file in `$VOPR_DATA_DIR` (or `./failures/`). Then the target panics, so that the
+//! fuzzer saves its own artifact as well. A run that ends at a known cause is neither. `VOPR_BUGS=name,name` switches planted
+//! bugs on; `VOPR_SYSTEM=name` and `VOPR_KNOWN=file` take the place of what a [`Setup`] has compiled in.
+//!
+//! If the system kills the process or hangs, this code cannot save anything. The fuzzer keeps the input, and
+//! `vopr repro --target NAME` converts it to a `.kmb` file.
+
+mod setup;
+mod shrinking;
+
+use std::cell::{Cell, RefCell};
+use std::fmt::{self, Write};
+use std::path::{Path, PathBuf};
+
+use sim::invariants::process::no_panic;
+use sim::{Case, Outcome};
+
+use crate::base::error::Error;
+use crate::base::{format, terminal};
+use crate::cases::cause::Cause;
+use crate::search::fuzzing::SAVED_OF_A_RULE;
+use crate::search::mutator::{MutateBytes, Mutator};
+use crate::search::targets::Target;
+use crate::search::{counters, formats};
+use crate::stored::description;
+use crate::stored::kmb::{Kmb, Origin, read_bounded};
+use crate::systems::{Engine, SystemEntry};
+use setup::Settings;
+pub use setup::Setup;
+
+/// Defines a fuzz target for cargo-fuzz: `fuzz_target!("combined")`, or with a [`Setup`] as the second argument. The crate
+/// has to depend on `libfuzzer-sys`, and the file to begin with `#![no_main]`.
+#[macro_export]
+macro_rules! fuzz_target {
+    ($target:literal) => {
+        $crate::fuzz_target!($target, $crate::entry::fuzz_entry::Setup::default());
+    };
+    ($target:literal, $setup:expr) => {
+        /// `cargo fuzz fmt` prints an input by the `Debug` of its type.
+        struct Input<'a>(&'a [u8]);
+
+        impl<'a> ::libfuzzer_sys::arbitrary::Arbitrary<'a> for Input<'a> {
+            fn arbitrary(
+                bytes: &mut ::libfuzzer_sys::arbitrary::Unstructured<'a>,
+            ) -> ::libfuzzer_sys::arbitrary::Result<Self> {
+                bytes.bytes(bytes.len()).map(Input)
+            }
+        }
+
+        impl ::std::fmt::Debug for Input<'_> {
+            fn fmt(&self, to: &mut ::std::fmt::Formatter<'_>) -> ::std::fmt::Result {
+                $crate::entry::fuzz_entry::describe($target, self.0, to)
+            }
+        }
+
+        ::libfuzzer_sys::fuzz_target!(
+            init: $crate::entry::fuzz_entry::start($target, $setup),
+            |input: Input<'_>| $crate::entry::fuzz_entry::run($target, input.0)
+        );
+
+        ::libfuzzer_sys::fuzz_mutator!(|data: &mut [u8], size: usize, max_size: usize, seed: u32| {
+            $crate::entry::fuzz_entry::mutate($target, data, size, max_size, seed, ::libfuzzer_sys::fuzzer_mutate)
+        });
+    };
+}
+
+struct Entry {
+    engine: Engine,
+    target: Target,
+    settings: Settings,
+    mutator: Mutator,
+    /// The input that libFuzzer minimizes, and its cause. No other cause is a crash then.
+    minimized: Option<(Vec<u8>, Option<Cause>)>,
+}
+
+thread_local! {
+    static SETUP: Cell<Setup> = Cell::default();
+    static ENTRY: RefCell<Option<Entry>> = const { RefCell::new(None) };
+}
+
+/// Runs one input of a target, and reports to libFuzzer which states it reached.
+///
+/// # Panics
+/// If the input breaks an invariant that is owed, or if the target or an environment variable has an unknown name.
+pub fn run(target: &str, input: &[u8]) {
+    let ran = with_entry(target, |entry| {
+        let is_known = entry.run(input, counters::publish);
+        let Entry { engine, mutator, .. } = entry;
+        let saw = if is_known { Mutator::saw_known } else { Mutator::saw };
+        saw(mutator, input, engine.reached(), engine.moments(), engine.simulated());
+    });
+    ran.unwrap_or_else(|error| panic!("{error}"));
+}
+
+/// Runs one input of a target or of a format, and passes the reached slots of the coverage map to `publish`. For
+/// fuzzers that do not read libFuzzer's counters.
+///
+/// # Panics
+/// If the input breaks an invariant or a format, or if the target or an environment variable has an unknown name.
+pub fn test(target: &str, input: &[u8], publish: fn(&[u32])) {
+    match formats::reader(target) {
+        Some(read) => read(input),
+        None => with_entry(target, |entry| _ = entry.run(input, publish)).unwrap_or_else(|error| panic!("{error}")),
+    }
+}
+
+/// Looks up the target, the system and the bugs before the first input, so that an unknown name is not mistaken for a
+/// crash.
+///
+/// # Errors
+/// One line that says which name is unknown.
+pub fn prepare(target: &str) -> Result<(), Error> {
+    if formats::is_format(target) { Ok(()) } else { with_entry(target, |_| ()) }
+}
+
+/// [Prepares](prepare) a target with what is compiled in. At an error, it prints that and ends the process.
+pub fn start(target: &str, setup: Setup) {
+    SETUP.set(setup);
+    if let Err(error) = prepare(target) {
+        terminal::tell_error(&error);
+        std::process::exit(error.exit_code().into());
+    }
+}
+
+fn with_entry<T>(target: &str, body: impl FnOnce(&mut Entry) -> T) -> Result<T, Error> {
+    ENTRY.with_borrow_mut(|entry| {
+        if entry.is_none() {
+            let mut new = Entry::new(target, SETUP.get().settings()?)?;
+            terminal::tell(&new.subject());
+            if let Some(file) = shrinking::file(&std::env::args_os().skip(1).collect::<Vec<_>>()) {
+                new.minimize(read_bounded(&file).map_err(|error| Error::io("read", &file, &error, "check the path"))?);
+            }
+            *entry = Some(new);
+        }
+        Ok(body(entry.as_mut().expect("it was just made")))
+    })
+}
+
+/// Mutates an input of a target, for `fuzz_mutator!`. Some of the calls use `bytes`, libFuzzer's own mutations.
+///
+/// # Panics
+/// If the target or an environment variable has an unknown name.
+pub fn mutate(target: &str, data: &mut [u8], size: usize, max_size: usize, seed: u32, bytes: MutateBytes) -> usize {
+    let mutated = with_entry(target, |entry| match &entry.minimized {
+        Some((input, _)) => shrinking::shorter(input, data, max_size, seed),
+        None => entry.mutator.mutate(data, size, max_size, seed, Some(bytes)),
+    });
+    mutated.unwrap_or_else(|error| panic!("{error}"))
+}
+
+/// Writes the plan of an input in words, without running it.
+pub fn describe(target: &str, input: &[u8], to: &mut fmt::Formatter<'_>) -> fmt::Result {
+    to.write_str(&with_entry(target, |entry| entry.plan(input)).unwrap_or_else(|error| error.to_string()))
+}
+
+/// The sentence that says on which system a raw input is replayed, since the input does not.
+///
+/// # Errors
+/// If nobody has named the system, and a file in the data directory shows that the input was found on another one.
+pub fn replayed_on(system: &SystemEntry, input: &[u8], directory: &Path, is_named: bool) -> Result<String, Error> {
+    let is_of_input = |kmb: &Kmb| matches!(&kmb.origin, Origin::Fuzz { input: found, .. } if found == input);
+    let other = saved(directory).find(|(_, kmb)| is_of_input(kmb) && kmb.case.system != system.name);
+    let (name, version) = (system.name, system.version);
+    let Some((file, kmb)) = other else {
+        let next = if is_named { "" } else { "; if it was found on another system, name that with --system" };
+        return Ok(format!("the input is run on {name} {version}{next}"));
+    };
+    let (other, file) = (format::printable(&kmb.case.system), format::path(&file));
+    if is_named {
+        return Ok(format!("the input is run on {name} {version}, though it was found on {other} ({file})"));
+    }
+    Err(Error::usage(format!("the input was found on {other} ({file}); add --system {other}, or --system {name}")))
+}
+
+/// The failure files of a directory that can be read.
+fn saved(directory: &Path) -> impl Iterator<Item = (PathBuf, Kmb)> {
+    let paths = directory.read_dir().into_iter().flatten().filter_map(|entry| Some(entry.ok()?.path()));
+    let paths = paths.filter(|path| path.extension().is_some_and(|extension| extension == "kmb"));
+    paths.filter_map(|path| Kmb::read(&path).ok().map(|kmb| (path, kmb)))
+}
+
+/// The lines by which tools tell two causes apart. They come last, since the last match of a parser counts.
+///
+/// libFuzzer stops minimizing when the `DEDUP_TOKEN` changes. ClusterFuzz takes what follows `panic: ` as the first line of the
+/// crash state, and compares states that contain `FuzzerHash=` exactly, not by likeness. It replaces digits at the end of a
+/// word, hence the `h`; and after a colon it would look for the words of an assertion.
+fn group(cause: &Cause) -> String {
+    let (id, words) = (cause.id(), format::printable(&cause.to_string()).replace(':', ""));
+    format!("DEDUP_TOKEN: {id}\npanic: FuzzerHash={id}h {words}")
+}
+
+impl Entry {
+    fn new(target: &str, settings: Settings) -> Result<Self, Error> {
+        let target = Target::find(settings.system, target, None)?;
+        let (engine, mutator) = (Engine::for_search(settings.system), Mutator::new(&target.choice));
+        Ok(Entry { engine, target, settings, mutator, minimized: None })
+    }
+
+    /// What is tested, in a sentence.
+    fn subject(&self) -> String {
+        let Settings { system, is_named, known, .. } = &self.settings;
+        if !is_named && system.name == <vsr::Vsr as sim::System>::NAME {
+            return "vopr: no system is named, so this tests vopr's reference protocol and not your code; \
+                    docs/fuzzing.md says how to name one"
+                .to_string();
+        }
+        let known = terminal::count(known.entries().len(), "known cause", "known causes");
+        format!("vopr: this tests {} {}, with {known}", system.name, system.version)
+    }
+
+    fn plan(&self, input: &[u8]) -> String {
+        let case = self.target.case(&self.settings.bugs, input);
+        let Case { system, scenario, seed, .. } = &case;
+        let mut text = format!("scenario {scenario} on {system}, seed {seed}{}", format::bug_options(&case.bugs));
+        for (number, action) in (1..).zip(description::actions(&case, None)) {
+            let _ = write!(text, "\n{number:>3}. {action}");
+        }
+        text
+    }
+
+    fn minimize(&mut self, input: Vec<u8>) {
+        let outcome = self.engine.run(&self.target.case(&self.settings.bugs, &input), false);
+        self.minimized = Some((input, Cause::of(&outcome)));
+    }
+
+    /// Returns whether the run ended at a cause that is no crash.
+    fn run(&mut self, input: &[u8], publish: fn(&[u32])) -> bool {
+        let case = self.target.case(&self.settings.bugs, input);
+        let outcome = self.engine.run(&case, false);
+        publish(self.engine.reached());
+        let Some(broken) = Cause::of(&outcome) else { return false };
+        let is_another = self.minimized.as_ref().is_some_and(|(_, wanted)| wanted.as_ref() != Some(&broken));
+        if is_another || self.settings.known.ends(&outcome).is_some() {
+            return true;
+        }
+        panic!("{}", self.report(input, case, &outcome, &broken))
+    }
+
+    /// Saves a violation, unless it is saved already, and says how to replay it.
+    fn report(&self, input: &[u8], case: Case, outcome: &Outcome, broken: &Cause) -> String {
+        let Settings { system, bugs, directory, .. } = &self.settings;
+        let file = if let Some(file) = self.equivalent(&case, broken) {
+            format!(", as in {}", format::path(&file))
+        } else {
+            let origin = Origin::Fuzz { target: self.target.name.clone(), input: input.to_vec() };
+            match Kmb::new(case, system.version, origin, Some(outcome)).write_new(directory) {
+                Ok(file) => format!(": {}", format::path(&file)),
+                Err(error) => format!(": not saved: {error}"),
+            }
+        };
+        let (target, bugs) = (&self.target.name, format::bug_options(bugs));
+        let mut replay =
+            format!("to replay the input: vopr repro INPUT --target {target} --system {}{bugs}", system.name);
+        if cfg!(debug_assertions) && broken.invariant == no_panic::NAME {
+            replay.push_str("\nthis build has debug assertions, and a release build may not panic there");
+        }
+        format!(
+            "{} ({}) broken{file}\n{replay}\n{}",
+            broken.invariant,
+            format::printable(&broken.words()),
+            group(broken)
+        )
+    }
+
+    /// The saved file of an equivalent violation, if there is one. As in `vopr fuzz`, a few files are saved for each
+    /// cause, each of another scenario. AFL++ runs a crashing input many times, each time in another process.
+    fn equivalent(&self, case: &Case, broken: &Cause) -> Option<PathBuf> {
+        let is_same = |kmb: &Kmb| {
+            (&kmb.case.system, &kmb.case.bugs) == (&case.system, &case.bugs)
+                && kmb.system_version == self.settings.system.version
+                && kmb.cause().as_ref() == Some(broken)
+        };
+        let same = saved(&self.settings.directory).filter(|(_, kmb)| is_same(kmb));
+        let mut same: Vec<_> = same.map(|(path, kmb)| (kmb.case.scenario != case.scenario, path)).collect();
+        // A file of the same scenario is sorted first.
+        same.sort();
+        let enough = same.len() >= SAVED_OF_A_RULE;
+        same.into_iter().next().filter(|(other, _)| enough || !other).map(|(_, path)| path)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::panic::{AssertUnwindSafe, catch_unwind};
+
+    use super::*;
+    use crate::stored::known::{self, Known};
+    use crate::systems::SYSTEMS;
+
+    /// The empty input breaks an invariant in it.
+    fn entry(directory: &Path) -> Entry {
+        let (bugs, directory) = (vec!["dvc-inflated-commit".to_string()], directory.to_path_buf());
+        let settings = Settings { system: &SYSTEMS[0], is_named: false, bugs, known: Known::default(), directory };
+        Entry::new("byzantine_dvc", settings).unwrap()
+    }
+
+    fn crash_of(entry: &mut Entry) -> Option<String> {
+        let ended = catch_unwind(AssertUnwindSafe(|| entry.run(&[], |slots| assert!(!slots.is_empty()))));
+        ended.err().map(|words| *words.downcast::<String>().expect("words"))
+    }
+
+    /// AFL++ runs a crashing input repeatedly.
+    #[test]
+    fn a_violation_is_saved_once_for_a_scenario() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut entry = entry(directory.path());
+        let first = crash_of(&mut entry).expect("it breaks");
+        assert!(first.contains("broken: ") && saved(directory.path()).count() == 1, "{first}");
+        let second = crash_of(&mut entry).expect("it breaks");
+        assert!(second.contains("broken, as in ") && saved(directory.path()).count() == 1, "{second}");
+        assert!(second.contains("--target byzantine_dvc --system vsr --bug dvc-inflated-commit\n"), "{second}");
+        let cause = saved(directory.path()).find_map(|(_, kmb)| kmb.cause()).unwrap();
+        assert!(second.lines().last().unwrap().starts_with(&format!("panic: FuzzerHash={}h ", cause.id())), "{second}");
+    }
+
+    #[test]
+    fn a_known_cause_is_no_crash_and_neither_is_another_one_while_minimizing() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut entry = entry(directory.path());
+        entry.minimize(Vec::new());
+        assert!(crash_of(&mut entry).is_some());
+        let (_, cause) = entry.minimized.replace((Vec::new(), Some(Cause::new("liveness", "other", None)))).unwrap();
+        assert_eq!(crash_of(&mut entry), None);
+        entry.minimized = None;
+        entry.settings.known.add(known::Entry::of(&cause.unwrap(), "planted"));
+        assert_eq!(crash_of(&mut entry), None);
+    }
+
+    #[test]
+    fn the_system_is_always_named() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut entry = entry(directory.path());
+        assert!(entry.subject().contains("reference protocol and not your code"));
+        assert!(entry.plan(&[]).contains(" on vsr, seed "), "{}", entry.plan(&[]));
+        crash_of(&mut entry).expect("it breaks");
+        let replayed = |input: &[u8], is_named| replayed_on(&SYSTEMS[0], input, directory.path(), is_named);
+        assert!(replayed(&[], false).unwrap().starts_with("the input is run on vsr "));
+
+        let (_, mut kmb) = saved(directory.path()).next().unwrap();
+        kmb.case.system = "other".to_string();
+        kmb.write_new(directory.path()).unwrap();
+        assert!(replayed(&[], false).unwrap_err().to_string().contains("add --system other"));
+        assert!(replayed(&[], true).unwrap().contains("though it was found on other"));
+        assert!(replayed(&[1], false).is_ok());
+    }
+}

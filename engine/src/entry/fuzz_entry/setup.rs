@@ -1,0 +1,82 @@
+//! What a fuzz target is about. A variable outranks what is compiled in, and that outranks `vopr.toml`.
+
+use std::path::PathBuf;
+
+use sim::System;
+
+use crate::base::error::Error;
+use crate::base::project::{self, Project};
+use crate::stored::known::Known;
+use crate::systems::{SystemEntry, default_system};
+
+/// The system and the known causes that are compiled into a fuzz target, since ClusterFuzz sets no variables.
+#[derive(Clone, Copy, Default)]
+pub struct Setup {
+    system: Option<Compiled>,
+    /// The name of a file, and its text.
+    known: Option<(&'static str, &'static str)>,
+}
+
+#[derive(Clone, Copy)]
+enum Compiled {
+    BuiltIn(&'static str),
+    Own(&'static SystemEntry),
+}
+
+/// A setup, after the variables and `vopr.toml` were read.
+pub(super) struct Settings {
+    pub system: &'static SystemEntry,
+    /// Whether anything named the system.
+    pub is_named: bool,
+    pub bugs: Vec<String>,
+    pub known: Known,
+    pub directory: PathBuf,
+}
+
+impl Setup {
+    /// A system of one's own.
+    pub fn of<S: System>() -> Self {
+        Setup { system: Some(Compiled::Own(const { &SystemEntry::of::<S>() })), known: None }
+    }
+
+    /// A system that is built in, by its feature of this crate.
+    pub fn built_in(name: &'static str) -> Self {
+        Setup { system: Some(Compiled::BuiltIn(name)), known: None }
+    }
+
+    /// With the known causes of that system: the text of their file (`include_str!`), and its name for errors.
+    #[must_use]
+    pub fn known(self, name: &'static str, text: &'static str) -> Self {
+        Setup { known: Some((name, text)), ..self }
+    }
+
+    pub(super) fn settings(self) -> Result<Settings, Error> {
+        let project = Project::find()?.unwrap_or_default();
+        let compiled = self.system.map(|system| match system {
+            Compiled::BuiltIn(name) => name,
+            Compiled::Own(system) => system.name,
+        });
+        let variable = project::system_variable();
+        let name = variable.as_deref().or(compiled).or(project.system.as_deref());
+        let system = match (name, self.system) {
+            (Some(name), Some(Compiled::Own(own))) if name == own.name => own,
+            (Some(name), _) => SystemEntry::find(name)?,
+            (None, _) => default_system(),
+        };
+        // The known causes of one system would hide the bugs of another.
+        let is_about = |name: Option<&str>| name.or(compiled).unwrap_or(default_system().name) == system.name;
+        let known = match (std::env::var_os("VOPR_KNOWN"), self.known) {
+            (Some(file), _) if file.is_empty() => Known::default(),
+            (Some(file), _) => Known::read(system, file.as_ref())?,
+            (None, Some((name, text))) if is_about(compiled) => Known::parse(system, text, name)?,
+            _ if is_about(project.system.as_deref()) => Known::read_all(system, &project.known)?,
+            _ => Known::default(),
+        };
+        let bugs = std::env::var("VOPR_BUGS").unwrap_or_default();
+        let bugs: Vec<_> = bugs.split(',').map(str::trim).filter(|name| !name.is_empty()).map(String::from).collect();
+        let is_named = name.is_some();
+        let directory = std::env::var_os("VOPR_DATA_DIR").map(PathBuf::from).or(project.data_dir);
+        let directory = directory.unwrap_or_else(|| "./failures/".into());
+        Ok(Settings { system, is_named, bugs: system.normalized_bugs(&bugs)?, known, directory })
+    }
+}

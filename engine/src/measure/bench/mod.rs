@@ -1,0 +1,376 @@
+//! The benchmark behind `vopr bench bugs`. It measures whether coverage guidance finds planted bugs faster than random
+//! search.
+//!
+//! A trial is one search in a separate process, on one core, with a fixed budget of CPU time or runs. The result of
+//! each trial is one line in a file, so an interrupted benchmark continues where it stopped.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+
+use serde::{Deserialize, Serialize};
+use sim::Bug;
+
+use crate::base::error::Error;
+use crate::base::exit;
+use crate::cases::seeds;
+use crate::search::mutator::Change;
+use crate::systems::SystemEntry;
+use statistics::Time;
+use trial::{Arm, Found};
+
+pub mod needles;
+pub mod plot;
+pub mod report;
+pub mod statistics;
+pub mod trial;
+
+/// What to measure.
+pub struct Benchmark {
+    /// The system under test.
+    pub system: &'static SystemEntry,
+    /// The bugs to look for, and the target of each search.
+    pub bugs: Vec<(&'static Bug, String)>,
+    /// The ways to search.
+    pub arms: Vec<Arm>,
+    /// The number of trials for each pair of bug and arm.
+    pub trials: u32,
+    /// A trial without guidance ends after this many times the median CPU time of the guided trials of its bug, which is
+    /// enough to show that ratio.
+    pub ratio: Option<u32>,
+    /// The settings that must be the same when a benchmark is continued.
+    pub settings: Settings,
+    /// The directory of the results.
+    pub directory: PathBuf,
+    /// The number of trials that run at the same time.
+    pub jobs: usize,
+}
+
+/// The parameters of all trials, except bug, arm and number. The first line of the file of trials.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Settings {
+    /// The version of the file.
+    pub version: u32,
+    /// The system under test.
+    pub system: String,
+    /// Its version.
+    pub system_version: String,
+    /// The seed from which the seeds of all trials are derived.
+    #[serde(with = "crate::measure::bench::text")]
+    pub seed: u64,
+    /// The CPU time of a trial, in milliseconds.
+    pub cpu_milliseconds: Option<u64>,
+    /// The runs of a trial.
+    pub runs: Option<u64>,
+    /// The fuzz target, if all bugs are searched for in the same one.
+    pub target: Option<String>,
+    /// How many times this budget the searches have that are not guided.
+    #[serde(default = "once")]
+    pub random_factor: u32,
+    /// The changes that are switched off in the mutator.
+    #[serde(default)]
+    pub without: Vec<Change>,
+}
+
+fn once() -> u32 {
+    1
+}
+
+/// One trial and its result: one line in the file.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Trial {
+    /// The bug.
+    pub bug: String,
+    /// How it was searched for.
+    pub arm: Arm,
+    /// The index of the trial, from 0.
+    #[serde(rename = "trial")]
+    pub number: u32,
+    /// The result.
+    #[serde(flatten)]
+    pub found: Found,
+}
+
+impl Trial {
+    /// The CPU time that it took, in seconds.
+    pub fn seconds(&self) -> Time {
+        (self.found.seconds, self.found.invariant.is_some())
+    }
+
+    /// The runs that it took.
+    pub fn runs(&self) -> Time {
+        (self.found.runs as f64, self.found.invariant.is_some())
+    }
+}
+
+/// When a search ends that finds nothing.
+#[derive(Clone, Copy)]
+struct Budget {
+    cpu_milliseconds: Option<u64>,
+    runs: Option<u64>,
+}
+
+impl Budget {
+    /// Whether a search with this budget would not have gone further.
+    fn ends(self, found: &Found) -> bool {
+        found.invariant.is_some()
+            || self.runs.is_some_and(|runs| found.runs >= runs)
+            || self.cpu_milliseconds.is_some_and(|time| (found.seconds * 1000.0).round() >= time as f64)
+    }
+}
+
+/// Serializes seeds as text, because not every JSON reader preserves 64-bit integers.
+mod text {
+    use serde::{Deserialize, Deserializer, Serializer, de::Error};
+
+    #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde asks for it")]
+    pub fn serialize<S: Serializer>(seed: &u64, to: S) -> Result<S::Ok, S::Error> {
+        to.serialize_str(&seed.to_string())
+    }
+
+    pub fn deserialize<'a, D: Deserializer<'a>>(from: D) -> Result<u64, D::Error> {
+        String::deserialize(from)?.parse().map_err(D::Error::custom)
+    }
+}
+
+/// The name of the file of trials in the directory.
+const TRIALS: &str = "trials.jsonl";
+/// The runs of the search of the correct system whose corpus `Arm::Continued` goes on from.
+const RUNS_BEFORE: u64 = 40_000;
+
+type Key = (String, Arm, u32);
+
+impl Benchmark {
+    /// Runs the missing trials until all are complete or `stop` is set. Returns all trials in order.
+    pub fn run(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Result<Vec<Trial>, Error> {
+        let (mut known, mut file) = self.open(&self.directory.join(TRIALS))?;
+        let wanted = self.wanted();
+        if wanted.iter().any(|key| key.1 == Arm::Continued && !known.contains_key(key)) {
+            let targets: BTreeSet<&String> = self.bugs.iter().map(|(_, target)| target).collect();
+            for target in targets.into_iter().filter(|_| !stop.load(Ordering::Relaxed)) {
+                self.search_before(target)?;
+            }
+        }
+        let (first, second): (Vec<&Key>, _) = wanted.iter().partition(|key| self.ratio.is_none() || key.1.is_guided());
+        let done = AtomicUsize::new(0);
+        for keys in [first, second] {
+            let budgets = keys.iter().map(|key| (*key, self.budget(key, &known)));
+            // A trial that a smaller ratio has ended is repeated. Its last line in the file counts.
+            let missing: Vec<_> =
+                budgets.filter(|(key, budget)| !known.get(key).is_some_and(|it| budget.ends(&it.found))).collect();
+            done.fetch_add(keys.len() - missing.len(), Ordering::Relaxed);
+            let one_done = || progress(done.fetch_add(1, Ordering::Relaxed) + 1, wanted.len());
+            known.extend(self.run_trials(&missing, &mut file, stop, &one_done)?);
+        }
+        Ok(wanted.iter().filter_map(|key| known.remove(key)).collect())
+    }
+
+    /// The budget of a trial, given the guided trials so far.
+    fn budget(&self, (bug, arm, _): &Key, known: &BTreeMap<Key, Trial>) -> Budget {
+        let Settings { cpu_milliseconds, runs, random_factor, .. } = self.settings;
+        if arm.is_guided() {
+            return Budget { cpu_milliseconds, runs };
+        }
+        let larger = |budget: u64| budget.saturating_mul(random_factor.into());
+        let enough = self.ratio.and_then(|ratio| {
+            let guided = known.range((bug.clone(), Arm::Guided, 0)..(bug.clone(), Arm::Guided, self.trials));
+            let median = statistics::median(&guided.map(|(_, trial)| trial.seconds()).collect::<Vec<_>>())?;
+            Some((median * 1000.0 * f64::from(ratio)).ceil() as u64)
+        });
+        Budget {
+            cpu_milliseconds: cpu_milliseconds.map(larger).into_iter().chain(enough).min(),
+            runs: runs.map(larger),
+        }
+    }
+
+    /// Runs these trials in parallel until `stop` is set, and appends each to the file.
+    fn run_trials(
+        &self,
+        missing: &[(&Key, Budget)],
+        file: &mut File,
+        stop: &AtomicBool,
+        one_done: &(dyn Fn() + Sync),
+    ) -> Result<BTreeMap<Key, Trial>, Error> {
+        let (path, next) = (self.directory.join(TRIALS), AtomicUsize::new(0));
+        let state = Mutex::new((BTreeMap::new(), file, None::<Error>));
+        std::thread::scope(|scope| {
+            for _ in 0..self.jobs.clamp(1, missing.len().max(1)) {
+                scope.spawn(|| {
+                    while let Some((key, budget)) = missing.get(next.fetch_add(1, Ordering::Relaxed)) {
+                        if stop.load(Ordering::Relaxed) {
+                            return;
+                        }
+                        let result = self.trial(key, *budget);
+                        let Ok(mut state) = state.lock() else { return };
+                        let (known, file, failure) = &mut *state;
+                        // Ctrl-C reaches the trial process as well, so a result that arrives after it is discarded.
+                        if stop.load(Ordering::Relaxed) || failure.is_some() {
+                            return;
+                        }
+                        match result.and_then(|trial| append(file, &path, &trial).map(|()| trial)) {
+                            Ok(trial) => drop(known.insert((*key).clone(), trial)),
+                            Err(error) => {
+                                failure.get_or_insert(error);
+                                return;
+                            }
+                        }
+                        one_done();
+                    }
+                });
+            }
+        });
+        let (known, _, failure) = state.into_inner().map_err(|_| Error::Internal("a thread died".to_string()))?;
+        failure.map_or(Ok(known), Err)
+    }
+
+    /// The folder for violations that need no planted bug.
+    pub fn failures(&self) -> PathBuf {
+        self.directory.join("failures")
+    }
+
+    /// The trials in order of their number, so that a benchmark which is stopped early has some trials of every bug.
+    fn wanted(&self) -> Vec<Key> {
+        let mut wanted = Vec::new();
+        for trial in 0..self.trials {
+            for (bug, _) in &self.bugs {
+                wanted.extend(self.arms.iter().map(|arm| (bug.name.to_string(), *arm, trial)));
+            }
+        }
+        wanted
+    }
+
+    /// Reads the trials of earlier runs, and opens the file to append to.
+    fn open(&self, path: &Path) -> Result<(BTreeMap<Key, Trial>, File), Error> {
+        let next = "choose another directory with --output-dir";
+        let text = match fs::read_to_string(path) {
+            Ok(text) => text,
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => String::new(),
+            Err(error) => return Err(Error::io("read", path, &error, next)),
+        };
+        let file = File::options().create(true).append(true).open(path);
+        let mut file = file.map_err(|error| Error::io("write", path, &error, next))?;
+        let mut lines = text.lines();
+        match lines.next() {
+            None => append(&mut file, path, &self.settings)?,
+            Some(line) => {
+                let settings: Option<Settings> = serde_json::from_str(line).ok();
+                if settings.as_ref() != Some(&self.settings) {
+                    let path = path.display();
+                    let message =
+                        format!("{path} is of a benchmark with other settings; go on with the same, or {next}");
+                    return Err(Error::usage(message));
+                }
+            }
+        }
+        // A truncated line is not a trial. The first appended line must not continue it.
+        if !text.is_empty() && !text.ends_with('\n') {
+            file.write_all(b"\n").map_err(|error| Error::io("write", path, &error, next))?;
+        }
+        let trials = lines.filter_map(|line| serde_json::from_str(line).ok());
+        let known = trials.map(|trial: Trial| ((trial.bug.clone(), trial.arm, trial.number), trial)).collect();
+        Ok((known, file))
+    }
+
+    /// The folder with the corpus that a search of the correct system left for this target.
+    fn corpus_before(&self, target: &str) -> PathBuf {
+        self.directory.join("corpus").join(target.replace(|c: char| !c.is_ascii_alphanumeric(), "_"))
+    }
+
+    /// Searches the correct system, unless an earlier call did.
+    fn search_before(&self, target: &str) -> Result<(), Error> {
+        let (folder, cannot) = (self.corpus_before(target), cannot("search the correct system"));
+        if folder.is_dir() {
+            return Ok(());
+        }
+        fs::create_dir_all(self.directory.join("corpus")).map_err(cannot)?;
+        // Only a complete corpus gets its name.
+        let corpus = tempfile::tempdir_in(self.directory.join("corpus")).map_err(cannot)?;
+        let budget = Budget { cpu_milliseconds: None, runs: Some(RUNS_BEFORE) };
+        self.search(target, None, Arm::Guided, self.settings.seed, budget, corpus.path())?;
+        fs::rename(corpus.keep(), folder).map_err(cannot)
+    }
+
+    /// Runs a trial in a separate process.
+    fn trial(&self, (bug, arm, number): &Key, budget: Budget) -> Result<Trial, Error> {
+        let (settings, cannot) = (&self.settings, cannot("run a trial"));
+        // The inputs that libFuzzer keeps are deleted after the trial.
+        let corpus = tempfile::tempdir().map_err(cannot)?;
+        let target = self.bugs.iter().find(|(entry, _)| entry.name == bug).map_or("combined", |(_, target)| target);
+        if *arm == Arm::Continued {
+            for entry in fs::read_dir(self.corpus_before(target)).map_err(cannot)? {
+                let entry = entry.map_err(cannot)?;
+                fs::copy(entry.path(), corpus.path().join(entry.file_name())).map_err(cannot)?;
+            }
+        }
+        let seed = seeds::mix(settings.seed, bug, u64::from(*number));
+        let found = self.search(target, Some(bug), *arm, seed, budget, corpus.path())?;
+        Ok(Trial { bug: bug.clone(), arm: *arm, number: *number, found })
+    }
+
+    /// Searches in a separate process.
+    fn search(
+        &self,
+        target: &str,
+        bug: Option<&str>,
+        arm: Arm,
+        seed: u64,
+        budget: Budget,
+        corpus: &Path,
+    ) -> Result<Found, Error> {
+        let (settings, cannot) = (&self.settings, cannot("run a search"));
+        let mut command = Command::new(std::env::current_exe().map_err(cannot)?);
+        command.args(["worker-bench", target, "--system", &settings.system, "--arm", arm.name()]);
+        command.arg("--corpus").arg(corpus).arg("--failures").arg(self.failures());
+        let mut option = |name: &str, value: String| {
+            command.args([name.to_string(), value]);
+        };
+        option("--seed", seed.to_string());
+        if let Some(bug) = bug {
+            option("--bug", bug.to_string());
+        }
+        if let Some(time) = budget.cpu_milliseconds {
+            option("--cpu-milliseconds", time.to_string());
+        }
+        if let Some(runs) = budget.runs {
+            option("--runs", runs.to_string());
+        }
+        for change in &settings.without {
+            option("--without", change.name().to_string());
+        }
+        // The trial ends when this process does, since its standard input closes then.
+        let child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
+        let mut child = child.map_err(cannot)?;
+        let _stdin = child.stdin.take();
+        let output = child.wait_with_output().map_err(cannot)?;
+        if output.status.code() == Some(exit::IO.into()) {
+            let folder = self.failures();
+            return Err(Error::Io(format!(
+                "cannot write to {}; make room and start the benchmark again",
+                folder.display()
+            )));
+        }
+        let line = String::from_utf8_lossy(&output.stdout);
+        let found = line.lines().next().and_then(|line| serde_json::from_str(line).ok());
+        found.ok_or_else(|| {
+            let (arm, bug) = (arm.name(), bug.unwrap_or("no bug"));
+            Error::Internal(format!("a search for {bug} ({arm}, seed {seed}) died with {}", output.status))
+        })
+    }
+}
+
+/// The error of a file or a process while doing this.
+fn cannot(what: &'static str) -> impl Fn(std::io::Error) -> Error + Copy {
+    move |error| Error::Io(format!("cannot {what}: {error}; try again"))
+}
+
+/// Appends a line to the file and syncs it to the disk.
+fn append(file: &mut File, path: &Path, value: &impl Serialize) -> Result<(), Error> {
+    let mut line = serde_json::to_string(value).map_err(|error| Error::Internal(format!("no JSON: {error}")))?;
+    line.push('\n');
+    let written = file.write_all(line.as_bytes()).and_then(|()| file.sync_data());
+    written.map_err(|error| Error::io("write", path, &error, "make room and start the benchmark again"))
+}

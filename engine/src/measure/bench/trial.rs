@@ -1,0 +1,277 @@
+//! One trial: a search for one planted bug in a separate process, until the bug is found or the budget is used up.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use cpu_time::ProcessTime;
+use scenarios::Draw;
+use serde::{Deserialize, Serialize};
+use sim::plan::RECORD_BYTES;
+use sim::{Case, Verdict};
+
+use crate::base::error::Error;
+use crate::base::{exit, terminal};
+use crate::cases::seeds;
+use crate::measure::bench::needles;
+use crate::search::counters;
+use crate::search::fuzzing::opening;
+use crate::search::fuzzing::worker::libfuzzer_flags;
+use crate::search::fuzzing::{Driver, Harness, Next};
+use crate::search::mutator::{Change, MutateBytes, Mutator};
+use crate::search::summary::Slots;
+use crate::search::targets::Target;
+use crate::stored::kmb::{Kmb, Origin};
+use crate::systems::{Engine, SystemEntry};
+
+/// An upper bound on the actions of a random input (exclusive). The fresh plans of the guided search have the same
+/// bound.
+const RANDOM_ACTIONS_MAX: u64 = 16;
+
+/// A way to search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "clap", derive(clap::ValueEnum))]
+#[serde(rename_all = "kebab-case")]
+pub enum Arm {
+    /// Guided by coverage as in `vopr fuzz`, from an empty corpus.
+    Guided,
+    /// Random bytes as inputs, with the same decoder.
+    Random,
+    /// Random cases as in `vopr run`.
+    Baselines,
+    /// Guided, from the corpus that a search of the correct system left, as where a project is fuzzed all the time.
+    Continued,
+}
+
+impl Arm {
+    /// Its name on the command line.
+    pub fn name(self) -> &'static str {
+        match self {
+            Arm::Guided => "guided",
+            Arm::Random => "random",
+            Arm::Baselines => "baselines",
+            Arm::Continued => "continued",
+        }
+    }
+
+    /// Whether coverage guides it.
+    pub fn is_guided(self) -> bool {
+        matches!(self, Arm::Guided | Arm::Continued)
+    }
+}
+
+/// The parameters of a trial.
+#[derive(Clone)]
+pub struct Options {
+    /// The fuzz target.
+    pub target: String,
+    /// How to search.
+    pub arm: Arm,
+    /// The system under test.
+    pub system: &'static SystemEntry,
+    /// The planted bugs that are switched on.
+    pub bugs: Vec<String>,
+    /// The seed from which all random decisions are derived.
+    pub seed: u64,
+    /// The CPU time of this process after which the trial ends.
+    pub cpu_milliseconds: Option<u64>,
+    /// The number of runs after which the trial ends.
+    pub runs: Option<u64>,
+    /// The directory where libFuzzer keeps its inputs. It begins with those that are there.
+    pub corpus: PathBuf,
+    /// The directory for violations that need no planted bug.
+    pub failures: PathBuf,
+    /// The changes that are switched off in the mutator.
+    pub without: Vec<Change>,
+}
+
+/// The result of a trial.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Found {
+    /// How many cases it ran.
+    pub runs: u64,
+    /// The CPU time used, in seconds.
+    pub seconds: f64,
+    /// The broken invariant; `None` if the budget was used up first.
+    pub invariant: Option<String>,
+    /// How many coverage slots were reached; 0 without guidance.
+    pub states: usize,
+    /// How many rules were broken without the planted bug. A case for each is saved.
+    #[serde(default)]
+    pub unplanted: usize,
+}
+
+struct Trial {
+    engine: Engine,
+    target: Target,
+    bugs: Vec<String>,
+    caught_by: Vec<&'static str>,
+    runs_max: u64,
+    time_max: Duration,
+    mutator: Mutator,
+    slots: Slots,
+    runs: u64,
+    failures: PathBuf,
+    /// The invariants and rules that were broken without the planted bug.
+    unplanted: BTreeSet<(&'static str, &'static str)>,
+}
+
+/// Runs a trial and prints its result as a line of JSON.
+pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
+    let mut trial = Trial::new(options)?;
+    if options.arm.is_guided() {
+        let seed = seeds::mix(options.seed, "guided", 0) as u32;
+        let mut flags = libfuzzer_flags(seed.max(1));
+        flags.extend(["-reload=0".into(), "-timeout=10".into()]);
+        flags.push(options.corpus.clone().into_os_string());
+        let code = match options.arm {
+            Arm::Continued => driver(&flags, Box::new(trial)),
+            _ => opening::search(&flags, driver, Box::new(trial), seed, &options.corpus),
+        };
+        return Ok(code as u8);
+    }
+    loop {
+        let seed = seeds::mix(options.seed, "random", trial.runs);
+        let next = if options.arm == Arm::Baselines {
+            let scenarios = trial.target.choice.scenarios();
+            let picked = Draw::new(seed, "scenario").below(scenarios.len() as u64) as usize;
+            let case = scenarios[picked].random_case(options.system.name, &trial.bugs, seed);
+            trial.run(&case, |_| Origin::Run { seed, scenario: case.scenario.clone() })
+        } else {
+            trial.run_input(&random_input(seed))
+        };
+        if let Next::Leave(code) = next {
+            return Ok(code as u8);
+        }
+    }
+}
+
+/// A header and some actions, of random bytes.
+fn random_input(seed: u64) -> Vec<u8> {
+    let mut draw = Draw::new(seed, "input");
+    let records = 1 + draw.below(RANDOM_ACTIONS_MAX) as usize;
+    (0..records * RECORD_BYTES).map(|_| draw.below(256) as u8).collect()
+}
+
+impl Trial {
+    fn new(options: &Options) -> Result<Self, Error> {
+        let (system, bugs) = (options.system, options.bugs.clone());
+        let known = system.bugs.iter().filter(|bug| bugs.iter().any(|name| name == bug.name));
+        let target = needles::target(system, &options.target)?;
+        Ok(Trial {
+            // A search without guidance must not pay for coverage and snapshots, which it does not use.
+            engine: if options.arm.is_guided() { Engine::for_search(system) } else { Engine::without_coverage(system) },
+            mutator: Mutator::new(&target.choice).without(&options.without),
+            target,
+            caught_by: known.flat_map(|bug| bug.caught_by.iter().copied()).collect(),
+            bugs,
+            runs_max: options.runs.unwrap_or(u64::MAX),
+            time_max: options.cpu_milliseconds.map_or(Duration::MAX, Duration::from_millis),
+            slots: Slots::default(),
+            runs: 0,
+            failures: options.failures.clone(),
+            unplanted: BTreeSet::new(),
+        })
+    }
+
+    /// Whether the case passes without the planted bug. Otherwise, the search has found a fault of the system itself or a false
+    /// alarm, and the first case of each rule is saved.
+    fn needs_the_bug(&mut self, case: &Case, origin: Origin) -> std::io::Result<bool> {
+        let (system, mut correct) = (self.engine.system(), case.clone());
+        correct.bugs.retain(|bug| !self.bugs.contains(bug));
+        let outcome = Engine::new(system).run(&correct, false);
+        let Verdict::Violated(violation) = &outcome.verdict else { return Ok(true) };
+        if self.unplanted.insert((violation.invariant, violation.rule)) {
+            Kmb::new(correct, system.version, origin, Some(&outcome)).write_new(&self.failures)?;
+        }
+        Ok(false)
+    }
+
+    fn run_input(&mut self, input: &[u8]) -> Next {
+        let case = self.target.case(&self.bugs, input);
+        self.run(&case, |target| Origin::Fuzz { target: target.name.clone(), input: input.to_vec() })
+    }
+
+    fn run(&mut self, case: &Case, origin: impl FnOnce(&Target) -> Origin) -> Next {
+        let outcome = self.engine.run(case, false);
+        self.runs += 1;
+        for slot in self.engine.reached() {
+            self.slots.insert(*slot);
+        }
+        let invariant = match &outcome.verdict {
+            Verdict::Violated(violation) => match self.needs_the_bug(case, origin(&self.target)) {
+                Ok(needs_it) => Some(violation.invariant).filter(|name| needs_it && self.caught_by.contains(name)),
+                Err(_) => return Next::Leave(exit::IO.into()),
+            },
+            _ => None,
+        };
+        let time = ProcessTime::now().as_duration();
+        if invariant.is_none() && self.runs < self.runs_max && time < self.time_max {
+            return Next::Continue;
+        }
+        let found = Found {
+            runs: self.runs,
+            seconds: time.as_secs_f64(),
+            invariant: invariant.map(str::to_string),
+            states: self.slots.count(),
+            unplanted: self.unplanted.len(),
+        };
+        match terminal::print_json(&found) {
+            Ok(()) => Next::Leave(0),
+            Err(_) => Next::Leave(exit::IO.into()),
+        }
+    }
+}
+
+impl Harness for Trial {
+    fn test(&mut self, input: &[u8]) -> Next {
+        let next = self.run_input(input);
+        counters::publish(self.engine.reached());
+        self.mutator.saw(input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
+        next
+    }
+
+    fn reached(&self) -> &[u32] {
+        self.engine.reached()
+    }
+
+    fn mutate(&mut self, data: &mut [u8], size: usize, max: usize, seed: u32, bytes: Option<MutateBytes>) -> usize {
+        self.mutator.mutate(data, size, max, seed, bytes)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::systems::default_system;
+
+    #[test]
+    fn a_violation_that_needs_no_planted_bug_is_saved_once_and_does_not_end_the_trial() {
+        let (system, failures) = (default_system(), tempfile::tempdir().expect("a folder"));
+        let options = Options {
+            target: "baseline".into(),
+            arm: Arm::Random,
+            system,
+            bugs: vec!["one-liar-expected".into()],
+            seed: 0,
+            cpu_milliseconds: None,
+            runs: None,
+            corpus: PathBuf::new(),
+            failures: failures.path().into(),
+            without: Vec::new(),
+        };
+        let mut trial = Trial::new(&options).expect("a trial");
+        trial.caught_by = sim::invariants::NAMES.to_vec();
+        // Another bug stands for a fault of the system itself.
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../corpus/needles/view-led-twice.kmb");
+        let faulty = Kmb::read(path.as_ref()).expect("a failure").case;
+        let case = Case { bugs: [options.bugs, faulty.bugs.clone()].concat(), ..faulty.clone() };
+        for _ in 0..2 {
+            let next = trial.run(&case, |target| Origin::Run { seed: 0, scenario: target.name.clone() });
+            assert!(matches!(next, Next::Continue));
+        }
+        let files = failures.path().read_dir().expect("a folder").flatten();
+        let saved: Vec<_> = files.map(|file| Kmb::read(&file.path()).expect("a failure").case).collect();
+        assert_eq!(saved, [faulty]);
+    }
+}

@@ -1,0 +1,252 @@
+//! A command in a process of its own, for the run of a case at which the system under test may abort, hang or take all
+//! memory: this process survives it and says what happened. Whoever starts a process for a case from a file (a command about
+//! a failure file, the dashboard, the terminal interface, the minimizer beside a finding) watches it by the same measure.
+//!
+//! The process gets the failure file through its standard input, so a file that can be read only once is read only once.
+//! Afterwards the pipe stays open: its end tells the process that nobody waits for it any more.
+//!
+//! What it prints is collected, and counts only if the process comes to its end: one that takes too much while it exits has
+//! printed a result already, and the command must not report two.
+
+use std::ffi::OsStr;
+use std::fmt;
+use std::io::{self, Read, Write};
+use std::path::Path;
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, Receiver};
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::exit;
+use crate::base::run_time::RunTime;
+use crate::stored::kmb::FILE_BYTES_MAX;
+use crate::systems::runs_ended;
+
+/// The hidden option of the process that runs a case itself: `--here`, or `--here=FILE` to write the outcome into that file.
+pub const HERE: &str = "--here";
+/// The exit codes of a process that runs a case itself are this much higher. So an exit that the system under test asks for is
+/// not taken for a result.
+const EXIT_CODES: u8 = 200;
+/// How often the process is looked at, and how soon for the first time. Its end is noticed at once.
+const LOOK_EVERY: Duration = Duration::from_millis(50);
+const FIRST_LOOK: Duration = Duration::from_millis(1);
+/// How long a process that was asked to end may take.
+const PATIENCE: Duration = Duration::from_secs(5);
+
+/// The [time](RunTime) that a run may take.
+pub const TIME_OF_A_RUN: Duration = Duration::from_secs(10);
+
+/// What a process may take.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Limits {
+    /// The time; none for a process that makes many runs, which [watches](watch_runs) them itself.
+    pub time: Option<Duration>,
+    /// The memory.
+    pub megabytes: u64,
+}
+
+impl Limits {
+    /// A run takes milliseconds, and an engine some ten megabytes. A process that takes so much never stops.
+    pub const OF_A_RUN: Limits = Limits { time: Some(TIME_OF_A_RUN), megabytes: 1024 };
+
+    /// The time that a run may take under these limits.
+    pub fn time_of_a_run(self) -> Duration {
+        self.time.unwrap_or(TIME_OF_A_RUN)
+    }
+
+    /// The options that give another command these limits, each with a space before it; none for the defaults.
+    pub fn options(self) -> String {
+        let time = self.time.filter(|time| *time != TIME_OF_A_RUN);
+        let megabytes = Some(self.megabytes).filter(|megabytes| *megabytes != Limits::OF_A_RUN.megabytes);
+        let time = time.map(|time| format!(" --time-limit {}s", time.as_secs()));
+        time.into_iter().chain(megabytes.map(|megabytes| format!(" --memory-limit {megabytes}"))).collect()
+    }
+
+    /// What a process that has taken this time takes too much of, if it does.
+    pub fn exceeded(self, child: &Child, taken: Duration) -> Option<Excess> {
+        if let Some(time) = self.time.filter(|time| taken > *time) {
+            return Some(Excess::Time(time));
+        }
+        megabytes(child).filter(|megabytes| *megabytes > self.megabytes).map(|_| Excess::Memory(self.megabytes))
+    }
+}
+
+/// The limit that a process has exceeded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Excess {
+    /// It takes longer.
+    Time(Duration),
+    /// It takes more megabytes.
+    Memory(u64),
+}
+
+impl fmt::Display for Excess {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Excess::Time(time) => write!(f, "no end after {} s", time.as_secs()),
+            Excess::Memory(megabytes) => write!(f, "more than {megabytes} megabytes of memory"),
+        }
+    }
+}
+
+/// How the process ended.
+pub enum Ending {
+    /// With an exit code of its own, after it has printed this.
+    Exited(u8, Vec<u8>),
+    /// It was killed, since it took too much.
+    Exceeded(Excess),
+    /// Not by itself, or with an exit code that is the system's doing.
+    Died(ExitStatus),
+}
+
+/// The command that runs this program with `--here` before its arguments. With `record`, it writes the outcome there.
+pub fn command(record: Option<&Path>) -> io::Result<Command> {
+    let mut command = Command::new(std::env::current_exe()?);
+    let mut here = OsStr::new(HERE).to_os_string();
+    if let Some(path) = record {
+        here.push("=");
+        here.push(path);
+    }
+    command.arg(here);
+    Ok(command)
+}
+
+/// Starts such a command and hands the failure file over to it. The process ends when the standard input of `Child` closes.
+/// Its standard output has to be read.
+pub fn start(command: &mut Command, kmb: &[u8]) -> io::Result<Child> {
+    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
+    if let Some(stdin) = &mut child.stdin {
+        // An error means that the process is gone, which its exit status tells.
+        let _ = stdin.write_all(&(kmb.len() as u32).to_le_bytes()).and_then(|()| stdin.write_all(kmb));
+    }
+    Ok(child)
+}
+
+/// Waits for the end of a process, or ends it at a limit. When `stop` is set, the process is asked to end by itself.
+pub fn wait(mut child: Child, limits: Limits, stop: &AtomicBool) -> io::Result<Ending> {
+    let mut time = RunTime::start(child.id());
+    // A process builds its output in memory before it prints it.
+    let mut output = Output::read(child.stdout.take(), limits.megabytes.saturating_mul(1 << 20));
+    let status = loop {
+        if let Some(status) = child.try_wait()? {
+            break status;
+        }
+        if let Some(excess) = limits.exceeded(&child, time.elapsed()) {
+            child.kill()?;
+            child.wait()?;
+            return Ok(Ending::Exceeded(excess));
+        }
+        if stop.load(Ordering::Relaxed) {
+            child.stdin = None;
+        }
+        output.pause();
+    };
+    Ok(exit_code(status).map_or(Ending::Died(status), |code| Ending::Exited(code, output.whole())))
+}
+
+/// What a process prints. Another thread reads it, so that the process does not block.
+pub struct Output {
+    end: Receiver<Vec<u8>>,
+    whole: Option<Vec<u8>>,
+    pause: Duration,
+}
+
+impl Output {
+    /// Reads a pipe up to this number of bytes.
+    pub fn read(pipe: Option<impl Read + Send + 'static>, bytes_max: u64) -> Self {
+        let (sender, end) = mpsc::channel();
+        std::thread::spawn(move || {
+            let mut bytes = Vec::new();
+            if let Some(pipe) = pipe {
+                let _ = pipe.take(bytes_max).read_to_end(&mut bytes);
+            }
+            let _ = sender.send(bytes);
+        });
+        Output { end, whole: None, pause: FIRST_LOOK }
+    }
+
+    /// Waits until it is time to look at the process again. A process closes its output when it ends.
+    pub fn pause(&mut self) {
+        if self.whole.is_some() {
+            std::thread::sleep(FIRST_LOOK);
+        } else {
+            self.whole = self.end.recv_timeout(self.pause).ok();
+            self.pause = (2 * self.pause).min(LOOK_EVERY);
+        }
+    }
+
+    /// Everything, once the process has closed its output.
+    pub fn whole(self) -> Vec<u8> {
+        self.whole.or_else(|| self.end.recv().ok()).unwrap_or_default()
+    }
+}
+
+/// The exit code of vopr in a process that runs a case itself, if vopr has come to the end.
+pub fn exit_code(status: ExitStatus) -> Option<u8> {
+    u8::try_from(status.code()?).ok()?.checked_sub(EXIT_CODES)
+}
+
+/// The exit code with which a process that runs a case itself tells this one of vopr.
+pub fn exit_code_here(code: u8) -> u8 {
+    code.saturating_add(EXIT_CODES)
+}
+
+/// The failure file that [`start`] handed over to this process.
+pub fn handed_over() -> io::Result<Vec<u8>> {
+    let mut stdin = io::stdin().lock();
+    let mut length = [0; 4];
+    stdin.read_exact(&mut length)?;
+    let mut bytes = vec![0; (u32::from_le_bytes(length) as usize).min(FILE_BYTES_MAX)];
+    stdin.read_exact(&mut bytes)?;
+    Ok(bytes)
+}
+
+/// Ends this process when the one that started it is gone: nobody is left to stop a run that hangs.
+pub fn end_with_parent() {
+    std::thread::spawn(|| {
+        wait_for_parent();
+        std::process::exit(exit::INTERNAL.into());
+    });
+}
+
+/// Sets `stop` when the process that started this one is gone or closes the pipe, and ends this process if it does not end
+/// soon.
+pub fn stop_with_parent(stop: Arc<AtomicBool>) {
+    std::thread::spawn(move || {
+        wait_for_parent();
+        stop.store(true, Ordering::Relaxed);
+        std::thread::sleep(PATIENCE);
+        std::process::exit(exit::INTERNAL.into());
+    });
+}
+
+fn wait_for_parent() {
+    let mut byte = [0];
+    while matches!(io::stdin().read(&mut byte), Ok(1)) {}
+}
+
+/// Calls `end` once no run of this process has ended for so long: one of them hangs, and a thread cannot be ended.
+pub fn watch_runs(time: Duration, end: impl FnOnce(Excess) + Send + 'static) {
+    std::thread::spawn(move || {
+        let mut last = (runs_ended(), RunTime::start(std::process::id()));
+        while last.1.elapsed() <= time {
+            std::thread::sleep(LOOK_EVERY);
+            let ended = runs_ended();
+            if ended != last.0 {
+                last.0 = ended;
+                last.1.restart();
+            }
+        }
+        end(Excess::Time(time));
+    });
+}
+
+/// The memory of a process; unknown on other systems than Linux.
+fn megabytes(child: &Child) -> Option<u64> {
+    let status = std::fs::read_to_string(format!("/proc/{}/status", child.id())).ok()?;
+    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
+    Some(line.trim().trim_end_matches(" kB").parse::<u64>().ok()? / 1024)
+}

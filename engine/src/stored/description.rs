@@ -1,0 +1,56 @@
+//! A case in words: its actions, and the command that it came from.
+
+use scenarios::Scenario;
+use sim::Case;
+use sim::observers::outcomes::ActionOutcome;
+
+use crate::base::format;
+use crate::cases::revision;
+use crate::stored::kmb::{Kmb, Origin};
+use crate::systems::{Engine, SystemEntry, system_option};
+
+/// The actions as the run understands them; where it was run, with what became of those that were not carried out.
+pub fn actions(case: &Case, engine: Option<&Engine>) -> Vec<String> {
+    let outcomes = engine.map_or(&[][..], |engine| engine.outcomes().actions());
+    let in_words = |(index, action): (usize, &sim::Action)| {
+        let words = format::action(&action.resolved(&case.config));
+        match outcomes.get(index) {
+            Some(ActionOutcome::NotDue) => format!("{words} [it did not come to it]"),
+            Some(ActionOutcome::Skipped { why, .. }) => format!("{words} [skipped: {}]", format::skipped(*why)),
+            Some(ActionOutcome::Done { .. }) | None => words,
+        }
+    };
+    case.actions.iter().enumerate().map(in_words).collect()
+}
+
+/// A line for each planted bug of the case that the system no longer has.
+pub fn withdrawn(case: &Case) -> String {
+    let line = |bug: &String| {
+        Some(format!("the planted bug {bug} was withdrawn: {}\n", revision::withdrawn(&case.system, bug)?))
+    };
+    case.bugs.iter().filter_map(line).collect()
+}
+
+/// Where the case came from: the command that runs it again, or the fuzz target.
+pub fn origin(kmb: &Kmb) -> String {
+    match &kmb.origin {
+        Origin::Run { seed, scenario } => {
+            let Some(built_in) = Scenario::find(scenario) else {
+                return format!("seed {seed} of the scenario file {scenario}");
+            };
+            // `--faults` and the minimizer leave actions out, and an earlier release may have drawn others.
+            let drawn = SystemEntry::find(&kmb.case.system)
+                .map(|system| system.scenario(built_in).random_case(system.name, &kmb.case.bugs, *seed));
+            if !drawn.is_ok_and(|drawn| Case { ignored: kmb.case.ignored.clone(), ..drawn } == kmb.case) {
+                return format!("derived from seed {seed} of scenario {scenario}");
+            }
+            let (system, bugs) = (system_option(&kmb.case.system), format::bug_options(&kmb.case.bugs));
+            let ignored = format::ignore_options(&kmb.case.ignored);
+            format!(
+                "{} run --scenario {scenario} --seed {seed} --iterations 1{system}{bugs}{ignored}",
+                format::program()
+            )
+        }
+        Origin::Fuzz { target, input } => format!("fuzz target {target}, an input of {} bytes", input.len()),
+    }
+}

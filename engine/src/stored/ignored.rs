@@ -1,0 +1,129 @@
+//! Known violations that are to be ignored, as users list them: in options, and in a TOML file with a reason for each and the
+//! day on which it has to be looked at again.
+
+use std::path::Path;
+
+use chrono::Datelike;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use toml::value::{Date, Datetime};
+
+use crate::base::error::{Error, suggestion};
+use crate::base::files;
+use crate::base::format;
+use crate::cases::limits;
+use crate::systems::SystemEntry;
+
+/// A file.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct File {
+    #[serde(default)]
+    ignore: Vec<Entry>,
+}
+
+/// A known violation.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Entry {
+    /// An invariant, or `invariant: rule`.
+    rule: String,
+    /// Why it is ignored.
+    reason: String,
+    /// The first day on which it is no longer ignored.
+    expires: Option<Datetime>,
+}
+
+/// Checks an invariant, or `invariant: rule`. Rules are known only once they are broken.
+pub fn check(system: &SystemEntry, entry: &str) -> Result<(), Error> {
+    limits::check_ignored(entry).map_err(Error::Usage)?;
+    let invariant = entry.split_once(": ").map_or(entry, |(invariant, _)| invariant);
+    if system.invariants().any(|name| name == invariant) {
+        return Ok(());
+    }
+    let next = format!("{} lists them", format::command("stats --invariants"));
+    let next = suggestion(invariant, system.invariants(), &next);
+    Err(Error::usage(format!("there is no invariant `{}`; {next}", format::printable(invariant))))
+}
+
+/// Reads the entries of a file.
+pub fn read(system: &SystemEntry, path: &Path) -> Result<Vec<String>, Error> {
+    let text = files::read_toml(path, "a list of known violations")?;
+    parse(system, &text, today()).map_err(|message| Error::usage(format!("{}: {message}", format::path(path))))
+}
+
+fn parse(system: &SystemEntry, text: &str, today: Date) -> Result<Vec<String>, String> {
+    let checked = |Entry { rule, reason, expires }| check_entry(system, &rule, &reason, expires, today).map(|()| rule);
+    from_toml::<File>(text)?.ignore.into_iter().map(checked).collect()
+}
+
+/// The day in UTC.
+pub fn today() -> Date {
+    let today = chrono::Utc::now();
+    Date { year: today.year() as u16, month: today.month() as u8, day: today.day() as u8 }
+}
+
+/// The number of the line that has the byte at `offset`.
+pub(super) fn line_of(text: &str, offset: usize) -> usize {
+    text.bytes().take(offset).filter(|byte| *byte == b'\n').count() + 1
+}
+
+pub(super) fn from_toml<T: DeserializeOwned>(text: &str) -> Result<T, String> {
+    toml::from_str(text).map_err(|error| {
+        let line = line_of(text, error.span().map_or(0, |span| span.start));
+        format!("line {line}: {}", format::printable(&error.message().replace('\n', " ")))
+    })
+}
+
+/// Checks what an ignored violation and a known cause have in common.
+pub(super) fn check_entry(
+    system: &SystemEntry,
+    rule: &str,
+    reason: &str,
+    expires: Option<Datetime>,
+    today: Date,
+) -> Result<(), String> {
+    check(system, rule).map_err(|error| error.to_string())?;
+    if reason.trim().is_empty() {
+        return Err(format!("`{rule}` has no reason"));
+    }
+    let expires = expires.map(|at| at.date.ok_or(format!("`{rule}` expires at a time without a day"))).transpose()?;
+    match expires.filter(|day| *day <= today) {
+        Some(day) => {
+            Err(format!("`{rule}` expired on {day} ({}); fix it, or set a later day", format::printable(reason)))
+        }
+        None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::systems::SYSTEMS;
+
+    const TODAY: Date = Date { year: 2027, month: 3, day: 1 };
+
+    fn read(text: &str) -> Result<Vec<String>, String> {
+        parse(&SYSTEMS[0], text, TODAY)
+    }
+
+    #[test]
+    fn a_file_lists_rules_with_reasons() {
+        let text = "[[ignore]]\nrule = \"liveness\"\nreason = \"issue 7\"\n\n\
+                    [[ignore]]\nrule = \"durability: lost\"\nreason = \"issue 8\"\nexpires = 2027-03-02\n";
+        assert_eq!(read(text), Ok(vec!["liveness".to_string(), "durability: lost".to_string()]));
+        assert_eq!(read(""), Ok(Vec::new()));
+    }
+
+    #[test]
+    fn each_mistake_is_told() {
+        let of = |rule: &str, rest: &str| read(&format!("[[ignore]]\nrule = \"{rule}\"\n{rest}\n")).unwrap_err();
+        let expired = of("liveness", "reason = \"issue 7\"\nexpires = 2027-03-01");
+        assert_eq!(expired, "`liveness` expired on 2027-03-01 (issue 7); fix it, or set a later day");
+        assert!(of("livenes", "reason = \"x\"").contains("did you mean `liveness`?"));
+        assert!(of("liveness", "").contains("reason"));
+        assert!(of("liveness", "reason = \" \"").contains("has no reason"));
+        assert!(of("liveness", "reason = \"x\"\nexpire = 7").starts_with("line 4: unknown field"));
+        assert!(of("liveness", "reason = \"x\"\nexpires = 10:00:00").contains("without a day"));
+    }
+}

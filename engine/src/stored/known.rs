@@ -1,0 +1,270 @@
+//! Known causes: bugs that are not fixed yet. A run ends at one as at any violation, but it is no failure.
+//!
+//! A known cause changes no run, so neither a case nor a `.kmb` file says anything about it. That distinguishes it from an
+//! [ignored](crate::stored::ignored) violation, after which the run goes on.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+use sim::invariants::ignored::covers;
+use sim::{Outcome, Step, Violation};
+use toml::Spanned;
+use toml::value::{Date, Datetime};
+
+use crate::base::error::{Error, suggestion};
+use crate::base::{files, format, text};
+use crate::cases::cause::Cause;
+use crate::stored::ignored::{self, line_of, today};
+use crate::stored::kmb::Kmb;
+use crate::systems::SystemEntry;
+
+/// The folder of a data directory that has a file for each known cause that was met.
+const FOLDER: &str = "known";
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct File {
+    /// A list of ignored rules is also a list of causes, each at any step.
+    #[serde(default, alias = "ignore")]
+    known: Vec<Spanned<Written>>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Written {
+    rule: String,
+    step: Option<String>,
+    reason: String,
+    expires: Option<Datetime>,
+}
+
+/// A known cause.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Entry {
+    /// An invariant, or `invariant: rule`.
+    pub rule: String,
+    /// The step; `None` stands for any.
+    pub step: Option<String>,
+    /// Why it is known.
+    pub reason: String,
+}
+
+impl Entry {
+    /// The entry that covers exactly this cause.
+    pub fn of(cause: &Cause, reason: &str) -> Self {
+        Entry {
+            rule: format!("{}: {}", cause.invariant, cause.rule),
+            step: cause.step.clone(),
+            reason: reason.to_string(),
+        }
+    }
+
+    fn covers(&self, cause: &Cause) -> bool {
+        covers(&self.rule, &cause.invariant, &cause.rule) && (self.step.is_none() || self.step == cause.step)
+    }
+
+    /// Where a data directory keeps a run that ends at this cause.
+    pub fn file(&self, directory: &Path) -> PathBuf {
+        let id = blake3::hash(self.to_string().as_bytes()).to_hex();
+        directory.join(FOLDER).join(format!("{}.kmb", &id[..12]))
+    }
+
+    /// Writes that file, in the place of an earlier one.
+    pub fn save(&self, kmb: &Kmb, directory: &Path) -> std::io::Result<PathBuf> {
+        let (file, bytes) = (self.file(directory), kmb.encode().map_err(std::io::Error::other)?);
+        std::fs::create_dir_all(directory.join(FOLDER))?;
+        files::write_named(&file, &bytes).map(|()| file)
+    }
+}
+
+/// Its name in counts and reports.
+impl fmt::Display for Entry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.rule)?;
+        self.step.iter().try_for_each(|step| write!(f, ", on {step}"))
+    }
+}
+
+/// The known causes of a system.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Known {
+    entries: Vec<Entry>,
+}
+
+impl Known {
+    /// Reads a file.
+    pub fn read(system: &SystemEntry, path: &Path) -> Result<Self, Error> {
+        Known::parse(system, &files::read_toml(path, "a list of known causes")?, &format::path(path))
+    }
+
+    /// Reads several files into one list.
+    pub fn read_all(system: &SystemEntry, paths: &[PathBuf]) -> Result<Self, Error> {
+        let mut all = Known::default();
+        for path in paths {
+            Known::read(system, path)?.entries.into_iter().for_each(|entry| all.add(entry));
+        }
+        Ok(all)
+    }
+
+    /// Reads the text of a file. Errors begin with `name`.
+    pub fn parse(system: &SystemEntry, text: &str, name: &str) -> Result<Self, Error> {
+        Known::parse_on(system, text, today()).map_err(|message| Error::usage(format!("{name}: {message}")))
+    }
+
+    fn parse_on(system: &SystemEntry, text: &str, today: Date) -> Result<Self, String> {
+        let mut known = Known::default();
+        for written in ignored::from_toml::<File>(text)?.known {
+            let start = written.span().start;
+            let Written { rule, step, reason, expires } = written.into_inner();
+            let checked = ignored::check_entry(system, &rule, &reason, expires, today)
+                .and_then(|()| step.as_deref().map_or(Ok(()), check_step));
+            checked.map_err(|message| format!("line {}: {message}", line_of(text, start)))?;
+            known.add(Entry { rule, step, reason });
+        }
+        Ok(known)
+    }
+
+    /// Adds an entry, unless one has the same rule and step.
+    pub fn add(&mut self, entry: Entry) {
+        if !self.entries.iter().any(|other| (&other.rule, &other.step) == (&entry.rule, &entry.step)) {
+            self.entries.push(entry);
+        }
+    }
+
+    /// The entries, in the order of their files.
+    pub fn entries(&self) -> &[Entry] {
+        &self.entries
+    }
+
+    /// The entry of a cause. Of several, the most specific one counts.
+    pub fn find(&self, cause: &Cause) -> Option<&Entry> {
+        let covering = self.entries.iter().filter(|entry| entry.covers(cause));
+        covering.max_by_key(|entry| (entry.step.is_some(), entry.rule.len()))
+    }
+
+    /// Whether a cause is known.
+    pub fn covers(&self, cause: &Cause) -> bool {
+        self.find(cause).is_some()
+    }
+
+    /// The known cause at which a run ended, if it did. A run that broke a known rule beyond the promise went on broken, so
+    /// what it ends at counts for that rule.
+    pub fn ends(&self, outcome: &Outcome) -> Option<&Entry> {
+        self.find(&Cause::of(outcome)?).or_else(|| self.beyond_the_promise(outcome))
+    }
+
+    /// Whether a run ended at a known cause, or went on broken after one. A search gains little from either.
+    pub fn is_met_by(&self, outcome: &Outcome) -> bool {
+        self.ends(outcome).or_else(|| self.beyond_the_promise(outcome)).is_some()
+    }
+
+    fn beyond_the_promise(&self, outcome: &Outcome) -> Option<&Entry> {
+        let Violation { invariant, rule, .. } = outcome.beyond_the_promise.as_ref()?;
+        self.entries.iter().find(|entry| covers(&entry.rule, invariant, rule))
+    }
+
+    /// Each entry with its number of runs in `counts`.
+    pub fn counted<'a>(&'a self, counts: &'a BTreeMap<String, u64>) -> impl Iterator<Item = (&'a Entry, u64)> {
+        self.entries.iter().map(|entry| (entry, counts.get(&entry.to_string()).copied().unwrap_or(0)))
+    }
+}
+
+fn check_step(step: &str) -> Result<(), String> {
+    let steps: Vec<String> = Step::all().map(|step| step.to_string()).collect();
+    if steps.iter().any(|known| known == step) {
+        return Ok(());
+    }
+    let next = suggestion(step, steps.iter().map(String::as_str), "`known add` writes it for a failure file");
+    Err(format!("there is no step `{}`; {next}", format::printable(step)))
+}
+
+/// A day of the calendar.
+pub type Day = Date;
+
+/// Reads a day such as `2027-03-01`.
+pub fn parse_day(text: &str) -> Result<Day, &'static str> {
+    let day = text.parse::<Datetime>().ok().filter(|at| at.time.is_none()).and_then(|at| at.date);
+    day.ok_or("a day such as 2027-03-01 is needed")
+}
+
+/// Appends an entry to the text of a file, with the line endings that it has.
+pub fn append(file: &mut String, entry: &Entry, expires: Option<Day>) {
+    // Every JSON string is a TOML string.
+    let string = |words: &str| text::escape_json(serde_json::Value::from(words).to_string());
+    // TOML has one name for the tables of one list.
+    let name = if file.lines().any(|line| line.trim_start_matches('\u{feff}').starts_with("[[ignore]]")) {
+        "ignore"
+    } else {
+        "known"
+    };
+    let mut lines = vec![format!("[[{name}]]"), format!("rule = {}", string(&entry.rule))];
+    lines.extend(entry.step.iter().map(|step| format!("step = {}", string(step))));
+    lines.push(format!("reason = {}", string(&entry.reason)));
+    lines.extend(expires.map(|day| format!("expires = {day}")));
+    let end = if file.contains("\r\n") { "\r\n" } else { "\n" };
+    if !file.is_empty() {
+        file.push_str(&end.repeat(if file.ends_with('\n') { 1 } else { 2 }));
+    }
+    file.push_str(&(lines.join(end) + end));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::systems::SYSTEMS;
+
+    const TODAY: Date = Date { year: 2027, month: 3, day: 1 };
+
+    fn read(text: &str) -> Result<Known, String> {
+        Known::parse_on(&SYSTEMS[0], text, TODAY)
+    }
+
+    fn table(cause: &Cause, reason: &str, expires: Option<Day>) -> String {
+        let mut text = String::new();
+        append(&mut text, &Entry::of(cause, reason), expires);
+        text
+    }
+
+    fn cause(rule: &str, step: &str) -> Cause {
+        Cause::new("durability", rule, Some(step.to_string()))
+    }
+
+    #[test]
+    fn the_same_rule_at_another_step_is_a_new_cause() {
+        let lost = cause("lost \"all\"", "a start");
+        let known = read(&table(&lost, "a \\ and\na line", Some(Date { day: 2, ..TODAY }))).unwrap();
+        assert_eq!(known.find(&lost).unwrap().reason, "a \\ and\na line");
+        assert_eq!(known.entries()[0].to_string(), lost.to_string());
+        assert!(!known.covers(&cause(&lost.rule, "a timer while normal")) && !known.covers(&cause("gone", "a start")));
+    }
+
+    #[test]
+    fn the_most_specific_entry_counts() {
+        let text = format!(
+            "[[known]]\nrule = 'durability'\nreason = 'any'\n{}",
+            table(&cause("lost", "a start"), "one", None)
+        );
+        let known = read(&text).unwrap();
+        let reason = |rule| known.find(&cause(rule, "a start")).unwrap().reason.clone();
+        assert_eq!([reason("lost"), reason("gone")], ["one", "any"]);
+    }
+
+    #[test]
+    fn files_of_editors_and_lists_of_ignored_rules_are_read() {
+        let known = read("\u{feff}[[ignore]]\r\nrule = \"durability: lost\"\r\nreason = \"x\"\r\n").unwrap();
+        assert!(known.covers(&cause("lost", "a start")));
+    }
+
+    #[test]
+    fn a_mistake_is_named_with_its_line() {
+        let of = |rest: &str| read(&format!("# one\n\n[[known]]\nrule = 'liveness'\n{rest}\n")).unwrap_err();
+        assert_eq!(
+            of("reason = 'x'\nstep = 'Prepare when normal'"),
+            "line 3: there is no step `Prepare when normal`; did you mean `Prepare while normal`?"
+        );
+        assert!(of("reason = 'x'\nexpires = 2027-03-01").starts_with("line 3: `liveness` expired on 2027-03-01 (x)"));
+        assert!(of("reason = ''").contains("has no reason") && of("reason = 'x'\nsteps = 1").starts_with("line 6"));
+    }
+}

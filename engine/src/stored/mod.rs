@@ -1,0 +1,8 @@
+//! The files that outlive a command: failure files, packed corpora, and lists of known and ignored violations.
+
+pub mod comparison;
+pub mod description;
+pub mod ignored;
+pub mod kmb;
+pub mod known;
+pub mod packed;
