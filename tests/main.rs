@@ -2,6 +2,7 @@
 
 mod commands;
 mod interfaces;
+mod released;
 mod repository;
 mod runs;
 mod support;

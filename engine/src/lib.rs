@@ -23,6 +23,7 @@ pub mod cases;
 pub mod entry;
 pub mod measure;
 pub mod process;
+mod released;
 pub mod search;
 pub mod stored;
 pub mod systems;

@@ -13,11 +13,13 @@ use sim::{Action, ActionKind, Case, Config, Mark, Plan, ReplicaId, ReplicaSet, W
 
 mod choice;
 mod draw;
+mod earlier;
 mod entry;
 mod file;
 mod lies;
 mod palette;
 mod phases;
+mod released;
 mod rule;
 mod script;
 mod targets;
@@ -25,6 +27,7 @@ mod variant;
 
 pub use choice::Choice;
 pub use draw::Draw;
+pub use earlier::Release;
 pub use entry::{Entry, add};
 pub use file::{FileError, PHASE_MAX, read_goal};
 pub use palette::Palette;
@@ -209,6 +212,8 @@ struct Own {
     rules: Vec<rule::Rule>,
     /// Whether both are left out. The built-in scenario still decides which cluster a seed has.
     bare: bool,
+    /// Whether the script is that of an earlier release, which had one cluster for all seeds.
+    is_earlier: bool,
 }
 
 impl ScenarioType {
@@ -255,7 +260,7 @@ impl Scenario {
             marks: entry.marks.to_vec(),
             toward: None,
             palette: entry.palette,
-            own: Own { script: Some(entry), rules: Vec::new(), bare: false },
+            own: Own { script: Some(entry), rules: Vec::new(), bare: false, is_earlier: false },
             lacks: |_| None,
             refuses: |_| None,
             reads_past_log: false,
@@ -280,7 +285,9 @@ impl Scenario {
 
     /// The case of a seed (`vopr run`): the scenario's own faults and up to four random ones of its palette.
     pub fn random_case(&self, system: &str, bugs: &[String], seed: u64) -> Case {
-        if let Some(variant) = self.variant(seed) {
+        if !self.own.is_earlier
+            && let Some(variant) = self.variant(seed)
+        {
             return variant.random_case(system, bugs, seed);
         }
         let mut draw = Draw::new(seed, "liar");
@@ -320,17 +327,28 @@ impl Scenario {
     /// An action that the palette does not allow is replaced by an allowed one, always by the same, so that no part of
     /// an input is wasted. An allowed action is not changed, except that a time in the heal phase is wrapped around.
     pub fn planned_case(&self, system: &str, bugs: &[String], plan: &Plan) -> Case {
-        if let Some(variant) = self.variant(plan.seed.into()) {
+        if !self.own.is_earlier
+            && let Some(variant) = self.variant(plan.seed.into())
+        {
             return variant.planned_case(system, bugs, plan);
         }
         let seed = plan.seed.into();
         let mut actions = if plan.bare { Vec::new() } else { self.own_actions(seed, self.liar(plan.liar)) };
         for action in &plan.actions {
-            if let Some(what) = self.palette.allow(action, &self.config) {
+            if let Some(what) = self.allow(action) {
                 actions.push(Action { when: self.wrap(action.when), what });
             }
         }
         self.case(system, bugs, seed, plan.liar, actions)
+    }
+
+    /// What an action of a plan does here: what it says if the palette allows that, and otherwise what replaces it.
+    pub fn allow(&self, action: &Action) -> Option<ActionKind> {
+        if self.palette.allows(&action.what) {
+            Some(action.what)
+        } else {
+            self.frozen_palette().allow(action, &self.config)
+        }
     }
 
     /// Whether the action prevents the situation that a mark waits for:

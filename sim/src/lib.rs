@@ -40,3 +40,7 @@ pub use world::World;
 pub use world::branch::{Branch, Onward};
 pub use world::case::{Case, Outcome, Verdict};
 pub use world::system::{AdminCommand, Bug, BugSet, ClusterSpec, Env, System};
+
+mod released;
+#[doc(hidden)]
+pub use released::*;

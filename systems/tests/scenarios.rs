@@ -192,3 +192,12 @@ fn a_leader_hands_its_office_over_when_the_administrator_asks() {
     hands_its_office_over::<Raft>();
     hands_its_office_over::<OpenRaft>();
 }
+
+#[test]
+fn a_scenario_that_has_to_show_a_new_disk_applies_to_raft_and_passes() {
+    let text = "name = 'new_disk'\ndescription = 'd'\nmarks = [{ Injected = ['Wipe', 1] }]\n\
+        [[actions]]\nwhen = { At = '700ms' }\nwhat = { Wipe = { target = { Replica = 2 }, down = '50ms' } }\n";
+    let scenario = Scenario::from_toml(text).expect("a scenario").of_system::<Raft>();
+    assert_eq!(scenario.not_applicable::<Raft>(), None);
+    assert_eq!(World::<Raft>::new().run(&case::<Raft>(&scenario, 1), false).verdict, Verdict::Passed);
+}

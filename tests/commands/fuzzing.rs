@@ -279,3 +279,20 @@ fn a_goal_names_triggers_and_marks() {
     assert!(is_met("Sent(DoViewChange) >= 4 and ViewsStarted(1) and LieDelivered(DoViewChange)"));
     assert!(!is_met("Sent(DoViewChange) >= 4 and Reconfigured(1)"), "the members do not change in these scenarios");
 }
+
+/// As on macOS, where libFuzzer has no extra counters.
+#[test]
+fn a_corpus_grows_in_the_same_way_without_extra_counters() {
+    let corpus = |variable: Option<&str>| {
+        let here = directory();
+        // With an input to begin with, libFuzzer decides from the first run on what is kept.
+        stdout(&mut vopr(here.path(), "corpus import baseline --baselines"), 0);
+        let mut fuzz = vopr(here.path(), "fuzz baseline --runs 60 --seed 1 --format json");
+        let value = json(fuzz.envs(variable.map(|name| (name, "1"))), 0);
+        let log = std::fs::read_to_string(here.path().join("failures/fuzz-baseline-0.log")).unwrap();
+        (value["corpus"].as_u64().expect("a number"), log.contains("(65536 inline 8-bit counters)"))
+    };
+    let (portable, is_registered) = corpus(Some("VOPR_NO_EXTRA_COUNTERS"));
+    assert!(portable > 10 && is_registered, "{portable} inputs");
+    assert_eq!(corpus(None), (portable, !cfg!(target_os = "linux")));
+}

@@ -13,6 +13,7 @@ mod outside;
 mod packing;
 mod projects;
 mod regress;
+mod released_files;
 mod reports;
 mod running;
 mod scenario_files;

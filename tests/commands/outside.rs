@@ -100,3 +100,23 @@ fn a_run_is_exported_in_the_formats_of_other_tools() {
     assert_eq!(said, "run.itf.json\n");
     assert_eq!(fs::read_to_string(here.path().join("run.itf.json")).expect("it is there"), export("itf"));
 }
+
+/// The file grows with the square of a run, so it must not be made in memory.
+#[test]
+fn states_are_written_piece_by_piece() {
+    struct Pieces(Vec<usize>);
+    impl std::io::Write for Pieces {
+        fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
+            self.0.push(bytes.len());
+            Ok(bytes.len())
+        }
+        fn flush(&mut self) -> std::io::Result<()> {
+            Ok(())
+        }
+    }
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/stored/bedf03e/rule-moved.kmb");
+    let (kmb, mut pieces) = (engine::stored::kmb::Kmb::read(&file).unwrap(), Pieces(Vec::new()));
+    engine::analysis::export::exporter(&kmb, engine::analysis::export::Tool::Itf).unwrap()(&mut pieces).unwrap();
+    let (largest, all) = (pieces.0.iter().max().unwrap(), pieces.0.iter().sum::<usize>());
+    assert!(largest * 20 < all, "{largest} of {all} bytes at once");
+}

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::KmbFile;
 use engine::systems::{Engine, SYSTEMS};
 
 use crate::support::{directory, failing, json, stdout, vopr};
@@ -42,7 +42,7 @@ fn a_rule_that_moved_is_the_same_violation() {
 #[test]
 fn an_exported_scenario_runs() {
     stdout(
-        vopr(directory().path(), "run --iterations 3 --seed 1 --scenario-file").arg(stored("export-baseline.toml")),
+        vopr(directory().path(), "run --iterations 3 --seed 1 --scenario-file").arg(stored("scenarios/baseline.toml")),
         0,
     );
 }
@@ -56,7 +56,7 @@ fn a_bug_that_another_revision_misses_is_not_called_fixed() {
 #[test]
 fn a_bug_that_another_revision_misses_is_found_under_another_seed_and_renewed() {
     let here = directory();
-    let mut kmb = Kmb::read(&failing().files[0]).unwrap();
+    let mut kmb = KmbFile::read(&failing().files[0]).unwrap();
     let mut engine = Engine::without_coverage(&SYSTEMS[0]);
     // As after a change of the simulator: the plan misses the bug under its own seed.
     let misses = (0..200).any(|seed| {
@@ -74,7 +74,7 @@ fn a_bug_that_another_revision_misses_is_found_under_another_seed_and_renewed() 
 #[test]
 fn each_file_of_a_folder_gets_its_verdict() {
     let here = directory();
-    let mut kmb = Kmb::read(&failing().files[0]).unwrap();
+    let mut kmb = KmbFile::read(&failing().files[0]).unwrap();
     fs::write(here.path().join("a.kmb"), kmb.encode().unwrap()).unwrap();
     kmb.case.bugs.clear();
     fs::write(here.path().join("b.kmb"), kmb.encode().unwrap()).unwrap();

@@ -94,13 +94,33 @@ fn printed_commands_replay_the_failure() {
 }
 
 #[test]
+fn every_command_that_a_search_prints_fails_again_from_an_awkward_folder() {
+    let here = directory();
+    for search in [
+        "run --scenario byzantine_inflated_commit --iterations 3 --save-failures",
+        "fuzz byzantine_dvc --runs 5",
+        // This one names what the last has found.
+        "fuzz byzantine_dvc --runs 5",
+    ] {
+        let mut command = vopr(here.path(), &format!("{search} --bug dvc-inflated-commit --seed 1 --no-minimize"));
+        let text = stdout(command.arg("--output-dir=-a b'$(c)"), 1);
+        let lines: Vec<_> = text.lines().filter_map(|line| Some(&line[line.find("vopr repro ")?..])).collect();
+        assert!(!lines.is_empty(), "{text}");
+        for line in lines {
+            let (code, again) = paste(here.path(), line);
+            assert!(code == Some(1) && again.contains("the same violation and the same digest"), "{line}: {again}");
+        }
+    }
+}
+
+#[test]
 fn a_file_that_shows_something_else_today_is_not_named_as_found_before() {
     let here = directory();
     let fuzz = "fuzz byzantine_dvc --bug dvc-inflated-commit --runs 20 --seed 1 --no-minimize --format json";
     json(&mut vopr(here.path(), fuzz), 1);
     assert!(json(&mut vopr(here.path(), fuzz), 1)["again"][0].is_object());
     for file in kmb_files(&here.path().join("failures")) {
-        let mut kmb = engine::stored::kmb::Kmb::read(&file).unwrap();
+        let mut kmb = engine::stored::kmb::KmbFile::read(&file).unwrap();
         kmb.case.actions.clear();
         fs::write(file, kmb.encode().unwrap()).unwrap();
     }

@@ -143,7 +143,7 @@ fn reached(from: &String, edges: &BTreeSet<(String, String)>) -> BTreeSet<String
     reached
 }
 
-/// The modules of a crate without tests, with their code.
+/// The modules of a crate with their code, without tests and without what only keeps the paths of earlier releases.
 fn modules(source: &str) -> BTreeMap<Module, String> {
     let mut modules = BTreeMap::new();
     let mut tests = BTreeSet::new();
@@ -158,7 +158,7 @@ fn modules(source: &str) -> BTreeMap<Module, String> {
         tests.extend(of_tests);
         modules.insert(module, code);
     }
-    modules.retain(|module, _| !tests.contains(module));
+    modules.retain(|module, _| !tests.contains(module) && module != &["released"]);
     modules
 }
 

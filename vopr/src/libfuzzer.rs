@@ -1,5 +1,5 @@
 //! libFuzzer, embedded: the only calls of foreign code. It needs no instrumentation of this program, since it is guided by
-//! the extra counters (`engine::search::counters`) alone.
+//! the counters of `engine::search::counters` alone.
 #![allow(unsafe_code)]
 // libFuzzer's names.
 #![allow(non_snake_case)]
@@ -7,6 +7,7 @@
 use std::cell::RefCell;
 use std::ffi::{CString, OsString, c_char, c_int, c_uint};
 
+use engine::search::counters;
 use engine::search::fuzzing::{Harness, Next};
 
 type Callback = extern "C" fn(*const u8, usize) -> c_int;
@@ -16,6 +17,10 @@ unsafe extern "C" {
     fn LLVMFuzzerRunDriver(argc: *mut c_int, argv: *mut *mut *mut c_char, callback: Callback) -> c_int;
     /// Changes the bytes at `data` by one of libFuzzer's own mutations; the new length.
     fn LLVMFuzzerMutate(data: *mut u8, size: usize, max_size: usize) -> usize;
+    /// Makes libFuzzer read and clear the counters between two addresses.
+    fn __sanitizer_cov_8bit_counters_init(start: *mut u8, stop: *mut u8);
+    /// Tells libFuzzer an address and flags for each of the counters that were registered last.
+    fn __sanitizer_cov_pcs_init(start: *const [usize; 2], stop: *const [usize; 2]);
     /// Ends the process at once.
     fn _exit(code: c_int) -> !;
 }
@@ -28,6 +33,7 @@ thread_local! {
 /// Lets libFuzzer call `harness` until that says to leave, or libFuzzer itself ends the process.
 pub fn drive(arguments: &[OsString], harness: Box<dyn Harness>) -> c_int {
     HARNESS.set(Some(harness));
+    register_counters();
     let arguments: Vec<CString> =
         arguments.iter().filter_map(|text| CString::new(text.as_encoded_bytes()).ok()).collect();
     let mut pointers: Vec<*mut c_char> = arguments.iter().map(|text| text.as_ptr().cast_mut()).collect();
@@ -37,6 +43,20 @@ pub fn drive(arguments: &[OsString], harness: Box<dyn Harness>) -> c_int {
     // SAFETY: `count` and `pointer` are those of a C main: so many strings that end with 0, then a null pointer. All of it
     // outlives the call, and libFuzzer copies the strings before it changes any.
     unsafe { LLVMFuzzerRunDriver(&raw mut count, &raw mut pointer, call_test) }
+}
+
+/// Gives libFuzzer the counters where it does not find them by itself.
+fn register_counters() {
+    let Some(counters) = counters::portable() else { return };
+    let counters = counters.as_ptr_range();
+    // If a part of the program is instrumented, libFuzzer demands an address for every counter. It only prints them.
+    let addresses = vec![[0; 2]; counters::COUNT].leak().as_ptr_range();
+    // SAFETY: both ranges live as long as the process. Atomic bytes have the layout of plain ones and may be written through a
+    // shared reference; libFuzzer does so between inputs, on the one thread that publishes slots.
+    unsafe {
+        __sanitizer_cov_8bit_counters_init(counters.start.cast_mut().cast(), counters.end.cast_mut().cast());
+        __sanitizer_cov_pcs_init(addresses.start, addresses.end);
+    }
 }
 
 extern "C" fn call_test(data: *const u8, size: usize) -> c_int {

@@ -5,6 +5,7 @@ pub mod error;
 pub mod exit;
 pub mod files;
 pub mod format;
+pub mod platform;
 pub mod printed;
 pub mod project;
 pub mod run_time;

@@ -10,12 +10,13 @@ use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::base::files::{append_to, open_regular};
 use crate::base::text;
 use crate::campaigns::counts::{self, Counts};
-use crate::campaigns::finding::Finding;
+use crate::campaigns::finding::{Finding, WithStep};
 use crate::campaigns::reached::Reached;
 
 /// The name of the file.
@@ -36,6 +37,26 @@ pub struct Line {
     /// What.
     #[serde(flatten)]
     pub record: Record,
+}
+
+/// A line with its count of runs that ended at a known cause.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Counted {
+    #[serde(flatten)]
+    pub line: Line,
+    /// Only lines of progress have it, and not those of older logs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub known: Option<u64>,
+}
+
+/// The line of [`Record::Found`], with the step in its finding.
+#[derive(Serialize)]
+struct FoundLine<'a> {
+    at: u64,
+    campaign: &'a str,
+    kind: &'a str,
+    target: &'a str,
+    finding: WithStep<'a, Finding>,
 }
 
 /// What happened.
@@ -103,9 +124,6 @@ pub struct Progress {
     pub runs: u64,
     /// Those that broke an invariant.
     pub violated: u64,
-    /// Those that ended at a known cause; older logs do not say.
-    #[serde(default)]
-    pub known: u64,
     /// The coverage slots reached.
     #[serde(flatten)]
     pub reached: Reached,
@@ -168,18 +186,46 @@ impl Log {
         &self.path
     }
 
-    /// Adds a line, in one write: several campaigns may share a directory.
+    /// Adds a line.
     pub fn write(&mut self, record: Record) -> io::Result<()> {
-        let at = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |span| span.as_secs());
-        let mut line = serde_json::to_vec(&Line { at, campaign: Some(self.campaign.clone()), record })?;
-        line.push(b'\n');
-        self.file.write_all(&line)
+        self.append(&self.line(record))
     }
+
+    /// Adds a line of progress, with the number of runs that ended at a known cause.
+    pub fn write_progress(&mut self, progress: Progress, known: u64) -> io::Result<()> {
+        self.append(&Counted { line: self.line(Record::Progress(progress)), known: Some(known) })
+    }
+
+    /// Adds the line of a finding, with the step that broke its rule.
+    pub fn write_found(&mut self, finding: &Finding, step: Option<&str>) -> io::Result<()> {
+        let (campaign, target) = (&self.campaign.clone(), &finding.target);
+        self.append(&FoundLine { at: now(), campaign, kind: "found", target, finding: WithStep { finding, step } })
+    }
+
+    fn line(&self, record: Record) -> Line {
+        Line { at: now(), campaign: Some(self.campaign.clone()), record }
+    }
+
+    /// One write for a line: several campaigns may share a directory.
+    fn append(&mut self, line: &impl Serialize) -> io::Result<()> {
+        let mut bytes = serde_json::to_vec(line)?;
+        bytes.push(b'\n');
+        self.file.write_all(&bytes)
+    }
+}
+
+fn now() -> u64 {
+    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |span| span.as_secs())
 }
 
 /// What can be read of the log in this directory, first line first; nothing if there is none. The lines are read one after
 /// another, so that a long log takes little memory.
 pub fn read(directory: &Path) -> io::Result<impl Iterator<Item = Line>> {
+    read_as(directory)
+}
+
+/// The same for lines of any type.
+pub(crate) fn read_as<T: DeserializeOwned>(directory: &Path) -> io::Result<impl Iterator<Item = T>> {
     let file = match open_regular(&directory.join(NAME), File::options().read(true)) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => None,
         other => Some(other?),
@@ -191,7 +237,7 @@ pub fn read(directory: &Path) -> io::Result<impl Iterator<Item = Line>> {
     let parts = std::iter::from_fn(move || {
         bytes.clear();
         let read = reader.as_mut()?.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut bytes);
-        read.is_ok_and(|length| length > 0).then(|| serde_json::from_slice::<Line>(&bytes).ok())
+        read.is_ok_and(|length| length > 0).then(|| serde_json::from_slice::<T>(&bytes).ok())
     });
     Ok(parts.flatten())
 }

@@ -32,12 +32,16 @@ pub fn add_shapes(findings: &mut [Finding]) {
     }
 }
 
-/// The findings by their causes.
-pub fn groups(findings: &[Finding]) -> Vec<Group> {
+// Paths of earlier releases.
+#[doc(hidden)]
+pub use crate::released::groups;
+
+/// The findings by what they have in common, such as their cause.
+pub fn groups_by<K: PartialEq>(findings: &[Finding], common: impl Fn(&Finding) -> K) -> Vec<Group> {
     let mut groups: Vec<Group> = Vec::new();
     for (number, finding) in findings.iter().enumerate() {
-        let cause = finding.cause();
-        match groups.iter_mut().find(|group| findings[group[0]].cause() == cause) {
+        let own = common(finding);
+        match groups.iter_mut().find(|group| common(&findings[group[0]]) == own) {
             Some(group) => group.push(number),
             None => groups.push(vec![number]),
         }
@@ -47,37 +51,4 @@ pub fn groups(findings: &[Finding]) -> Vec<Group> {
         group.sort_by_key(actions);
     }
     groups
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::cases::violation::BrokenRule;
-
-    fn finding(invariant: &str, rule: &str, step: Option<&str>, shape: &str) -> Finding {
-        Finding {
-            file: "failure.kmb".into(),
-            name: String::new(),
-            target: String::new(),
-            scenario: String::new(),
-            rule: BrokenRule { invariant: invariant.to_string(), rule: rule.to_string() },
-            reproduced: true,
-            runs: 1,
-            minimized: None,
-            step: step.map(str::to_string),
-            shape: Some(shape.to_string()),
-        }
-    }
-
-    #[test]
-    fn what_breaks_the_same_rule_at_the_same_step_is_one_finding() {
-        let findings = [
-            finding("liveness", "not normal", None, "Crash"),
-            finding("liveness", "not answered", None, "Crash"),
-            finding("liveness", "not answered", None, "Cut"),
-            finding("durability", "lost", Some("a start"), "Crash"),
-            finding("durability", "lost", Some("a timer while normal"), "Crash"),
-        ];
-        assert_eq!(groups(&findings), [vec![0], vec![1, 2], vec![3], vec![4]]);
-    }
 }

@@ -2,19 +2,20 @@
 //! read is listed with the reason, and never more than so many are.
 
 use std::collections::BTreeMap;
+use std::ops::Deref;
 use std::path::Path;
 use std::time::Duration;
 
 use crate::base::error::Error;
 use crate::base::text;
 use crate::campaigns::campaign_log;
-use crate::campaigns::campaign_log::{Line, Progress, Record, Started};
+use crate::campaigns::campaign_log::{Counted, Line, Progress, Record, Started};
 use crate::campaigns::causes::shape;
 use crate::campaigns::counts::{self, Counts};
 use crate::cases::cause;
 use crate::cases::violation::Violation;
 use crate::stored::description;
-use crate::stored::kmb::{Kmb, Origin, ReadError};
+use crate::stored::kmb::{Kmb, KmbFile, Origin, ReadError};
 
 /// Files after these are not looked at.
 pub const FILES_MAX: usize = 10_000;
@@ -71,9 +72,13 @@ impl Failure {
     }
 }
 
+// Paths of earlier releases.
+#[doc(hidden)]
+pub use crate::released::Cause;
+
 /// Failures with one [cause](cause::Cause).
 #[derive(Clone, Debug)]
-pub struct Cause {
+pub struct OfCause {
     /// The invariant; "died" where vopr itself did.
     pub invariant: String,
     /// The cause; `None` where vopr itself died.
@@ -84,7 +89,7 @@ pub struct Cause {
     pub failures: Vec<usize>,
 }
 
-impl Cause {
+impl OfCause {
     /// The rule and the step.
     pub fn words(&self) -> String {
         self.identity.as_ref().map_or("the process died at it".to_string(), cause::Cause::words)
@@ -164,12 +169,31 @@ pub struct Data {
     pub campaigns: Vec<Past>,
 }
 
-impl Data {
+/// [`Data`], and what the files and the log say about causes.
+#[derive(Clone, Debug, Default)]
+pub struct Directory {
+    /// The failures and the campaigns.
+    pub data: Data,
+    /// How many runs of all campaigns ended at a known cause.
+    pub known_runs: u64,
+    /// The cause of each failure file, by its name.
+    causes: BTreeMap<String, cause::Cause>,
+}
+
+impl Deref for Directory {
+    type Target = Data;
+
+    fn deref(&self) -> &Data {
+        &self.data
+    }
+}
+
+impl Directory {
     /// Reads a directory.
     ///
     /// # Errors
     /// Where it cannot be read at all.
-    pub fn read(directory: &Path) -> Result<Data, Error> {
+    pub fn read(directory: &Path) -> Result<Directory, Error> {
         let cannot = |error: std::io::Error| {
             let next = if error.kind() == std::io::ErrorKind::NotFound {
                 format!("`{} fuzz` and `run --save-failures` make one", text::program())
@@ -189,9 +213,11 @@ impl Data {
         names.sort();
         let mut data = Data { more: names.len() > FILES_MAX, ..Data::default() };
         names.truncate(FILES_MAX);
-        let mut smaller = BTreeMap::new();
+        let (mut smaller, mut causes) = (BTreeMap::new(), BTreeMap::new());
         for name in names {
-            match (Kmb::read_stored(&directory.join(&name)), name.strip_suffix(MINIMIZED)) {
+            let file = KmbFile::read_stored(&directory.join(&name));
+            causes.extend(file.as_ref().ok().and_then(KmbFile::cause).map(|cause| (name.clone(), cause)));
+            match (file.map(|file| file.kmb), name.strip_suffix(MINIMIZED)) {
                 (Ok(kmb), Some(stem)) => {
                     smaller.insert(format!("{stem}.kmb"), Failure::new(name, kmb));
                 }
@@ -205,27 +231,31 @@ impl Data {
         // One whose original is gone stands for itself.
         data.failures.extend(smaller.into_values());
         data.failures.sort_by(|a, b| a.file.cmp(&b.file));
-        data.campaigns = campaigns(campaign_log::read(directory).map_err(cannot)?);
-        Ok(data)
+        let mut known = KnownRuns::default();
+        let lines = campaign_log::read_as(directory).map_err(cannot)?;
+        data.campaigns = campaigns(lines.map(|line| known.count(line)));
+        Ok(Directory { data, known_runs: known.total, causes })
     }
 
     /// The failures by cause, those with the most files first.
-    pub fn causes(&self) -> Vec<Cause> {
+    pub fn causes(&self) -> Vec<OfCause> {
         let mut groups: BTreeMap<_, Vec<usize>> = BTreeMap::new();
         for (number, failure) in self.failures.iter().enumerate() {
-            groups.entry(failure.kmb.cause()).or_default().push(number);
+            groups.entry(self.causes.get(&failure.file).cloned()).or_default().push(number);
         }
         let cause = |(identity, failures): (Option<cause::Cause>, Vec<usize>)| {
             let plans = failures.iter().map(|number| &self.failures[*number].smallest().case.actions[..]);
             let shape = shape(plans.min_by_key(|actions| actions.len()).unwrap_or_default());
             let invariant = identity.as_ref().map_or("died", |cause| &cause.invariant).to_string();
-            Cause { invariant, identity, shape, failures }
+            OfCause { invariant, identity, shape, failures }
         };
-        let mut causes: Vec<Cause> = groups.into_iter().map(cause).collect();
+        let mut causes: Vec<OfCause> = groups.into_iter().map(cause).collect();
         causes.sort_by_key(|cause| (std::cmp::Reverse(cause.failures.len()), cause.failures[0]));
         causes
     }
+}
 
+impl Data {
     /// How far each campaign came with each of its targets.
     pub fn latest(&self) -> impl Iterator<Item = &Progress> {
         self.campaigns.iter().flat_map(Past::latest)
@@ -253,6 +283,28 @@ impl Data {
             counts::add(&mut sums, &progress.properties);
         }
         sums
+    }
+}
+
+/// Adds up the runs that ended at a known cause. A line has the count since its campaign began.
+#[derive(Default)]
+struct KnownRuns {
+    /// The latest count of each target of each campaign.
+    latest: BTreeMap<Option<String>, Counts>,
+    total: u64,
+}
+
+impl KnownRuns {
+    fn count(&mut self, Counted { line, known }: Counted) -> Line {
+        match (&line.record, known, self.latest.get_mut(&line.campaign)) {
+            (Record::Started(_), ..) => drop(self.latest.insert(line.campaign.clone(), Counts::new())),
+            (Record::Progress(progress), Some(known), Some(latest)) => {
+                let before = latest.insert(progress.target.clone(), known).unwrap_or(0);
+                self.total = self.total.saturating_sub(before).saturating_add(known);
+            }
+            _ => {}
+        }
+        line
     }
 }
 
@@ -326,13 +378,13 @@ mod tests {
         .unwrap();
         #[cfg(unix)]
         std::os::unix::fs::symlink("/dev/zero", here.path().join("link.kmb")).unwrap();
-        let data = Data::read(here.path()).unwrap();
+        let data = Directory::read(here.path()).unwrap();
         let files: Vec<_> = data.failures.iter().map(|failure| (&*failure.file, failure.smallest_file())).collect();
         assert_eq!(files, [("a.kmb", "a.min.kmb"), ("orphan.min.kmb", "orphan.min.kmb")]);
         assert_eq!(data.unreadable.iter().map(|(file, _)| &**file).collect::<Vec<_>>(), ["bad.kmb"]);
         assert_eq!(data.causes().len(), 1);
         assert!(data.campaigns.is_empty(), "an end without a beginning is none");
-        assert!(Data::read(&here.path().join("nowhere")).is_err());
+        assert!(Directory::read(&here.path().join("nowhere")).is_err());
     }
 
     #[test]

@@ -6,7 +6,6 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 
 use crate::base::text;
-use crate::cases::cause::Cause;
 use crate::cases::violation::BrokenRule;
 
 /// A violation that a worker found.
@@ -24,9 +23,6 @@ pub struct Finding {
     /// What was broken.
     #[serde(flatten)]
     pub rule: BrokenRule,
-    /// The step that broke it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub step: Option<String>,
     /// Whether a second run of the case gave the same violation and digest.
     pub reproduced: bool,
     /// After how many runs of this worker it was found.
@@ -39,16 +35,15 @@ pub struct Finding {
     pub shape: Option<String>,
 }
 
-impl Finding {
-    /// Its cause.
-    pub fn cause(&self) -> Cause {
-        Cause::new(&self.rule.invariant, &self.rule.rule, self.step.clone())
-    }
-
-    /// The rule and the step. A panic keeps its line.
-    pub fn words(&self) -> String {
-        Cause { rule: self.rule.rule.clone(), ..self.cause() }.words()
-    }
+/// A finding as logs and reports have it.
+#[derive(Serialize)]
+pub struct WithStep<'a, T> {
+    /// The finding.
+    #[serde(flatten)]
+    pub finding: &'a T,
+    /// The step that broke its rule.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub step: Option<&'a str>,
 }
 
 /// A smaller case that was written beside the one that was found.
@@ -77,7 +72,6 @@ mod tests {
             target: "combined".to_string(),
             scenario: "clock_skew".to_string(),
             rule: BrokenRule { invariant: "liveness".to_string(), rule: "not answered".to_string() },
-            step: None,
             reproduced: true,
             runs: 7,
             minimized: None,

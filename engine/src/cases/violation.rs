@@ -61,6 +61,13 @@ impl Violation {
     }
 }
 
+impl BrokenRule {
+    /// The rule and the step, as they follow the name of the invariant. A panic keeps its line.
+    pub fn words(&self, step: Option<&str>) -> String {
+        step.map_or_else(|| self.rule.clone(), |step| format!("{}, on {step}", self.rule))
+    }
+}
+
 impl From<&sim::Violation> for Violation {
     fn from(violation: &sim::Violation) -> Self {
         Violation {

@@ -12,7 +12,7 @@ use crate::base::text;
 use crate::cases::seeds;
 use crate::search::vacuity;
 use crate::stored::ignored;
-use crate::stored::kmb::{Kmb, Origin};
+use crate::stored::kmb::{KmbFile, Origin};
 use crate::stored::known::Known;
 use crate::systems::{Engine, SystemEntry};
 
@@ -49,7 +49,7 @@ struct Runs<'a> {
 
 impl Runs<'_> {
     /// The first violation among so many runs of a scenario, with a failure file of it.
-    fn first_violation(&mut self, scenario: &Scenario, runs: u64) -> Option<(Violation, Kmb)> {
+    fn first_violation(&mut self, scenario: &Scenario, runs: u64) -> Option<(Violation, KmbFile)> {
         self.vacuous = 0;
         let base = setting("VOPR_SEED", 1);
         (0..runs).find_map(|iteration| {
@@ -57,13 +57,13 @@ impl Runs<'_> {
             let seed = seeds::of_iteration(base, scenario.name, iteration);
             let mut case = scenario.random_case(system.name, self.bugs, seed);
             case.ignored.clone_from(&self.ignored);
-            let outcome = self.engine.run(&case, false);
+            let outcome = self.engine.run_with_step(&case, false);
             if self.known.ends(&outcome).is_some() {
                 return None;
             }
             let origin = Origin::Run { seed, scenario: scenario.name.to_string() };
-            let kmb = Kmb::new(case, system.version, origin, Some(&outcome));
-            match outcome.verdict {
+            let kmb = KmbFile::new(case, system.version, origin, Some(&outcome));
+            match outcome.outcome.verdict {
                 Verdict::Violated(violation) => Some((violation, kmb)),
                 Verdict::Vacuous(_) => {
                     self.vacuous += 1;

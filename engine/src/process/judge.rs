@@ -21,7 +21,7 @@ use crate::base::{exit, format, terminal};
 use crate::cases::cause::Cause;
 use crate::cases::violation::Violation;
 use crate::process::subprocess::Limits;
-use crate::stored::kmb::{Kmb, Origin};
+use crate::stored::kmb::{Kmb, KmbFile, Origin};
 use crate::systems::Engine;
 
 /// The hidden command that calls [`serve`].
@@ -81,10 +81,11 @@ impl Judged {
     }
 
     /// The failure file of the case whose run this was.
-    pub fn kmb(&self, case: Case, system_version: &str, origin: Origin) -> Kmb {
+    pub fn kmb(&self, case: Case, system_version: &str, origin: Origin) -> KmbFile {
         let step = if let Ended::Violated(cause) = &self.ended { cause.step.clone() } else { None };
         let digest = (!matches!(self.ended, Ended::Died(_))).then_some(self.digest);
-        Kmb { expected: self.violation.clone(), digest, step, ..Kmb::new(case, system_version, origin, None) }
+        let kmb = Kmb { expected: self.violation.clone(), digest, ..Kmb::new(case, system_version, origin, None) };
+        KmbFile::of_this_revision(kmb, step)
     }
 }
 
@@ -144,7 +145,7 @@ impl Judge {
         if self.process.is_none() {
             self.start()?;
         }
-        let kmb = Kmb::new(case.clone(), "", Origin::Run { seed: case.seed, scenario: String::new() }, None);
+        let kmb = KmbFile::new(case.clone(), "", Origin::Run { seed: case.seed, scenario: String::new() }, None);
         let mut bytes = kmb.encode().map_err(|error| Error::usage(error.to_string()))?;
         bytes.push(with_coverage.into());
         if let Some(stdin) = self.process.as_mut().and_then(|(child, _)| child.stdin.as_mut()) {
@@ -236,7 +237,7 @@ fn judge(kept: &mut Option<(Engine, Vec<String>)>, frame: &[u8]) -> Result<Judge
             Some(same) => kept.insert(same),
             None => kept.insert((Engine::for_case(&case)?, case.bugs.clone())),
         };
-    let outcome = engine.run(&case, false);
+    let outcome = engine.run_with_step(&case, false);
     let (reached, moments) =
         if *with_coverage == 1 { (engine.reached().to_vec(), engine.moments().to_vec()) } else { Default::default() };
     Ok(Judged {

@@ -1,6 +1,6 @@
 //! Random exploration of one scenario: a number of runs, distributed over threads that each own an engine.
 //!
-//! [`Exploration::explore`] does it in a process of its own (`explore_process.rs`).
+//! [`Exploration::explore_under`] does it in a process of its own (`explore_process.rs`).
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
@@ -15,9 +15,9 @@ use sim::Case;
 use crate::base::error::Error;
 use crate::base::format;
 use crate::campaigns::counts;
+use crate::cases::cause::Stepped;
 use crate::cases::fault_classes::{FaultClass, restrict};
 use crate::cases::seeds;
-use crate::process::subprocess::Limits;
 use crate::search::fuzzing::last_input::LastInput;
 use crate::search::idle;
 use crate::search::summary::Tally;
@@ -36,10 +36,6 @@ pub struct Exploration {
     pub bugs: Vec<String>,
     /// The known violations that the runs ignore.
     pub ignored: Vec<String>,
-    /// The causes at which a run ends without being a failure.
-    pub known: Known,
-    /// What a run may take.
-    pub limits: Limits,
     /// The seed from which all other seeds are derived.
     pub seed: u64,
     /// The number of runs of each scenario.
@@ -75,8 +71,6 @@ impl Exploration {
             system,
             bugs: Vec::new(),
             ignored: Vec::new(),
-            known: Known::default(),
-            limits: Limits::OF_A_RUN,
             seed,
             iterations: 1,
             faults: None,
@@ -97,7 +91,13 @@ impl Exploration {
     }
 
     /// Runs the scenario until all runs are done or `stop` is set. Each thread keeps a [note] of its current run in `notes`.
-    pub(super) fn explore_here(&self, scenario: &Scenario, stop: &AtomicBool, notes: &Path) -> Result<Explored, Error> {
+    pub(super) fn explore_here(
+        &self,
+        scenario: &Scenario,
+        known: &Known,
+        stop: &AtomicBool,
+        notes: &Path,
+    ) -> Result<Explored, Error> {
         let started = Instant::now();
         let next = AtomicU64::new(0);
         let (tally, failed) = (Mutex::new(Tally::default()), Mutex::new(None));
@@ -105,7 +105,7 @@ impl Exploration {
             for number in 0..self.jobs.max(1) {
                 let (next, tally, failed) = (&next, &tally, &failed);
                 scope.spawn(move || {
-                    let done = self.work(scenario, stop, next, &note(notes, number));
+                    let done = self.work(scenario, known, stop, next, &note(notes, number));
                     match (done, tally.lock(), failed.lock()) {
                         (Ok(done), Ok(mut tally), _) => tally.merge(done),
                         (Err(error), _, Ok(mut failed)) => drop(failed.insert(error)),
@@ -130,7 +130,14 @@ impl Exploration {
         Ok(Explored { tally, elapsed })
     }
 
-    fn work(&self, scenario: &Scenario, stop: &AtomicBool, next: &AtomicU64, note: &Path) -> Result<Tally, Error> {
+    fn work(
+        &self,
+        scenario: &Scenario,
+        known: &Known,
+        stop: &AtomicBool,
+        next: &AtomicU64,
+        note: &Path,
+    ) -> Result<Tally, Error> {
         let mut engine = if self.coverage { Engine::new(self.system) } else { Engine::without_coverage(self.system) };
         let mut tally = Tally::default();
         tally.properties = counts::of_properties(self.system.properties());
@@ -145,7 +152,10 @@ impl Exploration {
             note.begin(tally.runs, tally.violated, false, &seed.to_le_bytes());
             // A panic of a replica is a finding and is caught by the simulator. A panic that arrives here is a bug of
             // vopr itself.
-            let run = AssertUnwindSafe(|| self.run_one(&mut engine, scenario, iteration, seed, &mut tally));
+            let run = AssertUnwindSafe(|| {
+                let outcome = self.run_one(&mut engine, scenario, seed, &mut tally);
+                tally.add_unless_known(iteration, seed, outcome, known);
+            });
             if catch_unwind(run).is_err() {
                 stop.store(true, Ordering::Relaxed);
                 let scenario = scenario.name;
@@ -156,9 +166,9 @@ impl Exploration {
         Ok(tally)
     }
 
-    fn run_one(&self, engine: &mut Engine, scenario: &Scenario, iteration: u64, seed: u64, tally: &mut Tally) {
+    fn run_one(&self, engine: &mut Engine, scenario: &Scenario, seed: u64, tally: &mut Tally) -> Stepped {
         let case = self.case(scenario, seed);
-        let outcome = engine.run(&case, false);
+        let outcome = engine.run_with_step(&case, false);
         tally.fates.add(scenario, &case, engine);
         counts::add_properties(&mut tally.properties, engine.properties());
         if self.coverage {
@@ -168,12 +178,12 @@ impl Exploration {
         }
         if self.check_determinism {
             // Uses another engine, so that state which leaks from one run into the next is detected as well.
-            let again = Engine::new(self.system).run(&case, false);
+            let again = Engine::new(self.system).run_with_step(&case, false);
             if again != outcome {
                 tally.unstable.push((seed, self.difference(&case)));
             }
         }
-        tally.add_unless_known(iteration, seed, outcome, &self.known);
+        outcome
     }
 
     /// Where two traces of the same case part, in one line.

@@ -11,7 +11,7 @@ use vsr::state::membership::Membership;
 use vsr::state::sessions::Sessions;
 use vsr::storage::layout::{SUPERBLOCK_BYTES, SUPERBLOCK_WORDS, Superblock};
 
-use crate::stored::kmb::{Kmb, KmbError};
+use crate::stored::kmb::{KmbError, KmbFile};
 use crate::stored::packed::{self, Packed};
 
 /// Reads an input, and panics if a check fails.
@@ -42,9 +42,9 @@ pub fn reader(target: &str) -> Option<Reader> {
 /// # Panics
 /// If one of these conditions does not hold.
 pub fn read_kmb(input: &[u8]) {
-    if let Ok(kmb) = Kmb::decode(input) {
-        let again = kmb.encode().and_then(|bytes| Kmb::decode(&bytes));
-        assert_eq!(again.as_ref(), Ok::<&Kmb, &KmbError>(&kmb), "what was read can be written and read again");
+    if let Ok(kmb) = KmbFile::decode(input) {
+        let again = kmb.encode().and_then(|bytes| KmbFile::decode(&bytes));
+        assert_eq!(again.as_ref(), Ok::<&KmbFile, &KmbError>(&kmb), "what was read can be written and read again");
     }
 }
 

@@ -9,7 +9,7 @@ use sim::observers::service::Service;
 use sim::{Outcome, Verdict};
 
 use crate::campaigns::counts::{self, Counts};
-use crate::cases::cause::Cause;
+use crate::cases::cause::{Cause, Stepped};
 use crate::cases::violation::Violation;
 use crate::search::idle::Fates;
 use crate::stored::known::Known;
@@ -68,8 +68,6 @@ pub struct Failure {
     pub seed: u64,
     /// The violation.
     pub violation: Violation,
-    /// Its cause.
-    pub cause: Cause,
     /// The digest of its trace.
     pub digest: u64,
 }
@@ -88,7 +86,7 @@ pub struct Tally {
     /// How many ended at each known cause. They count as none of the above.
     pub known: Counts,
     /// The first run that ended at each of these.
-    pub first_known: BTreeMap<String, Failure>,
+    pub first_known: BTreeMap<String, (Cause, Failure)>,
     /// How many runs missed each mark.
     pub missing: BTreeMap<String, u64>,
     /// The first vacuous run: its index and its seed.
@@ -124,13 +122,13 @@ pub struct Tally {
 }
 
 impl Tally {
-    /// Adds one run.
+    /// Adds one run whose step is not known.
     pub fn add(&mut self, iteration: u64, seed: u64, outcome: Outcome) {
-        self.add_unless_known(iteration, seed, outcome, &Known::default());
+        self.add_unless_known(iteration, seed, Stepped { outcome, step: None }, &Known::default());
     }
 
     /// Adds one run, which may have ended at a known cause.
-    pub fn add_unless_known(&mut self, iteration: u64, seed: u64, outcome: Outcome, known: &Known) {
+    pub fn add_unless_known(&mut self, iteration: u64, seed: u64, outcome: Stepped, known: &Known) {
         let cause = Cause::of(&outcome);
         self.runs += 1;
         self.events += outcome.events;
@@ -139,6 +137,7 @@ impl Tally {
         self.digest = self.digest.wrapping_add(crate::cases::seeds::mix(outcome.digest, "digest", iteration));
         counts::add_one_each(&mut self.ignored, &outcome.ignored);
         let name = known.ends(&outcome).map(ToString::to_string);
+        let Stepped { outcome, .. } = outcome;
         if let Some(violation) = outcome.beyond_the_promise {
             *self.beyond.entry(violation.invariant.to_string()).or_default() += 1;
         }
@@ -152,14 +151,14 @@ impl Tally {
             }
             (Verdict::Violated(violation), Some(cause)) => {
                 let failure =
-                    Failure { iteration, seed, violation: Violation::from(&violation), cause, digest: outcome.digest };
+                    Failure { iteration, seed, violation: Violation::from(&violation), digest: outcome.digest };
                 if let Some(name) = name {
                     *self.known.entry(name.clone()).or_default() += 1;
-                    return self.met_known(name, failure);
+                    return self.met_known(name, (cause, failure));
                 }
                 self.violated += 1;
                 *self.violations.entry(violation.invariant.to_string()).or_default() += 1;
-                let kept = self.failures.entry(failure.cause.clone()).or_default();
+                let kept = self.failures.entry(cause).or_default();
                 kept.push(failure);
                 keep_first(kept);
             }
@@ -173,8 +172,8 @@ impl Tally {
         }
     }
 
-    fn met_known(&mut self, name: String, run: Failure) {
-        if self.first_known.get(&name).is_none_or(|first| run.iteration < first.iteration) {
+    fn met_known(&mut self, name: String, run: (Cause, Failure)) {
+        if self.first_known.get(&name).is_none_or(|first| run.1.iteration < first.1.iteration) {
             self.first_known.insert(name, run);
         }
     }
@@ -216,8 +215,14 @@ impl Tally {
 
     /// The kept failures, in order of their runs.
     pub fn failures(&self) -> Vec<&Failure> {
-        let mut failures: Vec<_> = self.failures.values().flatten().collect();
-        failures.sort_by_key(|failure| failure.iteration);
+        self.failures_with_causes().into_iter().map(|(_, failure)| failure).collect()
+    }
+
+    /// The same, each with its cause.
+    pub fn failures_with_causes(&self) -> Vec<(&Cause, &Failure)> {
+        let all = self.failures.iter().flat_map(|(cause, kept)| kept.iter().map(move |failure| (cause, failure)));
+        let mut failures: Vec<_> = all.collect();
+        failures.sort_by_key(|(_, failure)| failure.iteration);
         failures
     }
 }
@@ -250,7 +255,6 @@ mod tests {
         };
         Outcome {
             verdict,
-            step: None,
             digest: iteration * 7,
             events: 10,
             observations: 20,

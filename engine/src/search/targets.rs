@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use scenarios::{Choice, FileError, FuzzTarget, PHASE_MAX, Scenario, ScenarioFile, TARGETS};
+use scenarios::{Choice, FileError, FuzzTarget, PHASE_MAX, Release, Scenario, ScenarioFile, TARGETS};
 use sim::observers::coverage::{Goal, WAYPOINTS};
-use sim::{Case, plan::codec};
+use sim::{Case, Plan, plan::codec};
 
 use crate::base::error::{Error, suggestion};
 use crate::base::{files, format};
@@ -45,7 +45,7 @@ pub fn scenario_of(text: &str, path: &Path) -> Result<Scenario, Error> {
     scenario.file = Some(ScenarioFile { path: path.to_path_buf(), text: text.to_string() });
     for seed in 0..SEEDS_TRIED {
         let case = scenario.random_case(SYSTEMS[0].name, &[], seed);
-        limits::check(&case).map_err(|message| Error::usage(format!("{}: {message}", path.display())))?;
+        limits::check_stored(&case).map_err(|message| Error::usage(format!("{}: {message}", path.display())))?;
     }
     Ok(scenario)
 }
@@ -174,6 +174,39 @@ impl Target {
         let plan = codec::decode(input);
         let case = self.choice.pick(plan.scenario).planned_case(self.system.name, bugs, &plan);
         Case { ignored: self.ignored.clone(), ..case }
+    }
+
+    /// Decodes an input as an earlier release did.
+    ///
+    /// # Errors
+    /// If it is not known what the release made of inputs for this system or scenario.
+    pub fn case_of(&self, release: Release, bugs: &[String], input: &[u8]) -> Result<Case, Error> {
+        let (name, system) = (release.name(), self.system.name);
+        if release == Release::First && system != SYSTEMS[0].name {
+            return Err(Error::usage(format!(
+                "inputs of {name} are known for vsr only; for {system}, write failure files with `corpus export` of that release"
+            )));
+        }
+        let plan = release.plan(input);
+        let today = self.choice.pick(plan.scenario);
+        let scenario = release.scenario(today);
+        let scenario = scenario.ok_or_else(|| Error::usage(format!("{name} had no scenario {}", today.name)))?;
+        Ok(Case { ignored: self.ignored.clone(), ..scenario.planned_case(system, bugs, &plan) })
+    }
+
+    /// An input that has the actions that this one had in an earlier release, with their times in the units of an input. Also
+    /// returns how many of them today's scenario does not allow, and so replaces or moves.
+    ///
+    /// # Errors
+    /// As [`Target::case_of`].
+    pub fn migrated(&self, release: Release, input: &[u8]) -> Result<(Vec<u8>, usize), Error> {
+        let Case { actions, .. } = self.case_of(release, &[], input)?;
+        if self.case(&[], input).actions == actions {
+            return Ok((input.to_vec(), 0));
+        }
+        let migrated = codec::encode(&Plan { bare: true, actions, ..release.plan(input) });
+        let (meant, got) = (codec::decode(&migrated).actions, self.case(&[], &migrated).actions);
+        Ok((migrated, meant.iter().zip(&got).filter(|(meant, got)| meant != got).count()))
     }
 
     /// The canonical form of an input. It decodes to the same case, each choice in it is an index, and unused bytes are

@@ -1,8 +1,9 @@
 //! What a second run of a failure file shows, compared with what the file expects.
 
-use sim::{Outcome, Verdict};
+use sim::Verdict;
 
-use crate::stored::kmb::Kmb;
+use crate::cases::cause::Stepped;
+use crate::stored::kmb::KmbFile;
 
 /// What a second run showed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,7 +24,7 @@ pub enum Comparison {
 
 impl Comparison {
     /// Compares.
-    pub fn of(kmb: &Kmb, outcome: &Outcome) -> Self {
+    pub fn of_file(kmb: &KmbFile, outcome: &Stepped) -> Self {
         match (&kmb.expected, &outcome.verdict) {
             (None, Verdict::Violated(_)) => Comparison::New,
             (None, _) => Comparison::StillNone,

@@ -15,9 +15,9 @@ use toml::value::{Date, Datetime};
 
 use crate::base::error::{Error, suggestion};
 use crate::base::{files, format, text};
-use crate::cases::cause::Cause;
+use crate::cases::cause::{Cause, Stepped};
 use crate::stored::ignored::{self, line_of, today};
-use crate::stored::kmb::Kmb;
+use crate::stored::kmb::KmbFile;
 use crate::systems::SystemEntry;
 
 /// The folder of a data directory that has a file for each known cause that was met.
@@ -72,7 +72,7 @@ impl Entry {
     }
 
     /// Writes that file, in the place of an earlier one.
-    pub fn save(&self, kmb: &Kmb, directory: &Path) -> std::io::Result<PathBuf> {
+    pub fn save(&self, kmb: &KmbFile, directory: &Path) -> std::io::Result<PathBuf> {
         let (file, bytes) = (self.file(directory), kmb.encode().map_err(std::io::Error::other)?);
         std::fs::create_dir_all(directory.join(FOLDER))?;
         files::write_named(&file, &bytes).map(|()| file)
@@ -151,12 +151,12 @@ impl Known {
 
     /// The known cause at which a run ended, if it did. A run that broke a known rule beyond the promise went on broken, so
     /// what it ends at counts for that rule.
-    pub fn ends(&self, outcome: &Outcome) -> Option<&Entry> {
+    pub fn ends(&self, outcome: &Stepped) -> Option<&Entry> {
         self.find(&Cause::of(outcome)?).or_else(|| self.beyond_the_promise(outcome))
     }
 
     /// Whether a run ended at a known cause, or went on broken after one. A search gains little from either.
-    pub fn is_met_by(&self, outcome: &Outcome) -> bool {
+    pub fn is_met_by(&self, outcome: &Stepped) -> bool {
         self.ends(outcome).or_else(|| self.beyond_the_promise(outcome)).is_some()
     }
 

@@ -12,6 +12,7 @@ use sim::{Branch, Bug, Case, Observation, Outcome, OwnInvariant, Property, Runne
 
 use crate::base::error::{Error, suggestion};
 use crate::base::{format, printed, project};
+use crate::cases::cause::Stepped;
 use crate::cases::{limits, revision};
 
 /// A system under test that is built in.
@@ -267,6 +268,11 @@ impl Engine {
     /// Runs a case; with `record`, every observation is kept.
     pub fn run(&mut self, case: &Case, record: bool) -> Outcome {
         self.run_branch(case, None, record)
+    }
+
+    /// The same, with what it takes to know the [cause](crate::cases::cause::Cause) of a violation.
+    pub fn run_with_step(&mut self, case: &Case, record: bool) -> Stepped {
+        Stepped { outcome: self.run(case, record), step: self.runner.trace().wrong_step() }
     }
 
     /// Runs a case that becomes another run at some event; with `record`, every observation is kept.

@@ -18,7 +18,7 @@ use toml::{Spanned, Value};
 
 use crate::palette::Palette;
 use crate::rule::{Rule, time};
-use crate::{Own, Scenario, ScenarioFile, ScenarioType};
+use crate::{Own, Scenario, ScenarioFile, ScenarioType, earlier};
 
 mod goal;
 
@@ -106,7 +106,19 @@ impl Scenario {
             return Err(wrong(file.phase.span().start, format!("phases go from 0 to {PHASE_MAX}")));
         }
         let (config, given) = file.config().map_err(|(at, message)| wrong(at, message))?;
-        config.check().map_err(|message| {
+        let script = match &file.script {
+            None => None,
+            Some(script) => {
+                let kind = ScenarioType::from_name(script.get_ref());
+                let unknown = || wrong(script.span().start, format!("there is no scenario {}", script.get_ref()));
+                Some(kind.ok_or_else(unknown)?)
+            }
+        };
+        let palette = Palette::with_lies(Vec::leak(file.palette.faults), Vec::leak(file.palette.lies));
+        let earlier = script.and_then(|script| earlier::exported(script, &config, &file.marks, palette));
+        // That release had no rules of feasibility, and ran all of its scenarios.
+        let checked = if earlier.is_some() { Ok(()) } else { config.check() };
+        checked.map_err(|message| {
             let about = |(name, _): &&Given| message.contains(name.rsplit('.').next().unwrap_or(name));
             wrong(given.iter().find(about).map_or(0, |(_, at)| *at), message.clone())
         })?;
@@ -124,14 +136,6 @@ impl Scenario {
             None => None,
             Some(goal) => Some(read_goal(goal.get_ref()).map_err(|message| wrong(goal.span().start, message))?),
         };
-        let script = match &file.script {
-            None => None,
-            Some(script) => {
-                let kind = ScenarioType::from_name(script.get_ref());
-                let unknown = || wrong(script.span().start, format!("there is no scenario {}", script.get_ref()));
-                Some(kind.ok_or_else(unknown)?)
-            }
-        };
         let mut rules = Vec::new();
         for rule in file.actions {
             let at = rule.span().start;
@@ -147,7 +151,7 @@ impl Scenario {
             rule.line = line_of(text, at);
             rules.push(rule);
         }
-        if file.palette.lies.is_empty() == file.palette.faults.contains(&Fault::Lie) {
+        if palette.lies.is_empty() == palette.faults.contains(&Fault::Lie) {
             let message = "palette: lies are needed where `Lie` is among the faults, and only there".to_string();
             return Err(wrong(text.find("[palette]").unwrap_or(0), message));
         }
@@ -162,8 +166,13 @@ impl Scenario {
             config,
             marks: file.marks,
             toward,
-            palette: Palette::with_lies(Vec::leak(file.palette.faults), Vec::leak(file.palette.lies)),
-            own: Own { script: script.map(|kind| kind.entry().1), rules, bare: false },
+            palette,
+            own: Own {
+                script: earlier.or(script.map(|kind| kind.entry().1)),
+                rules,
+                bare: false,
+                is_earlier: earlier.is_some(),
+            },
             lacks: |_| None,
             refuses: |_| None,
             reads_past_log: false,

@@ -3,3 +3,7 @@
 pub mod active;
 pub mod damage_budget;
 pub mod liars;
+
+// Paths of earlier releases.
+#[doc(hidden)]
+pub use active::{Effects, Faults, Misread};

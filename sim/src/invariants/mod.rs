@@ -18,6 +18,8 @@ pub mod progress;
 pub mod replication;
 mod support;
 
+#[doc(hidden)]
+pub use Checkers as Judge;
 pub use own::OwnInvariant;
 pub use support::{Context, Invariant, Violation};
 
@@ -30,20 +32,26 @@ use crate::config::spec::Config;
 use crate::config::workload::Answer;
 use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::{MessageKind, OBSERVATION_KINDS, Observation, Seen, Who};
-use clients::{
+#[doc(hidden)]
+pub use clients::{
     applied_position_monotonic, durability, exactly_once, kernel_command_validation, linearizability,
     message_deduplication, mvcc_visibility, session_eviction, tenant_isolation,
 };
-use clocks::{clock_offset_detection, commit_timestamp_order};
-use disks::{corruption_detection, scrub_completeness, scrub_rate, scrub_repair};
+#[doc(hidden)]
+pub use clocks::{clock_offset_detection, commit_timestamp_order};
+#[doc(hidden)]
+pub use disks::{corruption_detection, scrub_completeness, scrub_rate, scrub_repair};
 use ignored::Ignored;
 use own::OwnInvariants;
-use process::{message_authentication, no_panic, property, resource_limits};
-use progress::{
+#[doc(hidden)]
+pub use process::{message_authentication, no_panic, property, resource_limits};
+#[doc(hidden)]
+pub use progress::{
     availability, keeping_up, livelock, liveness, needless_view_change, primary_abdication, repair_budget,
     repair_efficiency,
 };
-use replication::{
+#[doc(hidden)]
+pub use replication::{
     commit_quorum, hash_chain, log_consistency, reconfiguration_safety, state_transfer, view_monotonic, view_quorum,
     vsr_agreement, vsr_prefix_property, vsr_recovery_safety, vsr_view_change_safety,
 };

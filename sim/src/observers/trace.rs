@@ -8,6 +8,7 @@
 use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
 use crate::protocol::observation::{Seen, Who};
+use crate::protocol::step::Step;
 
 const LANE_A: u64 = 0x9E37_79B9_7F4A_7C15;
 const LANE_B: u64 = 0xC2B2_AE3D_27D4_EB4F;
@@ -36,11 +37,12 @@ pub struct Trace {
     record: bool,
     recorded: Vec<Seen>,
     notes: Vec<Note>,
+    pub(crate) wrong_step: Option<Step>,
 }
 
 impl Default for Trace {
     fn default() -> Self {
-        Trace { a: LANE_A, b: LANE_B, len: 0, record: false, recorded: Vec::new(), notes: Vec::new() }
+        Trace { a: LANE_A, b: LANE_B, len: 0, record: false, recorded: Vec::new(), notes: Vec::new(), wrong_step: None }
     }
 }
 
@@ -50,6 +52,12 @@ impl Trace {
         let mut recorded = std::mem::take(&mut self.recorded);
         recorded.clear();
         *self = Trace { record, recorded, ..Trace::default() };
+    }
+
+    /// The step at which the run broke an invariant. There is none for a panic or a property, which name their place themselves,
+    /// for what fails to happen, and for what only a client sees.
+    pub fn wrong_step(&self) -> Option<Step> {
+        self.wrong_step
     }
 
     /// Adds one observation, with all of its fields, to the digest.

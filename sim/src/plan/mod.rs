@@ -10,6 +10,10 @@ pub mod slots;
 pub use action_kind::ActionKind;
 pub use detail::Detail;
 
+// Paths of earlier releases.
+#[doc(hidden)]
+pub use {ActionKind as What, Trigger as Watch};
+
 use std::fmt;
 
 use serde::{Deserialize, Serialize};

@@ -10,7 +10,6 @@ use crate::invariants::Violation;
 use crate::observers::mark::Mark;
 use crate::observers::service::Service;
 use crate::plan::{ACTIONS_MAX, Action};
-use crate::protocol::step::Step;
 
 /// Everything that a run depends on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,9 +85,6 @@ pub enum Verdict {
 pub struct Outcome {
     /// The verdict.
     pub verdict: Verdict,
-    /// The step that broke the invariant. There is none for a panic or a property, which name their place themselves, for what
-    /// fails to happen, and for what only a client sees.
-    pub step: Option<Step>,
     /// The digest of the whole trace.
     pub digest: u64,
     /// The number of simulated events.

@@ -28,6 +28,8 @@ mod transport;
 mod twins;
 
 pub use self::core::Core;
+#[doc(hidden)]
+pub use crate::world::branch::{Branch, Onward};
 
 use properties::simulation;
 
@@ -45,7 +47,7 @@ use crate::observers::trace::Trace;
 use crate::protocol::observation::{Observation, Who};
 use crate::protocol::property::Met;
 use crate::protocol::step::Handling;
-use crate::world::branch::{Branch, Snapshots};
+use crate::world::branch::Snapshots;
 use crate::world::case::{Case, Outcome, Verdict};
 use crate::world::core::ALL_EFFECTS;
 use crate::world::event::Event;
@@ -549,9 +551,9 @@ impl<S: System> World<S> {
             }
             if missing.is_empty() { Verdict::Passed } else { Verdict::Vacuous(missing) }
         };
+        core.trace.wrong_step = core.wrong_step;
         Outcome {
             verdict,
-            step: core.wrong_step,
             digest: core.trace.digest(),
             events: core.event,
             observations: core.trace.len(),

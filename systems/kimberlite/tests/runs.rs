@@ -69,7 +69,7 @@ fn findings_are_caught_at_their_steps() {
         let shows_it = |seed| {
             let outcome = world.run(&case(scenario, seed), None, false);
             matches!(outcome.verdict, Verdict::Violated(violation) if violation.rule == rule)
-                && outcome.step.is_some_and(|wrong| wrong.to_string() == step)
+                && world.trace().wrong_step().is_some_and(|wrong| wrong.to_string() == step)
         };
         assert!((1..=40).any(shows_it), "{rule}");
     }

@@ -35,3 +35,7 @@ pub use replica::Vsr;
 pub fn world() -> Box<dyn sim::Runner> {
     sim::runner::<Vsr>()
 }
+
+mod released;
+#[doc(hidden)]
+pub use released::*;

@@ -18,6 +18,7 @@ use crate::{defaults, spellings};
 
 pub(crate) mod known;
 pub(crate) mod limits;
+pub(crate) mod release;
 
 /// The heading of these options in the help of a command.
 const EVERYWHERE: &str = "Options of every command";

@@ -18,7 +18,7 @@ use crate::dashboard::sources::campaign::Campaigns;
 use crate::dashboard::{Dashboard, live};
 use engine::analysis::timeline::{page as figure, svg};
 use engine::base::error::Error;
-use engine::campaigns::data_dir::Data;
+use engine::campaigns::data_dir::Directory;
 
 /// The state passed to the handlers.
 type Shared = State<Arc<Dashboard>>;
@@ -74,7 +74,7 @@ async fn about_data(
     dashboard: Arc<Dashboard>,
     section: Section,
     title: &'static str,
-    content: impl FnOnce(&Data, &Dashboard) -> Markup + Send + 'static,
+    content: impl FnOnce(&Directory, &Dashboard) -> Markup + Send + 'static,
 ) -> Result<Html<String>, Response> {
     run_blocking(move || Ok(shown(section, title, &content(&*dashboard.store.read()?, &dashboard)))).await
 }
@@ -118,7 +118,7 @@ async fn scenario_page(State(dashboard): Shared, Path(name): Path<String>) -> Re
         return Err(missing("There is no scenario of this name."));
     };
     let title = scenario.name;
-    let content = move |data: &Data, _: &Dashboard| scenario::page(&scenario, data);
+    let content = move |data: &Directory, _: &Dashboard| scenario::page(&scenario, data);
     about_data(dashboard, Section::Scenarios, title, content).await
 }
 

@@ -11,11 +11,12 @@ use engine::campaigns::finding::Smaller;
 use engine::search::fuzzing::campaign::{Campaign, Share, Summary};
 use engine::search::targets::Target;
 use engine::stored::kmb::Kmb;
+use engine::stored::known::Known;
 use engine::systems::system_option;
 
 impl<'a> Results<'a> {
     /// The results of a campaign.
-    pub fn of_campaign(campaign: &'a Campaign, summary: &'a Summary) -> Results<'a> {
+    pub fn of_campaign(campaign: &'a Campaign, causes: &Known, summary: &'a Summary) -> Results<'a> {
         let part = |(target, share): (&Target, &Share)| part(campaign, summary, target, share);
         let parts: Vec<Part> = campaign.targets.iter().zip(&summary.shares).map(part).collect();
         let whole = if parts.iter().any(|part| part.ending == Ending::Failed) {
@@ -35,7 +36,7 @@ impl<'a> Results<'a> {
             interrupted: summary.interrupted,
             parts,
             own: Own::Fuzz { campaign, summary },
-            known: known::reports(&campaign.known, &summary.known(), Some(&campaign.output_directory)),
+            known: known::reports(causes, &summary.known(), Some(&campaign.output_directory)),
         }
     }
 }
@@ -52,8 +53,8 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
     let (mut findings, mut broken) = (Vec::new(), false);
     for finding in summary.findings.iter().filter(|finding| finding.target == target.name) {
         broken = true;
-        let replay = format::replay(&finding.file);
-        let _ = writeln!(why, "{}: {} in {}\n    {replay}", finding.rule.invariant, finding.words(), finding.scenario);
+        let (replay, words) = (format::replay(&finding.file), finding.rule.words(summary.step(&finding.file)));
+        let _ = writeln!(why, "{}: {} in {}\n    {replay}", finding.rule.invariant, words, finding.scenario);
         if let Some(smaller) = &finding.minimized {
             let replay = format::replay(&smaller.file);
             let (now, before) = (smaller.actions, smaller.actions_before);
@@ -64,7 +65,7 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
     for known in summary.again.iter().filter(|known| known.target == target.name) {
         broken = true;
         let replay = format::replay(&known.file);
-        let _ = writeln!(why, "{}, as found before\n    {replay}", known.cause());
+        let _ = writeln!(why, "{}, as found before\n    {replay}", summary.cause_again(known));
         findings.extend(Found::saved(&known.file, beside(&known.file).as_ref()));
     }
     let mut deaths = Vec::new();

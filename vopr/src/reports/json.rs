@@ -10,7 +10,7 @@ use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::rate;
-use engine::campaigns::causes;
+use engine::campaigns::finding::{Finding, WithStep};
 use engine::search::fuzzing::campaign::{Campaign, Summary};
 
 /// The document, as one line.
@@ -80,6 +80,7 @@ fn fuzz(campaign: &Campaign, summary: &Summary) -> Value {
             "saturated": share.saturated(), "ignored": share.ignored, "properties": share.properties, "corpus": share.corpus, "corpus_directory": campaign.corpus(target).to_string_lossy(),
         })
     });
+    let again = summary.again.iter().map(|finding| WithStep { finding, step: summary.step(&finding.file) });
     let names: Vec<_> = campaign.targets.iter().map(|target| target.name.as_str()).collect();
     json!({
         "version": terminal::JSON_VERSION, "command": "fuzz", "campaign": campaign.name, "target": names.join(","),
@@ -87,7 +88,12 @@ fn fuzz(campaign: &Campaign, summary: &Summary) -> Value {
         "seed": campaign.seed.to_string(), "runs": summary.runs(), "violated": summary.violated(),
         "seconds": summary.elapsed.as_secs_f64(), "runs_per_second": rate(summary.runs(), summary.elapsed),
         "states": summary.states(), "corpus": summary.corpus(), "corpus_directory": campaign.corpus.to_string_lossy(),
-        "interrupted": summary.interrupted, "findings": summary.findings, "groups": causes::groups(&summary.findings), "again": summary.again,
-        "duplicates": summary.duplicates, "deaths": summary.deaths,
+        "interrupted": summary.interrupted, "findings": with_steps(summary, &summary.findings), "groups": summary.groups(),
+        "again": again.collect::<Vec<_>>(),
+        "duplicates": with_steps(summary, &summary.duplicates), "deaths": summary.deaths,
     })
+}
+
+fn with_steps<'a>(summary: &'a Summary, findings: &'a [Finding]) -> Vec<WithStep<'a, Finding>> {
+    findings.iter().map(|finding| WithStep { finding, step: summary.step(&finding.file) }).collect()
 }

@@ -15,7 +15,7 @@ use engine::campaigns::finding::Smaller;
 use engine::cases::cause::Cause;
 use engine::cases::violation::Violation;
 use engine::search::fuzzing::campaign::{Campaign, Summary};
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::{Kmb, KmbFile};
 use engine::systems::SYSTEMS;
 
 /// The outcome of a part.
@@ -191,7 +191,7 @@ impl Found {
     /// no longer be read.
     pub fn saved(file: &Path, minimized: Option<&Smaller>) -> Option<Self> {
         let smallest = minimized.map_or(file, |smaller| &smaller.file);
-        let Kmb { case, expected, step, .. } = Kmb::read(smallest).ok()?;
+        let KmbFile { kmb: Kmb { case, expected, .. }, step, .. } = KmbFile::read(smallest).ok()?;
         let replay = format::replay(smallest);
         Some(Found {
             actions_before: minimized.map(|smaller| smaller.actions_before),

@@ -13,7 +13,9 @@ use engine::base::format;
 use engine::base::terminal::{BAD, DOUBTFUL, styled};
 use engine::campaigns::counts::{self, Counts};
 use engine::cases::fault_classes::FaultClass;
+use engine::process::subprocess::Limits;
 use engine::search::explore::Exploration;
+use engine::search::terms::Terms;
 use engine::systems::system_option;
 
 impl<'a> Results<'a> {
@@ -21,6 +23,7 @@ impl<'a> Results<'a> {
     /// reports than scenarios if the exploration was interrupted. `directory` is where runs were saved.
     pub fn of_run(
         exploration: &Exploration,
+        terms: &Terms,
         selection: &[Scenario],
         scenarios: &'a [ScenarioReport],
         interrupted: bool,
@@ -48,10 +51,10 @@ impl<'a> Results<'a> {
             parts: selection
                 .iter()
                 .zip(scenarios)
-                .map(|(scenario, report)| part(exploration, scenario, report))
+                .map(|(scenario, report)| part(exploration, terms.limits, scenario, report))
                 .collect(),
             own: Own::Run { iterations: exploration.iterations, verdict, scenarios },
-            known: known::reports(&exploration.known, &known, directory),
+            known: known::reports(&terms.known, &known, directory),
         }
     }
 }
@@ -72,7 +75,7 @@ fn whole(scenarios: &[ScenarioReport]) -> ScenarioVerdict {
     order.into_iter().find(any).or(vacuous).unwrap_or(ScenarioVerdict::NotRun)
 }
 
-fn part(exploration: &Exploration, scenario: &Scenario, report: &ScenarioReport) -> Part {
+fn part(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: &ScenarioReport) -> Part {
     let found = |failure: &FailureReport| {
         let saved = failure.file.as_ref().and_then(|file| Found::saved(file, failure.minimized.as_ref()));
         saved.or_else(|| {
@@ -81,15 +84,15 @@ fn part(exploration: &Exploration, scenario: &Scenario, report: &ScenarioReport)
                 &case,
                 failure.violation.clone(),
                 failure.step.clone(),
-                command(exploration, scenario, &failure.seed),
+                command(exploration, limits, scenario, &failure.seed),
             ))
         })
     };
     let findings: Vec<Found> = report.failures.iter().filter_map(found).collect();
-    let remarks = remarks(exploration, scenario, report);
+    let remarks = remarks(exploration, limits, scenario, report);
     let replay = |death: &DeathReport| match (&death.file, &death.seed) {
-        (Some(file), _) => Some(format::replay(file) + &exploration.limits.options()),
-        (None, Some(seed)) => Some(command(exploration, scenario, seed)),
+        (Some(file), _) => Some(format::replay(file) + &limits.options()),
+        (None, Some(seed)) => Some(command(exploration, limits, scenario, seed)),
         (None, None) => None,
     };
     Part {
@@ -117,19 +120,19 @@ fn part(exploration: &Exploration, scenario: &Scenario, report: &ScenarioReport)
 
 /// Says why a scenario is not applicable, how its process died, which runs are not deterministic, and why the runs prove
 /// nothing.
-fn remarks(exploration: &Exploration, scenario: &Scenario, report: &ScenarioReport) -> String {
+fn remarks(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: &ScenarioReport) -> String {
     let name = report.name;
     let mut text = report.reason.unwrap_or_default().to_string();
     if let Some(DeathReport { how, seed, file }) = &report.death {
         let _ = writeln!(text, "{name}: {} ({how})", styled(BAD, "the system, or vopr, died"));
         let _ = match (file, seed) {
-            (Some(file), _) => writeln!(text, "    {}{}", format::replay(file), exploration.limits.options()),
-            (None, Some(seed)) => writeln!(text, "    {}", command(exploration, scenario, seed)),
+            (Some(file), _) => writeln!(text, "    {}{}", format::replay(file), limits.options()),
+            (None, Some(seed)) => writeln!(text, "    {}", command(exploration, limits, scenario, seed)),
             (None, None) => writeln!(text, "    none of the runs that were under way died when it was repeated"),
         };
     }
     for seed in &report.unstable_seeds {
-        let line = format!("the same case gave two traces: {}", command(exploration, scenario, seed));
+        let line = format!("the same case gave two traces: {}", command(exploration, limits, scenario, seed));
         let _ = writeln!(text, "{name}: {line} --check-determinism");
     }
     if let Some(difference) = &report.first_difference {
@@ -158,7 +161,7 @@ fn remarks(exploration: &Exploration, scenario: &Scenario, report: &ScenarioRepo
         let _ = match &report.vacuous_run {
             Some(VacuousRun { file: Some(file), .. }) => writeln!(text, "    one of them: {}", format::replay(file)),
             Some(VacuousRun { seed, .. }) => {
-                writeln!(text, "    one of them: {} --save-failures", command(exploration, scenario, seed))
+                writeln!(text, "    one of them: {} --save-failures", command(exploration, limits, scenario, seed))
             }
             None => Ok(()),
         };
@@ -167,7 +170,7 @@ fn remarks(exploration: &Exploration, scenario: &Scenario, report: &ScenarioRepo
 }
 
 /// The command that repeats the run of this seed.
-fn command(exploration: &Exploration, scenario: &Scenario, seed: &str) -> String {
+fn command(exploration: &Exploration, limits: Limits, scenario: &Scenario, seed: &str) -> String {
     let (system, bugs) = (system_option(exploration.system.name), format::bug_options(&exploration.bugs));
     let which = match &scenario.file {
         Some(file) => format!("--scenario-file {}", format::path_argument(&file.path)),
@@ -178,6 +181,6 @@ fn command(exploration: &Exploration, scenario: &Scenario, seed: &str) -> String
         let names = classes.iter().filter_map(|class| Some(class.to_possible_value()?.get_name().to_string()));
         format!(" --faults {}", names.collect::<Vec<_>>().join(","))
     };
-    let (faults, limits) = (exploration.faults.as_ref().map_or(String::new(), classes), exploration.limits.options());
+    let (faults, limits) = (exploration.faults.as_ref().map_or(String::new(), classes), limits.options());
     format!("{} run {which} --seed {seed} --iterations 1{system}{bugs}{faults}{ignored}{limits}", format::program())
 }

@@ -17,7 +17,7 @@ use engine::search::fuzzing::Death;
 use engine::search::fuzzing::campaign::{Campaign, Known, Share, Summary};
 use engine::search::summary::Tally;
 use engine::search::targets::Target;
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::KmbFile;
 
 /// A result with four parts: failed with one finding, passed, skipped, died.
 fn results() -> Results<'static> {
@@ -96,7 +96,7 @@ fn a_scenario_passes_if_nearly_all_runs_show_what_it_is_for() {
 /// Other programs read these names, and some read them in this order.
 #[test]
 fn the_json_of_a_run_is_pinned() {
-    let violation = Kmb::read(&regression()).unwrap().expected.unwrap();
+    let violation = KmbFile::read(&regression()).unwrap().kmb.expected.unwrap();
     let (seed, digest) = ("7".to_string(), "00".to_string());
     let minimized = Some(Smaller { file: "b".into(), actions: 1, actions_before: 2 });
     let failure =
@@ -127,8 +127,6 @@ fn the_json_of_a_campaign_is_pinned() {
         name: "nightly".to_string(),
         system,
         bugs: Vec::new(),
-        known: engine::stored::known::Known::default(),
-        limits: engine::process::subprocess::Limits::OF_A_RUN,
         targets: vec![Target::find(system, "clock", None).unwrap()],
         scenario_file: None,
         time: None,
@@ -141,7 +139,7 @@ fn the_json_of_a_campaign_is_pinned() {
         seed: 7,
     };
     let rule = BrokenRule { invariant: "liveness".to_string(), rule: "not answered".to_string() };
-    let known = Known { target: "clock".to_string(), rule, step: None, file: "a".into() };
+    let known = Known { target: "clock".to_string(), rule, file: "a".into() };
     let death = Death {
         target: "clock".to_string(),
         status: "with signal 6".to_string(),
@@ -152,7 +150,7 @@ fn the_json_of_a_campaign_is_pinned() {
     };
     let summary =
         Summary { shares: vec![Share::default()], again: vec![known], deaths: vec![death], ..Summary::default() };
-    let results = Results::of_campaign(&campaign, &summary);
+    let results = Results::of_campaign(&campaign, &engine::stored::known::Known::default(), &summary);
     let text = json::text(&results).unwrap();
     assert_eq!(
         keys(&text),
@@ -182,7 +180,7 @@ fn sarif_has_a_rule_for_each_invariant_and_a_result_for_each_finding() {
     let index = result["ruleIndex"].as_u64().unwrap() as usize;
     assert_eq!(rules[index]["id"], result["ruleId"]);
     assert_eq!((&result["level"], &result["kind"]), (&"error".into(), &"fail".into()));
-    let id = Kmb::read(&regression()).unwrap().cause().unwrap().id();
+    let id = KmbFile::read(&regression()).unwrap().cause().unwrap().id();
     let location = &result["locations"][0]["physicalLocation"]["artifactLocation"]["uri"];
     assert!(
         location.as_str().is_some_and(|uri| uri.starts_with("file:///") && uri.ends_with(&format!("/causes/{id}.kmb")))

@@ -2,7 +2,7 @@
 
 use crate::tui::list::List;
 use engine::base::format;
-use engine::campaigns::data_dir::{Data, Failure};
+use engine::campaigns::data_dir::{Directory, Failure};
 
 /// A row of the list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,7 +33,7 @@ pub struct Failures {
 
 impl Failures {
     /// Updates the list after the data directory was read again. The selection stays on the same row.
-    pub fn refresh(&mut self, before: &Data, data: &Data) {
+    pub fn refresh(&mut self, before: &Directory, data: &Directory) {
         let chosen = self.rows.get(self.list.at).map(|row| name(row, before).to_string());
         self.rows.clear();
         for cause in data.causes() {
@@ -52,7 +52,7 @@ impl Failures {
     }
 
     /// The failure of the selected row; for a cause, its smallest failure.
-    pub fn failure<'a>(&self, data: &'a Data) -> Option<&'a Failure> {
+    pub fn failure<'a>(&self, data: &'a Directory) -> Option<&'a Failure> {
         match self.rows.get(self.list.at)? {
             Row::Cause { smallest, .. } => data.failures.get(*smallest),
             Row::Failure(number) => data.failures.get(*number),
@@ -61,7 +61,7 @@ impl Failures {
     }
 
     /// The file to step through: the smallest one, or the original. Or the reason why there is none.
-    pub fn file(&self, data: &Data, original: bool) -> Result<String, String> {
+    pub fn file(&self, data: &Directory, original: bool) -> Result<String, String> {
         if let Some(failure) = self.failure(data) {
             let file = if original { &failure.file } else { failure.smallest_file() };
             return Ok(file.to_string());
@@ -74,7 +74,7 @@ impl Failures {
 }
 
 /// The text that identifies a row.
-fn name<'a>(row: &'a Row, data: &'a Data) -> &'a str {
+fn name<'a>(row: &'a Row, data: &'a Directory) -> &'a str {
     match row {
         Row::Cause { text, .. } => text,
         Row::Failure(number) => data.failures.get(*number).map_or("", |failure| &failure.file),

@@ -5,13 +5,13 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::time::{Duration, Instant, SystemTime};
 
 use engine::campaigns::campaign_log;
-use engine::campaigns::data_dir::Data;
+use engine::campaigns::data_dir::Directory;
 
 /// The interval of the checks. It is longer if reading takes long.
 const EVERY: Duration = Duration::from_millis(500);
 
 /// The result of reading the directory.
-pub type Read = Result<Data, String>;
+pub type Read = Result<Directory, String>;
 
 /// Starts to watch a directory. Its content, or the reason why it cannot be read, is sent at once and after every
 /// change.
@@ -29,7 +29,7 @@ fn watch(directory: &Path, sender: &SyncSender<Read>) {
         let began = Instant::now();
         if before != Some(now) {
             // A missing directory is not an error: the first campaign creates it.
-            let read = if directory.exists() { Data::read(directory) } else { Ok(Data::default()) };
+            let read = if directory.exists() { Directory::read(directory) } else { Ok(Directory::default()) };
             if sender.send(read.map_err(|error| error.to_string())).is_err() {
                 return;
             }

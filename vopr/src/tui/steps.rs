@@ -12,13 +12,14 @@ use std::sync::mpsc::{Receiver, TryRecvError, channel};
 use serde::{Deserialize, Serialize};
 use sim::observers::cluster_view::{ClusterView, ReplicaView};
 use sim::protocol::reason::Status;
-use sim::{Observation, Outcome, Seen, Verdict, Who};
+use sim::{Observation, Seen, Verdict, Who};
 
 use engine::base::error::Error;
 use engine::base::format;
 use engine::base::run_time::RunTime;
+use engine::cases::cause::Stepped;
 use engine::process::subprocess::{self, Limits};
-use engine::stored::kmb::{Kmb, read_stored};
+use engine::stored::kmb::{KmbFile, read_stored};
 use engine::systems::Engine;
 
 /// The number of steps that are kept. Of a longer run, these are the last ones.
@@ -138,9 +139,9 @@ pub struct Recording {
 
 impl Recording {
     /// Runs a case and records it.
-    pub fn of(kmb: &Kmb) -> Result<Recording, Error> {
+    pub fn of(kmb: &KmbFile) -> Result<Recording, Error> {
         let mut engine = Engine::for_case(&kmb.case)?;
-        let outcome = engine.run(&kmb.case, true);
+        let outcome = engine.run_with_step(&kmb.case, true);
         let mut shadow = ClusterView::default();
         shadow.reset(&kmb.case.config, kmb.case.liars);
         let mut states = vec![State::default(); shadow.replicas.len()];
@@ -210,7 +211,7 @@ impl Recording {
     }
 }
 
-fn comparison(kmb: &Kmb, outcome: &Outcome) -> &'static str {
+fn comparison(kmb: &KmbFile, outcome: &Stepped) -> &'static str {
     match (&kmb.expected, &outcome.verdict) {
         (Some(_), _) if kmb.is_reproduced_by(outcome) => {
             if kmb.digest == Some(outcome.digest) {
@@ -368,7 +369,7 @@ mod tests {
     #[test]
     fn a_regression_is_recorded_with_its_violation_and_the_states_of_the_end() {
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../corpus/regressions/view-led-twice.kmb");
-        let kmb = Kmb::read(&file).unwrap();
+        let kmb = KmbFile::read(&file).unwrap();
         let recording = Recording::of(&kmb).unwrap();
         let bytes = serde_json::to_vec(&recording).unwrap();
         assert_eq!(serde_json::from_slice::<Recording>(&bytes).unwrap(), recording);

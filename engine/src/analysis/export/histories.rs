@@ -35,31 +35,73 @@ fn requests(recorded: &[Seen]) -> Vec<Asked> {
     requests
 }
 
-/// A Jepsen history in EDN, with one operation a line: transactions of one read or write of a register. Appends, reads of a
+/// The answered writes of each register in the order of their versions, as (version, value).
+type Versions = BTreeMap<u64, Vec<(u64, u64)>>;
+
+fn register(operation: &Operation, key: u16) -> u64 {
+    u64::from(operation.tenant) << 16 | u64::from(key)
+}
+
+fn versions(requests: &[Asked]) -> Versions {
+    let mut versions = Versions::new();
+    for Asked { operation, answered, .. } in requests {
+        if let (OperationKind::Put { key, value }, Some((_, answer))) = (operation.kind, answered) {
+            versions.entry(register(operation, key)).or_default().push((answer.version, value));
+        }
+    }
+    for writes in versions.values_mut() {
+        writes.sort_by_key(|(version, _)| *version);
+    }
+    versions
+}
+
+/// The steps of the transaction of a request, as it is invoked and as it completes.
+///
+/// Elle learns no order of writes from single reads and writes, and so accepts a stale read. It does know that `nil` comes before
+/// every value. So each write also sets a flag, a register with the number of the value. A request finds the flag of the write
+/// before it set, and a read finds that of the write after it still `nil`.
+fn transaction(Asked { operation, answered, .. }: &Asked, versions: &Versions) -> Option<[String; 2]> {
+    let (OperationKind::Put { key, .. } | OperationKind::Get { key }) = operation.kind else { return None };
+    let register = register(operation, key);
+    let writes = versions.get(&register).map_or(&[][..], Vec::as_slice);
+    let place = |value: u64| writes.iter().position(|(_, written)| *written == value);
+    let flag = |place: usize| writes.get(place).map(|(_, value)| *value);
+    let (mut reads, mut rest) = (Vec::new(), Vec::new());
+    if let OperationKind::Put { value, .. } = operation.kind {
+        reads.extend(place(value).and_then(|place| flag(place.checked_sub(1)?)).map(|before| (before, Some(1))));
+        rest.extend([format!("[:w {register} {value}]"), format!("[:w {value} 1]")]);
+    } else {
+        let found = answered.map(|(_, answer)| answer).filter(|answer| answer.version > 0);
+        reads.push((register, found.map(|answer| answer.value)));
+        if answered.is_some() {
+            // The value may be that of a write that was never answered.
+            let by_version = |answer: Answer| writes.partition_point(|(version, _)| *version <= answer.version);
+            let seen =
+                found.map_or(0, |answer| place(answer.value).map_or_else(|| by_version(answer), |place| place + 1));
+            reads.extend(seen.checked_sub(1).and_then(flag).map(|before| (before, Some(1))));
+            reads.extend(flag(seen).map(|after| (after, None)));
+        }
+    }
+    Some([false, true].map(|is_told| {
+        let read = |(register, value): &(u64, Option<u64>)| match value.filter(|_| is_told) {
+            Some(value) => format!("[:r {register} {value}]"),
+            None => format!("[:r {register} nil]"),
+        };
+        format!("[{}]", reads.iter().map(read).chain(rest.iter().cloned()).collect::<Vec<_>>().join(" "))
+    }))
+}
+
+/// A Jepsen history in EDN, with one operation a line: a [`transaction`] for each read or write of a register. Appends, reads of a
 /// stream and reads of the past are no operations on registers, and are left out. A process has one request at a time, and ends with
 /// one that was never answered, as Jepsen has it.
 pub(super) fn elle(recorded: &[Seen]) -> String {
     let requests = requests(recorded);
+    let versions = versions(&requests);
     // When the last request of each process was answered.
     let mut processes: Vec<(ClientId, Option<Time>)> = Vec::new();
     let mut lines = Vec::new();
-    for Asked { client, operation, at, answered } in &requests {
-        let register = |key: u16| u64::from(operation.tenant) << 16 | u64::from(key);
-        let (asked, told) = match operation.kind {
-            OperationKind::Put { key, value } => {
-                let write = format!("[[:w {} {value}]]", register(key));
-                (write.clone(), write)
-            }
-            OperationKind::Get { key } => {
-                let read = |value: &str| format!("[[:r {} {value}]]", register(key));
-                let value = answered.map(|(_, answer)| answer).filter(|answer| answer.version > 0);
-                (read("nil"), read(&value.map_or("nil".to_string(), |answer| answer.value.to_string())))
-            }
-            OperationKind::GetAsOf { .. }
-            | OperationKind::Append { .. }
-            | OperationKind::Read { .. }
-            | OperationKind::Own { .. } => continue,
-        };
+    for request @ Asked { client, at, answered, .. } in &requests {
+        let Some([asked, told]) = transaction(request, &versions) else { continue };
         let is_free = |(of, end): &(ClientId, Option<Time>)| of == client && end.is_some_and(|end| end <= *at);
         let process = processes.iter().position(is_free).unwrap_or(processes.len());
         processes.resize(processes.len().max(process + 1), (*client, None));

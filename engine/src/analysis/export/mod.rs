@@ -2,6 +2,8 @@
 
 mod histories;
 mod states;
+#[cfg(test)]
+mod tests;
 mod traces;
 
 use std::io::{self, Write};

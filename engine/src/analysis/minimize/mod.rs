@@ -20,6 +20,7 @@ use sim::{Case, Outcome, Step, Verdict};
 use crate::base::error::Error;
 use crate::base::{exit, text};
 use crate::campaigns::finding::Smaller;
+use crate::cases::cause::Stepped;
 use crate::cases::limits;
 use crate::process::subprocess::{self, Ending, Limits};
 use crate::stored::kmb::read_bounded;
@@ -100,7 +101,7 @@ struct Wanted {
 }
 
 impl Wanted {
-    fn of(outcome: &Outcome) -> Option<Self> {
+    fn of(outcome: &Stepped) -> Option<Self> {
         let Verdict::Violated(violation) = &outcome.verdict else { return None };
         Some(Wanted { invariant: violation.invariant, rule: violation.rule, step: outcome.step })
     }
@@ -123,7 +124,7 @@ impl Minimizer<'_> {
     /// If the case cannot be run.
     pub fn minimize(&mut self, case: &Case) -> Result<Option<Minimized>, Error> {
         let mut engine = Engine::for_case(case)?;
-        let Some(wanted) = Wanted::of(&engine.run(case, false)) else { return Ok(None) };
+        let Some(wanted) = Wanted::of(&engine.run_with_step(case, false)) else { return Ok(None) };
         let strategy = self.strategy;
         let mut shrink =
             Shrink::new(case.clone(), strategy, Work { minimizer: self, engine, wanted, runs: 1, events: 0 });
@@ -230,7 +231,7 @@ fn is_over(deadline: Option<Instant>, stop: &AtomicBool) -> bool {
 
 /// Whether a case breaks the wanted rule at the wanted step, and the number of events of its run.
 fn fails(engine: &mut Engine, case: &Case, wanted: Wanted) -> (bool, u64) {
-    let outcome = engine.run(case, false);
+    let outcome = engine.run_with_step(case, false);
     (Wanted::of(&outcome) == Some(wanted), outcome.events)
 }
 
@@ -242,7 +243,7 @@ mod tests {
 
     /// What a case breaks.
     fn broken(engine: &mut Engine, case: &Case) -> Option<Wanted> {
-        Wanted::of(&engine.run(case, false))
+        Wanted::of(&engine.run_with_step(case, false))
     }
 
     /// A case that breaks an invariant and has more actions than it needs.

@@ -22,6 +22,8 @@ pub mod svg;
 pub mod text;
 
 pub use model::Timeline;
+#[doc(hidden)]
+pub use row::milliseconds;
 
 #[cfg(test)]
 mod tests;

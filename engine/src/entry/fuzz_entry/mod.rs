@@ -14,18 +14,18 @@ use std::cell::{Cell, RefCell};
 use std::fmt::{self, Write};
 use std::path::{Path, PathBuf};
 
+use sim::Case;
 use sim::invariants::process::no_panic;
-use sim::{Case, Outcome};
 
 use crate::base::error::Error;
 use crate::base::{format, terminal};
-use crate::cases::cause::Cause;
+use crate::cases::cause::{Cause, Stepped};
 use crate::search::fuzzing::SAVED_OF_A_RULE;
 use crate::search::mutator::{MutateBytes, Mutator};
 use crate::search::targets::Target;
 use crate::search::{counters, formats};
 use crate::stored::description;
-use crate::stored::kmb::{Kmb, Origin, read_bounded};
+use crate::stored::kmb::{KmbFile, Origin, read_bounded};
 use crate::systems::{Engine, SystemEntry};
 use setup::Settings;
 pub use setup::Setup;
@@ -118,6 +118,9 @@ pub fn prepare(target: &str) -> Result<(), Error> {
 /// [Prepares](prepare) a target with what is compiled in. At an error, it prints that and ends the process.
 pub fn start(target: &str, setup: Setup) {
     SETUP.set(setup);
+    if let Some(note) = crate::base::platform::lacks_in_a_target(std::env::consts::OS) {
+        terminal::tell(&note);
+    }
     if let Err(error) = prepare(target) {
         terminal::tell_error(&error);
         std::process::exit(error.exit_code().into());
@@ -160,7 +163,7 @@ pub fn describe(target: &str, input: &[u8], to: &mut fmt::Formatter<'_>) -> fmt:
 /// # Errors
 /// If nobody has named the system, and a file in the data directory shows that the input was found on another one.
 pub fn replayed_on(system: &SystemEntry, input: &[u8], directory: &Path, is_named: bool) -> Result<String, Error> {
-    let is_of_input = |kmb: &Kmb| matches!(&kmb.origin, Origin::Fuzz { input: found, .. } if found == input);
+    let is_of_input = |kmb: &KmbFile| matches!(&kmb.origin, Origin::Fuzz { input: found, .. } if found == input);
     let other = saved(directory).find(|(_, kmb)| is_of_input(kmb) && kmb.case.system != system.name);
     let (name, version) = (system.name, system.version);
     let Some((file, kmb)) = other else {
@@ -175,10 +178,10 @@ pub fn replayed_on(system: &SystemEntry, input: &[u8], directory: &Path, is_name
 }
 
 /// The failure files of a directory that can be read.
-fn saved(directory: &Path) -> impl Iterator<Item = (PathBuf, Kmb)> {
+fn saved(directory: &Path) -> impl Iterator<Item = (PathBuf, KmbFile)> {
     let paths = directory.read_dir().into_iter().flatten().filter_map(|entry| Some(entry.ok()?.path()));
     let paths = paths.filter(|path| path.extension().is_some_and(|extension| extension == "kmb"));
-    paths.filter_map(|path| Kmb::read(&path).ok().map(|kmb| (path, kmb)))
+    paths.filter_map(|path| KmbFile::read(&path).ok().map(|kmb| (path, kmb)))
 }
 
 /// The lines by which tools tell two causes apart. They come last, since the last match of a parser counts.
@@ -221,14 +224,14 @@ impl Entry {
     }
 
     fn minimize(&mut self, input: Vec<u8>) {
-        let outcome = self.engine.run(&self.target.case(&self.settings.bugs, &input), false);
+        let outcome = self.engine.run_with_step(&self.target.case(&self.settings.bugs, &input), false);
         self.minimized = Some((input, Cause::of(&outcome)));
     }
 
     /// Returns whether the run ended at a cause that is no crash.
     fn run(&mut self, input: &[u8], publish: fn(&[u32])) -> bool {
         let case = self.target.case(&self.settings.bugs, input);
-        let outcome = self.engine.run(&case, false);
+        let outcome = self.engine.run_with_step(&case, false);
         publish(self.engine.reached());
         let Some(broken) = Cause::of(&outcome) else { return false };
         let is_another = self.minimized.as_ref().is_some_and(|(_, wanted)| wanted.as_ref() != Some(&broken));
@@ -239,13 +242,13 @@ impl Entry {
     }
 
     /// Saves a violation, unless it is saved already, and says how to replay it.
-    fn report(&self, input: &[u8], case: Case, outcome: &Outcome, broken: &Cause) -> String {
+    fn report(&self, input: &[u8], case: Case, outcome: &Stepped, broken: &Cause) -> String {
         let Settings { system, bugs, directory, .. } = &self.settings;
         let file = if let Some(file) = self.equivalent(&case, broken) {
             format!(", as in {}", format::path(&file))
         } else {
             let origin = Origin::Fuzz { target: self.target.name.clone(), input: input.to_vec() };
-            match Kmb::new(case, system.version, origin, Some(outcome)).write_new(directory) {
+            match KmbFile::new(case, system.version, origin, Some(outcome)).write_new(directory) {
                 Ok(file) => format!(": {}", format::path(&file)),
                 Err(error) => format!(": not saved: {error}"),
             }
@@ -267,7 +270,7 @@ impl Entry {
     /// The saved file of an equivalent violation, if there is one. As in `vopr fuzz`, a few files are saved for each
     /// cause, each of another scenario. AFL++ runs a crashing input many times, each time in another process.
     fn equivalent(&self, case: &Case, broken: &Cause) -> Option<PathBuf> {
-        let is_same = |kmb: &Kmb| {
+        let is_same = |kmb: &KmbFile| {
             (&kmb.case.system, &kmb.case.bugs) == (&case.system, &case.bugs)
                 && kmb.system_version == self.settings.system.version
                 && kmb.cause().as_ref() == Some(broken)

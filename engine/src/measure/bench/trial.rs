@@ -21,7 +21,7 @@ use crate::search::fuzzing::{Driver, Harness, Next};
 use crate::search::mutator::{Change, MutateBytes, Mutator};
 use crate::search::summary::Slots;
 use crate::search::targets::Target;
-use crate::stored::kmb::{Kmb, Origin};
+use crate::stored::kmb::{KmbFile, Origin};
 use crate::systems::{Engine, SystemEntry};
 
 /// An upper bound on the actions of a random input (exclusive). The fresh plans of the guided search have the same
@@ -179,10 +179,10 @@ impl Trial {
     fn needs_the_bug(&mut self, case: &Case, origin: Origin) -> std::io::Result<bool> {
         let (system, mut correct) = (self.engine.system(), case.clone());
         correct.bugs.retain(|bug| !self.bugs.contains(bug));
-        let outcome = Engine::new(system).run(&correct, false);
+        let outcome = Engine::new(system).run_with_step(&correct, false);
         let Verdict::Violated(violation) = &outcome.verdict else { return Ok(true) };
         if self.unplanted.insert((violation.invariant, violation.rule)) {
-            Kmb::new(correct, system.version, origin, Some(&outcome)).write_new(&self.failures)?;
+            KmbFile::new(correct, system.version, origin, Some(&outcome)).write_new(&self.failures)?;
         }
         Ok(false)
     }
@@ -264,14 +264,14 @@ mod tests {
         trial.caught_by = sim::invariants::NAMES.to_vec();
         // Another bug stands for a fault of the system itself.
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../corpus/needles/view-led-twice.kmb");
-        let faulty = Kmb::read(path.as_ref()).expect("a failure").case;
+        let faulty = KmbFile::read(path.as_ref()).expect("a failure").kmb.case;
         let case = Case { bugs: [options.bugs, faulty.bugs.clone()].concat(), ..faulty.clone() };
         for _ in 0..2 {
             let next = trial.run(&case, |target| Origin::Run { seed: 0, scenario: target.name.clone() });
             assert!(matches!(next, Next::Continue));
         }
         let files = failures.path().read_dir().expect("a folder").flatten();
-        let saved: Vec<_> = files.map(|file| Kmb::read(&file.path()).expect("a failure").case).collect();
+        let saved: Vec<_> = files.map(|file| KmbFile::read(&file.path()).expect("a failure").kmb.case).collect();
         assert_eq!(saved, [faulty]);
     }
 }

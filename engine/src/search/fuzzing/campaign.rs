@@ -3,7 +3,7 @@
 //! The log is in the output directory. A campaign that starts in the same directory continues the earlier ones: it
 //! reuses the corpora, and it does not save a finding again whose file still exists.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -14,18 +14,18 @@ use crate::base::files::prepare;
 use crate::base::terminal::{DOUBTFUL, styled, tell};
 use crate::base::text;
 use crate::campaigns::campaign_log::{self, Log, Progress, Record};
+use crate::campaigns::causes::{self, Group};
 use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::finding::Finding;
 use crate::campaigns::reached::States;
 use crate::cases::cause::Cause;
 use crate::cases::violation::BrokenRule;
-use crate::process::subprocess::Limits;
 use crate::search::fuzzing::last_input::Hashes;
 use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
 use crate::search::targets::Target;
+use crate::search::terms::Terms;
 use crate::stored::kmb::Kmb;
-use crate::stored::known;
 use crate::systems::SystemEntry;
 
 /// The parameters of a campaign.
@@ -36,10 +36,6 @@ pub struct Campaign {
     pub system: &'static SystemEntry,
     /// The planted bugs that are switched on.
     pub bugs: Vec<String>,
-    /// The causes at which a run ends without being a finding.
-    pub known: known::Known,
-    /// What a worker may take: the time for each run, the memory for all.
-    pub limits: Limits,
     /// The fuzz targets.
     pub targets: Vec<Target>,
     /// The scenario file from which the only target was read, if there is one.
@@ -91,6 +87,8 @@ pub struct Share {
     pub last_turn: (usize, Duration),
     /// A number that grows with each turn and records when the last turn of this target ended.
     pub(super) ended: usize,
+    /// The step of each finding that has one, by its file.
+    pub(super) steps: BTreeMap<PathBuf, String>,
 }
 
 /// The results of all targets.
@@ -123,19 +121,9 @@ pub struct Known {
     /// The broken rule.
     #[serde(flatten)]
     pub rule: BrokenRule,
-    /// The step that broke it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub step: Option<String>,
     /// The path of its file.
     #[serde(serialize_with = "text::lossy")]
     pub file: PathBuf,
-}
-
-impl Known {
-    /// Its cause.
-    pub fn cause(&self) -> Cause {
-        Cause::new(&self.rule.invariant, &self.rule.rule, self.step.clone())
-    }
 }
 
 impl Share {
@@ -146,6 +134,30 @@ impl Share {
 }
 
 impl Summary {
+    /// The step that broke the rule of the finding in this file.
+    pub fn step(&self, file: &Path) -> Option<&str> {
+        self.shares.iter().find_map(|share| share.steps.get(file)).map(String::as_str)
+    }
+
+    /// The cause of a finding.
+    pub fn cause(&self, finding: &Finding) -> Cause {
+        self.cause_in(&finding.file, &finding.rule)
+    }
+
+    /// The cause of a finding of an earlier campaign.
+    pub fn cause_again(&self, known: &Known) -> Cause {
+        self.cause_in(&known.file, &known.rule)
+    }
+
+    fn cause_in(&self, file: &Path, rule: &BrokenRule) -> Cause {
+        Cause::new(&rule.invariant, &rule.rule, self.step(file).map(str::to_string))
+    }
+
+    /// The findings by their causes.
+    pub fn groups(&self) -> Vec<Group> {
+        causes::groups_by(&self.findings, |finding| self.cause(finding))
+    }
+
     /// How many inputs were run.
     pub fn runs(&self) -> u64 {
         self.shares.iter().map(|share| share.runs).sum()
@@ -198,6 +210,7 @@ pub struct Running<'a> {
     pub seeds: Vec<SeedCorpus>,
     /// The results so far.
     pub summary: Summary,
+    pub(super) terms: &'a Terms,
     pub(super) log: Option<Log>,
     /// A folder for the files that the campaign shares with its workers.
     pub(super) scratch: TempDir,
@@ -235,7 +248,7 @@ impl Campaign {
             && kmb.system_version == self.system.version
             && kmb.case.bugs == self.bugs;
         let violation = kmb.expected.filter(|_| same)?;
-        Some(Known { target: String::new(), rule: violation.broken(), step: kmb.step, file })
+        Some(Known { target: String::new(), rule: violation.broken(), file })
     }
 }
 
@@ -243,8 +256,12 @@ impl Running<'_> {
     /// Writes a record to the log. The campaign continues without a log, because each finding is on the disk in its own
     /// file.
     pub fn note(&mut self, record: Record) {
+        self.write(|log| log.write(record));
+    }
+
+    pub(super) fn write(&mut self, write: impl FnOnce(&mut Log) -> std::io::Result<()>) {
         let Some(log) = &mut self.log else { return };
-        if let Err(error) = log.write(record) {
+        if let Err(error) = write(log) {
             let path = text::path(log.path());
             tell(&format!("{} no more is written to {path}: {error}", styled(DOUBTFUL, "warning:")));
             self.log = None;
@@ -259,7 +276,6 @@ impl Running<'_> {
             milliseconds: share.elapsed.as_millis() as u64,
             runs: share.runs,
             violated: share.violated,
-            known: share.known.values().sum(),
             reached: share.states.reached(),
             corpus: share.corpus,
             deaths: self.summary.deaths_of(&self.campaign.targets[index].name),
@@ -270,12 +286,13 @@ impl Running<'_> {
 
     /// Adds a finding. Returns false if it is a duplicate.
     pub fn found(&mut self, finding: Finding) -> bool {
-        let same: Vec<_> = self.summary.findings.iter().filter(|known| known.cause() == finding.cause()).collect();
+        let cause = self.summary.cause(&finding);
+        let same: Vec<_> = self.summary.findings.iter().filter(|known| self.summary.cause(known) == cause).collect();
         if same.len() >= SAVED_OF_A_RULE || same.iter().any(|known| known.scenario == finding.scenario) {
             self.summary.duplicates.push(finding);
             return false;
         }
-        self.note(Record::Found { target: finding.target.clone(), finding: finding.clone() });
+        self.write(|log| log.write_found(&finding, cause.step.as_deref()));
         self.summary.findings.push(finding);
         true
     }
@@ -318,4 +335,36 @@ fn is_pipe(_: &std::fs::Metadata) -> bool {
 /// The number of files in a corpus.
 pub fn files_in(corpus: &Path) -> usize {
     corpus.read_dir().map_or(0, Iterator::count)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_breaks_the_same_rule_at_the_same_step_is_one_finding() {
+        let mut summary = Summary { shares: vec![Share::default()], ..Summary::default() };
+        for (invariant, rule, step, shape) in [
+            ("liveness", "not normal", None, "Crash"),
+            ("liveness", "not answered", None, "Crash"),
+            ("liveness", "not answered", None, "Cut"),
+            ("durability", "lost", Some("a start"), "Crash"),
+            ("durability", "lost", Some("a timer while normal"), "Crash"),
+        ] {
+            let file = PathBuf::from(format!("{}.kmb", summary.findings.len()));
+            summary.shares[0].steps.extend(step.map(|step: &str| (file.clone(), step.to_string())));
+            summary.findings.push(Finding {
+                file,
+                name: String::new(),
+                target: String::new(),
+                scenario: String::new(),
+                rule: BrokenRule { invariant: invariant.to_string(), rule: rule.to_string() },
+                reproduced: true,
+                runs: 1,
+                minimized: None,
+                shape: Some(shape.to_string()),
+            });
+        }
+        assert_eq!(summary.groups(), [vec![0], vec![1, 2], vec![3], vec![4]]);
+    }
 }

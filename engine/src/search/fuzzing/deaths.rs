@@ -7,7 +7,7 @@ use crate::search::fuzzing::campaign::Running;
 use crate::search::fuzzing::last_input::{Left, hash};
 use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
 use crate::search::targets::Target;
-use crate::stored::kmb::{Kmb, Origin};
+use crate::stored::kmb::{KmbFile, Origin};
 
 impl Running<'_> {
     /// How many workers have died.
@@ -30,7 +30,7 @@ impl Running<'_> {
         }
         let directory = &self.campaign.output_directory;
         let file = kmb.as_ref().and_then(|kmb| kmb.write_new(directory).ok());
-        let stem = format!("died-{}", kmb.as_ref().map_or("early".to_string(), Kmb::name));
+        let stem = format!("died-{}", kmb.as_ref().map_or("early".to_string(), |kmb| kmb.name()));
         let input = input.and_then(|input| files::write_new(directory, &stem, "input", input).ok());
         let target = target.name.clone();
         self.note(Record::Died {
@@ -45,9 +45,9 @@ impl Running<'_> {
     }
 
     /// The failure file of the input at which a worker died. This does not run the case, because that would kill the parent.
-    fn rebuild(&self, target: &Target, input: &[u8]) -> Option<Kmb> {
+    fn rebuild(&self, target: &Target, input: &[u8]) -> Option<KmbFile> {
         let case = std::panic::catch_unwind(|| target.case(&self.campaign.bugs, input)).ok()?;
         let origin = Origin::Fuzz { target: target.name.clone(), input: input.to_vec() };
-        Some(Kmb::new(case, self.campaign.system.version, origin, None))
+        Some(KmbFile::new(case, self.campaign.system.version, origin, None))
     }
 }

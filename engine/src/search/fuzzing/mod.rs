@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::base::text;
 use crate::campaigns::counts::Counts;
 use crate::campaigns::finding::Finding;
-use crate::cases::cause::Cause;
+use crate::cases::violation::BrokenRule;
 use crate::search::mutator::MutateBytes;
 
 pub mod campaign;
@@ -71,20 +71,13 @@ pub enum Message {
         checks: Vec<u64>,
         /// How many runs since the last status saw each known violation that they ignore.
         ignored: Counts,
-        /// How many runs since the last status ended at each known cause.
-        known: Counts,
         /// How many runs reached each property of the system since the last status.
         properties: Counts,
     },
     /// A violation that is saved on the disk.
     Found(Finding),
     /// A cause that was found before. It is sent the first time that this worker finds it.
-    Again {
-        /// The cause.
-        cause: Cause,
-        /// The name of a file that still shows it.
-        name: PathBuf,
-    },
+    Again(BrokenRule),
     /// A violation that could not be saved.
     NotSaved {
         /// The error, in one line.
@@ -99,6 +92,25 @@ pub enum Message {
     },
     /// The worker is done. No message follows.
     Done,
+}
+
+/// A line from a worker to its parent: a message, and what it says about causes.
+#[derive(Serialize, Deserialize)]
+struct Said {
+    #[serde(flatten)]
+    message: Message,
+    /// With a status: how many runs since the last one ended at each known cause.
+    known: Counts,
+    /// With a finding, old or new: the step that broke its rule.
+    step: Option<String>,
+    /// With a finding that was made before: the name of a file that still shows it.
+    earlier: Option<PathBuf>,
+}
+
+impl From<Message> for Said {
+    fn from(message: Message) -> Self {
+        Said { message, known: Counts::new(), step: None, earlier: None }
+    }
 }
 
 /// The size of a header and 127 actions. Plans that find a violation have a handful of actions.

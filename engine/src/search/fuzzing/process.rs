@@ -11,14 +11,14 @@ use crate::base::error::Error;
 use crate::base::files::append_to;
 use crate::base::run_time::RunTime;
 use crate::process::subprocess::{Excess, Limits};
-use crate::search::fuzzing::Message;
+use crate::search::fuzzing::Said;
 use crate::search::fuzzing::last_input::Left;
 use crate::search::fuzzing::worker::STATUS_EVERY;
 
 /// An event from a worker.
 pub enum Event {
     /// The worker sent a message.
-    Said(Box<Message>),
+    Said(Box<Said>),
     /// The worker's output ended, so it has exited or is about to exit.
     Ended,
 }

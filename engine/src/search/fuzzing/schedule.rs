@@ -8,12 +8,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use crate::base::error::Error;
-use crate::base::files;
+use crate::base::{files, platform, terminal};
 use crate::campaigns::campaign_log::{Log, Record, Started};
 use crate::search::fuzzing::campaign::{Campaign, Running, Share, Summary};
 use crate::search::fuzzing::last_input::Hashes;
 use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::turn::Turn;
+use crate::search::terms::Terms;
 
 const OTHER: &str = "choose another with --output-dir";
 /// The minimum length of a turn, unless the total time is too short for one such turn per target.
@@ -27,7 +28,7 @@ const TURNS_EACH: u32 = 4;
 
 impl Campaign {
     /// Runs the campaign until its time is over, its inputs are used up, or `stop` is set.
-    pub fn run(&self, stop: &AtomicBool) -> Result<Summary, Error> {
+    pub fn run_under(&self, terms: &Terms, stop: &AtomicBool) -> Result<Summary, Error> {
         let directory = &self.output_directory;
         let temporary = std::env::temp_dir();
         files::clear_leftovers(&temporary);
@@ -44,6 +45,7 @@ impl Campaign {
             known: self.known(),
             seeds,
             summary: Summary::default(),
+            terms,
             log: Some(opened),
             scratch,
             shut_out: Hashes::new(),
@@ -58,6 +60,9 @@ impl Campaign {
             jobs: self.jobs,
             seed: self.seed.to_string(),
         }));
+        if let Some(note) = platform::lacks(std::env::consts::OS) {
+            terminal::tell(&note);
+        }
         let started = Instant::now();
         let result = running.take_turns(started, stop);
         running.summary.failed = running.summary.failed.take().or(result.err());

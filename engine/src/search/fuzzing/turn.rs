@@ -1,7 +1,7 @@
 //! One turn of a target in a campaign: starts the workers, adds up their results, and ends the turn.
 
 use std::ffi::{OsStr, OsString};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::time::{Duration, Instant};
@@ -10,13 +10,13 @@ use crate::base::error::Error;
 use crate::base::files::try_to_write;
 use crate::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, grouped, rate, styled};
 use crate::base::text;
-use crate::campaigns::campaign_log::Record;
 use crate::campaigns::counts;
 use crate::campaigns::finding::Finding;
+use crate::cases::cause::Cause;
 use crate::cases::violation::BrokenRule;
 use crate::search::fuzzing::campaign::{Campaign, Known, Running, files_in};
 use crate::search::fuzzing::process::{Event, PATIENCE, Process, Start};
-use crate::search::fuzzing::{Death, Message};
+use crate::search::fuzzing::{Death, Message, Said};
 use crate::search::targets::Target;
 
 /// The number of workers in a row that may die before they run an input.
@@ -136,7 +136,7 @@ impl Workers<'_, '_> {
         let _ = std::fs::write(&shut_out, self.running.shut_out.iter().flatten().copied().collect::<Vec<u8>>());
         // The user's file may change while the campaign runs, and it may be a pipe.
         let causes = scratch.join(format!("known-{number}"));
-        std::fs::write(&causes, serde_json::to_vec(&campaign.known).unwrap_or_default())
+        std::fs::write(&causes, serde_json::to_vec(&self.running.terms.known).unwrap_or_default())
             .map_err(|error| Error::io("write", &causes, &error, "make room for temporary files"))?;
         let mut arguments = vec![OsString::from(&self.target.name)];
         // A value that begins with `-` is not mistaken for another option.
@@ -178,7 +178,7 @@ impl Workers<'_, '_> {
             option("found", file.as_ref());
         }
         option("causes", causes.as_ref());
-        option("megabytes", campaign.limits.megabytes.to_string().as_ref());
+        option("megabytes", self.running.terms.limits.megabytes.to_string().as_ref());
         if campaign.jobs > 1 {
             arguments.push("--shared".into());
         }
@@ -201,7 +201,7 @@ impl Workers<'_, '_> {
                 }
             }
             for process in self.slots.iter_mut().filter_map(|worker| worker.process.as_mut()) {
-                process.enforce_limits(self.running.campaign.limits);
+                process.enforce_limits(self.running.terms.limits);
             }
             if stop.load(Ordering::Relaxed) && self.leaving.is_none() {
                 self.running.summary.interrupted = true;
@@ -226,10 +226,11 @@ impl Workers<'_, '_> {
         Ok(())
     }
 
-    fn handle_message(&mut self, number: usize, message: Message, progress: &Progress) {
+    fn handle_message(&mut self, number: usize, said: Said, progress: &Progress) {
+        let Said { message, known, step, earlier } = said;
         let worker = &mut self.slots[number];
         match message {
-            Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, known, properties } => {
+            Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties } => {
                 (worker.runs, worker.violated) = (runs, violated);
                 let share = &mut self.running.summary.shares[self.turn.index];
                 let before = share.states.count();
@@ -266,7 +267,8 @@ impl Workers<'_, '_> {
                 finding.file =
                     self.running.campaign.output_directory.join(finding.file.file_name().unwrap_or_default());
                 let wanted = self.running.campaign.stop_on.contains(&finding.rule.invariant);
-                let line = announcement(&finding);
+                let line = announcement(&finding, step.as_deref());
+                self.note_step(&finding.file, step);
                 if self.running.found(finding) {
                     progress.tell(&line);
                 }
@@ -276,20 +278,18 @@ impl Workers<'_, '_> {
                     progress.tell("the search goes on; --stop-on-first would end it here");
                 }
             }
-            Message::Again { cause, name } => {
+            Message::Again(rule) => {
+                let cause = Cause::new(&rule.invariant, &rule.rule, step);
                 let wanted = self.running.campaign.stop_on.contains(&cause.invariant);
-                let told = self.running.summary.again.iter().any(|known| known.cause() == cause);
-                let file = self.running.campaign.output_directory.join(name);
+                let told =
+                    self.running.summary.again.iter().any(|known| self.running.summary.cause_again(known) == cause);
+                let file = self.running.campaign.output_directory.join(earlier.unwrap_or_default());
                 // A finding of this campaign is not news.
                 if !told && self.running.known.iter().any(|known| known.file == file) {
                     progress.tell(&format!("{} {cause}: {}", styled(BAD, "again"), text::path(&file)));
+                    self.note_step(&file, cause.step);
                     let rule = BrokenRule { invariant: cause.invariant, rule: cause.rule };
-                    self.running.summary.again.push(Known {
-                        target: self.target.name.clone(),
-                        rule,
-                        step: cause.step,
-                        file,
-                    });
+                    self.running.summary.again.push(Known { target: self.target.name.clone(), rule, file });
                     if self.running.campaign.stop_on_first || wanted {
                         self.ask_to_leave();
                     }
@@ -374,7 +374,12 @@ impl Workers<'_, '_> {
     fn note(&mut self) {
         self.noted = Some(Instant::now());
         let progress = self.running.progress(self.turn.index);
-        self.running.note(Record::Progress(progress));
+        let known = self.running.summary.shares[self.turn.index].known.values().sum();
+        self.running.write(|log| log.write_progress(progress, known));
+    }
+
+    fn note_step(&mut self, file: &Path, step: Option<String>) {
+        self.running.summary.shares[self.turn.index].steps.extend(step.map(|step| (file.to_path_buf(), step)));
     }
 
     fn line(&self) -> String {
@@ -400,13 +405,13 @@ impl Workers<'_, '_> {
     }
 }
 
-fn announcement(finding: &Finding) -> String {
+fn announcement(finding: &Finding, step: Option<&str>) -> String {
     let again = if finding.reproduced { "" } else { " (NOT the same when run again)" };
     format!(
         "{} {}: {} in {}{again}: {}",
         styled(BAD, "found"),
         styled(BAD, &finding.rule.invariant),
-        finding.words(),
+        finding.rule.words(step),
         finding.scenario,
         text::replay(&finding.file)
     )

@@ -8,24 +8,24 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use sim::observers::coverage::{GOAL, Goal, MET, slot_of_waypoint};
-use sim::{Case, Outcome, Verdict};
+use sim::{Case, Verdict};
 
 use crate::base::error::Error;
 use crate::base::terminal;
 use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::finding::Finding;
 use crate::campaigns::reached::States;
-use crate::cases::cause::Cause;
+use crate::cases::cause::{Cause, Stepped};
 use crate::cases::violation::BrokenRule;
 use crate::process::subprocess;
 use crate::search::counters;
 use crate::search::fuzzing::campaign::files_in;
 use crate::search::fuzzing::last_input::{Hashes, LastInput, hash, read_hashes};
 use crate::search::fuzzing::opening;
-use crate::search::fuzzing::{Driver, Harness, INPUT_BYTES_MAX, Message, Next, SAVED_OF_A_RULE};
+use crate::search::fuzzing::{Driver, Harness, INPUT_BYTES_MAX, Message, Next, SAVED_OF_A_RULE, Said};
 use crate::search::mutator::{MutateBytes, Mutator};
 use crate::search::targets::Target;
-use crate::stored::kmb::{Kmb, Origin};
+use crate::stored::kmb::{KmbFile, Origin};
 use crate::stored::known::{Entry, Known};
 use crate::systems::{Engine, SystemEntry};
 
@@ -67,6 +67,13 @@ pub struct Options {
     pub milliseconds: Option<u64>,
     /// Whether other workers add to the corpus at the same time.
     pub shared: bool,
+    /// Rules whose violations are not saved, at whichever step.
+    pub known: Vec<BrokenRule>,
+}
+
+/// What a worker is told about failures.
+#[derive(Clone)]
+pub struct Judging {
     /// The files of earlier findings, whose causes are not saved again.
     pub found: Vec<PathBuf>,
     /// The causes at which a run ends without being a finding.
@@ -74,6 +81,10 @@ pub struct Options {
     /// The memory limit.
     pub megabytes: u64,
 }
+
+// Paths of earlier releases.
+#[doc(hidden)]
+pub use crate::released::run;
 
 struct Worker {
     engine: Engine,
@@ -100,6 +111,7 @@ struct Worker {
     goal_open: bool,
     /// The files of earlier findings.
     found: Vec<PathBuf>,
+    not_saved: Vec<BrokenRule>,
     /// The causes that this worker found, with their scenarios.
     seen: BTreeMap<Cause, Vec<String>>,
     known: Known,
@@ -109,7 +121,7 @@ struct Worker {
 }
 
 /// Runs a worker.
-pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
+pub fn work(options: &Options, judging: Judging, driver: Driver) -> Result<u8, Error> {
     // Many workers may die, and each would leave a large file.
     #[cfg(unix)]
     let _ = rustix::process::setrlimit(
@@ -152,13 +164,14 @@ pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
         ignored: options.ignored.iter().map(|entry| (entry.clone(), 0)).collect(),
         properties: counts::of_properties(system.properties()),
         goal_open: options.toward.is_some(),
-        found: options.found.clone(),
-        known: options.known.clone(),
+        found: judging.found,
+        not_saved: options.known.clone(),
+        known: judging.known,
         met: Counts::new(),
         seen: BTreeMap::new(),
         told: Instant::now(),
     };
-    let (arguments, harness) = (libfuzzer_arguments(options), Box::new(worker));
+    let (arguments, harness) = (libfuzzer_arguments(options, judging.megabytes), Box::new(worker));
     let code = match seeds {
         0 => opening::search(&arguments, driver, harness, options.seed, &options.corpus),
         _ => driver(&arguments, harness),
@@ -166,10 +179,10 @@ pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
     Ok(code as u8)
 }
 
-fn libfuzzer_arguments(options: &Options) -> Vec<OsString> {
+fn libfuzzer_arguments(options: &Options, megabytes: u64) -> Vec<OsString> {
     let mut flags = libfuzzer_flags(options.seed);
     // Of two flags, the later one counts.
-    flags.push(format!("-rss_limit_mb={}", options.megabytes.min(i32::MAX as u64)).into());
+    flags.push(format!("-rss_limit_mb={}", megabytes.min(i32::MAX as u64)).into());
     // The parent saves the inputs at which workers die, and libFuzzer's own file for them goes nowhere.
     flags.extend(["-exact_artifact_path=/dev/null".into(), format!("-reload={}", u8::from(options.shared)).into()]);
     // Absolute paths cannot be mistaken for one of libFuzzer's flags.
@@ -233,7 +246,7 @@ impl Harness for Worker {
         // libFuzzer runs an empty input before the corpus.
         self.last_input.begin(self.runs, self.violated, self.runs <= self.seeds + 1, input);
         let case = self.target.case(&self.bugs, input);
-        let outcome = self.engine.run(&case, false);
+        let outcome = self.engine.run_with_step(&case, false);
         counters::publish(self.engine.reached());
         let known = self.known.ends(&outcome).cloned();
         let saw = if self.known.is_met_by(&outcome) { Mutator::saw_known } else { Mutator::saw };
@@ -263,7 +276,7 @@ impl Harness for Worker {
         };
         if let Err(error) = saved {
             let directory = self.output_directory.display();
-            send(&Message::NotSaved { error: format!("cannot write to {directory}: {error}") });
+            send(Message::NotSaved { error: format!("cannot write to {directory}: {error}") });
             return Next::Leave(i32::from(crate::base::exit::IO));
         }
         let over = self.runs >= self.runs_max
@@ -277,10 +290,11 @@ impl Harness for Worker {
             let (ignored, properties) = (std::mem::take(&mut self.ignored), std::mem::take(&mut self.properties));
             let (runs, violated) = (self.runs, self.violated);
             let known = self.met.iter_mut().map(|(name, runs)| (name.clone(), std::mem::take(runs))).collect();
-            send(&Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, known, properties });
+            let status = Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties };
+            send(Said { known, ..status.into() });
         }
         if over {
-            send(&Message::Done);
+            send(Message::Done);
             return Next::Leave(0);
         }
         Next::Continue
@@ -288,20 +302,20 @@ impl Harness for Worker {
 }
 
 impl Worker {
-    fn kmb(&self, case: &Case, input: &[u8], outcome: &Outcome) -> Kmb {
+    fn kmb(&self, case: &Case, input: &[u8], outcome: &Stepped) -> KmbFile {
         let origin = Origin::Fuzz { target: self.target.name.clone(), input: input.to_vec() };
-        Kmb::new(case.clone(), self.engine.system().version, origin, Some(outcome))
+        KmbFile::new(case.clone(), self.engine.system().version, origin, Some(outcome))
     }
 
     /// Saves a run that meets the goal. If that fails, the search still goes on.
-    fn save_goal(&self, case: &Case, input: &[u8], outcome: &Outcome) {
+    fn save_goal(&self, case: &Case, input: &[u8], outcome: &Stepped) {
         if let Ok(file) = self.kmb(case, input, outcome).write_goal(&self.output_directory) {
-            send(&Message::Met { file: file.file_name().unwrap_or_default().into(), runs: self.runs });
+            send(Message::Met { file: file.file_name().unwrap_or_default().into(), runs: self.runs });
         }
     }
 
     /// Counts a run that ended at a known cause, and saves the first of each.
-    fn ended_at_known(&mut self, entry: &Entry, case: &Case, input: &[u8], outcome: &Outcome) -> std::io::Result<()> {
+    fn ended_at_known(&mut self, entry: &Entry, case: &Case, input: &[u8], outcome: &Stepped) -> std::io::Result<()> {
         let name = entry.to_string();
         if !self.met.contains_key(&name) {
             entry.save(&self.kmb(case, input, outcome), &self.output_directory)?;
@@ -311,38 +325,40 @@ impl Worker {
     }
 
     /// Counts a violation, and saves and reports it unless there are enough files of its cause.
-    fn judge(&mut self, case: &Case, input: &[u8], outcome: &Outcome) -> std::io::Result<()> {
+    fn judge(&mut self, case: &Case, input: &[u8], outcome: &Stepped) -> std::io::Result<()> {
         let (Verdict::Violated(violation), Some(broken)) = (&outcome.verdict, Cause::of(outcome)) else {
             return Ok(());
         };
         self.violated += 1;
-        if !self.seen.contains_key(&broken)
-            && let Some(name) = self.found_before(&broken, outcome)
-        {
-            self.seen.insert(broken.clone(), vec![String::new(); SAVED_OF_A_RULE]);
-            send(&Message::Again { cause: broken, name });
-            return Ok(());
+        let (rule, step) = (BrokenRule::from(violation), broken.step.clone());
+        if !self.seen.contains_key(&broken) {
+            let earlier = self.found_before(&broken, outcome);
+            if earlier.is_some() || self.not_saved.contains(&rule) {
+                self.seen.insert(broken, vec![String::new(); SAVED_OF_A_RULE]);
+                send(Said { step, earlier, ..Message::Again(rule).into() });
+                return Ok(());
+            }
         }
         let seen = self.seen.entry(broken).or_default();
         if seen.len() < SAVED_OF_A_RULE && !seen.contains(&case.scenario) {
             seen.push(case.scenario.clone());
-            send(&Message::Found(self.save(case, input, BrokenRule::from(violation), outcome)?));
+            send(Said { step, ..Message::Found(self.save(case, input, rule, outcome)?).into() });
         }
         Ok(())
     }
 
     /// The name of an earlier finding's file that shows this cause. It is replayed, since the system may have changed.
-    fn found_before(&self, cause: &Cause, outcome: &Outcome) -> Option<PathBuf> {
-        let shows = |kmb: Kmb| {
+    fn found_before(&self, cause: &Cause, outcome: &Stepped) -> Option<PathBuf> {
+        let shows = |kmb: KmbFile| {
             kmb.is_reproduced_by(outcome)
                 && Engine::for_case(&kmb.case)
-                    .is_ok_and(|mut engine| Cause::of(&engine.run(&kmb.case, false)).as_ref() == Some(cause))
+                    .is_ok_and(|mut engine| Cause::of(&engine.run_with_step(&kmb.case, false)).as_ref() == Some(cause))
         };
-        self.found.iter().find(|file| Kmb::read_stored(file).is_ok_and(shows))?.file_name().map(PathBuf::from)
+        self.found.iter().find(|file| KmbFile::read_stored(file).is_ok_and(shows))?.file_name().map(PathBuf::from)
     }
 
     /// Writes a violation to the disk before it tests whether the violation is reproducible.
-    fn save(&self, case: &Case, input: &[u8], rule: BrokenRule, outcome: &Outcome) -> std::io::Result<Finding> {
+    fn save(&self, case: &Case, input: &[u8], rule: BrokenRule, outcome: &Stepped) -> std::io::Result<Finding> {
         let (system, kmb) = (self.engine.system(), self.kmb(case, input, outcome));
         let file = kmb.write_new(&self.output_directory)?;
         // Uses a new engine, so that state which this engine keeps between runs has no effect.
@@ -353,7 +369,6 @@ impl Worker {
             target: self.target.name.clone(),
             scenario: case.scenario.clone(),
             rule,
-            step: kmb.step,
             reproduced: again.digest == outcome.digest && again.verdict == outcome.verdict,
             runs: self.runs,
             minimized: None,
@@ -363,8 +378,8 @@ impl Worker {
 }
 
 /// Sends a message to the parent. If the parent is gone, the end of the standard input tells the worker.
-fn send(message: &Message) {
-    if let Ok(mut line) = serde_json::to_string(message) {
+fn send(message: impl Into<Said>) {
+    if let Ok(mut line) = serde_json::to_string(&message.into()) {
         line.push('\n');
         let _ = terminal::write(line.as_bytes());
     }

@@ -489,7 +489,7 @@ fn any_seed(draw: &mut Draw) -> u32 {
 /// Changes one of the meaningful numbers of a record by a small step, after the scenario has replaced the action if
 /// necessary.
 fn tweak(scenario: &Scenario, action: &mut Action, draw: &mut Draw) {
-    let Some(what) = scenario.palette.allow(action, &scenario.config) else { return };
+    let Some(what) = scenario.allow(action) else { return };
     action.what = what;
     let record = codec::encode_action(action);
     // A change to an unused number has no effect, so another number is tried.

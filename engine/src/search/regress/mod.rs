@@ -14,7 +14,7 @@ use crate::base::error::Error;
 use crate::process::judge::{Ended, Judge, Judged};
 use crate::process::subprocess::Limits;
 use crate::search::targets::Target;
-use crate::stored::kmb::Kmb;
+use crate::stored::kmb::KmbFile;
 use crate::stored::known::Known;
 use crate::systems::SystemEntry;
 
@@ -75,7 +75,7 @@ pub struct Difference {
     /// How many of the compared cases flipped so.
     pub cases: usize,
     /// The minimized case, with its result in that build.
-    pub kmb: Kmb,
+    pub kmb: KmbFile,
     /// How often its plan fails under fresh seeds.
     pub rates: Rates,
 }

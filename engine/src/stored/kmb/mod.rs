@@ -7,13 +7,14 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::fs::File;
 use std::io::Read;
+use std::ops::{Deref, DerefMut};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 use sim::{Case, Outcome, Verdict};
 
 use crate::base::files;
-use crate::cases::cause::Cause;
+use crate::cases::cause::{Cause, Stepped};
 use crate::cases::limits;
 use crate::cases::revision::REVISION;
 use crate::cases::violation::Violation;
@@ -38,7 +39,7 @@ const CODEC: bincode::config::Configuration<
     bincode::config::Limit<FILE_BYTES_MAX>,
 > = bincode::config::standard().with_limit::<FILE_BYTES_MAX>();
 
-/// What a file holds.
+/// What a file of any version holds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Kmb {
     /// The version of vopr that wrote it.
@@ -53,12 +54,39 @@ pub struct Kmb {
     pub expected: Option<Violation>,
     /// The digest of the trace; `None` likewise.
     pub digest: Option<u64>,
-    /// The [step](Cause::step) that broke the invariant. The file has it among its notes.
-    #[serde(skip)]
+}
+
+/// All that a file holds: a [`Kmb`], and the notes that follow it from version 4 on. What writes a file, or asks for its cause,
+/// takes this.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct KmbFile {
+    /// The case, and what happened when it was run.
+    pub kmb: Kmb,
+    /// The [step](Cause::step) that broke the invariant.
     pub step: Option<String>,
-    /// The [revision](REVISION) of the simulator that ran it, likewise; earlier releases do not say.
-    #[serde(skip)]
+    /// The [revision](REVISION) of the simulator that ran it; earlier releases do not say.
     pub revision: Option<u32>,
+}
+
+impl Deref for KmbFile {
+    type Target = Kmb;
+
+    fn deref(&self) -> &Kmb {
+        &self.kmb
+    }
+}
+
+impl DerefMut for KmbFile {
+    fn deref_mut(&mut self) -> &mut Kmb {
+        &mut self.kmb
+    }
+}
+
+/// A file without notes.
+impl From<Kmb> for KmbFile {
+    fn from(kmb: Kmb) -> Self {
+        KmbFile { kmb, step: None, revision: None }
+    }
 }
 
 /// The end of a file of version 4: texts by name. A further name needs no new version.
@@ -170,9 +198,40 @@ impl Kmb {
             origin,
             expected: violation.map(Violation::from),
             digest: outcome.map(|outcome| outcome.digest),
-            step: outcome.and_then(|outcome| Cause::of(outcome)?.step),
-            revision: Some(REVISION),
         }
+    }
+
+    /// The case's name in every list: the first twelve digits of its BLAKE3.
+    pub fn name(&self) -> String {
+        blake3::Hash::from_bytes(case_hash(&self.case)).to_hex()[..12].to_string()
+    }
+
+    /// What the bytes of a file mean, without its notes.
+    pub fn decode(bytes: &[u8]) -> Result<Self, KmbError> {
+        KmbFile::decode(bytes).map(|file| file.kmb)
+    }
+
+    /// Reads a file that the user named, without its notes.
+    pub fn read(path: &Path) -> Result<Self, ReadError> {
+        KmbFile::read(path).map(|file| file.kmb)
+    }
+
+    /// Reads a file of a data directory, without its notes.
+    pub fn read_stored(path: &Path) -> Result<Self, ReadError> {
+        KmbFile::read_stored(path).map(|file| file.kmb)
+    }
+}
+
+impl KmbFile {
+    /// [`Kmb::new`], with the notes.
+    pub fn new(case: Case, system_version: &str, origin: Origin, outcome: Option<&Stepped>) -> Self {
+        let kmb = Kmb::new(case, system_version, origin, outcome.map(Deref::deref));
+        KmbFile::of_this_revision(kmb, outcome.and_then(|outcome| Cause::of(outcome)?.step))
+    }
+
+    /// The file of a case that this simulator ran.
+    pub fn of_this_revision(kmb: Kmb, step: Option<String>) -> Self {
+        KmbFile { kmb, step, revision: Some(REVISION) }
     }
 
     /// The cause of the violation that it expects.
@@ -181,20 +240,15 @@ impl Kmb {
     }
 
     /// Whether a run ended at the cause that the file expects. A file without a step fits any step.
-    pub fn is_reproduced_by(&self, outcome: &Outcome) -> bool {
+    pub fn is_reproduced_by(&self, outcome: &Stepped) -> bool {
         let (Some(expected), Verdict::Violated(violation)) = (&self.expected, &outcome.verdict) else { return false };
         expected.matches(violation) && (self.step.is_none() || self.step == outcome.step.map(|step| step.to_string()))
-    }
-
-    /// The case's name in every list: the first twelve digits of its BLAKE3.
-    pub fn name(&self) -> String {
-        blake3::Hash::from_bytes(case_hash(&self.case)).to_hex()[..12].to_string()
     }
 
     /// The bytes of the file.
     pub fn encode(&self) -> Result<Vec<u8>, KmbError> {
         let malformed = |error: bincode::error::EncodeError| KmbError::Malformed(error.to_string());
-        let mut body = bincode::serde::encode_to_vec(self, CODEC).map_err(malformed)?;
+        let mut body = bincode::serde::encode_to_vec(&self.kmb, CODEC).map_err(malformed)?;
         let notes = [(STEP, self.step.clone()), (REVISION_NOTE, self.revision.map(|number| number.to_string()))];
         let notes: Notes = notes.into_iter().filter_map(|(name, text)| Some((name.to_string(), text?))).collect();
         let mut version = VERSION_WITHOUT_IGNORED;
@@ -241,7 +295,7 @@ impl Kmb {
         if u32::from_le_bytes([header[14], header[15], header[16], header[17]]) != crc32fast::hash(body) {
             return Err(KmbError::Damaged);
         }
-        let (kmb, case) = Kmb::read_body(body, version)?;
+        let (kmb, case) = KmbFile::read_body(body, version)?;
         kmb.check()?;
         if case.is_none_or(|case| header[18..] != *case.as_bytes()) {
             return Err(KmbError::WrongCase);
@@ -250,11 +304,12 @@ impl Kmb {
     }
 
     /// Reads a body. From version 3 on, the violations that the run ignores follow; from version 4 on, the notes. Also returns
-    /// the hash of the case as it stands there ([`Kmb::case_bytes`]).
+    /// the hash of the case as it stands there ([`KmbFile::case_bytes`]).
     fn read_body(body: &[u8], version: u16) -> Result<(Self, Option<blake3::Hash>), KmbError> {
         let malformed =
             |error: bincode::error::DecodeError| KmbError::Malformed(error.to_string().escape_debug().to_string());
-        let (mut kmb, length): (Kmb, usize) = bincode::serde::decode_from_slice(body, CODEC).map_err(malformed)?;
+        let (kmb, length): (Kmb, usize) = bincode::serde::decode_from_slice(body, CODEC).map_err(malformed)?;
+        let mut kmb = KmbFile::from(kmb);
         let (body, mut rest) = body.split_at(length);
         let mut hasher = blake3::Hasher::new();
         let case = kmb.case_bytes(body).map(|case| hasher.update(case)).is_some();
@@ -281,13 +336,13 @@ impl Kmb {
     /// The case as it stands in the body that this was read from: an older file names fewer settings than would be written
     /// now, and its hash is over what it has. `None` if the rest does not stand there as it would be written.
     fn case_bytes<'a>(&self, body: &'a [u8]) -> Option<&'a [u8]> {
-        let Kmb { vopr_version, system_version, case: _, origin, expected, digest, step: _, revision: _ } = self;
+        let Kmb { vopr_version, system_version, case: _, origin, expected, digest } = &self.kmb;
         let before = bincode::serde::encode_to_vec((vopr_version, system_version), CODEC).ok()?;
         let after = bincode::serde::encode_to_vec((origin, expected, digest), CODEC).ok()?;
         body.strip_prefix(before.as_slice())?.strip_suffix(after.as_slice())
     }
 
-    /// Whether [`Kmb::decode`] would accept the file.
+    /// Whether [`KmbFile::decode`] would accept the file.
     pub fn is_readable(&self) -> bool {
         self.check().is_ok()
     }
@@ -318,12 +373,12 @@ impl Kmb {
 
     /// Reads a file that the user named.
     pub fn read(path: &Path) -> Result<Self, ReadError> {
-        Kmb::decode(&read_bounded(path).map_err(ReadError::Io)?).map_err(ReadError::Content)
+        KmbFile::decode(&read_bounded(path).map_err(ReadError::Io)?).map_err(ReadError::Content)
     }
 
     /// Reads a file of a data directory.
     pub fn read_stored(path: &Path) -> Result<Self, ReadError> {
-        Kmb::decode(&read_stored(path).map_err(ReadError::Io)?).map_err(ReadError::Content)
+        KmbFile::decode(&read_stored(path).map_err(ReadError::Io)?).map_err(ReadError::Content)
     }
 
     /// Writes a new file `failure-YYYYMMDD-HHMMSS.kmb` (UTC) into `directory`, which is created if it is missing; never

@@ -5,7 +5,7 @@ use sim::{Action, ActionKind, Config, Mark, ReplicaId, ReplicaSet, Target, When}
 
 use super::*;
 
-fn sample() -> Kmb {
+fn sample() -> KmbFile {
     let case = Case {
         system: "vsr".into(),
         scenario: "baseline".into(),
@@ -23,9 +23,7 @@ fn sample() -> Kmb {
         marks: vec![Mark::Committed(5)],
         ignored: Vec::new(),
     };
-    Kmb {
-        step: None,
-        revision: None,
+    let kmb = Kmb {
         vopr_version: "0.1.0".into(),
         system_version: "0.1.0".into(),
         case,
@@ -40,7 +38,8 @@ fn sample() -> Kmb {
             seen: "entry b".into(),
         }),
         digest: Some(42),
-    }
+    };
+    kmb.into()
 }
 
 /// The bytes of a file with this body, its checksum right.
@@ -57,9 +56,14 @@ fn with_body(body: &[u8], hash: [u8; 32]) -> Vec<u8> {
 #[test]
 fn what_is_written_comes_back() {
     let kmb = sample();
-    assert_eq!(Kmb::decode(&kmb.encode().unwrap()), Ok(kmb.clone()));
-    let bare = Kmb { expected: None, digest: None, origin: Origin::Run { seed: 1, scenario: "x".into() }, ..kmb };
-    assert_eq!(Kmb::decode(&bare.encode().unwrap()), Ok(bare));
+    assert_eq!(KmbFile::decode(&kmb.encode().unwrap()), Ok(kmb.clone()));
+    let bare = KmbFile::from(Kmb {
+        expected: None,
+        digest: None,
+        origin: Origin::Run { seed: 1, scenario: "x".into() },
+        ..kmb.kmb
+    });
+    assert_eq!(KmbFile::decode(&bare.encode().unwrap()), Ok(bare));
 }
 
 /// A failure of any scenario can be replayed.
@@ -68,8 +72,8 @@ fn the_cases_of_every_scenario_can_be_kept() {
     for kind in scenarios::ScenarioType::ALL {
         for seed in 0..20 {
             let case = kind.create_scenario().random_case("vsr", &[], seed);
-            let kmb = Kmb::new(case, "0.1.0", Origin::Run { seed, scenario: kind.name().into() }, None);
-            let decoded = Kmb::decode(&kmb.encode().unwrap());
+            let kmb = KmbFile::new(case, "0.1.0", Origin::Run { seed, scenario: kind.name().into() }, None);
+            let decoded = KmbFile::decode(&kmb.encode().unwrap());
             assert_eq!(decoded, Ok(kmb), "{} {seed}", kind.name());
         }
     }
@@ -80,14 +84,14 @@ fn a_step_makes_a_file_of_version_4_with_the_same_name() {
     for ignored in [Vec::new(), vec!["liveness".to_string()]] {
         let mut without = sample();
         without.case.ignored = ignored;
-        let with = Kmb { step: Some("a start".to_string()), revision: Some(7), ..without.clone() };
+        let with = KmbFile { step: Some("a start".to_string()), revision: Some(7), ..without.clone() };
         let bytes = with.encode().unwrap();
         assert_eq!((bytes[8], with.name()), (4, without.name()));
         assert!(without.encode().unwrap()[8] < 4);
-        assert_eq!(Kmb::decode(&bytes), Ok(with));
+        assert_eq!(KmbFile::decode(&bytes), Ok(with));
     }
-    let hostile = Kmb { step: Some("\u{1b}[2J".to_string()), ..sample() };
-    assert!(matches!(Kmb::decode(&hostile.encode().unwrap()), Err(KmbError::OutOfBounds(_))));
+    let hostile = KmbFile { step: Some("\u{1b}[2J".to_string()), ..sample() };
+    assert!(matches!(KmbFile::decode(&hostile.encode().unwrap()), Err(KmbError::OutOfBounds(_))));
 }
 
 #[test]
@@ -99,7 +103,7 @@ fn the_page_has_the_version_of_the_format() {
 #[test]
 fn the_name_depends_on_the_case_alone() {
     let kmb = sample();
-    let same = Kmb { digest: Some(43), ..kmb.clone() };
+    let same = Kmb { digest: Some(43), ..kmb.kmb.clone() };
     assert_eq!(kmb.name(), same.name());
     assert_eq!(kmb.name().len(), 12);
     let mut other = kmb.clone();
@@ -114,12 +118,12 @@ fn every_flipped_bit_is_noticed() {
         for bit in 0..8 {
             let mut damaged = bytes.clone();
             damaged[index] ^= 1 << bit;
-            let error = Kmb::decode(&damaged).expect_err("a flipped bit");
+            let error = KmbFile::decode(&damaged).expect_err("a flipped bit");
             assert!(!error.to_string().contains('\n'), "one line: {error}");
         }
         let mut damaged = bytes.clone();
         damaged[index] = !damaged[index];
-        assert!(Kmb::decode(&damaged).is_err(), "byte {index} inverted");
+        assert!(KmbFile::decode(&damaged).is_err(), "byte {index} inverted");
     }
 }
 
@@ -127,10 +131,10 @@ fn every_flipped_bit_is_noticed() {
 fn every_prefix_is_refused() {
     let bytes = sample().encode().unwrap();
     for length in 0..bytes.len() {
-        assert!(Kmb::decode(&bytes[..length]).is_err(), "the first {length} bytes");
+        assert!(KmbFile::decode(&bytes[..length]).is_err(), "the first {length} bytes");
     }
-    assert_eq!(Kmb::decode(&bytes[..20]), Err(KmbError::TooShort(20)));
-    assert_eq!(Kmb::decode(b""), Err(KmbError::NotAKmb));
+    assert_eq!(KmbFile::decode(&bytes[..20]), Err(KmbError::TooShort(20)));
+    assert_eq!(KmbFile::decode(b""), Err(KmbError::NotAKmb));
 }
 
 #[test]
@@ -143,9 +147,9 @@ fn a_body_with_a_right_checksum_and_any_wrong_byte_never_panics() {
             let mut changed = body.to_vec();
             changed[index] = value;
             // Some changes are to fields outside the case: those cannot be told from a file that vopr wrote.
-            let _ = Kmb::decode(&with_body(&changed, hash));
+            let _ = KmbFile::decode(&with_body(&changed, hash));
         }
-        assert!(Kmb::decode(&with_body(&body[..index], hash)).is_err(), "the first {index} bytes of the body");
+        assert!(KmbFile::decode(&with_body(&body[..index], hash)).is_err(), "the first {index} bytes of the body");
     }
 }
 
@@ -154,7 +158,7 @@ fn lengths_that_lie_are_refused_without_allocating_them() {
     for lie in [u64::MAX, u64::from(u32::MAX), 1 << 40, 1 << 20] {
         let mut body = vec![253];
         body.extend(lie.to_le_bytes());
-        assert!(matches!(Kmb::decode(&with_body(&body, [0; 32])), Err(KmbError::Malformed(_))));
+        assert!(matches!(KmbFile::decode(&with_body(&body, [0; 32])), Err(KmbError::Malformed(_))));
     }
 }
 
@@ -162,25 +166,25 @@ fn lengths_that_lie_are_refused_without_allocating_them() {
 fn each_way_to_be_wrong_has_its_own_error() {
     let kmb = sample();
     let bytes = kmb.encode().unwrap();
-    assert_eq!(Kmb::decode(&vec![0; FILE_BYTES_MAX + 1]), Err(KmbError::TooLarge));
-    assert_eq!(Kmb::decode(b"hello, world"), Err(KmbError::NotAKmb));
+    assert_eq!(KmbFile::decode(&vec![0; FILE_BYTES_MAX + 1]), Err(KmbError::TooLarge));
+    assert_eq!(KmbFile::decode(b"hello, world"), Err(KmbError::NotAKmb));
     let mut newer = bytes.clone();
     newer[8] = FORMAT_VERSION as u8 + 1;
-    assert_eq!(Kmb::decode(&newer), Err(KmbError::Version(FORMAT_VERSION + 1)));
+    assert_eq!(KmbFile::decode(&newer), Err(KmbError::Version(FORMAT_VERSION + 1)));
     assert!(KmbError::Version(FORMAT_VERSION + 1).to_string().contains("use a newer one"));
     let mut older = bytes.clone();
     older[8] -= 1;
-    assert_eq!(Kmb::decode(&older), Err(KmbError::Version(1)));
+    assert_eq!(KmbFile::decode(&older), Err(KmbError::Version(1)));
     let message = KmbError::Version(1).to_string();
     assert!(message.contains("older") && !message.contains("use a newer one"), "{message}");
     let mut longer = bytes.clone();
     longer.push(0);
-    assert!(matches!(Kmb::decode(&longer), Err(KmbError::Length { .. })));
+    assert!(matches!(KmbFile::decode(&longer), Err(KmbError::Length { .. })));
     let mut body = bytes[HEADER_BYTES..].to_vec();
     body.extend([0, 0]);
-    assert_eq!(Kmb::decode(&with_body(&body, case_hash(&kmb.case))), Err(KmbError::TrailingBytes(2)));
-    assert_eq!(Kmb::decode(&with_body(&bytes[HEADER_BYTES..], [7; 32])), Err(KmbError::WrongCase));
-    assert!(matches!(Kmb::decode(&with_body(&[0xFF; 10], [7; 32])), Err(KmbError::Malformed(_))));
+    assert_eq!(KmbFile::decode(&with_body(&body, case_hash(&kmb.case))), Err(KmbError::TrailingBytes(2)));
+    assert_eq!(KmbFile::decode(&with_body(&bytes[HEADER_BYTES..], [7; 32])), Err(KmbError::WrongCase));
+    assert!(matches!(KmbFile::decode(&with_body(&[0xFF; 10], [7; 32])), Err(KmbError::Malformed(_))));
 }
 
 /// A file as an older vopr wrote it, before the last setting existed; and one of a newer vopr, with a setting that is not known.
@@ -202,7 +206,7 @@ fn a_file_outlives_new_settings_but_not_unknown_ones() {
     let pairs: Vec<(&str, u64)> = settings.iter().map(|setting| (setting.name, setting.value)).collect();
     let bytes = bincode::serde::encode_to_vec(pairs, CODEC).unwrap();
     let (config, _): (sim::Config, usize) = bincode::serde::decode_from_slice(&bytes, CODEC).unwrap();
-    assert_eq!(config, sim::Config { heal_max: sim::Config::default().heal_max, ..kmb.case.config });
+    assert_eq!(config, sim::Config { heal_max: sim::Config::default().heal_max, ..kmb.kmb.case.config });
 }
 
 /// The hash in the header is over the case as the file has it, with fewer settings than there are now.
@@ -221,17 +225,17 @@ fn the_name_of_an_older_file_is_that_of_what_stands_in_it() {
     };
     let case = replaced(&bincode::serde::encode_to_vec(&kmb.case, CODEC).unwrap());
     let older = with_body(&replaced(&body), *blake3::hash(&case).as_bytes());
-    assert_eq!(Kmb::decode(&older).unwrap(), kmb);
+    assert_eq!(KmbFile::decode(&older).unwrap(), kmb);
 }
 
 #[test]
 fn a_setting_that_was_added_later_is_written_only_if_it_is_used() {
     let mut kmb = sample();
-    let has_it = |kmb: &Kmb| kmb.encode().unwrap().windows(14).any(|part| part == b"disk.bandwidth");
+    let has_it = |kmb: &KmbFile| kmb.encode().unwrap().windows(14).any(|part| part == b"disk.bandwidth");
     assert!(!has_it(&kmb), "the case keeps its bytes, and so its name");
     kmb.case.config.disk.bandwidth = 1 << 20;
     assert!(has_it(&kmb));
-    assert_eq!(Kmb::decode(&kmb.encode().unwrap()).unwrap(), kmb);
+    assert_eq!(KmbFile::decode(&kmb.encode().unwrap()).unwrap(), kmb);
 }
 
 /// A run that ignores a violation is another one, and is stored as such. All others keep their bytes.
@@ -242,22 +246,22 @@ fn what_a_run_ignores_is_stored_with_it() {
     kmb.case.ignored = vec!["liveness".into(), "durability: lost".into()];
     let bytes = kmb.encode().unwrap();
     assert_eq!((bytes[8], plain.encode().unwrap()[8]), (3, 2));
-    assert_eq!(Kmb::decode(&bytes), Ok(kmb.clone()));
+    assert_eq!(KmbFile::decode(&bytes), Ok(kmb.clone()));
     assert_ne!(kmb.name(), plain.name());
     for index in 0..bytes.len() {
-        assert!(Kmb::decode(&bytes[..index]).is_err(), "the first {index} bytes");
+        assert!(KmbFile::decode(&bytes[..index]).is_err(), "the first {index} bytes");
         let mut damaged = bytes.clone();
         damaged[index] ^= 1;
-        assert!(Kmb::decode(&damaged).is_err(), "byte {index}");
+        assert!(KmbFile::decode(&damaged).is_err(), "byte {index}");
     }
 }
 
 #[test]
 fn a_case_that_cannot_be_run_is_refused() {
-    let refused = |change: fn(&mut Kmb)| {
+    let refused = |change: fn(&mut KmbFile)| {
         let mut kmb = sample();
         change(&mut kmb);
-        let error = Kmb::decode(&kmb.encode().unwrap());
+        let error = KmbFile::decode(&kmb.encode().unwrap());
         assert!(matches!(error, Err(KmbError::OutOfBounds(_))), "{error:?}");
     };
     refused(|kmb| kmb.case.config.cluster.replicas = 200);
@@ -282,7 +286,7 @@ fn files_are_written_whole_and_never_over_each_other() {
     let second = kmb.write_new(&below).unwrap();
     assert_ne!(first, second);
     for path in [first, second] {
-        assert_eq!(Kmb::read(&path).unwrap(), kmb);
+        assert_eq!(KmbFile::read(&path).unwrap(), kmb);
         let name = path.file_name().unwrap().to_str().unwrap();
         assert!(name.starts_with("failure-2"), "{name}");
         assert_eq!(path.extension(), Some("kmb".as_ref()));
@@ -292,9 +296,9 @@ fn files_are_written_whole_and_never_over_each_other() {
 #[test]
 fn an_endless_file_is_read_no_further_than_the_limit() {
     if cfg!(target_os = "linux") {
-        assert!(matches!(Kmb::read(Path::new("/dev/zero")), Err(ReadError::Content(KmbError::TooLarge))));
+        assert!(matches!(KmbFile::read(Path::new("/dev/zero")), Err(ReadError::Content(KmbError::TooLarge))));
     }
-    let missing = Kmb::read(Path::new("/nowhere/at/all.kmb"));
+    let missing = KmbFile::read(Path::new("/nowhere/at/all.kmb"));
     assert!(matches!(missing, Err(ReadError::Io(_))));
 }
 
@@ -310,10 +314,10 @@ fn shipped_files_are_written_as_they_were_read() {
                 folders.push(path);
             } else if path.extension().is_some_and(|extension| extension == "kmb") {
                 let bytes = std::fs::read(&path).unwrap();
-                let kmb = Kmb::decode(&bytes).unwrap();
+                let kmb = KmbFile::decode(&bytes).unwrap();
                 // What later versions have added comes last, if there is any.
                 let written = kmb.encode().unwrap();
-                let added = &written[HEADER_BYTES + bincode::serde::encode_to_vec(&kmb, CODEC).unwrap().len()..];
+                let added = &written[HEADER_BYTES + bincode::serde::encode_to_vec(&kmb.kmb, CODEC).unwrap().len()..];
                 let body = bytes[HEADER_BYTES..].strip_suffix(added).unwrap();
                 let written = written.strip_suffix(added).unwrap();
                 // An older file has fewer settings in its case, and the rest as it would be written now.

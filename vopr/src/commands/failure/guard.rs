@@ -8,7 +8,7 @@ use engine::base::error::Error;
 use engine::base::terminal::tell_error;
 use engine::base::{exit, format, terminal};
 use engine::process::subprocess::{self, Ending, Excess, Limits};
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::KmbFile;
 use engine::systems::Engine;
 
 use crate::arguments::limits::LimitArguments;
@@ -20,7 +20,7 @@ pub(crate) fn run(
     common: &Common,
     limits: &LimitArguments,
     file: &Path,
-    command: impl FnOnce(&Kmb) -> Result<u8, Error>,
+    command: impl FnOnce(&KmbFile) -> Result<u8, Error>,
 ) -> Result<u8, Error> {
     run_if(common, limits, file, |_| true, command)
 }
@@ -30,8 +30,8 @@ pub(crate) fn run_if(
     common: &Common,
     limits: &LimitArguments,
     file: &Path,
-    runs: impl FnOnce(&Kmb) -> bool,
-    command: impl FnOnce(&Kmb) -> Result<u8, Error>,
+    runs: impl FnOnce(&KmbFile) -> bool,
+    command: impl FnOnce(&KmbFile) -> Result<u8, Error>,
 ) -> Result<u8, Error> {
     if common.here.is_some() {
         let kmb = handed_over()?;
@@ -52,7 +52,7 @@ pub(crate) fn run_many(
     limits: &LimitArguments,
     file: &Path,
     jobs: usize,
-    command: impl FnOnce(&Kmb, &AtomicBool) -> Result<u8, Error>,
+    command: impl FnOnce(&KmbFile, &AtomicBool) -> Result<u8, Error>,
 ) -> Result<u8, Error> {
     let stop = stop_at_interrupt()?;
     if common.here.is_some() {
@@ -73,7 +73,7 @@ pub(crate) fn run_many(
 }
 
 /// Runs this very command line in another process.
-pub(crate) fn start(kmb: &Kmb, record: Option<&Path>, limits: Limits, stop: &AtomicBool) -> Result<Ending, Error> {
+pub(crate) fn start(kmb: &KmbFile, record: Option<&Path>, limits: Limits, stop: &AtomicBool) -> Result<Ending, Error> {
     let cannot = |error: std::io::Error| Error::Io(format!("cannot start a process: {error}; try again"));
     let bytes = kmb.encode().map_err(|error| Error::usage(error.to_string()))?;
     let mut command = subprocess::command(record).map_err(cannot)?;
@@ -86,11 +86,11 @@ pub(crate) fn start(kmb: &Kmb, record: Option<&Path>, limits: Limits, stop: &Ato
 }
 
 /// The failure file that this process was started for.
-pub(crate) fn handed_over() -> Result<Kmb, Error> {
+pub(crate) fn handed_over() -> Result<KmbFile, Error> {
     let bytes = subprocess::handed_over();
     let bytes =
         bytes.map_err(|error| Error::Io(format!("no failure file at the standard input: {error}; try again")))?;
-    Kmb::decode(&bytes).map_err(|error| Error::usage(error.to_string()))
+    KmbFile::decode(&bytes).map_err(|error| Error::usage(error.to_string()))
 }
 
 fn exit_code(file: &Path, ending: &Ending) -> Result<u8, Error> {

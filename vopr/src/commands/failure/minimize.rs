@@ -18,8 +18,8 @@ use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{DOUBTFUL, GOOD, Progress, grouped, styled};
 use engine::base::{exit, format};
-use engine::stored::kmb::Kmb;
-use engine::systems::SystemEntry;
+use engine::stored::kmb::KmbFile;
+use engine::systems::{Engine, SystemEntry};
 
 /// The arguments of `vopr minimize`.
 #[derive(Args)]
@@ -58,7 +58,13 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     guard::run_many(common, limits, file, *jobs, |kmb, stop| run_here(common, arguments, output, kmb, stop))
 }
 
-fn run_here(common: &Common, arguments: &Arguments, path: PathBuf, kmb: &Kmb, stop: &AtomicBool) -> Result<u8, Error> {
+fn run_here(
+    common: &Common,
+    arguments: &Arguments,
+    path: PathBuf,
+    kmb: &KmbFile,
+    stop: &AtomicBool,
+) -> Result<u8, Error> {
     let started = Instant::now();
     let total = kmb.case.actions.len();
     let minimized = {
@@ -79,7 +85,8 @@ fn run_here(common: &Common, arguments: &Arguments, path: PathBuf, kmb: &Kmb, st
         return Err(Error::usage(format!("{path}: no invariant breaks, so there is nothing to minimize")));
     };
     let system = SystemEntry::find(&kmb.case.system)?;
-    let small = Kmb::new(minimized.case.clone(), system.version, kmb.origin.clone(), Some(&minimized.outcome));
+    let outcome = Engine::without_coverage(system).run_with_step(&minimized.case, false);
+    let small = KmbFile::new(minimized.case.clone(), system.version, kmb.origin.clone(), Some(&outcome));
     let bytes = small.encode().map_err(|error| Error::Internal(error.to_string()))?;
     write_output(&path, &bytes)?;
     let report = Report { before: kmb, after: &small, minimized: &minimized, path, elapsed: started.elapsed() };
@@ -88,8 +95,8 @@ fn run_here(common: &Common, arguments: &Arguments, path: PathBuf, kmb: &Kmb, st
 }
 
 struct Report<'a> {
-    before: &'a Kmb,
-    after: &'a Kmb,
+    before: &'a KmbFile,
+    after: &'a KmbFile,
     minimized: &'a Minimized,
     path: PathBuf,
     elapsed: Duration,
@@ -124,7 +131,7 @@ impl Printed for Report<'_> {
     }
 
     fn json(&self) -> Value {
-        let size = |kmb: &Kmb| {
+        let size = |kmb: &KmbFile| {
             let config = &kmb.case.config;
             json!({
                 "name": kmb.name(), "actions": kmb.case.actions.len(), "requests": config.workload.requests,

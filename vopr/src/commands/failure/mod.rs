@@ -14,11 +14,11 @@ use std::path::{Path, PathBuf};
 
 use engine::base::error::Error;
 use engine::base::format;
-use engine::stored::kmb::{Kmb, ReadError};
+use engine::stored::kmb::{KmbFile, ReadError};
 
 /// Reads the failure file that the user named.
-pub(crate) fn read_kmb(path: &Path) -> Result<Kmb, Error> {
-    Kmb::read(path).map_err(|error| match error {
+pub(crate) fn read_kmb(path: &Path) -> Result<KmbFile, Error> {
+    KmbFile::read(path).map_err(|error| match error {
         ReadError::Io(error) => Error::io("read", path, &error, "check the path"),
         ReadError::Content(error) => Error::usage(format!("{}: {error}", format::path(path))),
     })

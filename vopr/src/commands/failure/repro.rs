@@ -9,11 +9,13 @@ use std::sync::atomic::AtomicBool;
 
 use anstyle::Style;
 use clap::Args;
+use scenarios::Release;
 use serde_json::json;
 use sim::{Case, Outcome, Step, Verdict, Violation};
 
 use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
+use crate::arguments::release::ReleaseArguments;
 use crate::arguments::{Common, Format, OutputDirectory, SystemArguments};
 use crate::commands::failure::guard;
 use crate::commands::failure::{kmb_files, read_kmb};
@@ -21,7 +23,7 @@ use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, styled};
 use engine::base::{debugger, exit, files, format, printed, run_time};
-use engine::cases::cause::Cause;
+use engine::cases::cause::{Cause, Stepped};
 use engine::cases::revision::REVISION;
 use engine::cases::seeds;
 use engine::entry::fuzz_entry;
@@ -30,7 +32,7 @@ use engine::search::corpus;
 use engine::search::targets::Target;
 use engine::stored::comparison::Comparison;
 use engine::stored::description;
-use engine::stored::kmb::{FILE_BYTES_MAX, Kmb, Origin, read_bounded};
+use engine::stored::kmb::{FILE_BYTES_MAX, KmbFile, Origin, read_bounded};
 use engine::systems::Engine;
 
 /// The arguments of `vopr repro`.
@@ -63,6 +65,9 @@ pub(crate) struct Arguments {
     // For raw inputs only.
     #[command(flatten)]
     output_directory: OutputDirectory,
+    // For raw inputs only.
+    #[command(flatten)]
+    release: ReleaseArguments,
     #[command(flatten)]
     known: KnownArguments,
     #[command(flatten)]
@@ -82,10 +87,20 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     if let Some(record) = &common.here {
         let kmb = guard::handed_over()?;
         subprocess::end_with_parent();
-        return run_here(common, arguments, &kmb, record.as_deref());
+        let Some((release, earlier)) = earlier_meaning(arguments, &kmb)? else {
+            return run_here(common, arguments, &kmb, record.as_deref());
+        };
+        terminal::tell(&format!(
+            "the input passes as it is read today, but had other actions in the release {}, and these are run",
+            release.name()
+        ));
+        return run_here(common, arguments, &earlier, record.as_deref());
     }
     if arguments.target.is_none() && !arguments.system.bugs.is_empty() {
         return Err(Error::usage("a .kmb file says itself which bugs are on; --bug is for raw inputs, with --target"));
+    }
+    if arguments.target.is_none() && arguments.release.written_by.is_some() {
+        return Err(Error::usage("a .kmb file has its actions itself; --written-by is for raw inputs, with --target"));
     }
     let file = match &arguments.files[..] {
         [file] if !file.is_dir() => file,
@@ -154,7 +169,7 @@ fn raw_files(paths: &[PathBuf]) -> Result<Vec<PathBuf>, Error> {
 }
 
 /// Reads a failure file or a raw input whose case can be run.
-fn read(arguments: &Arguments, file: &Path) -> Result<Kmb, Error> {
+fn read(arguments: &Arguments, file: &Path) -> Result<KmbFile, Error> {
     let kmb = match &arguments.target {
         Some(target) => read_raw(arguments, target, file)?,
         None => read_kmb(file)?,
@@ -167,32 +182,55 @@ const SEEDS_MAX: u64 = 200;
 
 /// Looks for the violation of a file under other seeds, for a quarter of the time that this process may take. Returns how many
 /// were tried, and the file with the one that shows it.
-fn other_seeds(kmb: &Kmb, arguments: &Arguments) -> Result<(u64, Option<Kmb>), Error> {
+fn other_seeds(kmb: &KmbFile, arguments: &Arguments) -> Result<(u64, Option<KmbFile>), Error> {
     let (mut engine, mut other) = (Engine::for_case(&kmb.case)?, kmb.clone());
     let mut tried = 0;
     while tried < SEEDS_MAX && run_time::used() < arguments.limits.of_a_run().time_of_a_run() / 4 {
         other.case.seed = seeds::mix(kmb.case.seed, "again", tried);
         tried += 1;
-        if kmb.is_reproduced_by(&engine.run(&other.case, false)) {
+        if kmb.is_reproduced_by(&engine.run_with_step(&other.case, false)) {
             return Ok((tried, Some(other)));
         }
     }
     Ok((tried, None))
 }
 
-fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&Path>) -> Result<u8, Error> {
+/// An input does not say which release wrote it. Returns the case that a raw input was in an earlier release, if that one fails
+/// and today's does not.
+fn earlier_meaning(arguments: &Arguments, kmb: &KmbFile) -> Result<Option<(Release, KmbFile)>, Error> {
+    let (Some(target), None, Origin::Fuzz { input, .. }) =
+        (&arguments.target, arguments.release.written_by, &kmb.origin)
+    else {
+        return Ok(None);
+    };
+    let mut engine = Engine::for_case(&kmb.case)?;
+    let target = Target::find(engine.system(), target, None)?;
+    let mut fails = |case: &Case| matches!(engine.run(case, false).verdict, Verdict::Violated(_));
+    let cases = Release::ALL
+        .iter()
+        .filter_map(|release| Some((*release, target.case_of(*release, &kmb.case.bugs, input).ok()?)));
+    let earlier =
+        cases.filter(|(_, case)| *case != kmb.case).find(|(_, case)| fails(case)).filter(|_| !fails(&kmb.case));
+    Ok(earlier.map(|(release, case)| (release, KmbFile::new(case, &kmb.system_version, kmb.origin.clone(), None))))
+}
+
+fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, record: Option<&Path>) -> Result<u8, Error> {
     let mut engine = Engine::for_case(&kmb.case)?;
     let known = arguments.known.resolve(engine.system())?;
     if let Some(event) = arguments.break_at {
         engine.pause_before(event, debugger::stop);
     }
     let mut run = |case: &Case| {
-        if common.verbose { printed::recorded(|| engine.run(case, true)) } else { Ok(engine.run(case, false)) }
+        if common.verbose {
+            printed::recorded(|| engine.run_with_step(case, true))
+        } else {
+            Ok(engine.run_with_step(case, false))
+        }
     };
     let mut outcome = run(&kmb.case)?;
     // With another revision of the simulator the plan may take another course, and miss a bug that is still there.
     let withdrawn = description::withdrawn(&kmb.case);
-    let is_doubtful = Comparison::of(kmb, &outcome) == Comparison::NoViolation
+    let is_doubtful = Comparison::of_file(kmb, &outcome) == Comparison::NoViolation
         && kmb.revision != Some(REVISION)
         && withdrawn.is_empty()
         && !arguments.no_check_invariants
@@ -201,7 +239,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, record: Option<&P
     if let Some(other) = &reseeded {
         outcome = run(&other.case)?;
     }
-    let comparison = Comparison::of(kmb, &outcome);
+    let comparison = Comparison::of_file(kmb, &outcome);
     let violation = match &outcome.verdict {
         Verdict::Violated(violation) if !arguments.no_check_invariants => Some(violation),
         _ => None,
@@ -313,7 +351,7 @@ fn run_in_another_process(common: &Common, arguments: &Arguments, file: &Path) -
 }
 
 /// The report that the process that ran the case has died.
-fn died(common: &Common, kmb: &Kmb, file: Option<&Path>, how: &str) -> Result<String, Error> {
+fn died(common: &Common, kmb: &KmbFile, file: Option<&Path>, how: &str) -> Result<String, Error> {
     match common.format {
         Format::Json => terminal::json_line(&json!({
             "version": terminal::JSON_VERSION, "command": "repro", "name": kmb.name(), "result": "died",
@@ -331,14 +369,14 @@ fn died(common: &Common, kmb: &Kmb, file: Option<&Path>, how: &str) -> Result<St
 }
 
 /// Writes the outcome into the file of a raw input, or into one that is renewed.
-fn record_outcome(kmb: &Kmb, outcome: &Outcome, file: &Path) -> Result<(), Error> {
-    let kmb = Kmb::new(kmb.case.clone(), &kmb.system_version, kmb.origin.clone(), Some(outcome));
+fn record_outcome(kmb: &KmbFile, outcome: &Stepped, file: &Path) -> Result<(), Error> {
+    let kmb = KmbFile::new(kmb.case.clone(), &kmb.system_version, kmb.origin.clone(), Some(outcome));
     let bytes = kmb.encode().map_err(|error| Error::Internal(error.to_string()))?;
     files::write_named(file, &bytes).map_err(|error| Error::io("write", file, &error, "make room"))
 }
 
 /// Converts a raw input of a fuzzer to a failure file that expects nothing.
-fn read_raw(arguments: &Arguments, target: &str, path: &Path) -> Result<Kmb, Error> {
+fn read_raw(arguments: &Arguments, target: &str, path: &Path) -> Result<KmbFile, Error> {
     let (system, bugs) = arguments.system.resolve()?;
     let target = Target::find(system, target, None)?;
     let input = read_bounded(path).map_err(|error| Error::io("read", path, &error, "check the path"))?;
@@ -352,12 +390,15 @@ fn read_raw(arguments: &Arguments, target: &str, path: &Path) -> Result<Kmb, Err
         &arguments.output_directory.path,
         arguments.system.was_named(),
     )?);
-    let case = target.case(&bugs, &input);
-    Ok(Kmb::new(case, system.version, Origin::Fuzz { target: target.name, input }, None))
+    let case = match arguments.release.written_by {
+        Some(release) => target.case_of(release, &bugs, &input)?,
+        None => target.case(&bugs, &input),
+    };
+    Ok(KmbFile::new(case, system.version, Origin::Fuzz { target: target.name, input }, None))
 }
 
 /// Reports whether the file is from another version, because the result may differ then.
-fn versions(kmb: &Kmb, engine: &Engine, text: &mut String) {
+fn versions(kmb: &KmbFile, engine: &Engine, text: &mut String) {
     let system = engine.system();
     if kmb.system_version != system.version {
         let name = system.name;
@@ -368,7 +409,7 @@ fn versions(kmb: &Kmb, engine: &Engine, text: &mut String) {
     }
 }
 
-fn describe(kmb: &Kmb, outcome: &Outcome, text: &mut String) {
+fn describe(kmb: &KmbFile, outcome: &Outcome, text: &mut String) {
     let _ = writeln!(
         text,
         "{} events, {} of virtual time, {} committed, {} actions done, {} skipped, digest {:016x}",

@@ -2,19 +2,21 @@
 
 use std::fmt::Write;
 use std::path::PathBuf;
+use std::sync::atomic::AtomicBool;
 
 use clap::Args;
 use serde_json::json;
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format};
-use crate::commands::failure::guard;
+use crate::commands::failure::{guard, read_kmb};
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, styled};
 use engine::base::{exit, format, printed};
+use engine::process::subprocess::Ending;
 use engine::stored::description;
-use engine::stored::kmb::{Kmb, Origin};
+use engine::stored::kmb::{KmbFile, Origin};
 use engine::systems::Engine;
 
 /// The arguments of `vopr show`.
@@ -42,18 +44,37 @@ pub(crate) struct Arguments {
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let needed = arguments.events || arguments.coverage || arguments.invariants;
-    let runs = |kmb: &Kmb| needed || arguments.detailed && Engine::for_case(&kmb.case).is_ok();
+    if common.here.is_none() && !needed && !arguments.detailed {
+        let kmb = read_kmb(&arguments.file)?;
+        if matches!(common.format, Format::Human)
+            && may_be_vacuous(&kmb)
+            && let Ending::Exited(code, output) =
+                guard::start(&kmb, None, arguments.limits.of_a_run(), &AtomicBool::new(false))?
+        {
+            return guard::print_output(code, &output);
+        }
+        return run_here(common, arguments, &kmb, false);
+    }
+    let runs = |kmb: &KmbFile| needed || arguments.detailed && Engine::for_case(&kmb.case).is_ok();
     guard::run_if(common, &arguments.limits, &arguments.file, runs, |kmb| run_here(common, arguments, kmb, needed))
 }
 
-fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, needed: bool) -> Result<u8, Error> {
+/// Earlier releases wrote the same file for a vacuous run as for one that never ended. Only a run tells them apart.
+fn may_be_vacuous(kmb: &KmbFile) -> bool {
+    matches!((&kmb.origin, kmb.digest, kmb.revision), (Origin::Run { .. }, None, None))
+        && Engine::for_case(&kmb.case).is_ok()
+}
+
+fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, needed: bool) -> Result<u8, Error> {
+    let mut is_vacuous = false;
     let engine = match Engine::for_case(&kmb.case) {
-        Ok(mut engine) if needed || arguments.detailed => {
-            if arguments.events {
-                printed::recorded(|| engine.run(&kmb.case, true))?;
+        Ok(mut engine) if needed || arguments.detailed || common.here.is_some() => {
+            let outcome = if arguments.events {
+                printed::recorded(|| engine.run(&kmb.case, true))?
             } else {
-                engine.run(&kmb.case, false);
-            }
+                engine.run(&kmb.case, false)
+            };
+            is_vacuous = matches!(outcome.verdict, sim::Verdict::Vacuous(_));
             Some(engine)
         }
         // A file about a system that is not built in can be shown nevertheless.
@@ -69,7 +90,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, needed: bool) -> 
             terminal::print(&format!("{} {} {invariant} {rule}\n", kmb.name(), kmb.case.scenario))?;
         }
         Format::Human => {
-            let mut text = human(kmb, engine);
+            let mut text = human(kmb, engine, is_vacuous);
             if arguments.detailed {
                 details(kmb, &mut text);
             }
@@ -82,7 +103,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, needed: bool) -> 
     Ok(exit::CLEAN)
 }
 
-fn human(kmb: &Kmb, engine: Option<&Engine>) -> String {
+fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
     let case = &kmb.case;
     let cluster = &case.config.cluster;
     let mut text = String::new();
@@ -124,10 +145,13 @@ fn human(kmb: &Kmb, engine: Option<&Engine>) -> String {
     }
     text.push_str(&description::withdrawn(case));
     match &kmb.expected {
+        None if is_vacuous => text.push_str("violation  none: the run missed a mark\n"),
         None if kmb.digest.is_some() => {
             text.push_str("violation  none: the run missed a mark, or met the goal of a search\n");
         }
-        None => text.push_str("violation  none: the system under test, or vopr, died at this input\n"),
+        None => text.push_str(
+            "violation  none: the case was saved without a run, or the system under test or vopr died at it\n",
+        ),
         Some(violation) => {
             let _ = writeln!(
                 text,
@@ -155,7 +179,7 @@ fn regions(engine: &Engine) -> impl Iterator<Item = (&'static str, usize, u32)> 
     })
 }
 
-fn details(kmb: &Kmb, text: &mut String) {
+fn details(kmb: &KmbFile, text: &mut String) {
     let _ = writeln!(text, "marks      {:?}", kmb.case.marks);
     text.push_str("settings\n");
     for setting in kmb.case.config.settings() {
@@ -197,7 +221,7 @@ fn cluster(case: &sim::Case) -> serde_json::Value {
     serde_json::Value::Object(cluster.collect())
 }
 
-fn as_json(arguments: &Arguments, kmb: &Kmb, engine: Option<&Engine>) -> serde_json::Value {
+fn as_json(arguments: &Arguments, kmb: &KmbFile, engine: Option<&Engine>) -> serde_json::Value {
     let case = &kmb.case;
     let mut value = json!({
         "version": terminal::JSON_VERSION, "command": "show", "name": kmb.name(), "scenario": case.scenario,

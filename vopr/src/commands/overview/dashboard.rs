@@ -13,7 +13,7 @@ use crate::dashboard::sources::replay::Replay;
 use engine::base::error::Error;
 use engine::base::terminal::{DOUBTFUL, styled, tell};
 use engine::base::{exit, terminal};
-use engine::campaigns::data_dir::Data;
+use engine::campaigns::data_dir::Directory;
 use engine::process::subprocess;
 
 /// The arguments of `vopr dashboard`.
@@ -32,7 +32,7 @@ pub(crate) struct Arguments {
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     // Reports an unreadable directory before a page is opened.
-    Data::read(&arguments.data.path)?;
+    Directory::read(&arguments.data.path)?;
     let host = arguments.host.trim_start_matches('[').trim_end_matches(']');
     let port = arguments.port;
     let cannot = |error: std::io::Error| {

@@ -16,7 +16,7 @@ use engine::base::table::Table;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, count, grouped, rate, span, styled};
 use engine::campaigns::campaign_log::Progress;
-use engine::campaigns::data_dir::{Data, Past, Sums, date};
+use engine::campaigns::data_dir::{Directory, Past, Sums, date};
 use engine::cases::cause::Cause;
 
 /// The arguments of `vopr stats`.
@@ -40,7 +40,7 @@ pub(crate) struct Arguments {
 
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
-    let data = Data::read(&arguments.data.path)?;
+    let data = Directory::read(&arguments.data.path)?;
     if !arguments.compare.is_empty() {
         let compared = compare::compare(&data, &arguments.compare)?;
         match common.format {
@@ -59,7 +59,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     Ok(engine::base::exit::CLEAN)
 }
 
-fn human(arguments: &Arguments, data: &Data) -> String {
+fn human(arguments: &Arguments, data: &Directory) -> String {
     let mut text = String::new();
     let Sums { runs, violated, elapsed } = Sums::of(data.latest());
     let _ = writeln!(
@@ -71,7 +71,7 @@ fn human(arguments: &Arguments, data: &Data) -> String {
         grouped(rate(runs, elapsed)),
         grouped(violated)
     );
-    let known = data.latest().fold(0, |sum: u64, progress| sum.saturating_add(progress.known));
+    let known = data.known_runs;
     if known > 0 {
         let _ = writeln!(text, "{} ended at a known cause", count(known as usize, "run", "runs"));
     }
@@ -93,7 +93,7 @@ fn human(arguments: &Arguments, data: &Data) -> String {
     text
 }
 
-fn campaigns(data: &Data, text: &mut String) {
+fn campaigns(data: &Directory, text: &mut String) {
     let headers = ["campaign", "began (UTC)", "system", "bugs", "target", "time", "runs", "runs/s", "states", "corpus"];
     let mut table = Table::new(headers).spare(&["corpus", "runs/s", "system", "bugs", "began (UTC)", "time"]);
     for past in &data.campaigns {
@@ -121,7 +121,7 @@ fn printable(text: &str) -> String {
     text.escape_debug().to_string()
 }
 
-fn coverage(data: &Data, text: &mut String) {
+fn coverage(data: &Directory, text: &mut String) {
     for past in &data.campaigns {
         for (target, series) in &past.progress {
             let Some((_, Progress { reached, runs, .. })) = series.last() else { continue };
@@ -185,7 +185,7 @@ fn curve(values: &[usize]) -> String {
         .collect()
 }
 
-fn invariants(data: &Data, text: &mut String) {
+fn invariants(data: &Directory, text: &mut String) {
     let mut table = Table::new(["invariant", "checked", "failures"]);
     let checks = data.checks();
     for name in NAMES {
@@ -195,7 +195,7 @@ fn invariants(data: &Data, text: &mut String) {
     let _ = writeln!(text, "{table}");
 }
 
-fn findings(data: &Data, text: &mut String) {
+fn findings(data: &Directory, text: &mut String) {
     let causes = data.causes();
     for cause in &causes {
         let failures = cause.failures.iter().map(|number| &data.failures[*number]);
@@ -219,7 +219,7 @@ fn findings(data: &Data, text: &mut String) {
     }
 }
 
-fn compact(data: &Data) -> String {
+fn compact(data: &Directory) -> String {
     let line = |progress: &Progress| {
         let time = Duration::from_millis(progress.milliseconds);
         let (target, Progress { runs, violated, .. }) = (printable(&progress.target), progress);
@@ -229,7 +229,7 @@ fn compact(data: &Data) -> String {
     data.latest().map(line).collect()
 }
 
-fn as_json(data: &Data) -> serde_json::Value {
+fn as_json(data: &Directory) -> serde_json::Value {
     let campaigns = data.campaigns.iter().map(|past| {
         let targets = past.progress.values().filter_map(|series| {
             let (_, latest) = series.last()?;

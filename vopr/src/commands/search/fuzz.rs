@@ -21,6 +21,7 @@ use engine::process::subprocess::Limits;
 use engine::search::fuzzing::campaign::{Campaign, create_corpora};
 use engine::search::fuzzing::worker::MEMORY_MEGABYTES_MAX;
 use engine::search::targets::{self, Target};
+use engine::search::terms::Terms;
 use sim::observers::coverage::Goal;
 
 /// The arguments of `vopr fuzz`.
@@ -132,8 +133,6 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         name: arguments.campaign.unwrap_or_else(campaign_log::fresh_name),
         system,
         bugs,
-        known,
-        limits: Limits { time: Some(arguments.time_limit), megabytes: arguments.memory_limit },
         targets,
         scenario_file: arguments.scenario_file,
         time: arguments.time,
@@ -145,6 +144,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         stop_on: arguments.stop_on,
         seed: arguments.seed.unwrap_or_else(seeds::fresh),
     };
+    let terms = Terms { known, limits: Limits { time: Some(arguments.time_limit), megabytes: arguments.memory_limit } };
     create_corpora(&campaign)?;
     let stop = stop_at_interrupt()?;
     if arguments.stop_at_eof {
@@ -154,27 +154,25 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
             stop.store(true, Ordering::Relaxed);
         });
     }
-    let mut summary = campaign.run(&stop)?;
+    let mut summary = campaign.run_under(&terms, &stop)?;
     // After Ctrl-C, the user does not want to wait.
     if !arguments.no_minimize && !summary.interrupted && summary.failed.is_none() {
         // Each cause gets its turn before any gets a second one.
         let mut causes = BTreeSet::new();
-        let mut findings: Vec<_> = summary
-            .findings
-            .iter_mut()
-            .filter(|finding| finding.reproduced)
-            .map(|finding| (!causes.insert(finding.cause()), finding))
-            .collect();
-        findings.sort_by_key(|(again, _)| *again);
-        for (_, finding) in findings.into_iter().take(MINIMIZED_MAX) {
+        let reproduced = summary.findings.iter().enumerate().filter(|(_, finding)| finding.reproduced);
+        let mut findings: Vec<_> =
+            reproduced.map(|(number, finding)| (!causes.insert(summary.cause(finding)), number)).collect();
+        findings.sort_unstable();
+        for (_, number) in findings.into_iter().take(MINIMIZED_MAX) {
             if stop.load(Ordering::Relaxed) {
                 break;
             }
+            let finding = &mut summary.findings[number];
             finding.minimized = minimize::beside(&finding.file, campaign.jobs, &stop);
         }
         causes::add_shapes(&mut summary.findings);
     }
     let failed = summary.failed.take();
-    let results = Results::of_campaign(&campaign, &summary);
+    let results = Results::of_campaign(&campaign, &terms.known, &summary);
     arguments.reports.conclude(common.format, &results, failed)
 }

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use engine::base::error::Error;
-use engine::search::fuzzing::worker::{self, Options};
+use engine::search::fuzzing::worker::{self, Judging, Options};
 use sim::observers::coverage::Goal;
 
 use crate::arguments::SystemArguments;
@@ -87,9 +87,7 @@ pub(crate) fn run(arguments: Arguments) -> Result<u8, Error> {
         runs,
         milliseconds,
         shared,
-        found,
-        known,
-        megabytes,
+        known: Vec::new(),
     };
-    worker::run(&options, libfuzzer::drive)
+    worker::work(&options, Judging { found, known, megabytes }, libfuzzer::drive)
 }

@@ -24,7 +24,9 @@ use engine::cases::seeds;
 use engine::search::explore::{Exploration, Explored};
 use engine::search::explore_process::Death;
 use engine::search::summary::{Failure, Tally};
-use engine::stored::kmb::{Kmb, Origin};
+use engine::search::terms::Terms;
+use engine::stored::kmb::{Kmb, KmbFile, Origin};
+use engine::stored::known::Known;
 
 /// The arguments of `vopr run`.
 #[derive(Args)]
@@ -100,8 +102,6 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let exploration = Exploration {
         bugs,
         ignored: arguments.ignore.resolve(system)?,
-        known: arguments.known.resolve(system)?,
-        limits: arguments.limits.of_a_run(),
         iterations: arguments.iterations,
         faults: arguments.faults,
         check_determinism: arguments.check_determinism,
@@ -109,6 +109,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         jobs: arguments.jobs,
         ..Exploration::new(system, arguments.seed.unwrap_or_else(seeds::fresh))
     };
+    let terms = Terms { known: arguments.known.resolve(system)?, limits: arguments.limits.of_a_run() };
     let stop = stop_at_interrupt()?;
     let mut scenarios = Vec::new();
     let mut minimized = BTreeSet::new();
@@ -124,12 +125,12 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         }
         number += 1;
         let before = exploration.iterations * (number - 1);
-        let explored = exploration.explore(scenario, &stop, &mut |done| {
+        let explored = exploration.explore_under(&terms, scenario, &stop, &mut |done| {
             let (name, done_here, of) = (scenario.name, grouped(done), grouped(exploration.iterations));
             progress.set(before + done, || format!("{name} ({number} of {applicable}): {done_here} of {of} runs"));
         });
         let mut report = match explored {
-            Ok(Ok(explored)) => report(&exploration, scenario, explored, directory, &mut failed),
+            Ok(Ok(explored)) => report(&exploration, &terms.known, scenario, explored, directory, &mut failed),
             Ok(Err(death)) => died(&exploration, scenario, death, directory, &mut failed),
             Err(error) => {
                 failed = Some(error);
@@ -159,6 +160,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     drop(progress);
     let results = Results::of_run(
         &exploration,
+        &terms,
         &selection,
         &scenarios,
         stop.load(Ordering::Relaxed),
@@ -171,6 +173,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
 /// without a file, and `failed` says why.
 fn report(
     exploration: &Exploration,
+    known: &Known,
     scenario: &Scenario,
     explored: Explored,
     directory: Option<&OutputDirectory>,
@@ -184,32 +187,31 @@ fn report(
             ..Kmb::new(exploration.case(scenario, seed), exploration.system.version, origin, None)
         }
     };
-    let of_failure = |Failure { seed, digest, violation, cause, .. }: &Failure| Kmb {
-        expected: Some(violation.clone()),
-        step: cause.step.clone(),
-        ..kmb(*seed, *digest)
+    let of_failure = |cause: &Cause, Failure { seed, digest, violation, .. }: &Failure| {
+        KmbFile::of_this_revision(Kmb { expected: Some(violation.clone()), ..kmb(*seed, *digest) }, cause.step.clone())
     };
     let mut failures = Vec::new();
-    for failure in tally.failures() {
+    for (cause, failure) in tally.failures_with_causes() {
         failures.push(FailureReport {
             iteration: failure.iteration,
             seed: failure.seed.to_string(),
             violation: failure.violation.clone(),
-            step: failure.cause.step.clone(),
+            step: cause.step.clone(),
             digest: format!("{:016x}", failure.digest),
-            file: directory.and_then(|directory| save(&of_failure(failure), directory, failed)),
+            file: directory.and_then(|directory| save(&of_failure(cause, failure), directory, failed)),
             minimized: None,
         });
     }
-    for entry in exploration.known.entries() {
-        if let Some((directory, run)) = directory.zip(tally.first_known.get(&entry.to_string())) {
-            written(entry.save(&of_failure(run), &directory.path), directory, failed);
+    for entry in known.entries() {
+        if let Some((directory, (cause, run))) = directory.zip(tally.first_known.get(&entry.to_string())) {
+            written(entry.save(&of_failure(cause, run), &directory.path), directory, failed);
         }
     }
     let (vacuous, digest) = (tally.first_vacuous, tally.first_vacuous_digest);
     let mut report = ScenarioReport::new(scenario, tally, elapsed, exploration, failures);
     if let Some((_, seed)) = vacuous.filter(|_| report.verdict.proves_nothing()) {
-        let file = directory.and_then(|directory| save(&kmb(seed, digest), directory, failed));
+        let file = directory
+            .and_then(|directory| save(&KmbFile::of_this_revision(kmb(seed, digest), None), directory, failed));
         report.vacuous_run = Some(VacuousRun { seed: seed.to_string(), file });
     }
     report
@@ -224,6 +226,7 @@ fn died(
     failed: &mut Option<Error>,
 ) -> ScenarioReport {
     let Death { how, kmb, runs, elapsed } = death;
+    let kmb = kmb.map(|kmb| KmbFile::of_this_revision(*kmb, None));
     let file = directory.zip(kmb.as_ref()).and_then(|(directory, kmb)| save(kmb, directory, failed));
     let seed = kmb.and_then(|kmb| match kmb.origin {
         Origin::Run { seed, .. } => Some(seed.to_string()),
@@ -239,7 +242,7 @@ fn died(
 }
 
 /// Writes a failure file. Returns where, or keeps the error.
-fn save(kmb: &Kmb, directory: &OutputDirectory, failed: &mut Option<Error>) -> Option<PathBuf> {
+fn save(kmb: &KmbFile, directory: &OutputDirectory, failed: &mut Option<Error>) -> Option<PathBuf> {
     written(kmb.write_new(&directory.path), directory, failed)
 }
 

@@ -8,7 +8,7 @@ use crate::dashboard::parts::frame;
 use crate::dashboard::sources::replay::{Explanation, Replay};
 use engine::base::format;
 use engine::base::terminal::count;
-use engine::campaigns::data_dir::{Cause, Data, Failure};
+use engine::campaigns::data_dir::{Directory, Failure, OfCause};
 use engine::stored::description;
 use engine::stored::kmb::Kmb;
 
@@ -18,7 +18,7 @@ pub fn anchor(invariant: &str) -> String {
     invariant.chars().filter(|symbol| symbol.is_ascii_alphanumeric() || *symbol == '_').take(64).collect()
 }
 
-pub fn list(data: &Data) -> Markup {
+pub fn list(data: &Directory) -> Markup {
     let causes = data.causes();
     html! {
         h1 { "Failures" }
@@ -34,7 +34,7 @@ pub fn list(data: &Data) -> Markup {
     }
 }
 
-fn of_cause(cause: &Cause, data: &Data) -> Markup {
+fn of_cause(cause: &OfCause, data: &Directory) -> Markup {
     let mut failures: Vec<_> = cause.failures.iter().map(|number| &data.failures[*number]).collect();
     failures.sort_by_key(|failure| failure.smallest().case.actions.len());
     html! {
@@ -85,7 +85,7 @@ fn actions(failure: &Failure) -> Markup {
     html! { (after) @if before != after { span.muted { " of " (before) } } }
 }
 
-fn unreadable(data: &Data) -> Markup {
+fn unreadable(data: &Directory) -> Markup {
     if data.unreadable.is_empty() {
         return html! {};
     }
@@ -104,7 +104,7 @@ fn unreadable(data: &Data) -> Markup {
 const CAUSES_SHOWN: usize = 10;
 
 /// One row for each cause with its smallest failure. Causes with the most failures come first.
-pub fn causes(data: &Data) -> Markup {
+pub fn causes(data: &Directory) -> Markup {
     let causes = data.causes();
     let rows = html! {
         @for cause in causes.iter().take(CAUSES_SHOWN) {
@@ -134,7 +134,7 @@ pub fn causes(data: &Data) -> Markup {
 }
 
 /// The page of a failure.
-pub fn page(data: &Data, number: usize, directory: &Path, replay: &Result<Replay, String>) -> Markup {
+pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<Replay, String>) -> Markup {
     let failure = &data.failures[number];
     let kmb = failure.smallest();
     html! {
@@ -270,7 +270,7 @@ fn case(failure: &Failure) -> Markup {
     }
 }
 
-fn others(data: &Data, number: usize) -> Markup {
+fn others(data: &Directory, number: usize) -> Markup {
     let causes = data.causes();
     let Some(cause) = causes.iter().find(|cause| cause.failures.contains(&number)) else { return html! {} };
     let others: Vec<_> =

@@ -13,7 +13,7 @@ use crate::dashboard::sources::campaign::{Campaigns, MINUTES_MAX};
 use engine::base::format;
 use engine::base::terminal::{count, grouped, rate, span};
 use engine::campaigns::campaign_log::Progress;
-use engine::campaigns::data_dir::{Data, Past, Sums, date};
+use engine::campaigns::data_dir::{Directory, Past, Sums, date};
 
 /// The number of seconds without a log record after which a campaign no longer counts as running. A campaign writes one
 /// every ten seconds.
@@ -27,7 +27,7 @@ pub fn now() -> u64 {
 }
 
 /// The page. `campaigns`: what starts campaigns from here, if anything does.
-pub fn page(data: &Data, directory: &Path, campaigns: Option<&Campaigns>) -> Markup {
+pub fn page(data: &Directory, directory: &Path, campaigns: Option<&Campaigns>) -> Markup {
     html! {
         h1 { "Overview" }
         p.lead { "What is in " code { (format::printable(&directory.to_string_lossy())) } ". This page updates itself." }
@@ -49,7 +49,7 @@ pub fn page(data: &Data, directory: &Path, campaigns: Option<&Campaigns>) -> Mar
 }
 
 /// The part of the page that changes.
-pub fn changing(data: &Data, now: u64) -> Markup {
+pub fn changing(data: &Directory, now: u64) -> Markup {
     let Sums { runs, violated, elapsed } = Sums::of(data.latest());
     let checks = data.checks().values().fold(0_u64, |sum, checks| sum.saturating_add(*checks));
     let causes = data.causes().len();

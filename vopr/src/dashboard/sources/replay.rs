@@ -18,7 +18,7 @@ use engine::campaigns::data_dir::Failure;
 use engine::process::subprocess::{self, Limits, Output};
 use engine::stored::comparison::Comparison;
 use engine::stored::description;
-use engine::stored::kmb::{Kmb, read_stored};
+use engine::stored::kmb::{KmbFile, read_stored};
 use engine::systems::Engine;
 
 /// The maximum number of concurrent replays.
@@ -72,10 +72,10 @@ pub struct Step {
 
 impl Replay {
     /// Runs the case in this process. Called in the replay process.
-    pub fn of(kmb: &Kmb) -> Result<Replay, Error> {
+    pub fn of(kmb: &KmbFile) -> Result<Replay, Error> {
         let mut engine = Engine::for_case(&kmb.case)?;
-        let outcome = engine.run(&kmb.case, true);
-        let comparison = Comparison::of(kmb, &outcome);
+        let outcome = engine.run_with_step(&kmb.case, true);
+        let comparison = Comparison::of_file(kmb, &outcome);
         let end = kmb.expected.as_ref().map_or(u64::MAX, |expected| expected.event);
         let notable = engine.recorded().iter().filter(|seen| seen.event <= end && format::notable(&seen.what));
         let lines: Vec<String> = notable.map(format::observation).collect();

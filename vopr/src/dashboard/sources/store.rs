@@ -7,14 +7,14 @@ use std::time::SystemTime;
 
 use engine::base::error::Error;
 use engine::campaigns::data_dir;
-use engine::campaigns::data_dir::Data;
+use engine::campaigns::data_dir::Directory;
 
 /// The metadata of the files in the directory. If it is unchanged, so is the content.
 type Stamp = Vec<(OsString, u64, Option<SystemTime>)>;
 
 pub struct Store {
     directory: PathBuf,
-    cached: Mutex<Option<(Stamp, Arc<Data>)>>,
+    cached: Mutex<Option<(Stamp, Arc<Directory>)>>,
 }
 
 impl Store {
@@ -27,7 +27,7 @@ impl Store {
     }
 
     /// The current content of the directory. This blocks, so it must not be called on the thread that serves requests.
-    pub fn read(&self) -> Result<Arc<Data>, Error> {
+    pub fn read(&self) -> Result<Arc<Directory>, Error> {
         // The lock is held while reading: concurrent callers wait and get the same result.
         let mut cached = self.cached.lock().unwrap_or_else(PoisonError::into_inner);
         let stamp = stamp(&self.directory);
@@ -36,7 +36,7 @@ impl Store {
         {
             return Ok(data.clone());
         }
-        let data = Arc::new(Data::read(&self.directory)?);
+        let data = Arc::new(Directory::read(&self.directory)?);
         // The metadata is older than the content, so a concurrent write causes another read next time.
         *cached = stamp.map(|stamp| (stamp, data.clone()));
         Ok(data)

@@ -7,7 +7,6 @@ use crate::reports::{known, notes};
 use engine::base::format;
 use engine::base::table::Table;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, rate, styled};
-use engine::campaigns::causes;
 use engine::campaigns::causes::Group;
 use engine::campaigns::counts::{self, Counts};
 use engine::campaigns::finding::{Finding, Smaller};
@@ -34,12 +33,12 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary) ->
     text.push_str(&notes::ignored(&ignored, summary.findings.iter().map(|finding| &finding.rule)));
     text.push_str(&notes::properties(&reached));
     text.push_str(&known::text(&results.known));
-    let groups = causes::groups(&summary.findings);
+    let groups = summary.groups();
     for group in &groups {
         found(summary, group, &mut text);
     }
     for again @ Known { rule, file, .. } in &summary.again {
-        let (invariant, rule) = (styled(BAD, &rule.invariant), again.cause().words());
+        let (invariant, rule) = (styled(BAD, &rule.invariant), summary.cause_again(again).words());
         let _ = writeln!(text, "{invariant}: {rule}, as found before\n    {}", format::replay(file));
     }
     for death in &summary.deaths {
@@ -86,7 +85,7 @@ fn found(summary: &Summary, group: &Group, text: &mut String) {
         let Finding { rule: BrokenRule { invariant, .. }, scenario, file, .. } = finding;
         let again = if finding.reproduced { "" } else { ", but not when run again: not deterministic" };
         let _ = if place == 0 {
-            let (name, rule, after) = (&finding.name, finding.words(), runs(finding.runs));
+            let (name, rule, after) = (&finding.name, finding.rule.words(summary.step(file)), runs(finding.runs));
             writeln!(text, "{name} {}: {rule} in {scenario} after {after}{again}", styled(BAD, invariant))
         } else {
             writeln!(text, "    likewise in {scenario}{again}")
@@ -95,7 +94,8 @@ fn found(summary: &Summary, group: &Group, text: &mut String) {
         if let Some(Smaller { file, actions, actions_before }) = &finding.minimized {
             let _ = writeln!(text, "    {} ({actions} of {actions_before} actions)", format::replay(file));
         }
-        let same = |other: &&Finding| other.cause() == finding.cause() && other.scenario == finding.scenario;
+        let same =
+            |other: &&Finding| summary.cause(other) == summary.cause(finding) && other.scenario == finding.scenario;
         for other in summary.duplicates.iter().filter(same) {
             let _ = writeln!(text, "    the same from another job: {}", format::path(&other.file));
         }

@@ -12,7 +12,7 @@ use crate::tui::steps::Recording;
 use crate::tui::targets::Targets;
 use crate::tui::timeline::Timeline;
 use engine::base::format;
-use engine::campaigns::data_dir::{Data, Past};
+use engine::campaigns::data_dir::{Directory, Past};
 use engine::systems::SystemEntry;
 
 /// The number of lines of campaign output that are kept.
@@ -83,7 +83,7 @@ pub struct App {
     /// The data directory.
     pub directory: PathBuf,
     /// The content of the data directory.
-    pub data: Data,
+    pub data: Directory,
     /// The targets that can be fuzzed.
     pub targets: Targets,
     /// The index of the selected campaign of the data directory. If there is none, the campaign that was started here
@@ -114,7 +114,7 @@ impl App {
             typed: None,
             message: "? lists the keys".to_string(),
             directory,
-            data: Data::default(),
+            data: Directory::default(),
             targets: Targets::new(system, bugs, jobs),
             chosen: None,
             watched: 0,
@@ -156,7 +156,7 @@ impl App {
     }
 
     /// Updates the state after the data directory was read again.
-    pub fn refresh(&mut self, data: Data) {
+    pub fn refresh(&mut self, data: Directory) {
         self.failures.refresh(&self.data, &data);
         self.data = data;
         let targets = self.campaign().map_or(0, |past| past.progress.len());

@@ -27,7 +27,7 @@ fn directory() -> tempfile::TempDir {
 pub fn app() -> (App, tempfile::TempDir) {
     let here = directory();
     let mut app = App::new(here.path().to_path_buf(), &SYSTEMS[0], &[], 2);
-    app.refresh(Data::read(here.path()).unwrap());
+    app.refresh(Directory::read(here.path()).unwrap());
     (app, here)
 }
 
@@ -113,7 +113,7 @@ fn of_concurrent_campaigns_the_own_one_is_shown_by_default() {
     let (mut app, here) = app();
     let name = |app: &App| app.campaign().unwrap().called();
     log_of_two(here.path());
-    app.refresh(Data::read(here.path()).unwrap());
+    app.refresh(Directory::read(here.path()).unwrap());
     assert_eq!((name(&app).as_str(), app.is_own()), ("there", false), "the newest");
     code(&mut app, KeyCode::Enter);
     assert!(app.is_starting(), "whatever others do");
@@ -156,7 +156,7 @@ fn failures_are_grouped_and_the_smallest_is_stepped_through() {
     assert_eq!(code(&mut app, KeyCode::Enter), Some(Effect::Record("failure-1.min.kmb".to_string())));
     // A new file is sorted first. The selection stays on the same failure.
     std::fs::copy(here.path().join("failure-2.kmb"), here.path().join("failure-0.kmb")).unwrap();
-    app.refresh(Data::read(here.path()).unwrap());
+    app.refresh(Directory::read(here.path()).unwrap());
     assert_eq!((app.failures.rows.len(), app.failures.list.at), (7, rows_of("failure-1.kmb", &app)));
     app.recorded(Err("it did\u{1b} not end".to_string()));
     assert_eq!((app.screen, app.message.as_str()), (Screen::Failures, "failure-1.min.kmb: it did\u{FFFD} not end"));
@@ -228,7 +228,11 @@ fn no_key_panics_on_any_screen() {
         state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         app.key(KeyEvent::from(codes[(state >> 33) as usize % codes.len()]));
         if state.is_multiple_of(97) {
-            app.refresh(if state.is_multiple_of(2) { Data::default() } else { Data::read(here.path()).unwrap() });
+            app.refresh(if state.is_multiple_of(2) {
+                Directory::default()
+            } else {
+                Directory::read(here.path()).unwrap()
+            });
         }
     }
 }

@@ -12,6 +12,7 @@ use sim::observers::coverage::REGIONS;
 use sim::{Plan, plan::codec};
 
 use crate::arguments::known::KnownArguments;
+use crate::arguments::release::ReleaseArguments;
 use crate::arguments::{Common, Format, OutputDirectory, SystemArguments};
 use engine::base::error::Error;
 use engine::base::exit;
@@ -23,7 +24,7 @@ use engine::search::corpus;
 use engine::search::corpus::{Input, Weighed};
 use engine::search::summary::Slots;
 use engine::search::targets::Target;
-use engine::stored::kmb::{Kmb, Origin};
+use engine::stored::kmb::{KmbFile, Origin};
 use engine::stored::known::Known;
 use engine::stored::packed::is_packed;
 use engine::systems::Engine;
@@ -74,6 +75,8 @@ pub(crate) struct Import {
     /// If no input can represent a .kmb file exactly, add the nearest one that breaks the same invariant
     #[arg(long)]
     nearest: bool,
+    #[command(flatten)]
+    release: ReleaseArguments,
 }
 
 /// The arguments of `vopr corpus export`.
@@ -83,6 +86,8 @@ pub(crate) struct Export {
     place: Place,
     /// Inputs and folders of them [default: the corpus]
     from: Vec<PathBuf>,
+    #[command(flatten)]
+    release: ReleaseArguments,
 }
 
 /// The arguments of `vopr corpus minimize`.
@@ -159,7 +164,7 @@ fn import(common: &Common, arguments: &Import) -> Result<(), Error> {
         return Err(Error::usage("nothing to import; name inputs, .kmb files or folders, or --baselines"));
     }
     prepare(&folder, "choose another with --corpus")?;
-    let (mut added, mut known, mut left_out) = (0, 0, 0);
+    let (mut added, mut known, mut left_out, mut inexact) = (0, 0, 0, 0);
     let mut count = |new: bool| *(if new { &mut added } else { &mut known }) += 1;
     if arguments.baselines {
         for (index, scenario) in target.choice.scenarios().iter().enumerate() {
@@ -169,10 +174,15 @@ fn import(common: &Common, arguments: &Import) -> Result<(), Error> {
     }
     for Input { path, bytes } in read(&arguments.from)? {
         if path.extension().is_none_or(|extension| extension != "kmb") {
+            let (bytes, lost) = match arguments.release.written_by {
+                Some(release) => target.migrated(release, &bytes)?,
+                None => (bytes, 0),
+            };
+            inexact += usize::from(lost > 0);
             count(write(&folder, None, &bytes)?);
             continue;
         }
-        let expressed = Kmb::decode(&bytes).map_err(|error| error.to_string()).and_then(|kmb| {
+        let expressed = KmbFile::decode(&bytes).map_err(|error| error.to_string()).and_then(|kmb| {
             let exactly = corpus::express(&target, &kmb);
             exactly.or_else(|why| if arguments.nearest { corpus::nearest(&target, &kmb) } else { Err(why) })
         });
@@ -183,6 +193,12 @@ fn import(common: &Common, arguments: &Import) -> Result<(), Error> {
                 leave_out(&format!("{}: {why}", path.display()));
             }
         }
+    }
+    if inexact > 0 {
+        tell(&format!(
+            "{} {inexact} of the inputs had actions that their scenario no longer allows; `corpus export` keeps those, too",
+            styled(DOUBTFUL, "warning:")
+        ));
     }
     let folder = folder.display();
     match common.format {
@@ -204,12 +220,15 @@ fn export(common: &Common, arguments: &Export) -> Result<(), Error> {
     let from = if arguments.from.is_empty() { vec![folder] } else { arguments.from.clone() };
     let mut written = Vec::new();
     for Input { path, bytes } in read(&from)? {
-        let case = target.case(&bugs, &bytes);
+        let case = match arguments.release.written_by {
+            Some(release) => target.case_of(release, &bugs, &bytes)?,
+            None => target.case(&bugs, &bytes),
+        };
         let origin = Origin::Fuzz { target: target.name.clone(), input: bytes };
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         let plain = |letter: char| if letter.is_ascii_alphanumeric() || "-_.".contains(letter) { letter } else { '-' };
         let stem: String = name.chars().map(plain).take(100).collect();
-        let kmb = Kmb::new(case, target.system.version, origin, None);
+        let kmb = KmbFile::new(case, target.system.version, origin, None);
         match kmb.encode() {
             // An input that is too long for a file is not an input of a plan.
             Ok(_) if !kmb.is_readable() => leave_out(&format!("{}: too long for an input", path.display())),
@@ -254,7 +273,7 @@ fn measure(corpus: &Resolved) -> Result<Measured, Error> {
     let mut progress = Progress::new(inputs.len() as u64);
     let (mut reached, mut known) = (Vec::new(), Vec::new());
     for (number, input) in (1..).zip(&inputs) {
-        let outcome = engine.run(&corpus.target.case(&corpus.bugs, &input.bytes), false);
+        let outcome = engine.run_with_step(&corpus.target.case(&corpus.bugs, &input.bytes), false);
         known.push(corpus.known.ends(&outcome).is_some());
         reached.push(engine.reached().to_vec());
         progress.set(number, || format!("{number} of {} inputs", inputs.len()));

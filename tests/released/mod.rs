@@ -1,0 +1,4 @@
+//! Programs as they were written against the releases.
+
+mod paths;
+mod shapes;
