@@ -1,12 +1,17 @@
 //! The paths and names of the release bedf03e, for programs that were written against it. Nothing here uses them.
 #![allow(missing_docs, reason = "each is documented under its name of today")]
 
+use std::ops::Range;
+
+use crate::base::random::Keys;
 use crate::base::time::Time;
 use crate::devices::client::Clients;
+use crate::devices::device::Device;
+use crate::faults::active::Misread;
 use crate::invariants::Checkers;
 use crate::observers::outcomes::Outcomes;
 use crate::plan::Detail;
-use crate::{ClientId, System, World};
+use crate::{ClientId, IoId, ReplicaId, System, World};
 
 pub use crate::base::{ids, panics, queue, random, time};
 pub use crate::config::{membership, model, settings, workload};
@@ -98,6 +103,20 @@ impl<S: System> World<S> {
 impl Clients {
     pub fn hurry(&mut self, now: Time, client: ClientId) -> Option<u32> {
         self.retry_now(now, client)
+    }
+}
+
+#[doc(hidden)]
+impl Device {
+    pub fn spoil(
+        &self,
+        how: (&Keys, Option<Misread>),
+        io: (ReplicaId, IoId),
+        range: &Range<u64>,
+        bytes: &mut [u8],
+        wrong: &mut Vec<(usize, u32)>,
+    ) {
+        self.corrupt(how, io, range, bytes, wrong);
     }
 }
 

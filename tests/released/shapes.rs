@@ -82,8 +82,8 @@ fn a_failure_is_found_saved_and_compared() {
     assert_eq!(Kmb::read(&kmb.write_new(here.path()).unwrap()).unwrap(), kmb);
     assert_eq!(Comparison::of(&kmb, &outcome), Comparison::Same);
     let Cause { invariant, shape, failures } = Data::read(here.path()).unwrap().causes().remove(0);
-    let cause = Cause { invariant, shape, failures };
-    assert_eq!((cause.invariant, cause.failures), (broken, vec![0]));
+    let group = Cause { invariant, shape, failures };
+    assert_eq!((group.invariant, group.failures), (broken, vec![0]));
 }
 
 #[test]
