@@ -26,7 +26,7 @@ vopr-full iterations="10000":
 
 # Which scenario catches which planted bug, with 10,000 runs of each scenario on the correct protocol: results/kill-matrix.md.
 kill-matrix:
-    {{ vopr }} matrix --own --iterations 20000 --correct-iterations 10000 --seed 1 --jobs {{ num_cpus() }} --output results/kill-matrix.md
+    {{ vopr }} matrix --own --iterations 20000 --correct-iterations 10000 --seed 1 --jobs {{ num_cpus() }} --output results/kill-matrix.md --output results/kill-matrix.json
 
 # Replays a failure.
 vopr-repro file:

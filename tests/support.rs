@@ -18,8 +18,17 @@ pub fn command(program: &Path, directory: &Path, arguments: &str) -> Command {
     for variable in variables.into_iter().chain(["GITHUB_STEP_SUMMARY", "VOPR_KNOWN", "VOPR_SYSTEM"]) {
         command.env_remove(variable);
     }
+    // Most tests are about what a search finds by itself.
+    command.env("VOPR_NO_SEEDS", "true");
     command.current_dir(directory).args(arguments.split_whitespace());
     command
+}
+
+/// The program of a file in `vopr/examples`.
+pub fn example(name: &str) -> PathBuf {
+    let program = Path::new(env!("CARGO_BIN_EXE_vopr")).with_file_name("examples").join(name);
+    assert!(program.exists(), "{} is built by `cargo test` without --test", program.display());
+    program
 }
 
 /// A directory that is removed after the test.

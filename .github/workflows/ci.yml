@@ -9,8 +9,13 @@ jobs:
   ci:
     runs-on: ubuntu-latest
     timeout-minutes: 60
+    env:
+      # The long checks are chosen by the paths that have changed since this commit.
+      CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
     steps:
       - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
       - run: rustup toolchain install stable --profile minimal --component rustfmt,clippy && rustup default stable
       # For the address sanitizer in scripts/oss-fuzz-build.
       - run: rustup toolchain install nightly --profile minimal

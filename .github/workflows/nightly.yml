@@ -17,12 +17,12 @@ jobs:
           command: check advisories licenses bans sources
   everything:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install stable --profile minimal --component rustfmt,clippy && rustup default stable
       - run: rustup toolchain install nightly --profile minimal
-      # A commit gets one of the long checks. Here are all of them.
+      # A change gets the long checks of its paths. Here are all of them.
       - run: .ci/run all
   oss-fuzz:
     runs-on: ubuntu-latest
@@ -31,16 +31,8 @@ jobs:
       - uses: actions/checkout@v6
       - run: rustup toolchain install nightly --profile minimal && rustup default nightly
       - run: cargo install cargo-fuzz --version 0.13.2 --locked
-      # All targets; .ci/run builds one of each kind.
+      # All targets; .ci/long builds one of each kind.
       - run: scripts/oss-fuzz-build
-  packages:
-    runs-on: ubuntu-latest
-    timeout-minutes: 40
-    steps:
-      - uses: actions/checkout@v6
-      - run: rustup toolchain install stable --profile minimal && rustup default stable
-      # What a user gets from the registry: the command, and a crate of each kind that it begins.
-      - run: scripts/packages
   attack:
     runs-on: ubuntu-latest
     timeout-minutes: 40

@@ -9,7 +9,9 @@
 use std::path::PathBuf;
 
 use sim::observers::coverage::Goal;
-use sim::{Action, ActionKind, Case, Config, Mark, Plan, ReplicaId, ReplicaSet, When, plan::ACTIONS_MAX};
+use sim::{
+    Action, ActionKind, Case, Config, Feature, Mark, Plan, Profile, ReplicaId, ReplicaSet, When, plan::ACTIONS_MAX,
+};
 
 mod choice;
 mod draw;
@@ -189,6 +191,8 @@ pub struct Scenario {
     refuses: variant::Refuses,
     /// Whether it can answer reads that have no entry in the log.
     reads_past_log: bool,
+    /// What it reports.
+    profile: &'static Profile,
 }
 
 /// The file that a scenario comes from.
@@ -259,6 +263,7 @@ impl Scenario {
             lacks: |_| None,
             refuses: |_| None,
             reads_past_log: false,
+            profile: &Profile::UNDECLARED,
         }
     }
 
@@ -382,6 +387,9 @@ impl Scenario {
         let mut actions =
             (script.baseline)(&mut Setup { config: &self.config, liar, draw: Draw::new(seed, script.name) });
         actions.retain(|action| self.is_before_healing(action));
+        for action in &mut actions {
+            action.when = self.profile.when(action.when);
+        }
         actions
     }
 
@@ -423,6 +431,9 @@ impl Scenario {
         let mut config = self.config.clone();
         if self.reads_past_log {
             variant::draw_reads(seed, &mut config);
+        }
+        if self.profile.misses(Feature::Commits) && self.file.is_none() {
+            variant::limit_clients(&mut config);
         }
         variant::draw_options(system, seed, &mut config.cluster);
         Case {

@@ -3,7 +3,7 @@
 
 use sim::config::spec::{Cluster, Config};
 use sim::protocol::observation::Fault;
-use sim::{Case, Mark, Part, System};
+use sim::{Case, Feature, Mark, Part, System};
 
 use crate::draw::Draw;
 use crate::palette::Palette;
@@ -32,6 +32,13 @@ fn optional(scenario: &str) -> &'static [Part] {
     }
 }
 
+fn refuses<S: System>(case: &Case) -> Option<&'static str> {
+    let is_blind = S::PROFILE.misses(Feature::Commits) && S::WORKLOAD.is_none();
+    let blind =
+        is_blind.then_some("the system reports no commits, and has no `WORKLOAD` by which to judge its answers");
+    blind.or_else(|| S::PROFILE.not_applicable(case)).or_else(|| S::not_applicable(case))
+}
+
 /// Whether a run has to show that a disk was damaged.
 fn needs_damage(case: &Case) -> bool {
     case.marks.iter().any(|mark| match mark {
@@ -47,7 +54,8 @@ impl Scenario {
     #[must_use]
     pub fn of_system<S: System>(mut self) -> Scenario {
         self.lacks = S::lacks;
-        self.refuses = S::not_applicable;
+        self.refuses = refuses::<S>;
+        self.profile = const { &S::PROFILE };
         self.reads_past_log = S::READS_PAST_LOG;
         self.palette.system_faults = if self.palette.faults.contains(&Fault::Crash) { S::FAULTS } else { &[] };
         self.palette.system_lies = if self.palette.lies.is_empty() { &[] } else { S::LIES };
@@ -75,7 +83,7 @@ impl Scenario {
         let reads = cluster.reads_past_log > 0 && !S::READS_PAST_LOG;
         lacking
             .or_else(|| reads.then_some("its reads have no entry in the log, as those of the system have"))
-            .or_else(|| S::not_applicable(&case))
+            .or_else(|| refuses::<S>(&case))
             .or_else(|| wipe().then_some("none of its replicas may get an empty disk"))
             .or_else(|| damage().then_some("no part of its disk may be damaged"))
     }
@@ -119,6 +127,13 @@ impl Scenario {
             }
         }
     }
+}
+
+/// Without positions in a log, the orders of concurrent requests have to be searched, and their number is factorial.
+pub(crate) fn limit_clients(config: &mut Config) {
+    let workload = &mut config.workload;
+    workload.clients = workload.clients.min(4);
+    workload.tenants = workload.tenants.min(workload.clients);
 }
 
 /// The end of the names of systems that have other options in each case.

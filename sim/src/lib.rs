@@ -1,4 +1,5 @@
 //! The simulator: a whole replicated cluster (replicas, network, disks, clocks, clients) in one process on virtual time.
+//! It is internal; depend on the crate `vopr`.
 //!
 //! It knows no protocol. A system under test implements [`System`]; a [`Case`] says everything that a run depends on, and
 //! [`World::run`] turns it into an [`Outcome`]. The same case always gives the same outcome, digest included.
@@ -7,15 +8,25 @@
 //! and both report [`Observation`]s to one stream, which invariants, coverage, triggers, marks and the trace read.
 #![forbid(unsafe_code)]
 
+#[doc(hidden)]
 pub mod base;
+#[doc(hidden)]
 pub mod config;
+#[doc(hidden)]
 pub mod devices;
+#[doc(hidden)]
 pub mod faults;
+#[doc(hidden)]
 pub mod invariants;
+#[doc(hidden)]
 pub mod observers;
+#[doc(hidden)]
 pub mod plan;
+#[doc(hidden)]
 pub mod protocol;
+#[doc(hidden)]
 pub mod runner;
+#[doc(hidden)]
 pub mod world;
 
 pub use base::ids::{ClientId, ReplicaId, ReplicaSet, TimerId};
@@ -34,7 +45,9 @@ pub use protocol::custom::{Custom, CustomKind};
 pub use protocol::kinds;
 pub use protocol::lie::{Field, How, Liar, Lie, LieClass};
 pub use protocol::observation::{EntryHash, MessageKind, Observation, RejectReason, Seen, Status, Who};
+pub use protocol::profile::{Feature, Profile};
 pub use protocol::step::{Handling, Step};
+pub use protocol::terms::Terms;
 pub use runner::{Runner, runner};
 pub use world::World;
 pub use world::branch::{Branch, Onward};

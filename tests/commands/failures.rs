@@ -104,7 +104,7 @@ fn a_failure_is_bisected_the_same_way_each_time() {
 
     let text = stdout(&mut vopr(here.path(), &format!("bisect {file} --samples 8 --output curve.txt")), 0);
     assert_eq!(std::fs::read_to_string(here.path().join("curve.txt")).expect("written"), text);
-    let small = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/bisect/skipped-fsync.kmb");
+    let small = concat!(env!("CARGO_MANIFEST_DIR"), "/../results/bisect/skipped-fsync.kmb");
     let every = format!("bisect {small} --samples 2 --checkpoint-interval 1 --format json");
     let every = json(&mut vopr(here.path(), &every), 0);
     assert_eq!(every["curve"].as_array().map(|curve| curve.len() as u64), every["event"].as_u64().map(|last| last + 1));
@@ -152,7 +152,7 @@ fn the_causal_events_of_planted_bugs_are_named() {
         ("checksum-not-checked", 88, "replica 1   crashed"),
     ];
     let bisected = |bug: &str| {
-        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/bisect");
+        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../results/bisect");
         json(&mut vopr(here.path(), &format!("bisect {file}/{bug}.kmb --samples 40 --format json")), 0)
     };
     assert_eq!(bisected("commit-quorum-minus-one")["shape"], "from_the_beginning");

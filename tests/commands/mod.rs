@@ -1,6 +1,7 @@
 //! Tests of the commands.
 
 mod bench;
+mod black_box;
 mod corpus;
 mod errors;
 mod failures;

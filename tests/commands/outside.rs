@@ -38,7 +38,7 @@ fn a_new_crate_has_the_name_of_its_folder_and_replaces_nothing() {
 #[test]
 fn a_hunt_without_a_version_to_try_says_so_and_leaves_the_lock_file_alone() {
     let here = directory();
-    let example = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/bisect/skipped-fsync.kmb");
+    let example = Path::new(env!("CARGO_MANIFEST_DIR")).join("../results/bisect/skipped-fsync.kmb");
     let hunt = format!("hunt {} 1.0.0 2.0.0 --package none", example.display());
     vopr(here.path(), &hunt).assert().code(2).stderr(predicates::str::contains("there is no Cargo.toml here"));
     fs::create_dir(here.path().join("src")).expect("a folder");
@@ -57,7 +57,7 @@ fn a_hunt_without_a_version_to_try_says_so_and_leaves_the_lock_file_alone() {
 #[test]
 fn a_run_is_exported_in_the_formats_of_other_tools() {
     let here = directory();
-    let example = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/bisect/skipped-fsync.kmb");
+    let example = Path::new(env!("CARGO_MANIFEST_DIR")).join("../results/bisect/skipped-fsync.kmb");
     let export = |tool: &str| stdout(&mut vopr(here.path(), &format!("export {} --to {tool}", example.display())), 0);
     let parsed = |tool: &str| serde_json::from_str::<Value>(&export(tool)).expect("JSON");
 

@@ -19,7 +19,8 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
     ("vopr-sim", &["vopr-properties"]),
     ("vopr-hermetic", &[]),
     ("vopr-vsr", &["vopr-sim"]),
-    ("vopr-primary-backup", &["vopr-properties", "vopr-sim"]),
+    ("vopr-api", &["vopr-async-host", "vopr-host", "vopr-properties", "vopr-sim"]),
+    ("vopr-primary-backup", &["vopr-api"]),
     ("vopr-kimberlite", &["vopr-hermetic", "vopr-properties", "vopr-sim", "vopr-vsr"]),
     ("vopr-host", &["vopr-sim"]),
     ("vopr-c-host", &["vopr-host", "vopr-sim"]),
@@ -35,6 +36,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
         "vopr-engine",
         &[
             "vopr-c-host",
+            "vopr-hermetic",
             "vopr-kimberlite",
             "vopr-omnipaxos",
             "vopr-openraft",
@@ -47,7 +49,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
             "vopr-vsr",
         ],
     ),
-    ("vopr", &["vopr-engine", "vopr-scenarios", "vopr-sim"]),
+    ("vopr", &["vopr-api", "vopr-engine", "vopr-scenarios", "vopr-sim"]),
     ("benches", &["vopr-sim", "vopr-vsr"]),
 ];
 

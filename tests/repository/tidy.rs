@@ -8,6 +8,7 @@ pub(crate) const CRATES: &[&str] = &[
     "properties",
     "sim",
     "hermetic",
+    "api",
     "systems/vsr",
     "systems/primary-backup",
     "systems/textbook-raft",

@@ -11,13 +11,11 @@ use std::time::{Duration, Instant};
 use crate::interfaces::dashboard::Dashboard;
 #[cfg(unix)]
 use crate::interfaces::tui::Terminal;
-use crate::support::{Failing, command, directory, failing, json, kmb_files, vopr};
+use crate::support::{Failing, command, directory, example, failing, json, kmb_files, vopr};
 
 /// The program of `vopr/examples/dying.rs`: `vopr` with a system that dies.
 pub fn program() -> PathBuf {
-    let program = Path::new(env!("CARGO_BIN_EXE_vopr")).with_file_name("examples").join("dying");
-    assert!(program.exists(), "{} is built by `cargo test` without --test", program.display());
-    program
+    example("dying")
 }
 
 pub fn dying(directory: &Path, arguments: &str) -> assert_cmd::Command {

@@ -6,6 +6,7 @@
 use std::path::{Path, PathBuf};
 
 use scenarios::Scenario;
+use sim::protocol::terms::stored_name;
 use sim::{Action, ActionKind, System, Verdict, Violation, When};
 
 use crate::base::text;
@@ -161,7 +162,11 @@ pub fn check_bugs<S: System>() {
             scenarios.iter().filter_map(|it| planted.first_violation(it, runs)).map(|(it, _)| it).collect();
         assert!(!found.is_empty(), "{}: not found in {runs} runs of {:?}", bug.name, bug.scenarios);
         for Violation { invariant, rule, .. } in found {
-            assert!(bug.caught_by.contains(&invariant), "{}: found as {invariant}: {rule}", bug.name);
+            assert!(
+                bug.caught_by.iter().any(|name| stored_name(name) == invariant),
+                "{}: found as {invariant}: {rule}",
+                bug.name
+            );
         }
     }
 }

@@ -1,5 +1,10 @@
 //! The engine: runs a case of any system that is built in. Every command goes through it.
 
+mod isolation;
+mod wording;
+
+pub use wording::Wording;
+
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -8,7 +13,11 @@ use sim::observers::coverage::{Goal, Moment};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Note;
 use sim::protocol::property::{Met, declared};
-use sim::{Branch, Bug, Case, Observation, Outcome, OwnInvariant, Property, Runner, Seen, System};
+use sim::protocol::terms::stored_name;
+use sim::{
+    Branch, Bug, Case, Feature, Observation, Outcome, OwnInvariant, OwnWorkload, Profile, Property, Runner, Seen,
+    System,
+};
 
 use crate::base::error::{Error, suggestion};
 use crate::base::{format, printed, project};
@@ -22,6 +31,11 @@ pub struct SystemEntry {
     pub version: &'static str,
     /// The planted bugs that can be switched on in it.
     pub bugs: &'static [Bug],
+    /// What it reports, does and promises.
+    pub profile: &'static Profile,
+    /// The operations of its clients, if they are its own.
+    pub workload: Option<OwnWorkload>,
+    exempt: &'static [(&'static str, &'static str)],
     own_invariants: &'static [OwnInvariant],
     /// The type of its replicas, with the crates that it is made of.
     replica: fn() -> &'static str,
@@ -35,10 +49,23 @@ pub struct SystemEntry {
 impl SystemEntry {
     /// A system.
     pub const fn of<S: System>() -> Self {
+        if S::PROFILE.has(Feature::Hermetic) { SystemEntry::hermetic::<S>() } else { SystemEntry::plain::<S>() }
+    }
+
+    /// A system whose runs take over clocks and random numbers, whether or not it declares [`Feature::Hermetic`].
+    pub const fn hermetic<S: System>() -> Self {
+        let create = sim::runner::isolated::<S, isolation::Hermetic>;
+        SystemEntry { supported: hermetic::supported, create, ..SystemEntry::plain::<S>() }
+    }
+
+    const fn plain<S: System>() -> Self {
         SystemEntry {
             name: S::NAME,
             version: S::VERSION,
             bugs: S::BUGS,
+            profile: const { &S::PROFILE },
+            workload: S::WORKLOAD,
+            exempt: S::EXEMPT,
             own_invariants: S::INVARIANTS,
             replica: std::any::type_name::<S>,
             scenario: Scenario::of_system::<S>,
@@ -50,7 +77,7 @@ impl SystemEntry {
 
     /// A system whose crate makes its worlds, so that the simulator is compiled there, and not here.
     const fn built_in<S: System>(create: fn() -> Box<dyn Runner>) -> Self {
-        SystemEntry { create, ..SystemEntry::of::<S>() }
+        SystemEntry { create, ..SystemEntry::plain::<S>() }
     }
 
     /// The scenario as it is for this system, see [`Scenario::of_system`].
@@ -82,6 +109,17 @@ impl SystemEntry {
     /// The names of the invariants that judge its runs, its own last.
     pub fn invariants(&self) -> impl Iterator<Item = &'static str> + Clone {
         sim::invariants::NAMES.iter().copied().chain(self.own_invariants.iter().map(|own| own.name))
+    }
+
+    /// Those of them that are checked.
+    pub fn judged_by(&self) -> impl Iterator<Item = &'static str> + '_ {
+        let is_exempt = |name| self.exempt.iter().any(|(exempt, _)| stored_name(exempt) == name);
+        self.invariants().filter(move |name| self.profile.is_judged_by(name) && !is_exempt(*name))
+    }
+
+    /// Its words.
+    pub fn wording(&self) -> Wording {
+        Wording::new(self.profile.terms())
     }
 
     /// The properties in the source of the system that some run has to reach: all in this program, except for those in the
@@ -181,6 +219,11 @@ pub fn default_system() -> &'static SystemEntry {
 pub fn system_option(name: &str) -> String {
     let is_implied = name == default_system().name && project::named_system().is_none_or(|named| named == name);
     if is_implied { String::new() } else { format!(" --system {}", format::printable(name)) }
+}
+
+/// The words of the system with this name; those of the simulator if this program lacks it.
+pub fn wording(system: &str) -> Wording {
+    systems().find(|entry| entry.name == system).map_or_else(Wording::default, SystemEntry::wording)
 }
 
 /// Systems that are built in elsewhere.
@@ -312,7 +355,7 @@ impl Engine {
         let mut lines = Vec::new();
         for (place, seen) in self.recorded().iter().enumerate() {
             lines.extend(std::iter::from_fn(|| notes.next_if(|note| note.place <= place)).map(format::note));
-            lines.extend(wanted(&seen.what).then(|| format::observation(seen)));
+            lines.extend(wanted(&seen.what).then(|| self.system.wording().observation(seen)));
         }
         lines.extend(notes.map(format::note));
         lines

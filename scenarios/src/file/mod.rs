@@ -167,6 +167,7 @@ impl Scenario {
             lacks: |_| None,
             refuses: |_| None,
             reads_past_log: false,
+            profile: &sim::Profile::UNDECLARED,
         };
         // A script has more actions for some seeds than for others.
         let of_script =

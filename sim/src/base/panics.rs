@@ -12,6 +12,8 @@ thread_local! {
     static QUIET: Cell<bool> = const { Cell::new(false) };
     /// The place of the last panic inside a run.
     static PLACE: RefCell<String> = const { RefCell::new(String::new()) };
+    /// The message and the place of the first panic since `rethrowing` began; `None` outside of it.
+    static FIRST: RefCell<Option<Vec<(String, String)>>> = const { RefCell::new(None) };
 }
 
 static INSTALL: Once = Once::new();
@@ -25,6 +27,11 @@ pub fn silence() {
         std::panic::set_hook(Box::new(move |panic| {
             if QUIET.get() {
                 PLACE.replace(panic.location().map_or(String::new(), |at| place(at.file(), at.line())));
+                FIRST.with_borrow_mut(|first| {
+                    if let Some(first) = first.as_mut().filter(|first| first.is_empty()) {
+                        first.push((words(panic.payload()), PLACE.with_borrow(String::clone)));
+                    }
+                });
             } else {
                 others(panic);
             }
@@ -38,6 +45,17 @@ pub(crate) fn caught<T>(body: impl FnOnce() -> T) -> Result<T, Box<dyn Any + Sen
     let result = catch_unwind(AssertUnwindSafe(body));
     QUIET.set(before);
     result
+}
+
+/// Runs code that catches panics itself, as tokio does for its tasks, and then continues the first of them.
+pub fn rethrowing(body: impl FnOnce()) {
+    silence();
+    FIRST.set(Some(Vec::new()));
+    body();
+    if let Some((words, place)) = FIRST.take().and_then(|mut first| first.pop()) {
+        PLACE.set(place);
+        std::panic::resume_unwind(Box::new(words));
+    }
 }
 
 /// A place in the source as `crate/src/file.rs:line`: the same on every machine, wherever the crates are.
@@ -76,5 +94,13 @@ mod tests {
         assert!(last_place().starts_with("sim/src/base/panics.rs:"));
         assert_eq!(caught(|| 7).unwrap(), 7);
         assert!(!QUIET.get());
+    }
+
+    #[test]
+    fn a_panic_that_other_code_has_caught_goes_on() {
+        let swallowed = || rethrowing(|| drop(catch_unwind(|| panic!("in a task"))));
+        assert_eq!(words(&*caught(swallowed).unwrap_err()), "in a task");
+        assert!(last_place().starts_with("sim/src/base/panics.rs:"));
+        assert!(caught(|| rethrowing(|| ())).is_ok());
     }
 }

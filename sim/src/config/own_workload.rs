@@ -13,6 +13,10 @@ use crate::config::workload::{Answer, Operation, OperationKind};
 
 /// What clients ask of a state machine, and a sequential model of it: the simplest code that gives the right answers.
 pub trait Workload: Clone + Debug + Default + Send + 'static {
+    /// Whether an operation concerns only its own key. Answers without a position in a log are then checked key by key, which
+    /// is far cheaper.
+    const INDEPENDENT_KEYS: bool = false;
+
     /// A client's next operation, an [`OperationKind::Own`]. `below(n)` draws a number below `n`.
     fn operation(client: ClientId, below: &mut dyn FnMut(u64) -> u64) -> OperationKind;
     /// Executes an operation. Returns its answer, the `value` of an [`Answer`].
@@ -24,12 +28,21 @@ pub trait Workload: Clone + Debug + Default + Send + 'static {
 pub struct OwnWorkload {
     pub(crate) operation: fn(ClientId, &mut dyn FnMut(u64) -> u64) -> OperationKind,
     model: fn() -> Box<dyn Execute>,
+    independent_keys: bool,
 }
 
 impl OwnWorkload {
     /// The entry of this workload.
     pub const fn of<W: Workload>() -> Self {
-        OwnWorkload { operation: W::operation, model: || Box::new(W::default()) }
+        OwnWorkload { operation: W::operation, model: || Box::new(W::default()), independent_keys: W::INDEPENDENT_KEYS }
+    }
+
+    /// The part of the state that an operation concerns. Operations on different parts do not affect each other.
+    pub(crate) fn part(&self, operation: &Operation) -> u16 {
+        match operation.kind {
+            OperationKind::Own { key, .. } if self.independent_keys => key,
+            _ => 0,
+        }
     }
 }
 
@@ -86,6 +99,10 @@ impl Model {
     /// Whether it is that of an own workload.
     pub fn is_own(&self) -> bool {
         self.own.is_some()
+    }
+
+    pub(crate) fn part(&self, operation: &Operation) -> u16 {
+        self.own.as_ref().map_or(0, |(own, _)| own.part(operation))
     }
 
     /// Reads a key of the store in the state after `position`. `None` for any other operation.

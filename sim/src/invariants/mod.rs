@@ -12,6 +12,7 @@ pub mod guarantees;
 #[cfg(test)]
 mod harness;
 pub mod ignored;
+pub mod needs;
 pub mod own;
 pub mod process;
 pub mod progress;
@@ -19,6 +20,7 @@ pub mod replication;
 mod support;
 
 pub use own::OwnInvariant;
+pub use support::witness::{RequestId, witness};
 pub use support::{Context, Invariant, Violation};
 
 use educe::Educe;
@@ -30,6 +32,8 @@ use crate::config::spec::Config;
 use crate::config::workload::Answer;
 use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::{MessageKind, OBSERVATION_KINDS, Observation, Seen, Who};
+use crate::protocol::profile::{Features, Profile};
+use crate::protocol::terms::stored_name;
 use clients::{
     applied_position_monotonic, durability, exactly_once, kernel_command_validation, linearizability,
     message_deduplication, mvcc_visibility, session_eviction, tenant_isolation,
@@ -230,6 +234,8 @@ pub struct Checkers {
     kinds: Counts,
     /// The invariants that are off in this run: bit i is the i-th of `JUDGED`.
     idle: u64,
+    /// The features that the system does not have.
+    missed: Features,
     /// How many times the end of the run was checked.
     ends: u64,
     each: Each,
@@ -248,6 +254,11 @@ impl Checkers {
         checkers
     }
 
+    /// The same invariants for a system with this profile.
+    pub(crate) fn of(self, profile: &Profile) -> Self {
+        Checkers { missed: profile.missed(), ..self }
+    }
+
     /// Resets everything for a run with this configuration. The system is `exempt` from some invariants.
     pub fn reset(&mut self, config: &Config, liars: ReplicaSet, exempt: &[(&str, &str)]) {
         self.history.reset(config.cluster.sessions_max);
@@ -256,7 +267,8 @@ impl Checkers {
         self.each.reset(config, liars);
         self.own.reset(config, liars);
         let idle = |(place, judged): (usize, &Judged)| {
-            let exempt = exempt.iter().any(|(name, _)| *name == judged.name);
+            let exempt = exempt.iter().any(|(name, _)| stored_name(name) == judged.name)
+                || self.missed != Features::default() && needs::exempts(self.missed, judged.name);
             u64::from(exempt || !(judged.promised)(config, liars)) << place
         };
         self.idle = JUDGED.iter().enumerate().map(idle).sum();
@@ -432,7 +444,7 @@ impl Checkers {
     /// Only correct replicas and the requests sent so far count. The world calls this after the clients have stopped
     /// sending new requests. The check is cheap.
     pub fn converged(&self, cluster_view: &ClusterView) -> bool {
-        liveness::missing(&self.history, cluster_view).is_none()
+        liveness::missing(&self.history, cluster_view, self.missed).is_none()
     }
 
     /// How many answers without a position in a log were explained by an order of the operations, and whether there were too many
@@ -451,7 +463,7 @@ impl Checkers {
             return behind;
         }
         // A replica that is still behind may lack entries, so durability is only checked after convergence.
-        if let Some(missing) = liveness::missing(&self.history, cluster_view) {
+        if let Some(missing) = liveness::missing(&self.history, cluster_view, self.missed) {
             return Some(Box::new(liveness::violation(&missing, at, event, &self.history, cluster_view)));
         }
         let durability = self.ignored.unless_known(self.each.durability.finish(at, event, cluster_view));

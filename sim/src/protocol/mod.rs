@@ -8,8 +8,10 @@ pub mod fault;
 pub mod lie;
 pub mod message;
 pub mod observation;
+pub mod profile;
 pub mod property;
 pub mod reason;
 pub mod step;
+pub mod terms;
 
 pub use observation::kinds;

@@ -19,6 +19,9 @@ impl<S: System> Core<S> {
     #[inline]
     pub(super) fn run_code<T>(&mut self, id: ReplicaId, code: impl FnOnce(&mut Self) -> T) -> T {
         self.running = Some(id);
+        if let Some(set_clocks) = self.set_clocks {
+            set_clocks(self.monotonic(id), self.wall_clock(id));
+        }
         simulation::listen();
         let result = code(self);
         self.take_output();

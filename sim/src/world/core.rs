@@ -28,7 +28,7 @@ use crate::faults::active::Faults;
 use crate::faults::damage_budget::DamageBudget;
 use crate::faults::liars::Lies;
 use crate::invariants::guarantees::{self, Guarantees};
-use crate::invariants::{self, Checkers, Violation};
+use crate::invariants::{self, Checkers, Violation, needs};
 use crate::observers::cluster_view::ClusterView;
 use crate::observers::coverage::Coverage;
 use crate::observers::marks::Marks;
@@ -41,6 +41,7 @@ use crate::protocol::lie::{Field, How, LieClass};
 use crate::protocol::observation::{Observation, Seen, Status, Who};
 use crate::protocol::property::Properties;
 use crate::protocol::step::{Handling, Step};
+use crate::protocol::terms::stored_name;
 use crate::world::case::Case;
 use crate::world::event::{Event, Midway, Split, TWIN};
 use crate::world::system::{BugSet, System};
@@ -163,6 +164,10 @@ pub struct Core<S: System> {
     pub(crate) observing: bool,
     /// Returns what was printed since it was called last.
     pub(crate) printed: Option<fn() -> String>,
+    /// Gets the monotonic clock and the wall clock of a replica before its code runs.
+    pub(crate) set_clocks: Option<fn(Time, Time)>,
+    /// The replica that replied last. It stands for the leader of a system that reports none.
+    pub(crate) replied: ReplicaId,
 }
 
 impl<M> Node<M> {
@@ -230,7 +235,7 @@ impl<S: System> Core<S> {
             lies: Lies::default(),
             split: None,
             cluster_view: ClusterView::default(),
-            checkers: Checkers::new(S::INVARIANTS, S::WORKLOAD),
+            checkers: Checkers::new(S::INVARIANTS, S::WORKLOAD).of(&S::PROFILE),
             midway: None,
             effects_left: ALL_EFFECTS,
             marks: Marks::default(),
@@ -258,6 +263,8 @@ impl<S: System> Core<S> {
             running: None,
             observing: false,
             printed: None,
+            set_clocks: None,
+            replied: ReplicaId(0),
         }
     }
 
@@ -288,7 +295,7 @@ impl<S: System> Core<S> {
         self.cluster_view.reset(&self.config, case.liars);
         self.checkers.reset(&self.config, case.liars, S::EXEMPT);
         self.checkers.ignored.reset(&case.ignored);
-        self.marks.reset(case.marks.iter().filter_map(|mark| S::shows(*mark)));
+        self.marks.reset(case.marks.iter().filter_map(|mark| S::PROFILE.shows(S::shows(*mark)?)));
         self.service.reset(self.config.workload.clients);
         self.properties.reset();
         self.coverage.reset(&self.config, case.liars);
@@ -299,7 +306,7 @@ impl<S: System> Core<S> {
         self.owed = guarantees::owed(&self.config.cluster, 0, false, false);
         (self.violation, self.step, self.wrong_step, self.beyond) = (None, None, None, None);
         (self.healed, self.planless, self.progress, self.settling) = (false, false, false, false);
-        (self.running, self.observing) = (None, false);
+        (self.running, self.observing, self.replied) = (None, false, ReplicaId(0));
         (self.midway, self.effects_left, self.split) = (None, ALL_EFFECTS, None);
         self.plan(case);
     }
@@ -402,8 +409,10 @@ impl<S: System> Core<S> {
     /// each is kept.
     #[cold]
     pub(crate) fn broken(&mut self, violation: Violation) {
-        let exempt = S::EXEMPT.iter().any(|(name, _)| *name == violation.invariant || *name == violation.rule);
-        if exempt || self.checkers.ignored.covers(&violation) {
+        let is_exempt = |name: &str| {
+            S::EXEMPT.iter().any(|(exempt, _)| stored_name(exempt) == name) || needs::exempts(S::PROFILE.missed(), name)
+        };
+        if is_exempt(violation.invariant) || is_exempt(violation.rule) || self.checkers.ignored.covers(&violation) {
             return;
         }
         let enforced = guarantees::enforced(violation.invariant, self.owed);

@@ -15,6 +15,7 @@ use crate::observers::outcomes::ActionOutcome;
 use crate::plan::{ActionKind, Target, When};
 use crate::protocol::lie::How;
 use crate::protocol::observation::{Observation, SkipReason, Status, Who};
+use crate::protocol::profile::Feature;
 use crate::world::case::Case;
 use crate::world::core::{ALL_EFFECTS, Core};
 use crate::world::event::{Event, Midway};
@@ -356,6 +357,9 @@ impl<S: System> Core<S> {
     /// The primary of the highest started view according to the cluster view. If it is unknown, the usual primary of
     /// the highest view.
     pub(crate) fn believed_primary(&self) -> ReplicaId {
+        if const { S::PROFILE.misses(Feature::Elections) } {
+            return self.replied;
+        }
         self.cluster_view.primary.unwrap_or(client::primary_of(self.cluster_view.view_max, self.replicas()))
     }
 

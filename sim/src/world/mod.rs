@@ -15,6 +15,7 @@
 //! then.
 
 mod admin;
+mod applicable;
 pub mod branch;
 mod call;
 pub mod case;
@@ -157,6 +158,11 @@ impl<S: System> World<S> {
     /// called last. Nothing else changes.
     pub fn record_output(&mut self, printed: fn() -> String) {
         self.core.printed = Some(printed);
+    }
+
+    /// The next runs call this function with a replica's monotonic clock and wall clock before they call the replica.
+    pub fn share_clocks(&mut self, set_clocks: fn(Time, Time)) {
+        self.core.set_clocks = Some(set_clocks);
     }
 
     /// The coverage of the last run.
@@ -541,6 +547,8 @@ impl<S: System> World<S> {
         } else {
             let mut missing = core.marks.missing();
             let (explained, undecided) = core.checkers.explained();
+            // An answer without a position in a log stands for a commit.
+            missing.retain(|mark| !matches!(mark, Mark::Committed(count) if explained >= u64::from(*count)));
             if undecided {
                 missing.push(Mark::OrderDecided);
             }

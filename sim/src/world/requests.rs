@@ -10,6 +10,7 @@ use crate::config::workload::{Reply, Request};
 use crate::devices::client::{self, Accepted, Deadline};
 use crate::devices::network::Arrivals;
 use crate::protocol::observation::{MessageKind, Observation, Who};
+use crate::protocol::profile::Feature;
 use crate::world::core::Core;
 use crate::world::event::Event;
 use crate::world::system::System;
@@ -108,7 +109,12 @@ impl<S: System> Core<S> {
     }
 
     /// A replica sends a reply to a client. A reply to a client that does not exist is dropped and not observed.
-    pub(crate) fn reply(&mut self, from: ReplicaId, reply: Reply) {
+    pub(crate) fn reply(&mut self, from: ReplicaId, mut reply: Reply) {
+        // A position in a log that is not reported cannot be checked.
+        if const { S::PROFILE.misses(Feature::Commits) } {
+            reply.answer.position = 0;
+        }
+        self.replied = from;
         self.tell(from, reply.client, reply.session, reply.number, &Event::Reply(reply));
     }
 

@@ -6,11 +6,12 @@ use crate::base::time::Time;
 use crate::config::own_workload::OwnWorkload;
 use crate::config::part::Part;
 use crate::config::spec::Cluster;
-use crate::config::workload::{Reply, Request};
+use crate::config::workload::{Answer, Reply, Request};
 use crate::invariants::OwnInvariant;
 use crate::observers::mark::Mark;
 use crate::protocol::lie::{Liar, Lie, LieClass, LieRule};
 use crate::protocol::observation::{Fault, MessageKind, Observation, RejectReason, Who};
+use crate::protocol::profile::{Feature, Profile};
 use crate::world::case::Case;
 use crate::world::core::Core;
 
@@ -89,6 +90,8 @@ pub enum AdminCommand {
 }
 
 /// A replicated system under test: the code of one replica, without any I/O of its own.
+///
+/// A first version needs the two types, `NAME`, `VERSION`, `PROFILE` and `WORKLOAD`, and the four methods without a default.
 pub trait System: Sized + 'static {
     /// A message between replicas.
     type Message: Clone + 'static;
@@ -99,14 +102,17 @@ pub trait System: Sized + 'static {
     const NAME: &'static str;
     /// The system's version.
     const VERSION: &'static str;
+    /// What it reports, does and promises. Its invariants, scenarios and marks follow from that.
+    const PROFILE: Profile = Profile::UNDECLARED;
     /// The planted bugs that can be switched on; at most [`BugSet::MAX`].
     const BUGS: &'static [Bug] = &[];
-    /// What the system does not guarantee, each with the reason: invariants by name, or single rules of one
+    /// What the system does not guarantee although its profile says so, each with the reason: invariants by name, or single rules of one
     /// ([`crate::Violation::rule`]). They are not checked.
     const EXEMPT: &'static [(&'static str, &'static str)] = &[];
 
     /// Whether a leader can answer reads that have no entry in the log (`Cluster::reads_past_log`).
-    const READS_PAST_LOG: bool = false;
+    #[doc(hidden)]
+    const READS_PAST_LOG: bool = Self::PROFILE.has(Feature::Reads);
 
     /// The system's own invariants, in addition to those of all systems.
     const INVARIANTS: &'static [OwnInvariant] = &[];
@@ -124,22 +130,25 @@ pub trait System: Sized + 'static {
 
     /// The faults that only some systems know. They are allowed in every scenario in which replicas crash, in addition to the
     /// scenario's own.
-    const FAULTS: &'static [Fault] = &[];
+    #[doc(hidden)]
+    const FAULTS: &'static [Fault] = Self::PROFILE.faults();
 
     /// Why the system lacks a part of a cluster; `None` if it has it. A scenario that is about this part does not apply to
     /// the system. One that merely has it among others is run without it.
-    fn lacks(_part: Part) -> Option<&'static str> {
-        None
+    #[doc(hidden)]
+    fn lacks(part: Part) -> Option<&'static str> {
+        Self::PROFILE.lacks(part)
     }
 
     /// Why the case does not apply to the system, which lacks something else that the configuration, the actions or the
-    /// marks need. `None` if it applies. One case represents its whole scenario.
+    /// marks need. `None` if it applies. One case represents its whole scenario. The profile is asked as well.
     fn not_applicable(_case: &Case) -> Option<&'static str> {
         None
     }
 
     /// What a run of this system has to show instead of `mark`, if the system cannot show it; `None` if nothing takes its
     /// place. For example, a system that does not report what it refuses can only show that a lie is delivered.
+    #[doc(hidden)]
     fn shows(mark: Mark) -> Option<Mark> {
         Some(mark)
     }
@@ -151,6 +160,7 @@ pub trait System: Sized + 'static {
     }
 
     /// How many replicas may be given an empty disk in a run ([`Fault::Wipe`]), besides the limit on all damage to disks.
+    #[doc(hidden)]
     fn wipes_max(_cluster: &Cluster) -> u8 {
         u8::MAX
     }
@@ -158,11 +168,13 @@ pub trait System: Sized + 'static {
     /// The same while a log has a change of the members that is not committed. In Raft, two new disks can then stop a cluster for
     /// good: a leader that loses its disk leaves entries to those who are to join. They refuse their votes to all with an older
     /// log, and a candidate that knows of the change needs them.
+    #[doc(hidden)]
     const WIPES_MAX_AMID_CHANGE: u8 = u8::MAX;
 
     /// Whether one replica founds the cluster. Nobody else would do that, so the world skips [`Fault::Wipe`] until something is
     /// committed.
-    const FOUNDED: bool = false;
+    #[doc(hidden)]
+    const FOUNDED: bool = Self::PROFILE.has(Feature::Founder);
 
     /// Starts a replica, for the first time or after a crash (then `left` is what `crash` returned).
     fn boot(env: &mut Env<'_, Self>, id: ReplicaId, spec: &ClusterSpec, left: Self::Durable) -> Self;
@@ -275,6 +287,18 @@ impl<S: System> Env<'_, S> {
                 self.core.send(self.id, ReplicaId(to), message.clone());
             }
         }
+    }
+
+    /// Answers a request of a system that reports no commits. The client sends its next request to this replica.
+    pub fn answer(&mut self, request: &Request, value: u64) {
+        let Request { client, session, number, .. } = *request;
+        self.reply(Reply {
+            client,
+            session,
+            number,
+            view: self.id.0.into(),
+            answer: Answer { value, ..Answer::default() },
+        });
     }
 
     /// Sends a reply to a client.

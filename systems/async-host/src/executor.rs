@@ -102,7 +102,11 @@ pub(crate) struct Executor {
 impl Executor {
     /// An executor whose tasks draw random numbers from the stream of this key. With `tokio`, they may use that runtime, too.
     pub fn new(key: u64, tokio: bool) -> Self {
-        Executor { current: Current { key, ..Current::default() }, tasks: Vec::new(), tokio: tokio.then(Tokio::new) }
+        Executor {
+            current: Current { key, ..Current::default() },
+            tasks: Vec::new(),
+            tokio: tokio.then(|| Tokio::new(key)),
+        }
     }
 
     /// Starts a task. It runs at the next [`Executor::run`].

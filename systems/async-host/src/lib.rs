@@ -29,7 +29,7 @@ pub use replica::Host;
 
 use ::host::Offers;
 use sim::config::spec::Cluster;
-use sim::{BugSet, Case, Mark, MessageKind, OwnWorkload, ReplicaId, ReplicaSet, Request};
+use sim::{BugSet, Case, Feature, Mark, MessageKind, OwnWorkload, Profile, ReplicaId, ReplicaSet, Request};
 
 /// The input of a library that starts.
 pub struct Start<M> {
@@ -54,18 +54,21 @@ pub trait Library: Clone + 'static {
     const NAME: &'static str;
     /// The version of the published crate.
     const VERSION: &'static str;
-    /// The invariants that it does not promise, each with the reason.
-    const EXEMPT: &'static [(&'static str, &'static str)];
-    /// What it does beside replicating a log among fixed members.
-    const OFFERS: Offers;
+    /// What it reports, does and promises, such as `Profile::RAFT.with(&[Feature::Snapshots])`.
+    const PROFILE: Profile = Profile::UNDECLARED;
+    /// The invariants or rules that it does not promise although its profile says so, each with the reason.
+    const EXEMPT: &'static [(&'static str, &'static str)] = &[];
+    #[doc(hidden)]
+    const OFFERS: Offers = Offers::of_profile(&Self::PROFILE);
     /// The operations that clients ask for, if they are not those on the simulator's store.
     const WORKLOAD: Option<OwnWorkload> = None;
-    /// Whether it needs the runtime of tokio. Its channels and locks need none.
+    /// Whether it needs the runtime of tokio. Its channels and locks need none. Its runs are then [hermetic](Feature::Hermetic),
+    /// and `tokio::select!` is seeded in a build with `--cfg tokio_unstable`.
     const TOKIO: bool = false;
-    /// Whether [`Library::transfer`] is implemented.
-    const TRANSFER: bool = false;
-    /// Whether a replica may get an empty disk. Its user then replaces its node in the cluster ([`Port::disks`]).
-    const NEW_DISKS: bool = false;
+    #[doc(hidden)]
+    const TRANSFER: bool = Self::PROFILE.has(Feature::Transfer);
+    #[doc(hidden)]
+    const NEW_DISKS: bool = Self::PROFILE.has(Feature::NewDisks);
 
     /// Why a case does not apply to it.
     fn not_applicable(case: &Case) -> Option<&'static str> {
@@ -73,6 +76,7 @@ pub trait Library: Clone + 'static {
     }
 
     /// What a run shows instead of a mark that it cannot show.
+    #[doc(hidden)]
     fn shows(mark: Mark) -> Option<Mark> {
         ::host::shows(mark)
     }
@@ -85,7 +89,7 @@ pub trait Library: Clone + 'static {
     fn request(self, request: Request) -> impl Future<Output = ()> + 'static;
     /// Handles the administrator's wish for these members.
     fn reconfigure(self, members: ReplicaSet) -> impl Future<Output = ()> + 'static;
-    /// Leader: the administrator wants this replica to lead instead.
+    /// With [`Feature::Transfer`], at the leader: the administrator wants this replica to lead instead.
     fn transfer(self, _to: ReplicaId) -> impl Future<Output = ()> + 'static {
         std::future::ready(())
     }

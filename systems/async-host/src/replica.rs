@@ -5,12 +5,12 @@ use std::cell::OnceCell;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use host::Disks;
-use host::journal::{Journal, Reading};
+use host::disk::{Disk, Progress};
 use host::machine::tell;
+use host::{Disks, OF_A_HOST};
 use sim::protocol::observation::Fault;
 use sim::{
-    AdminCommand, Bug, Case, ClusterSpec, Env, IoId, IoResult, Mark, MessageKind, Observation, OwnWorkload, Part,
+    AdminCommand, Bug, Case, ClusterSpec, Env, Feature, IoId, IoResult, Mark, MessageKind, OwnWorkload, Part, Profile,
     ReplicaId, Request, System, Time, TimerId,
 };
 
@@ -29,9 +29,8 @@ pub struct Host<L: Library> {
     id: ReplicaId,
     spec: ClusterSpec,
     disks: Disks,
-    journal: Journal,
-    /// The read or the sync in progress. New records wait for the end of a sync.
-    io: Option<IoId>,
+    disk: Disk,
+    /// New records wait here for the end of a sync.
     records: VecDeque<Record>,
     /// How many records were written to the disk.
     written: u64,
@@ -51,8 +50,8 @@ struct Running<L: Library> {
 impl<L: Library> Host<L> {
     fn start(&mut self, env: &mut Env<'_, Self>, records: Vec<Vec<u8>>) {
         let mut executor = Executor::new(env.random(), L::TOKIO);
-        // The answers to calls from before a crash are for nobody.
         let hasty = self.spec.bugs.has(Planted::AnsweredBeforeDurable as usize);
+        // Calls are numbered from a random start, so replies to calls made before a crash are dropped.
         let port = Port::new(env.random(), hasty, self.disks);
         let library = Rc::new(OnceCell::new());
         let start = Start {
@@ -97,7 +96,7 @@ impl<L: Library> Host<L> {
                 Effect::Write(record) => self.records.push_back(record),
             }
         }
-        if self.io.is_none() {
+        if !self.disk.is_busy() {
             // A new log takes the place of the one before the last, so the last one has to be durable.
             let mut begun = false;
             while self.records.front().is_some_and(|record| !begun || matches!(record, Record::Next(_)))
@@ -105,15 +104,15 @@ impl<L: Library> Host<L> {
             {
                 self.written += 1;
                 match record {
-                    Record::Next(record) => self.journal.append(env, &record),
+                    Record::Next(record) => self.disk.append(env, &record),
                     Record::First(record) => {
-                        self.journal.replace(env, &record);
+                        self.disk.replace(env, &record);
                         begun = true;
                     }
                 }
             }
             if port.waits_for_disk() || !self.records.is_empty() {
-                self.io = Some(env.sync());
+                self.disk.sync(env);
             }
         }
         match executor.deadline() {
@@ -134,6 +133,8 @@ impl<L: Library> System for Host<L> {
 
     const NAME: &'static str = L::NAME;
     const VERSION: &'static str = L::VERSION;
+    const PROFILE: Profile =
+        L::PROFILE.with(OF_A_HOST).with_if(L::TOKIO && L::PROFILE.is_declared(), &[Feature::Hermetic]);
     const BUGS: &'static [Bug] = BUGS;
     const EXEMPT: &'static [(&'static str, &'static str)] = L::EXEMPT;
     const READS_PAST_LOG: bool = L::OFFERS.reads;
@@ -160,11 +161,9 @@ impl<L: Library> System for Host<L> {
     }
 
     fn boot(env: &mut Env<'_, Self>, id: ReplicaId, spec: &ClusterSpec, (): ()) -> Self {
-        env.observe(Observation::Loading);
-        let journal = Journal::new(spec.cluster.checkpoint_interval > 0);
-        let io = Some(journal.read(env));
+        let disk = Disk::open(env, spec.cluster.checkpoint_interval > 0);
         let disks = disks(env);
-        Host { id, spec: spec.clone(), disks, journal, io, records: VecDeque::new(), written: 0, running: None }
+        Host { id, spec: spec.clone(), disks, disk, records: VecDeque::new(), written: 0, running: None }
     }
 
     fn crash(self) {}
@@ -208,22 +207,11 @@ impl<L: Library> System for Host<L> {
     }
 
     fn disk_done(&mut self, env: &mut Env<'_, Self>, io: IoId, result: IoResult<'_>) {
-        if self.io.take_if(|waits| *waits == io).is_none() {
-            return;
-        }
-        match &self.running {
-            None => match self.journal.found(env, &result) {
-                Reading::Waits(io) => self.io = Some(io),
-                Reading::Done(records) => self.start(env, records),
-            },
-            Some(_) if result == IoResult::Failed => {
-                self.journal.write_again(env);
-                self.io = Some(env.sync());
-            }
-            Some(running) => {
-                self.journal.synced();
-                running.port.synced(self.written);
-            }
+        match self.disk.done(env, io, &result) {
+            None => return,
+            Some(Progress::Pending) => {}
+            Some(Progress::Loaded(records)) => self.start(env, records),
+            Some(Progress::Synced) => self.running.iter().for_each(|running| running.port.synced(self.written)),
         }
         self.run(env);
     }

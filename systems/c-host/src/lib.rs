@@ -28,6 +28,8 @@ pub trait Code: 'static {
     const NAME: &'static str;
     /// Its version.
     const VERSION: &'static str;
+    /// The words in which its runs are described.
+    const TERMS: sim::Terms = sim::Terms::VSR;
     /// The mistakes that can be switched on: bit i of `vopr_start.bugs` is the i-th.
     const BUGS: &'static [sim::Bug] = &[];
     /// What it does not promise, beside [`EXEMPT`].

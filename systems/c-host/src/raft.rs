@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use sim::Bug;
+use sim::{Bug, Terms};
 
 use crate::abi::{Functions, raft};
 use crate::{Code, EXEMPT};
@@ -13,6 +13,7 @@ pub struct Raft;
 impl Code for Raft {
     const NAME: &'static str = "c-raft";
     const VERSION: &'static str = "0.15.0";
+    const TERMS: Terms = Terms::RAFT;
     const BUGS: &'static [Bug] = &[Bug {
         name: "vote-not-durable",
         breaks: "the library goes on before its term and its vote are durable",

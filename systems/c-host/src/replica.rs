@@ -7,13 +7,13 @@ use std::collections::VecDeque;
 use std::marker::PhantomData;
 
 use host::Offers;
-use host::journal::{Journal, Reading};
+use host::disk::{Disk, Progress};
 use host::machine::{command, tell};
 use sim::config::spec::Cluster;
 use sim::observers::mark::Phase;
 use sim::protocol::observation::Fault;
 use sim::{
-    AdminCommand, Bug, BugSet, Case, ClusterSpec, Env, IoId, IoResult, Mark, MessageKind, Observation, Part,
+    AdminCommand, Bug, BugSet, Case, ClusterSpec, Env, IoId, IoResult, Mark, MessageKind, Observation, Part, Profile,
     RejectReason, ReplicaId, ReplicaSet, Request, System, TimerId,
 };
 
@@ -27,9 +27,7 @@ pub struct Replica<C: Code> {
     cluster: Cluster,
     id: ReplicaId,
     bugs: BugSet,
-    journal: Journal,
-    /// The pending read or sync.
-    io: Option<IoId>,
+    disk: Disk,
     /// `None` while the log is read from the disk.
     instance: Option<Instance>,
     effects: Effects,
@@ -109,7 +107,7 @@ impl<C: Code> Replica<C> {
                 Act::Tell(view, asked, said) => tell(env, view, asked, said),
                 Act::SetTimer(timer, span) => env.set_timer(timer, span),
                 Act::Write(record) => self.written.push(record),
-                Act::Sync => self.waits = self.io.is_some() || !self.written.is_empty(),
+                Act::Sync => self.waits = self.disk.is_busy() || !self.written.is_empty(),
             }
         }
         self.write(env);
@@ -122,18 +120,18 @@ impl<C: Code> Replica<C> {
 
     /// Writes what waits for it, unless a sync is pending.
     fn write(&mut self, env: &mut Env<'_, Self>) {
-        if self.io.is_some() || self.written.is_empty() {
+        if self.disk.is_busy() || self.written.is_empty() {
             return;
         }
         for Record { bytes, replaces, token } in self.written.drain(..) {
             if replaces {
-                self.journal.replace(env, &bytes);
+                self.disk.replace(env, &bytes);
             } else {
-                self.journal.append(env, &bytes);
+                self.disk.append(env, &bytes);
             }
             self.writing.push(token);
         }
-        self.io = Some(env.sync());
+        self.disk.sync(env);
     }
 
     fn start(&mut self, env: &mut Env<'_, Self>, records: &[Vec<u8>]) {
@@ -151,6 +149,8 @@ impl<C: Code> System for Replica<C> {
 
     const NAME: &'static str = C::NAME;
     const VERSION: &'static str = C::VERSION;
+    /// Its features are known only when the code is loaded.
+    const PROFILE: Profile = Profile::UNDECLARED.in_terms(C::TERMS);
     const BUGS: &'static [Bug] = C::BUGS;
     const EXEMPT: &'static [(&'static str, &'static str)] = C::EXEMPT;
     /// Code without the function for it ignores that.
@@ -172,16 +172,12 @@ impl<C: Code> System for Replica<C> {
     }
 
     fn boot(env: &mut Env<'_, Self>, id: ReplicaId, spec: &ClusterSpec, (): ()) -> Self {
-        env.observe(Observation::Loading);
-        let journal = Journal::new(spec.cluster.checkpoint_interval > 0);
-        let io = Some(journal.read(env));
         Replica {
             code: PhantomData,
             cluster: spec.cluster.clone(),
             id,
             bugs: spec.bugs,
-            journal,
-            io,
+            disk: Disk::open(env, spec.cluster.checkpoint_interval > 0),
             instance: None,
             effects: Effects::new(id, &spec.cluster),
             waits: false,
@@ -219,24 +215,15 @@ impl<C: Code> System for Replica<C> {
     }
 
     fn disk_done(&mut self, env: &mut Env<'_, Self>, io: IoId, result: IoResult<'_>) {
-        if self.io != Some(io) {
-            return;
-        }
-        self.io = None;
-        if self.instance.is_none() {
-            match self.journal.found(env, &result) {
-                Reading::Waits(io) => self.io = Some(io),
-                Reading::Done(records) => self.start(env, &records),
+        match self.disk.done(env, io, &result) {
+            None | Some(Progress::Pending) => {}
+            Some(Progress::Loaded(records)) => self.start(env, &records),
+            Some(Progress::Synced) => {
+                self.inbox.extend(self.writing.drain(..).filter(|token| *token != 0).map(Input::Written));
+                self.write(env);
+                self.waits &= self.disk.is_busy();
+                self.run_until_blocked(env);
             }
-        } else if result == IoResult::Failed {
-            self.journal.write_again(env);
-            self.io = Some(env.sync());
-        } else {
-            self.journal.synced();
-            self.inbox.extend(self.writing.drain(..).filter(|token| *token != 0).map(Input::Written));
-            self.write(env);
-            self.waits &= self.io.is_some();
-            self.run_until_blocked(env);
         }
     }
 

@@ -7,12 +7,12 @@ use sim::config::spec::Cluster;
 use sim::protocol::observation::Fault;
 use sim::{
     AdminCommand, Bug, BugSet, Case, ClusterSpec, Env, IoId, IoResult, Mark, MessageKind, Observation, OwnWorkload,
-    Part, RejectReason, ReplicaId, ReplicaSet, Request, System, Time, TimerId,
+    Part, Profile, RejectReason, ReplicaId, ReplicaSet, Request, System, Time, TimerId,
 };
 
-use crate::journal::{End, Journal, Reading};
+use crate::disk::{Disk, Progress};
 use crate::machine::{Machine, Said, asked, command, tell};
-use crate::{Act, Disks, Library, Offers, Planted, Start};
+use crate::{Act, Disks, Library, OF_A_HOST, Offers, Planted, Start};
 
 const TICK: TimerId = TimerId(0);
 /// From so many waiting events on, a request that waits already is not queued again. Clients repeat theirs while a disk fails,
@@ -26,13 +26,11 @@ pub struct Host<L: Library> {
     bugs: BugSet,
     /// How often each disk was replaced, as the library knows.
     disks: Disks,
-    journal: Journal,
+    disk: Disk,
     /// `None` while the log is read from the disk.
     library: Option<L>,
-    /// The pending read or sync.
-    waits: Option<IoId>,
-    /// What the pending sync covers: how many calls of [`Library::durable`] follow it, and the log up to there.
-    covers: (usize, End),
+    /// How many calls of [`Library::durable`] follow the pending sync.
+    covers: usize,
     /// How many calls wait for this sync and the next one.
     unsynced: usize,
     /// Whether everything else waits for them.
@@ -45,7 +43,7 @@ pub struct Host<L: Library> {
     due: Option<(u64, Vec<u8>)>,
     /// The last view in which this replica led and executed something.
     executed_in: u64,
-    /// Reads that wait for their state: the op, the view, and the command.
+    /// Reads that wait for their state: the op, the replica that the client is to ask next, and the command.
     reads: Vec<(u64, u64, Vec<u8>)>,
     acts: Vec<Act<L::Message>>,
     /// For a planted bug: the wall clock at the last tick.
@@ -94,15 +92,10 @@ impl<L: Library> Host<L> {
             }
         }
         self.acts = acts;
-        if self.unsynced > 0 && self.waits.is_none() {
-            self.sync(env);
+        if self.unsynced > 0 && !self.disk.is_busy() {
+            self.disk.sync(env);
+            self.covers = self.unsynced;
         }
-    }
-
-    /// Syncs everything that is written.
-    fn sync(&mut self, env: &mut Env<'_, Self>) {
-        self.waits = Some(env.sync());
-        self.covers = (self.unsynced, self.journal.end());
     }
 
     fn durable(&mut self, env: &mut Env<'_, Self>, acts: &mut Vec<Act<L::Message>>) {
@@ -131,17 +124,19 @@ impl<L: Library> Host<L> {
                 }
                 let command = command(&request);
                 let past_log = L::READS && self.cluster.reads_past_log > 0 && self.cluster.sessions_max == 0;
+                // A client turns to the replica whose number the view of a reply is.
+                let me = self.id.0.into();
                 let read = if past_log { self.machine.read(&command) } else { None };
                 match (self.machine.answer(asked), library.leads(), read) {
-                    (Some(said), Some(view), _) => tell(env, view, asked, said),
+                    (Some(said), Some(_), _) => tell(env, me, asked, said),
                     (Some(_), None, _) => {}
-                    (None, Some(view), Some(answer)) if self.bugs.has(Planted::ReadWithoutAsking as usize) => {
-                        tell(env, view, asked, Said::Answer(answer));
+                    (None, Some(_), Some(answer)) if self.bugs.has(Planted::ReadWithoutAsking as usize) => {
+                        tell(env, me, asked, Said::Answer(answer));
                     }
                     (None, Some(view), Some(answer))
                         if self.executed_in != view && self.bugs.has(Planted::ReadBeforeCaughtUp as usize) =>
                     {
-                        tell(env, view, asked, Said::Answer(answer));
+                        tell(env, me, asked, Said::Answer(answer));
                     }
                     (None, Some(_), Some(_)) => library.read(command),
                     (None, ..) => library.propose(command),
@@ -160,12 +155,12 @@ impl<L: Library> Host<L> {
         for act in acts.drain(..) {
             match act {
                 Act::Observe(what) => env.observe(what),
-                Act::Write(record) => self.journal.append(env, &record),
+                Act::Write(record) => self.disk.append(env, &record),
                 Act::Replace(record) => {
                     if self.bugs.has(Planted::OldLogDroppedEarly as usize) {
-                        self.journal.drop(env);
+                        self.disk.invalidate(env);
                     }
-                    self.journal.replace(env, &record);
+                    self.disk.replace(env, &record);
                 }
                 Act::Install(op, state) => {
                     self.machine = self.machine.restored(op, &state);
@@ -177,7 +172,8 @@ impl<L: Library> Host<L> {
                 Act::Send(to, message) => env.send(to, message),
                 Act::Read(op, command) => {
                     // It may lead no longer. Then the client will learn that from its next request.
-                    self.reads.push((op, self.library.as_ref().and_then(Library::leads).unwrap_or(0), command));
+                    let leader = self.library.as_ref().and_then(Library::leads).map_or(0, |_| self.id.0.into());
+                    self.reads.push((op, leader, command));
                 }
                 Act::Commit(op, entry) => {
                     let first = if op == self.committed.end { self.committed.start } else { op };
@@ -193,7 +189,7 @@ impl<L: Library> Host<L> {
                     if let Some(view) = self.library.as_ref().and_then(Library::leads) {
                         self.executed_in = view;
                         if let Some(said) = self.machine.answer(asked) {
-                            tell(env, view, asked, said);
+                            tell(env, self.id.0.into(), asked, said);
                         }
                     }
                     if self.takes_snapshots() && op.is_multiple_of(self.cluster.checkpoint_interval.into()) {
@@ -210,9 +206,9 @@ impl<L: Library> Host<L> {
     /// Answers the reads whose state has been reached.
     fn answer_reads(&mut self, env: &mut Env<'_, Self>) {
         let executed = self.machine.executed();
-        for (_, view, command) in self.reads.extract_if(.., |read| read.0 <= executed) {
+        for (_, leader, command) in self.reads.extract_if(.., |read| read.0 <= executed) {
             if let Some(answer) = self.machine.read(&command) {
-                tell(env, view, asked(&command), Said::Answer(answer));
+                tell(env, leader, asked(&command), Said::Answer(answer));
             }
         }
     }
@@ -251,6 +247,7 @@ impl<L: Library> System for Host<L> {
 
     const NAME: &'static str = L::NAME;
     const VERSION: &'static str = L::VERSION;
+    const PROFILE: Profile = L::PROFILE.with(OF_A_HOST);
     const BUGS: &'static [Bug] = L::BUGS;
     const EXEMPT: &'static [(&'static str, &'static str)] = L::EXEMPT;
     const READS_PAST_LOG: bool = L::READS;
@@ -290,19 +287,14 @@ impl<L: Library> System for Host<L> {
     }
 
     fn boot(env: &mut Env<'_, Self>, id: ReplicaId, spec: &ClusterSpec, (): ()) -> Self {
-        env.observe(Observation::Loading);
-        let journal = Journal::new(L::SNAPSHOTS && spec.cluster.checkpoint_interval > 0);
-        let waits = Some(journal.read(env));
-        let covers = (0, journal.end());
         Host {
             id,
             cluster: spec.cluster.clone(),
             bugs: spec.bugs,
+            disk: Disk::open(env, L::SNAPSHOTS && spec.cluster.checkpoint_interval > 0),
             disks: disks(env, spec.bugs),
-            journal,
             library: None,
-            waits,
-            covers,
+            covers: 0,
             unsynced: 0,
             blocked: false,
             inbox: VecDeque::new(),
@@ -326,7 +318,7 @@ impl<L: Library> System for Host<L> {
         Some(Host {
             library,
             cluster: self.cluster.clone(),
-            journal: self.journal.clone(),
+            disk: self.disk.clone(),
             inbox: self.inbox.clone(),
             machine: self.machine.clone(),
             committed: self.committed.clone(),
@@ -377,42 +369,29 @@ impl<L: Library> System for Host<L> {
     }
 
     fn disk_done(&mut self, env: &mut Env<'_, Self>, io: IoId, result: IoResult<'_>) {
-        if self.waits != Some(io) {
-            return;
-        }
-        self.waits = None;
-        if self.library.is_none() {
-            match self.journal.found(env, &result) {
-                Reading::Waits(io) => self.waits = Some(io),
-                Reading::Done(records) => {
-                    let (tick, disks) = (self.tick(), self.disks);
-                    let start = Start { id: self.id, cluster: &self.cluster, bugs: self.bugs, tick, disks };
-                    let mut acts = std::mem::take(&mut self.acts);
-                    self.library = Some(L::open(&start, &records, &mut acts));
-                    self.carry_out(env, &mut acts);
-                    self.acts = acts;
-                    env.set_timer(TICK, self.tick());
-                    self.run_until_blocked(env);
+        let mut acts = std::mem::take(&mut self.acts);
+        match self.disk.done(env, io, &result) {
+            None => return,
+            Some(Progress::Pending) => return self.covers = self.unsynced,
+            Some(Progress::Loaded(records)) => {
+                let (tick, disks) = (self.tick(), self.disks);
+                let start = Start { id: self.id, cluster: &self.cluster, bugs: self.bugs, tick, disks };
+                self.library = Some(L::open(&start, &records, &mut acts));
+                self.carry_out(env, &mut acts);
+                env.set_timer(TICK, self.tick());
+            }
+            Some(Progress::Synced) => {
+                let calls =
+                    if self.bugs.has(Planted::LaterWritesConfirmed as usize) { self.unsynced } else { self.covers };
+                self.unsynced -= calls;
+                self.blocked &= self.unsynced > 0;
+                for _ in 0..calls {
+                    self.durable(env, &mut acts);
                 }
             }
-        } else if result == IoResult::Failed {
-            self.journal.write_again(env);
-            self.sync(env);
-        } else {
-            let (mut calls, end) = self.covers;
-            self.journal.synced_to(end);
-            if self.bugs.has(Planted::LaterWritesConfirmed as usize) {
-                calls = self.unsynced;
-            }
-            self.unsynced -= calls;
-            self.blocked &= self.unsynced > 0;
-            let mut acts = std::mem::take(&mut self.acts);
-            for _ in 0..calls {
-                self.durable(env, &mut acts);
-            }
-            self.acts = acts;
-            self.run_until_blocked(env);
         }
+        self.acts = acts;
+        self.run_until_blocked(env);
     }
 
     fn kind(message: &L::Message) -> MessageKind {

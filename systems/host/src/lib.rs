@@ -2,7 +2,7 @@
 //!
 //! Many published libraries implement only consensus. Their user provides disk, network, clock and state machine; here
 //! the simulator does. A library implements [`Library`], and [`Host`] makes a system under test of it. The host is the
-//! simplest correct user: a log on the disk ([`journal`]), and a store whose sessions make requests take effect once
+//! simplest correct user: a log on the disk, and a store whose sessions make requests take effect once
 //! ([`machine`]). It does one thing at a time: while a sync is pending, everything else waits. If the case has
 //! checkpoints, it gives the library the state of the store after every `checkpoint_interval` ops, and the library
 //! replaces its log by it. Some mistakes that users make can be switched on ([`Planted`]).
@@ -10,18 +10,24 @@
 
 mod applicable;
 mod bugs;
+#[doc(hidden)]
+pub mod disk;
 mod host;
+#[doc(hidden)]
 pub mod journal;
 pub mod machine;
 mod nodes;
 
-pub use applicable::{Offers, not_applicable, shows};
+#[doc(hidden)]
+pub use applicable::{OF_A_HOST, Offers, not_applicable, shows};
 pub use bugs::{BUGS, BUGS_OF_A_LOG, BUGS_OF_THE_HOST, BUGS_WHILE_WRITING, Planted, joined};
 pub use host::Host;
 pub use nodes::{Disks, NodeSet, node, replica};
 
 use sim::config::spec::Cluster;
-use sim::{Bug, BugSet, Case, EntryHash, Mark, MessageKind, Observation, OwnWorkload, ReplicaId, ReplicaSet};
+use sim::{
+    Bug, BugSet, Case, EntryHash, Feature, Mark, MessageKind, Observation, OwnWorkload, Profile, ReplicaId, ReplicaSet,
+};
 
 /// A request of a library to its host. The host carries them out in order.
 #[derive(Debug)]
@@ -64,7 +70,7 @@ pub struct Start<'a> {
     pub bugs: BugSet,
     /// The length of a tick in nanoseconds.
     pub tick: u64,
-    /// How often each disk was replaced. A library that accepts [new disks](Library::NEW_DISKS) gives each replica the id
+    /// How often each disk was replaced. A library that accepts [new disks](Feature::NewDisks) gives each replica the id
     /// of its [`node`].
     pub disks: Disks,
 }
@@ -81,40 +87,43 @@ pub trait Library: Sized + 'static {
     const NAME: &'static str;
     /// The version of the published crate.
     const VERSION: &'static str;
-    /// The invariants that it does not promise, each with the reason.
-    const EXEMPT: &'static [(&'static str, &'static str)];
-    /// Whether [`Library::snapshot`] is implemented.
-    const SNAPSHOTS: bool = false;
-    /// Whether [`Library::reconfigure`] is implemented.
-    const MEMBERSHIP: bool = false;
-    /// Whether a leader that hears from no quorum steps down, and reports that.
-    const STEPS_DOWN: bool = false;
-    /// Whether quorums need not be majorities.
-    const QUORUMS: bool = false;
-    /// Whether [`Library::read`] is implemented.
-    const READS: bool = false;
-    /// Whether [`Library::transfer`] is implemented.
-    const TRANSFER: bool = false;
-    /// Whether [`Library::disks`] is implemented.
-    const NEW_DISKS: bool = false;
-    /// Whether one replica founds the cluster, and nobody else could ([`System::FOUNDED`](sim::System::FOUNDED)).
-    const FOUNDED: bool = false;
-    /// Whether the library goes on while what it wrote is synced. [`Library::durable`] still follows each
-    /// [`Library::work`], in the same order. The library always waits for a new log ([`Act::Replace`]).
-    const GOES_ON: bool = false;
+    /// What it reports, does and promises, such as `Profile::RAFT.with(&[Feature::Snapshots])`. The host adds its disk, commits
+    /// and sessions.
+    const PROFILE: Profile = Profile::UNDECLARED;
+    /// The invariants or rules that it does not promise although its profile says so, each with the reason.
+    const EXEMPT: &'static [(&'static str, &'static str)] = &[];
+    #[doc(hidden)]
+    const SNAPSHOTS: bool = Self::PROFILE.has(Feature::Snapshots);
+    #[doc(hidden)]
+    const MEMBERSHIP: bool = Self::PROFILE.has(Feature::Membership);
+    #[doc(hidden)]
+    const STEPS_DOWN: bool = Self::PROFILE.has(Feature::StepsDown);
+    #[doc(hidden)]
+    const QUORUMS: bool = Self::PROFILE.has(Feature::FlexibleQuorums);
+    #[doc(hidden)]
+    const READS: bool = Self::PROFILE.has(Feature::Reads);
+    #[doc(hidden)]
+    const TRANSFER: bool = Self::PROFILE.has(Feature::Transfer);
+    #[doc(hidden)]
+    const NEW_DISKS: bool = Self::PROFILE.has(Feature::NewDisks);
+    #[doc(hidden)]
+    const FOUNDED: bool = Self::PROFILE.has(Feature::Founder);
+    #[doc(hidden)]
+    const GOES_ON: bool = Self::PROFILE.has(Feature::AsyncWrites);
     /// The state machine and the operations of its user, if they are not the simulator's store.
     const WORKLOAD: Option<OwnWorkload> = None;
     /// The mistakes of its user that can be switched on: [`BUGS_OF_THE_HOST`], which need no code in the library;
     /// [`BUGS_OF_A_LOG`], if it has no snapshots and no membership changes; [`BUGS`], if it has the code for the last six;
-    /// [`BUGS_WHILE_WRITING`], if it [goes on](Library::GOES_ON), too; or none. [`joined`] adds its own.
+    /// [`BUGS_WHILE_WRITING`], if it [goes on](Feature::AsyncWrites), too; or none. [`joined`] adds its own.
     const BUGS: &'static [Bug] = &[];
 
-    /// Why a case does not apply to it.
+    /// Why a case does not apply to it although its profile says so.
     fn not_applicable(case: &Case) -> Option<&'static str> {
         not_applicable(Offers::of::<Self>(), case)
     }
 
     /// What a run shows instead of a mark that it cannot show.
+    #[doc(hidden)]
     fn shows(mark: Mark) -> Option<Mark> {
         shows(mark)
     }
@@ -142,21 +151,21 @@ pub trait Library: Sized + 'static {
     fn receive(&mut self, message: Self::Message);
     /// Proposes a client's command.
     fn propose(&mut self, command: Vec<u8>);
-    /// Leader: a client's command, which only reads, needs no entry in the log. [`Act::Read`] with the commit index follows,
+    /// With [`Feature::Reads`], at the leader: a client's command, which only reads, needs no entry in the log. [`Act::Read`] with the commit index follows,
     /// from [`Library::work`] or [`Library::durable`], once a quorum has confirmed after this call that it still leads, and
     /// once it has committed an entry of its own term. If it leads no longer, nothing follows.
     fn read(&mut self, _command: Vec<u8>) {}
 
-    /// Leader: the administrator wants this replica to lead instead.
+    /// With [`Feature::Transfer`], at the leader: the administrator wants this replica to lead instead.
     fn transfer(&mut self, _to: ReplicaId) {}
 
-    /// The administrator has replaced disks by empty ones, and says how often each was. Each replaced node has to leave the
+    /// With [`Feature::NewDisks`]: the administrator has replaced disks by empty ones, and says how often each was. Each replaced node has to leave the
     /// cluster, and the one with the new disk takes its place.
     fn disks(&mut self, _disks: &Disks) {}
 
     /// Collects what the last event requires. Returns `None` if that is nothing; otherwise whether all records written
     /// have to be durable before [`Library::durable`] is called. No other method is called in between, unless the library
-    /// [goes on](Library::GOES_ON). Acts:
+    /// [goes on](Feature::AsyncWrites); then each call is still followed by one of `durable`, in order. Acts:
     ///
     /// 1. what has happened in memory: `ViewChangeStarted`, `Truncated`, `Appended`, `ConfigurationAppended`;
     /// 2. [`Act::Write`] with all that has to be durable; or, if it accepts the state of another replica,
@@ -172,7 +181,7 @@ pub trait Library: Sized + 'static {
     /// 3. [`Act::Execute`] for each committed entry, also those without a command.
     fn durable(&mut self, acts: &mut Vec<Act<Self::Message>>);
 
-    /// The state machine had `state` after `op`. Writes that, and drops the log before it. All that it writes becomes
+    /// With [`Feature::Snapshots`]: the state machine had `state` after `op`. Writes that, and drops the log before it. All that it writes becomes
     /// durable before [`Library::durable`] is called. No other method is called in between. Acts:
     ///
     /// 1. [`Act::Replace`] with one record that has all that a restart needs: the state, the members at `op`, term and vote, and
@@ -180,12 +189,12 @@ pub trait Library: Sized + 'static {
     /// 2. once that is durable, from [`Library::durable`]: `Checkpointed`, then `LogDropped`.
     fn snapshot(&mut self, _op: u64, _state: &[u8], _acts: &mut Vec<Act<Self::Message>>) {}
 
-    /// Whether it needs a snapshot before the next one is due. Once asked, it forgets that.
+    /// Whether it needs a snapshot before the next one is due. Returns true once for each need.
     fn wants_snapshot(&mut self) -> bool {
         false
     }
 
-    /// The administrator wants these members, and asks again until they are in force or refused. Acts, also later ones:
+    /// With [`Feature::Membership`]: the administrator wants these members, and asks again until they are in force or refused. Acts, also later ones:
     ///
     /// 1. the leader: `ReconfigurationStarted`, or `ReconfigurationRefused`; another replica: nothing;
     /// 2. each replica: `ConfigurationAppended` when a configuration comes into force there, which is when its entry is
@@ -198,10 +207,12 @@ pub trait Library: Sized + 'static {
     /// way of a joint configuration.
     fn reconfigure(&mut self, _members: ReplicaSet, _acts: &mut Vec<Act<Self::Message>>) {}
 
-    /// The view for a client, if this replica leads. Clients expect the primary of view v at replica v modulo n.
+    /// The term or ballot that this replica leads, if it does.
     fn leads(&self) -> Option<u64>;
-    /// The kind of a message.
-    fn kind(message: &Self::Message) -> MessageKind;
+    /// With [`Feature::MessageKinds`]: the kind of a message.
+    fn kind(_message: &Self::Message) -> MessageKind {
+        MessageKind::Other
+    }
 }
 
 /// The identity of an entry that follows `parent`, from its view and command.

@@ -55,13 +55,13 @@ impl NodeSet {
         self.0 == 0
     }
 
-    /// Those of both.
+    /// The union of the two sets.
     #[must_use]
     pub fn or(self, other: NodeSet) -> Self {
         NodeSet(self.0 | other.0)
     }
 
-    /// Those that are not in `other`.
+    /// The nodes of this set that are not in `other`.
     #[must_use]
     pub fn without(self, other: NodeSet) -> Self {
         NodeSet(self.0 & !other.0)

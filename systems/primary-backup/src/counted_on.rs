@@ -3,7 +3,7 @@
 //! An invariant of this system alone, over an observation of its own. No property in the source could state it, since it is about
 //! two replicas.
 
-use sim::{Context, CustomKind, Invariant, Observation, Violation, kinds};
+use vopr::{Context, CustomKind, Invariant, Observation, Violation, kinds};
 
 /// The primary takes it as certain that a replica holds the log up to an op.
 pub(crate) static COUNTED_ON: CustomKind<2> = CustomKind::new("counted on", ["replica", "op"]);

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use sim::{ClientId, Code, OperationKind, Workload};
+use vopr::{ClientId, Code, OperationKind, Workload};
 
 /// A client wants a lock, and gives it back.
 const LOCK: Code = Code(*b"lock");

@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use sim::{ClientId, EntryHash, Request};
+use vopr::{ClientId, EntryHash, Request};
 
 /// The size of a record on the disk.
 pub const RECORD_BYTES: usize = 256;

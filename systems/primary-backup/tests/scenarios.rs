@@ -60,7 +60,7 @@ fn the_planted_bugs_are_caught() {
 fn a_broken_property_is_a_violation_under_its_own_message() {
     let found = violation(&PrimaryBackup::BUGS[1]);
     assert_eq!((found.invariant, found.rule), ("property", "what a backup is known to hold never shrinks"));
-    assert!(found.expected.starts_with("always `*known >= before` at primary-backup/src/lib.rs:"), "{found:?}");
+    assert!(found.expected.starts_with("always `*known >= before` at primary-backup/src/replica.rs:"), "{found:?}");
     assert!(found.seen.contains("before = ") && found.seen.contains("op = "), "{found:?}");
 }
 

@@ -4,8 +4,7 @@ use std::rc::Rc;
 
 use host::{Act, Library, Start, state_hash};
 use serde::{Deserialize, Serialize};
-use sim::protocol::fault::Fault;
-use sim::{Bug, EntryHash, Mark, MessageKind, Observation, RejectReason, ReplicaId, ReplicaSet};
+use sim::{Bug, EntryHash, Feature, MessageKind, Observation, Profile, RejectReason, ReplicaId, ReplicaSet};
 
 use crate::bugs::{BUGS, Histories, History};
 use crate::log::{Content, Entry, Log, Snapshot};
@@ -128,38 +127,15 @@ impl Library for Replica {
     const NAME: &'static str = "textbook-raft";
     const VERSION: &'static str = env!("CARGO_PKG_VERSION");
     const BUGS: &'static [Bug] = BUGS;
-    const SNAPSHOTS: bool = true;
-    const MEMBERSHIP: bool = true;
-    const STEPS_DOWN: bool = true;
-    const READS: bool = true;
-    const EXEMPT: &'static [(&'static str, &'static str)] = &[
-        (
-            "message_deduplication",
-            "what is proposed twice is in the log twice; the state machine sees to it that it takes effect once",
-        ),
-        ("resource_limits", "the log grows until it is compacted, which only some cases ask for"),
-        (
-            "recovered without the view that it acknowledged in",
-            "a replica's last normal view is the term of its last entry, and entries of earlier terms are acknowledged, too",
-        ),
-        (
-            "a vote does not say what its sender holds",
-            "a vote names the term of the last entry, which decides elections, and not the last term with a leader",
-        ),
-        ("availability", "the bound counts timeouts of the reference protocol"),
-        (
-            "primary_abdication",
-            "a leader without a quorum steps down after one or two election timeouts, not after a time of its own",
-        ),
-    ];
-
-    fn shows(mark: Mark) -> Option<Mark> {
-        match mark {
-            // The members change one by one, which needs no joint decisions.
-            Mark::CommittedIn(_) | Mark::CutWhileJoint => Some(Mark::Injected(Fault::Reconfiguration, 1)),
-            mark => host::shows(mark),
-        }
-    }
+    const PROFILE: Profile = Profile::RAFT.with(&[
+        Feature::Snapshots,
+        Feature::Membership,
+        Feature::StepsDown,
+        Feature::Reads,
+        Feature::Forwarding,
+        Feature::SettledLogs,
+        Feature::KeepsUp,
+    ]);
 
     fn open(start: &Start<'_>, records: &[Vec<u8>], acts: &mut Acts) -> Self {
         let cluster = start.cluster;
@@ -329,9 +305,7 @@ impl Library for Replica {
     }
 
     fn leads(&self) -> Option<u64> {
-        // Not the term itself: a client computes the primary as the view modulo the number of replicas.
-        let leads = self.raft.role == Role::Leader;
-        leads.then(|| self.raft.term * self.replicas + u64::from(self.raft.id.0))
+        (self.raft.role == Role::Leader).then_some(self.raft.term)
     }
 
     fn kind(message: &Message) -> MessageKind {

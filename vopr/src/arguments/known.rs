@@ -7,10 +7,22 @@ use engine::base::error::Error;
 use engine::stored::known::Known;
 use engine::systems::SystemEntry;
 
+/// The name that stands for the list of a system that is built in.
+const BUILT_IN: &str = "built-in";
+
+macro_rules! lists {
+    ($($system:literal)*) => {
+        &[$(($system, include_str!(concat!("../../known/", $system, ".toml")))),*]
+    };
+}
+
+const LISTS: &[(&str, &str)] = lists!("c-raft" "kimberlite" "omnipaxos" "openraft" "raft" "raftbare");
+
 /// The known causes at which a run ends without being a failure.
 #[derive(Args)]
 pub(crate) struct KnownArguments {
-    /// A TOML file of known causes: a run ends at one, and is no failure (repeatable); docs/known.md
+    /// A TOML file of known causes: a run ends at one, and is no failure (repeatable). `built-in` is the list that vopr has
+    /// for a published library; docs/known.md
     #[arg(long, env = "VOPR_KNOWN", value_name = "FILE", value_parser = clap::builder::OsStringValueParser::new())]
     known: Vec<std::ffi::OsString>,
 }
@@ -18,11 +30,18 @@ pub(crate) struct KnownArguments {
 impl KnownArguments {
     /// The files. An empty name stands for none, so that a command can do without the one of `vopr.toml`.
     pub fn files(&self) -> Vec<PathBuf> {
-        self.known.iter().filter(|name| !name.is_empty()).map(PathBuf::from).collect()
+        self.known.iter().filter(|name| !name.is_empty() && *name != BUILT_IN).map(PathBuf::from).collect()
     }
 
     /// All of them. A mistake or an expired entry is an error.
     pub fn resolve(&self, system: &SystemEntry) -> Result<Known, Error> {
-        Known::read_all(system, &self.files())
+        let mut known = Known::read_all(system, &self.files())?;
+        if self.known.iter().any(|name| name == BUILT_IN) {
+            let (_, list) = LISTS.iter().find(|(name, _)| *name == system.name).ok_or_else(|| {
+                Error::usage(format!("vopr has no list of known causes for {}; name a file", system.name))
+            })?;
+            Known::parse(system, list, BUILT_IN)?.entries().iter().for_each(|entry| known.add(entry.clone()));
+        }
+        Ok(known)
     }
 }

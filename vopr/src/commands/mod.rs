@@ -4,6 +4,7 @@ pub(crate) mod failure;
 pub(crate) mod init;
 pub(crate) mod known;
 pub(crate) mod new;
+mod origin;
 pub(crate) mod overview;
 mod scaffold;
 pub(crate) mod search;

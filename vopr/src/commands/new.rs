@@ -3,11 +3,13 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
 
 use clap::{Args, ValueEnum};
 
 use crate::arguments::{Common, Format};
-use crate::commands::scaffold::{self, Files, NO_KNOWN, Scaffold, dependency, release_profile, root_from};
+use crate::commands::origin::dependency;
+use crate::commands::scaffold::{self, Files, NO_KNOWN, RELEASE_PROFILE, Scaffold, root_from};
 use engine::base::error::Error;
 use engine::base::{exit, terminal, text};
 
@@ -15,6 +17,7 @@ use engine::base::{exit, terminal, text};
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
+  vopr new my-system --kind black-box      the smallest start: judged by what its clients see
   vopr new my-system                       a replica without I/O of its own
   vopr new my-adapter --kind library       the user of a consensus library
   vopr new my-adapter --kind async         the same for an async one")]
@@ -29,6 +32,8 @@ pub(crate) struct Arguments {
 /// What is to be tested.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Kind {
+    /// A replica that reports nothing, and is judged by what its clients see. The example is a key-value store
+    BlackBox,
     /// The code of a replica that does no I/O itself. The example is primary-backup replication
     StateMachine,
     /// A library that leaves disk, network and state machine to its user. The example is omnipaxos
@@ -39,8 +44,6 @@ pub(crate) enum Kind {
 
 /// The example that a crate begins with.
 struct Example {
-    /// The name of the example's system.
-    name: &'static str,
     /// The type of its replicas.
     replica: &'static str,
     files: &'static [(&'static str, &'static str)],
@@ -62,17 +65,23 @@ macro_rules! sources {
 impl Kind {
     fn example(self) -> Example {
         match self {
+            Kind::BlackBox => Example {
+                replica: "Replica",
+                files: sources!("black-box": "lib.rs"),
+                dependencies: "",
+                profiles: "",
+                campaign: "gray_network --bug stale-reads",
+                known: None,
+            },
             Kind::StateMachine => Example {
-                name: "primary-backup",
                 replica: "PrimaryBackup",
-                files: sources!("state-machine": "lib.rs" "counted_on.rs" "locks.rs" "record.rs"),
+                files: sources!("state-machine": "lib.rs" "counted_on.rs" "locks.rs" "record.rs" "replica.rs"),
                 dependencies: "blake3 = { version = \"1.8.7\", default-features = false }\ncrc32fast = \"1.5.5\"\n",
                 profiles: "",
                 campaign: "crash_recovery --bug ship-before-durable",
                 known: None,
             },
             Kind::Library => Example {
-                name: "omnipaxos",
                 replica: "OmniPaxos",
                 files: sources!("library": "lib.rs" "adapter.rs" "library.rs" "links.rs" "store.rs"),
                 dependencies: "omnipaxos = { version = \"0.2.4\", default-features = false }\n",
@@ -82,7 +91,6 @@ impl Kind {
                 known: None,
             },
             Kind::Async => Example {
-                name: "openraft",
                 replica: "OpenRaft",
                 files: sources!("async": "lib.rs" "content.rs" "exempt.rs" "members.rs" "moment.rs" "network.rs" "node.rs" "runtime.rs" "storage.rs" "store.rs" "types.rs"),
                 dependencies: "openraft = { version = \"=0.9.25\", features = [\"serde\", \"storage-v2\"] }\n\
@@ -111,6 +119,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let (mut files, scaffold) = example(".", name, arguments.kind, "fuzz");
     files.extend(scaffold.files());
     scaffold::write(&folder, files)?;
+    complete_lock_file(&folder);
     let example = arguments.kind.example();
     let replica = example.replica;
     let commands = [
@@ -124,7 +133,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         }))?,
         Format::Compact => terminal::print(&format!("{}\n", text::path(&folder)))?,
         Format::Human => terminal::print(&format!(
-            "{}: a working example, {replica} in src/lib.rs, to be replaced by your system.\n\n    {}\n    {}    # finds its planted bug\n    {}    # all scenarios, and the bug again\n",
+            "{}: a working example, {replica} in src/, to be replaced by your system.\n\n    {}\n    {}    # finds its planted bug\n    {}    # all scenarios, and the bug again\n",
             text::path(&folder),
             commands[0],
             commands[1],
@@ -134,22 +143,31 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     Ok(exit::CLEAN)
 }
 
+/// The lock file is that of vopr itself, so the crate gets the versions that vopr was tested with. Cargo trims it to what the crate
+/// needs: now if it can do so offline, and otherwise at the first build.
+fn complete_lock_file(folder: &Path) {
+    let mut cargo = Command::new("cargo");
+    cargo.args(["update", "--workspace", "--offline"]).current_dir(folder);
+    let _ = cargo.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).status();
+}
+
 /// The files of a crate with an example, in this folder of a project, and what the project's other files depend on.
 pub(crate) fn example(folder: &str, name: &str, kind: Kind, fuzz: &'static str) -> (Files, Scaffold) {
     let example = kind.example();
     let (library, replica) = (name.replace('-', "_"), example.replica);
     let mut files = vec![
         ("Cargo.toml".to_string(), manifest(name, kind, &example)),
+        ("Cargo.lock".to_string(), include_str!("../../templates/workspace.lock").to_string()),
         (".gitignore".to_string(), "/target/\n/failures/\n".to_string()),
         ("known.toml".to_string(), example.known.unwrap_or(NO_KNOWN).to_string()),
         ("src/main.rs".to_string(), main_file(&library, replica)),
         ("tests/scenarios.rs".to_string(), test_file(&library, replica)),
     ];
-    files.extend(example.files.iter().map(|(file, content)| {
-        // The simulator is compiled for the new system in its program, and not in its library as for those built in.
-        let content = content.split("\n/// A world of [`").next().unwrap_or_default();
-        (format!("src/{file}"), content.replace(&format!("\"{}\"", example.name), &format!("\"{name}\"")))
-    }));
+    files.extend(example.files.iter().map(|(file, content)| (format!("src/{file}"), (*content).to_string())));
+    if kind == Kind::Async {
+        let flags = "# Lets vopr seed `tokio::select!`.\n[build]\nrustflags = [\"--cfg\", \"tokio_unstable\"]\n";
+        files.push((".cargo/config.toml".to_string(), flags.to_string()));
+    }
     let mut scaffold = scaffold(folder, name, &format!("{library}::{replica}"), fuzz);
     scaffold.system = Some(name.to_string());
     scaffold.targets.push("crash_recovery".to_string());
@@ -158,7 +176,7 @@ pub(crate) fn example(folder: &str, name: &str, kind: Kind, fuzz: &'static str) 
 
 /// A project whose system is `replica`, of the package in this folder.
 pub(crate) fn scaffold(folder: &str, package: &str, replica: &str, fuzz: &'static str) -> Scaffold {
-    let (engine, path) = (dependency("engine", "engine", ""), root_from(fuzz) + &within(folder, ""));
+    let (vopr, path) = (dependency(&[]), root_from(fuzz) + &within(folder, ""));
     let manifest = if folder == "." { String::new() } else { format!(" --manifest-path {folder}/Cargo.toml") };
     Scaffold {
         system: None,
@@ -166,9 +184,9 @@ pub(crate) fn scaffold(folder: &str, package: &str, replica: &str, fuzz: &'stati
         known: within(folder, "known.toml"),
         fuzz,
         targets: vec!["combined".to_string()],
-        setup: format!("Setup::of::<{replica}>()"),
+        setup: format!("FuzzSetup::of::<{replica}>()"),
         package: String::new(),
-        dependencies: format!("{engine}{package} = {{ path = \"{path}\", default-features = false }}\n"),
+        dependencies: format!("{vopr}{package} = {{ path = \"{path}\" }}\n"),
     }
 }
 
@@ -189,38 +207,15 @@ pub(crate) fn check_name(name: &str) -> Result<(), Error> {
 }
 
 fn manifest(name: &str, kind: Kind, Example { dependencies, profiles, .. }: &Example) -> String {
-    let program = ", optional = true, default-features = false, features = [\"dashboard\", \"tui\"]";
-    let mut crates = dependency("sim", "sim", "") + &dependency("vopr", "vopr", program);
-    if kind == Kind::StateMachine {
-        crates += &dependency("properties", "properties", "");
-    } else {
-        crates += &dependency("host", "systems/host", "");
-    }
-    if kind == Kind::Async {
-        crates += &dependency("async-host", "systems/async-host", "");
-    }
-    let release = release_profile();
+    let vopr = dependency(if kind == Kind::Async { &["async", "dashboard", "tui"] } else { &["dashboard", "tui"] });
     format!(
         r#"[package]
 name = "{name}"
 version = "0.1.0"
 edition = "2024"
-default-run = "{name}"
 
 [dependencies]
-{dependencies}{crates}
-# The targets in fuzz/ need the library alone.
-[features]
-default = ["vopr"]
-
-[[bin]]
-name = "{name}"
-required-features = ["vopr"]
-
-[[test]]
-name = "scenarios"
-required-features = ["vopr"]
-
+{dependencies}{vopr}
 # A test makes thousands of runs.
 [profile.dev]
 opt-level = 1
@@ -231,7 +226,7 @@ opt-level = 1
 [profile.dev.package.blake3]
 opt-level = 1
 {profiles}
-{release}
+{RELEASE_PROFILE}
 [workspace]
 "#
     )

@@ -3,13 +3,13 @@
 
 use std::fmt::Write;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use engine::base::error::Error;
 use engine::base::files;
 
-/// The manifest of vopr's own workspace.
-const WORKSPACE: &str = include_str!("../../templates/workspace.toml");
+/// The profile of a program that contains vopr.
+pub(crate) const RELEASE_PROFILE: &str = include_str!("../../templates/profile.toml");
 
 /// A list of known causes that has none yet.
 pub(crate) const NO_KNOWN: &str =
@@ -29,7 +29,7 @@ pub(crate) struct Scaffold {
     /// The folder of the targets: `fuzz`, or `vopr/fuzz`.
     pub fuzz: &'static str,
     pub targets: Vec<String>,
-    /// The call that makes the `Setup` of the targets.
+    /// The call that makes the `FuzzSetup` of the targets.
     pub setup: String,
     /// More keys of the package of the targets.
     pub package: String,
@@ -54,10 +54,10 @@ command = \"{command}\"
         let library = format!(
             "//! What is compiled into the fuzz targets, since ClusterFuzz sets no variables.
 
-use engine::entry::fuzz_entry::Setup;
+use vopr::FuzzSetup;
 
 /// The system and its known causes.
-pub fn setup() -> Setup {{
+pub fn setup() -> FuzzSetup {{
     let known = include_str!(\"../{}{known}\");
     {setup}.known(\"{known}\", known)
 }}
@@ -77,7 +77,7 @@ pub fn setup() -> Setup {{
         files.extend(self.targets.iter().map(|target| {
             let source = format!(
                 "//! The name of any target or scenario of vopr can take the place of this one.\n#![no_main]\n\n\
-                 engine::fuzz_target!(\"{target}\", vopr_targets::setup());\n"
+                 vopr::fuzz_target!(\"{target}\", vopr_targets::setup());\n"
             );
             (format!("{fuzz}/fuzz_targets/{target}.rs"), source)
         }));
@@ -121,36 +121,6 @@ pub(crate) fn root_from(folder: &str) -> String {
 /// A text as a value of TOML: every string of JSON is one.
 pub(crate) fn string(text: &str) -> String {
     engine::base::text::escape_json(serde_json::Value::from(text).to_string())
-}
-
-/// The checkout of vopr that this program was built from, if it is still there.
-pub(crate) fn checkout() -> Option<PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent()?;
-    root.join("sim/Cargo.toml").is_file().then(|| root.to_path_buf())
-}
-
-/// A dependency on a crate of this program: in its checkout, or else in the registry. `more` are further keys.
-pub(crate) fn dependency(name: &str, folder: &str, more: &str) -> String {
-    let place = match checkout() {
-        Some(root) => format!("path = {}", string(&root.join(folder).to_string_lossy())),
-        None => format!("version = \"{}\"", env!("CARGO_PKG_VERSION")),
-    };
-    let package = if name == "vopr" { String::new() } else { format!("package = \"vopr-{name}\", ") };
-    format!("{name} = {{ {package}{place}{more} }}\n")
-}
-
-/// The profile of a program that contains vopr.
-pub(crate) fn release_profile() -> String {
-    let (_, release) = WORKSPACE.split_once("\n[profile.release.package]\n").expect("a section of vopr's own manifest");
-    format!(
-        "# As in vopr's own workspace. With `CARGO_TARGET_DIR` set to its target folder, what both need is compiled once.
-[profile.release]
-debug = \"line-tables-only\"
-[profile.release.package]
-{}
-",
-        release.split("\n\n").next().unwrap_or_default()
-    )
 }
 
 /// Writes the files that do not exist. Returns the names of those, and of the others.

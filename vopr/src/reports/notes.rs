@@ -1,11 +1,16 @@
 //! What the human formats say beside the findings: the known violations that were ignored, and the properties that the source
 //! of the system states.
 
+use std::fmt::Write;
+
+use sim::invariants::needs::NextStep;
+
 use engine::base::error::suggestion;
 use engine::base::format;
 use engine::base::terminal::{DOUBTFUL, count, grouped, styled};
 use engine::campaigns::counts::Counts;
 use engine::cases::violation::BrokenRule;
+use engine::systems::SystemEntry;
 
 /// A line for each known violation with the number of runs that saw it. One that no run saw may be fixed, or misspelt: then a
 /// rule that was found resembles it.
@@ -30,4 +35,18 @@ pub(crate) fn properties(reached: &Counts) -> String {
     };
     let lines: String = reached.iter().map(line).collect();
     if lines.is_empty() { lines } else { format!("properties of the system, and how many runs reached them:\n{lines}") }
+}
+
+/// The invariants that judge a system with a profile, and what would switch more on.
+pub(super) fn judged(system: &SystemEntry) -> String {
+    if !system.profile.is_declared() {
+        return String::new();
+    }
+    let list = |names: Vec<&str>| system.wording().text(&names.join(", "));
+    let mut text = format!("judged by: {}\n", list(system.judged_by().collect()));
+    if let Some(NextStep { feature, observations, invariants }) = system.profile.next_step() {
+        let more = list(invariants);
+        let _ = writeln!(text, "to switch on {more}: report {observations}, and declare `Feature::{feature:?}`");
+    }
+    text
 }

@@ -10,9 +10,9 @@ mod links;
 pub mod store;
 
 /// The system's name.
-const NAME: &str = "omnipaxos";
+const NAME: &str = env!("CARGO_PKG_NAME");
 /// The version of the library.
 const VERSION: &str = "0.2.4";
 
 /// A replica: the library with its host.
-pub type OmniPaxos = host::Host<adapter::Adapter>;
+pub type OmniPaxos = vopr::host::Host<adapter::Adapter>;

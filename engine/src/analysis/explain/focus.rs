@@ -4,11 +4,14 @@
 //! names no view, the focus has the views of its replicas. If it names a committed op, the focus also has the replica
 //! that committed it, because that is the other side of the contradiction.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use sim::invariants::clients::mvcc_visibility;
+use sim::invariants::RequestId;
+use sim::invariants::clients::{linearizability, mvcc_visibility};
 use sim::observers::cluster_view::ClusterView;
-use sim::{Case, Observation, ReplicaId, Seen, Violation};
+use sim::{Case, Feature, Observation, ReplicaId, Seen, Violation};
+
+use crate::systems::SystemEntry;
 
 /// The maximum number of ops in a focus. The lowest ones are kept.
 const OPS_MAX: usize = 3;
@@ -32,6 +35,12 @@ pub struct Focus {
     pub roots: Vec<(u64, ReplicaId)>,
     /// Whether the violation is that something does not happen.
     pub absence: bool,
+    /// Its ops at which replicas acknowledged different entries.
+    pub contested: BTreeSet<u64>,
+    /// If no order explains the answers: the few requests that show it.
+    pub witness: Vec<RequestId>,
+    /// Whether the system reports its state.
+    pub reports: bool,
 }
 
 impl Focus {
@@ -57,7 +66,29 @@ impl Focus {
         focus.ops = focus.ops.into_iter().take(OPS_MAX).collect();
         let mut cluster_view = ClusterView::default();
         cluster_view.reset(&case.config, case.liars);
-        recorded.iter().take_while(|seen| seen.event < violation.event).for_each(|seen| cluster_view.apply(seen));
+        let mut acknowledged = BTreeMap::new();
+        for seen in recorded.iter().take_while(|seen| seen.event < violation.event) {
+            cluster_view.apply(seen);
+            if let (Observation::Acknowledged { op, .. }, Some(id)) = (seen.what, seen.who.replica()) {
+                for op in focus.ops.range(..=op) {
+                    let entry = cluster_view.replicas[id.index()].entry(*op).map(|held| held.entry);
+                    if *acknowledged.entry(*op).or_insert(entry) != entry {
+                        focus.contested.insert(*op);
+                    }
+                }
+            }
+        }
+        if focus.absence {
+            focus.ops.extend(first_stuck(&cluster_view));
+        }
+        let system = SystemEntry::find(&case.system).ok();
+        focus.reports = system.is_none_or(|system| !system.profile.misses(Feature::Commits));
+        if let Some(workload) = system.and_then(|system| system.workload)
+            && violation.rule == linearizability::NO_ORDER
+        {
+            let end = recorded.partition_point(|seen| seen.event <= violation.event);
+            focus.witness = sim::invariants::witness(workload, &recorded[..end]);
+        }
         for id in 0..case.config.cluster.replicas {
             let id = ReplicaId(id);
             if focus.replicas.is_empty() || focus.replicas.contains(&id.0) {
@@ -88,6 +119,13 @@ impl Focus {
     pub fn names(&self, replica: ReplicaId) -> bool {
         self.replicas.contains(&replica.0)
     }
+}
+
+/// The first op that some log has and no replica has committed, or else the first that some log lacks.
+fn first_stuck(cluster_view: &ClusterView) -> Option<u64> {
+    let ends = || cluster_view.correct_replicas().map(|(_, replica)| replica.op());
+    let (shortest, longest, committed) = (ends().min()?, ends().max()?, cluster_view.committed.len() as u64);
+    [committed, shortest].into_iter().find(|op| *op < longest).map(|op| op + 1)
 }
 
 /// The numbers that follow the word `name` in a text.

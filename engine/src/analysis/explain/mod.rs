@@ -21,6 +21,7 @@ mod phrase;
 use serde::Serialize;
 use sim::{Begun, Case, ReplicaId, Seen, Time, Violation};
 
+use crate::systems;
 use causality::Past;
 use facts::Facts;
 use focus::Focus;
@@ -67,7 +68,8 @@ pub fn explain(case: &Case, recorded: &[Seen], begun: &[Begun], violation: &Viol
             facts[next].forget_cause();
         }
     }
-    Explanation { steps: facts.into_iter().map(facts::Fact::told).collect(), left_out }
+    let wording = systems::wording(&case.system);
+    Explanation { steps: facts.into_iter().map(|fact| fact.told(wording)).collect(), left_out }
 }
 
 #[cfg(test)]

@@ -109,7 +109,7 @@ pub fn operation(operation: &Operation) -> String {
         OperationKind::Read { stream, index } => {
             format!("a read of element {index} of stream {stream} (tenant {tenant})")
         }
-        OperationKind::Own { code, key, value } => format!("{code} {key}, {value}"),
+        OperationKind::Own { code, key, value } => format!("`{code}({key}, {value})`"),
     }
 }
 

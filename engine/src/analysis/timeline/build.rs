@@ -10,7 +10,7 @@ use crate::analysis::timeline::model::{
 use crate::base::error::Error;
 use crate::base::format;
 use crate::stored::kmb::Kmb;
-use crate::systems::Engine;
+use crate::systems::{Engine, Wording, wording};
 
 /// Runs the case in a failure file and builds its timeline.
 pub fn replay(kmb: &Kmb) -> Result<Timeline, Error> {
@@ -83,7 +83,7 @@ fn faults(case: &Case, outcomes: &Outcomes, healed: Time) -> Vec<Fault> {
         let lasts = if matches!(what, ActionKind::Lie(_)) { None } else { what.duration() };
         let until = at.filter(|_| skipped.is_none()).zip(lasts).map(|(at, lasts)| at.saturating_add(lasts).min(healed));
         let target = target.map(|target| target.0);
-        Fault { number, words: action_words(&what, target), at, until, target, skipped }
+        Fault { number, words: wording(&case.system).text(&action_words(&what, target)), at, until, target, skipped }
     };
     (1..).zip(case.actions.iter().zip(outcomes.actions())).map(fault).collect()
 }
@@ -100,6 +100,7 @@ pub fn action_words(what: &ActionKind, target: Option<u8>) -> String {
 
 /// A lane under construction.
 struct Growing {
+    wording: Wording,
     lane: Lane,
     since: Time,
     state: State,
@@ -111,10 +112,10 @@ struct Growing {
 }
 
 impl Growing {
-    fn new(id: u8, liar: bool) -> Self {
+    fn new(id: u8, liar: bool, wording: Wording) -> Self {
         let (spans, marks, commits) = Default::default();
         let lane = Lane { replica: id, liar, spans, marks, commits };
-        Growing { lane, since: 0, state: State::Loading, view: None, before: None, lie: None }
+        Growing { wording, lane, since: 0, state: State::Loading, view: None, before: None, lie: None }
     }
 
     /// Ends the current span and begins another.
@@ -169,6 +170,7 @@ impl Growing {
             _ => {}
         }
         if let Some((kind, words)) = mark(&seen.what) {
+            let words = if matches!(seen.what, Observation::Custom { .. }) { words } else { self.wording.text(&words) };
             self.lane.marks.push(Mark { at, event: seen.event, kind, words });
         }
     }
@@ -188,7 +190,7 @@ fn mark(what: &Observation) -> Option<(MarkKind, String)> {
         }
         O::Voted { view, last_normal, op, commit } => {
             let log = format!("op {op}, commit {commit}, last normal in view {last_normal}");
-            (MarkKind::Vote, format!("hands its log to the primary of view {view}: {log}"))
+            (MarkKind::Vote, format!("votes for the primary of view {view}: {log}"))
         }
         O::Truncated { op } => (MarkKind::Loss, format!("cuts its log off after op {op}")),
         O::Damaged { op } => (MarkKind::Loss, format!("cannot read the entry at op {op}")),
@@ -243,7 +245,7 @@ struct Builder<'a> {
 impl<'a> Builder<'a> {
     fn new(case: &Case, recorded: &'a [Seen], outcomes: &'a Outcomes) -> Self {
         let ids = 0..case.config.cluster.replicas;
-        let lanes = ids.map(|id| Growing::new(id, case.liars.has(ReplicaId(id)))).collect();
+        let lanes = ids.map(|id| Growing::new(id, case.liars.has(ReplicaId(id)), wording(&case.system))).collect();
         let (messages, requests) = (Vec::with_capacity(outcomes.passages().len()), Vec::new());
         Builder { recorded, outcomes, passage: 0, lanes, messages, requests, healed: None }
     }

@@ -47,7 +47,7 @@ impl Timeline {
         if self.thinned.is_empty() {
             return None;
         }
-        let kind = |it: &Thinned| format!("{} of {} {:?}", it.drawn, it.of, it.kind);
+        let kind = |it: &Thinned| format!("{} of {} {}", it.drawn, it.of, self.wording().message(it.kind));
         let kinds: Vec<String> = self.thinned.iter().map(kind).collect();
         let where_to = if self.finding.is_some() { "the violation" } else { "the end" };
         Some(format!("only {}: those nearest to {where_to}", kinds.join(", ")))

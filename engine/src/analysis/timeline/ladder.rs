@@ -9,6 +9,7 @@ use crate::analysis::timeline::model::{Message, Timeline};
 use crate::analysis::timeline::row::{Row, milliseconds};
 use crate::base::format;
 use crate::base::terminal::BAD;
+use crate::systems::Wording;
 
 /// The widths of the column of times at the left and of notes at the right.
 const TIMES: usize = 12;
@@ -26,7 +27,8 @@ enum Line<'a> {
 
 /// Appends the lines to a text.
 pub(super) fn render(timeline: &Timeline, width: usize, faults: bool, text: &mut String) {
-    let ladder = Ladder { width, lanes: timeline.lanes.iter().map(|lane| lane.replica).collect() };
+    let ladder =
+        Ladder { wording: timeline.wording(), width, lanes: timeline.lanes.iter().map(|lane| lane.replica).collect() };
     let mut lines = lines(timeline, faults);
     // The marks of an event come before the messages that it sends. The sort is stable and keeps the order of the rest.
     lines.sort_by_key(|(at, event, line)| (*at, *event, matches!(line, Line::Messages(_))));
@@ -81,7 +83,7 @@ fn lines(timeline: &Timeline, faults: bool) -> Vec<(Time, u64, Line<'_>)> {
         let words = "the heal phase begins: all faults have ended".to_string();
         lines.push((at, 0, Line::World { words, style: AnsiColor::Green.on_default() }));
     }
-    if let Some(finding) = &timeline.finding {
+    if let Some(finding) = &timeline.shown_finding() {
         let words = format!("{}: {}", finding.invariant, finding.rule);
         let first = finding.replicas.first();
         let place = first.and_then(|replica| timeline.lanes.iter().position(|lane| lane.replica == *replica));
@@ -95,6 +97,7 @@ fn lines(timeline: &Timeline, faults: bool) -> Vec<(Time, u64, Line<'_>)> {
 }
 
 struct Ladder {
+    wording: Wording,
     width: usize,
     lanes: Vec<u8>,
 }
@@ -175,7 +178,7 @@ impl Ladder {
     ) {
         let copy = if message.copy { " again" } else { "" };
         let times = if times > 1 { format!(" x{times}") } else { String::new() };
-        let kind = format!("{:?}{copy}{times}", message.kind);
+        let kind = format!("{}{copy}{times}", self.wording.message(message.kind));
         let signs =
             (0..self.lanes.len()).map(|index| self.column(index)).filter(|column| (left..=right).contains(column));
         let signs: Vec<usize> = signs.collect();

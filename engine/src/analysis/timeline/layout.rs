@@ -6,6 +6,7 @@ use sim::Time;
 use crate::analysis::timeline::model::{Fault, Timeline};
 use crate::analysis::timeline::row::milliseconds;
 use crate::analysis::timeline::scale::Scale;
+use crate::systems::Wording;
 
 /// A number, rendered with one decimal.
 pub(super) struct N(pub(super) f64);
@@ -58,6 +59,7 @@ pub(super) struct FaultRow {
 
 /// The positions of all parts.
 pub(super) struct Layout {
+    pub(super) wording: Wording,
     /// Whether the drawing is part of an interactive page.
     pub(super) answers: bool,
     pub(super) scale: Scale,
@@ -90,6 +92,7 @@ impl Layout {
         let clients = timeline.requests.iter().map(|request| request.client + 1).max().unwrap_or(0).min(CLIENTS_MAX);
         let clients_bottom = lanes_bottom + if clients > 0 { f64::from(clients) * CLIENT + 12.0 } else { 0.0 };
         Layout {
+            wording: timeline.wording(),
             answers: !alone,
             scale,
             left: LEFT,
@@ -145,7 +148,7 @@ pub(super) fn text_width(text: &str, size: f64) -> f64 {
 
 fn heading(timeline: &Timeline) -> Vec<(&'static str, String)> {
     let mut lines = Vec::new();
-    if let Some(finding) = &timeline.finding {
+    if let Some(finding) = &timeline.shown_finding() {
         let beyond = if finding.owed { "" } else { " (beyond the promise)" };
         lines.push(("violation", format!("{}: {}{beyond}", finding.invariant, finding.rule)));
         for (name, text) in [("expected", &finding.expected), ("seen", &finding.seen)] {

@@ -5,6 +5,8 @@ use sim::protocol::observation::DropReason;
 use sim::protocol::reason::SkipReason;
 use sim::{MessageKind, Time};
 
+use crate::systems::{self, Wording};
+
 /// The diagram of a run.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Timeline {
@@ -332,6 +334,19 @@ pub struct Finding {
 }
 
 impl Timeline {
+    /// The words of its system.
+    pub fn wording(&self) -> Wording {
+        systems::wording(self.system.split(' ').next().unwrap_or_default())
+    }
+
+    /// Its violation in those words.
+    pub(super) fn shown_finding(&self) -> Option<Finding> {
+        let (finding, wording) = (self.finding.as_ref()?, self.wording());
+        let [invariant, rule, expected, seen] = [&finding.invariant, &finding.rule, &finding.expected, &finding.seen]
+            .map(|text| wording.of(&finding.invariant, text));
+        Some(Finding { invariant, rule, expected, seen, ..finding.clone() })
+    }
+
     /// Removes all other replicas.
     pub fn keep_replicas(&mut self, replicas: &[u8]) {
         self.lanes.retain(|lane| replicas.contains(&lane.replica));

@@ -24,7 +24,7 @@ pub fn file(timeline: &Timeline) -> String {
     // The nonce cannot be predicted before the page is generated, least of all by the content of the page.
     let nonce = blake3::hash(figure.0.as_bytes()).to_hex();
     let policy = format!("default-src 'none'; style-src 'nonce-{nonce}'; script-src 'nonce-{nonce}'; base-uri 'none'");
-    let title = timeline.finding.as_ref().map_or(&timeline.scenario, |finding| &finding.invariant);
+    let title = timeline.shown_finding().map_or(timeline.scenario.clone(), |finding| finding.invariant);
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -59,7 +59,7 @@ pub fn figure(timeline: &Timeline, id: &str) -> Markup {
     let kinds = MessageKind::ALL.into_iter().filter_map(|kind| {
         let mut of_kind = drawn.messages.iter().filter(|message| message.kind == kind).peekable();
         let relevant = of_kind.peek()?.is_relevant();
-        Some((format!("{kind:?}"), of_kind.count(), relevant))
+        Some((timeline.wording().message(kind), of_kind.count(), relevant))
     });
     html! {
         figure.timeline-figure {
@@ -98,14 +98,14 @@ pub fn figure(timeline: &Timeline, id: &str) -> Markup {
 fn heading(timeline: &Timeline) -> Markup {
     let Timeline { name, scenario, system, bugs, .. } = timeline;
     html! {
-        @match &timeline.finding {
+        @match &timeline.shown_finding() {
             Some(Finding { invariant, rule, owed, .. }) => {
                 h1.violation { (invariant) ": " (rule) @if !owed { " (beyond the promise)" } }
             }
             None => { h1 { "A run of " (scenario) " without a violation" } }
         }
         dl {
-            @if let Some(finding) = &timeline.finding {
+            @if let Some(finding) = &timeline.shown_finding() {
                 dt { "expected" } dd { (finding.expected) }
                 dt { "seen" } dd { (finding.seen) }
                 dt { "when" } dd { (milliseconds(finding.at)) " ms of virtual time, event " (finding.event) }
@@ -138,7 +138,8 @@ fn events(timeline: &Timeline) -> Markup {
             events.push((at, 0, format!("action {}", fault.number), &fault.words));
         }
     }
-    if let Some(finding) = &timeline.finding {
+    let finding = timeline.shown_finding();
+    if let Some(finding) = &finding {
         events.push((finding.at, u64::MAX, finding.invariant.clone(), &finding.rule));
     }
     events.sort();

@@ -54,7 +54,7 @@ pub fn embedded(timeline: &Timeline, id: &str) -> Markup {
 fn drawing(timeline: &Timeline, id: &str, alone: bool) -> Markup {
     let layout = Layout::new(timeline, alone);
     let Layout { top, lanes_top, height, .. } = layout;
-    let label = timeline.finding.as_ref().map_or("a run without a violation".to_string(), |finding| {
+    let label = timeline.shown_finding().map_or("a run without a violation".to_string(), |finding| {
         format!("{}: {}, at {} ms", finding.invariant, finding.rule, milliseconds(finding.at))
     });
     let clip = format!("{id}-plot");
@@ -102,7 +102,7 @@ fn drawing(timeline: &Timeline, id: &str, alone: bool) -> Markup {
                     (commits(lane, index, &layout))
                     @for one in &lane.marks { (mark(one, index, &layout)) }
                 }
-                @if let Some(one) = &timeline.finding { (finding(one, timeline, &layout)) }
+                @if let Some(one) = &timeline.shown_finding() { (finding(one, timeline, &layout)) }
             }
             @if alone { (legend(timeline, layout.legend_top)) }
         }
@@ -118,7 +118,7 @@ fn heading(layout: &Layout) -> Markup {
 }
 
 /// The legend: each colour or sign that occurs, drawn around the middle of a box 12 wide, and its meaning.
-fn key_entries(timeline: &Timeline) -> Vec<(Markup, &'static str)> {
+fn key_entries(timeline: &Timeline) -> Vec<(Markup, String)> {
     let spans = || timeline.lanes.iter().flat_map(|lane| &lane.spans);
     let marks = || timeline.lanes.iter().flat_map(|lane| &lane.marks);
     let mut entries = Vec::new();
@@ -152,7 +152,7 @@ fn key_entries(timeline: &Timeline) -> Vec<(Markup, &'static str)> {
     if timeline.healed.is_some() {
         entries.push((html! { g.heal { path transform="translate(6 0)" d="M0 -6V6" {} } }, "all faults end"));
     }
-    entries
+    entries.into_iter().map(|(look, words)| (look, timeline.wording().text(words))).collect()
 }
 
 /// The legend of a drawing, as a list for a page.
@@ -171,7 +171,7 @@ fn legend(timeline: &Timeline, top: f64) -> Markup {
     html! {
         g.legend {
             @for (look, words) in key_entries(timeline) {
-                @let width = 28.0 + layout::text_width(words, 11.0);
+                @let width = 28.0 + layout::text_width(&words, 11.0);
                 @let () = if x + width > WIDTH { (x, y) = (10.0, y + layout::LEGEND_LINE) };
                 g transform={ "translate(" (N(x)) " " (N(y - 4.0)) ")" } { (look) text x="17" y="4" { (words) } }
                 @let () = x += width;
@@ -266,7 +266,7 @@ fn span(span: &Span, lane: usize, layout: &Layout) -> Markup {
     html! {
         rect.span.(span.state.class()) data-a=[layout.data(start)] data-b=[layout.data(end)] x=(N(start)) y=(N(y))
             width=(N((end - start).max(0.8))) height=(N(BAR)) data-t=[layout.time(span.from)] {
-            title { "replica " (layout.replica(lane)) ": " (span.words()) ", " (milliseconds(span.from)) " to " (milliseconds(span.to)) " ms" }
+            title { "replica " (layout.replica(lane)) ": " (layout.wording.text(&span.words())) ", " (milliseconds(span.from)) " to " (milliseconds(span.to)) " ms" }
         }
     }
 }
@@ -275,8 +275,8 @@ fn span(span: &Span, lane: usize, layout: &Layout) -> Markup {
 fn span_label(span: &Span, lane: usize, layout: &Layout) -> Markup {
     let (start, end) = (layout.scale.place(span.from), layout.scale.place(span.to));
     let y = layout.bar(lane) + 17.0;
-    let long = span.words();
-    let short = span.view.map(|view| format!("v{view}")).unwrap_or_default();
+    let long = layout.wording.text(&span.words());
+    let short = span.view.map(|view| layout.wording.short_view(view)).unwrap_or_default();
     // The sign of a crash is at the start of its span.
     let shift = if span.state == State::Down { 14.0 } else { 6.0 };
     let fits = layout::text_width(&long, 11.0) + shift + 4.0 < end - start;
@@ -317,7 +317,7 @@ fn arrow(message: &Message, timeline: &Timeline, id: &str, layout: &Layout) -> M
     let y2 = if there { y2 } else { y1 + (y2 - y1) * 0.5 };
     let end = message.end.unwrap_or(timeline.to);
     let (x1, x2) = (layout.scale.place(message.sent), layout.scale.place(end));
-    let kind = format!("{:?}", message.kind);
+    let kind = layout.wording.message(message.kind);
     let family = message.family();
     let outcome = match (message.lost, message.end) {
         (Some(why), _) => format!("lost ({})", format::spaced(&format!("{why:?}"))),
@@ -384,7 +384,7 @@ fn commits(lane: &Lane, index: usize, layout: &Layout) -> Markup {
                 @let width = layout::text_width(&ops, 9.0);
                 @let fits = fits(x, width);
                 g.commit data-a=[layout.data(x)] data-y=[layout.data(y)] data-t=[layout.time(commit.at)] transform={ "translate(" (N(x)) " " (N(y)) ")" } {
-                    title { (milliseconds(commit.at)) " ms: replica " (lane.replica) " commits op " (ops) }
+                    title { (milliseconds(commit.at)) " ms: replica " (lane.replica) (layout.wording.text(" commits op ")) (ops) }
                     path d="M0 0V5" {}
                     @if fits || layout.answers { text.off[!fits] y="13" data-w=[layout.data(width)] { (ops) } }
                 }

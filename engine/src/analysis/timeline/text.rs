@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use crate::analysis::timeline::row::{Row, milliseconds};
+use crate::systems::Wording;
 use anstyle::{AnsiColor, Style};
 use sim::Time;
 
@@ -63,7 +64,7 @@ pub fn render(timeline: &Timeline, width: usize, show: Show) -> String {
 
 fn heading(timeline: &Timeline) -> String {
     let mut text = String::new();
-    if let Some(finding) = &timeline.finding {
+    if let Some(finding) = &timeline.shown_finding() {
         let style = if finding.owed { BAD } else { DOUBTFUL };
         let beyond = if finding.owed { "" } else { " (beyond the promise)" };
         let _ = writeln!(text, "{}: {}{beyond}", styled(style, &finding.invariant), finding.rule);
@@ -113,6 +114,7 @@ fn sign(kind: MarkKind) -> Option<(char, &'static str)> {
 
 /// The positions.
 struct Plot {
+    wording: Wording,
     scale: Scale,
     width: usize,
 }
@@ -120,7 +122,11 @@ struct Plot {
 impl Plot {
     fn new(timeline: &Timeline, width: usize) -> Self {
         let room = (GUTTER as f64, (width - 1) as f64);
-        Plot { scale: Scale::new((timeline.from, timeline.to), room, timeline.times()), width }
+        Plot {
+            wording: timeline.wording(),
+            scale: Scale::new((timeline.from, timeline.to), room, timeline.times()),
+            width,
+        }
     }
 
     fn column(&self, at: Time) -> usize {
@@ -211,13 +217,13 @@ impl Plot {
         let (letter, style) = (letter(span.state), style(span.state));
         row.fill(start, (end + 1).max(start + 1), letter, style);
         let short = match (span.state, span.view) {
-            (State::Primary | State::Backup | State::ViewChange, Some(view)) => format!("v{view}"),
+            (State::Primary | State::Backup | State::ViewChange, Some(view)) => self.wording.short_view(view),
             _ => String::new(),
         };
         if end - start > 1 {
             row.put(start, "|", style);
         }
-        for label in [span.words(), short] {
+        for label in [self.wording.text(&span.words()), short] {
             if !label.is_empty() && end.saturating_sub(start) > label.len() + 3 {
                 row.put(start + 1, &format!(" {label} "), style);
                 break;
@@ -256,7 +262,7 @@ impl Plot {
 
     /// Marks the time of the violation, below the lanes.
     fn moment(&self, timeline: &Timeline, text: &mut String) {
-        let Some(finding) = &timeline.finding else { return };
+        let Some(finding) = &timeline.shown_finding() else { return };
         let mut row = self.row("");
         let column = self.column(finding.at);
         let words = format!("{} at {} ms ", finding.invariant, milliseconds(finding.at));
@@ -274,7 +280,8 @@ fn legend(timeline: &Timeline, width: usize, text: &mut String) {
     let spans = || timeline.lanes.iter().flat_map(|lane| &lane.spans);
     let marks = || timeline.lanes.iter().flat_map(|lane| &lane.marks);
     let used = State::ALL.into_iter().filter(|state| spans().any(|span| span.state == *state));
-    let mut entries: Vec<String> = used.map(|state| format!("{} {}", letter(state), state.words())).collect();
+    let mut entries: Vec<String> =
+        used.map(|state| format!("{} {}", letter(state), timeline.wording().text(state.words()))).collect();
     let kinds = MarkKind::ALL.into_iter().filter(|kind| marks().any(|mark| mark.kind == *kind));
     entries.extend(kinds.filter_map(sign).map(|(letter, words)| format!("{letter} {words}")));
     if timeline.finding.is_some() {

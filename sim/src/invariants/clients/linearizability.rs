@@ -18,13 +18,15 @@ use educe::Educe;
 use crate::base::ids::ReplicaSet;
 use crate::config::own_workload::Model;
 use crate::config::spec::Config;
-use crate::config::workload::Answer;
+use crate::config::workload::{Answer, OperationKind};
 use crate::invariants::support::any_order::{AnyOrder, Explained};
 use crate::invariants::support::{Answered, Context, Invariant, Violation, kinds, set};
 use crate::protocol::observation::{Observation, Seen};
 
 /// The invariant's name.
 pub const NAME: &str = "linearizability";
+/// The rule for answers that have no position in a log.
+pub const NO_ORDER: &str = "no order explains the answers";
 const INTERESTS: u128 = kinds::EXECUTED | kinds::ANSWERED;
 
 #[derive(Debug, Default, Educe)]
@@ -207,11 +209,15 @@ impl Linearizability {
 #[cold]
 fn none_explains(answered: &Answered<'_>, asked: usize) -> Option<Box<Violation>> {
     let Answered { history, answer, .. } = *answered;
+    let operation = match history.asked[asked].operation.kind {
+        OperationKind::Own { code, key, value } => format!("{code}({key}, {value})"),
+        other => format!("{other:?}"),
+    };
     answered.violation(
         NAME,
-        "no order explains the answers",
+        NO_ORDER,
         "the operations take effect one after the other, each between its request and its answer".to_owned(),
-        format!("the answer {} to {:?} fits into no such order", answer.value, history.asked[asked].operation.kind),
+        format!("the answer {} to {operation} fits into no such order", answer.value),
     )
 }
 

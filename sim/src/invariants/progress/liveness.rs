@@ -5,6 +5,9 @@
 //! the last configuration is up and normal in one view, whose primary is a member. Each of them has committed and
 //! executed the whole committed log, and has no further entries. Other replicas need not converge.
 //!
+//! A system is held only to what it reports. Without `Feature::SettledLogs`, a member just has to hold the committed log: a Raft
+//! whose new leader appends nothing commits nothing more until the next request.
+//!
 //! Source: "Viewstamped Replication Revisited", section 4 (with at most f failed replicas and messages delivered in
 //! time, requests are executed). Owed only if enough replicas are intact (`invariants/guarantees.rs`).
 //! Not checked: how fast; the time during the faults; the state of liars, except for the primary, which may be a liar; the
@@ -17,6 +20,7 @@ use crate::invariants::support::history::History;
 use crate::invariants::support::{Invariant, Violation, set};
 use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::Status;
+use crate::protocol::profile::{Feature, Features};
 
 /// The invariant's name.
 pub const NAME: &str = "liveness";
@@ -57,7 +61,11 @@ pub(in crate::invariants) enum Missing {
 }
 
 /// The first condition of convergence that does not hold; `None` if the cluster has converged.
-pub(in crate::invariants) fn missing(history: &History, cluster_view: &ClusterView) -> Option<Missing> {
+pub(in crate::invariants) fn missing(
+    history: &History,
+    cluster_view: &ClusterView,
+    missed: Features,
+) -> Option<Missing> {
     if history.outstanding > 0 {
         return Some(Missing::Answers);
     }
@@ -75,17 +83,25 @@ pub(in crate::invariants) fn missing(history: &History, cluster_view: &ClusterVi
     let (view, primary) = cluster_view.latest_view()?;
     let by_a_liar = cluster_view.liars.has(primary);
     let can_tell = cluster_view.can_tell_of_last_commit(primary);
+    let [elects, logs, commits, settles] =
+        [Feature::Elections, Feature::Log, Feature::Commits, Feature::SettledLogs].map(|feature| !missed.has(feature));
+    let last_committed = cluster_view.committed_at(committed).map(|last| last.entry);
     for (id, state) in members() {
         if !state.up || state.paused {
             return Some(Missing::Down(id));
         }
-        if state.status != Status::Normal {
+        if elects && settles && state.status != Status::Normal {
             return Some(Missing::Status(id));
         }
-        if state.view != view {
+        if elects && state.view != view {
             return Some(Missing::View(id, view));
         }
-        if can_tell && [state.op(), state.commit, state.executed] != [committed; 3] {
+        let is_behind = if settles {
+            logs && state.op() != committed || [state.commit, state.executed] != [committed; 2]
+        } else {
+            logs && state.entry(committed).map(|held| held.entry) != last_committed
+        };
+        if can_tell && commits && is_behind {
             return Some(Missing::Behind(id));
         }
     }
@@ -93,7 +109,7 @@ pub(in crate::invariants) fn missing(history: &History, cluster_view: &ClusterVi
         .map(ReplicaId)
         .zip(&cluster_view.replicas)
         .any(|(id, state)| cluster_view.is_member(id) && state.up && state.primary && state.view == view);
-    if led || by_a_liar { None } else { Some(Missing::Primary(view)) }
+    if led || by_a_liar || !elects { None } else { Some(Missing::Primary(view)) }
 }
 
 #[cold]

@@ -3,10 +3,10 @@
 //! Each possible past is a state of the model, with the operations that have taken effect in it although their clients still
 //! wait. When an answer arrives, the pasts remain in which its operation has taken effect by now, with this result. There
 //! are at most as many as orders of the operations that are open at once, and equal ones count once. Beyond a bound the search
-//! ends, and nothing is decided. Source: Wing and Gong, "Testing and Verifying Concurrent Objects" (1993); Lowe, "Testing for
+//! ends, and nothing is decided. Independent keys are searched one by one. Source: Wing and Gong, "Testing and Verifying Concurrent Objects" (1993); Lowe, "Testing for
 //! Linearizability" (2017), section 4.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::config::own_workload::Model;
 use crate::config::workload::Operation;
@@ -35,7 +35,9 @@ struct Past {
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::invariants) struct AnyOrder {
-    pasts: Vec<Past>,
+    initial: Past,
+    /// The possible pasts of each part of the state.
+    pasts: BTreeMap<u16, Vec<Past>>,
     /// The operations without an answer.
     open: Vec<(usize, Operation)>,
     /// The requests of the history that it knows.
@@ -48,7 +50,7 @@ pub(in crate::invariants) struct AnyOrder {
 impl AnyOrder {
     /// Begins with this state of the model.
     pub fn reset(&mut self, model: &Model) {
-        *self = AnyOrder { pasts: vec![Past { model: model.clone(), early: Vec::new() }], ..AnyOrder::default() };
+        *self = AnyOrder { initial: Past { model: model.clone(), early: Vec::new() }, ..AnyOrder::default() };
     }
 
     /// The request `asked` of the history has got this answer.
@@ -59,23 +61,33 @@ impl AnyOrder {
         if self.undecided || history.asked[asked].answered {
             return if self.undecided { Explained::Undecided } else { Explained::Yes };
         }
-        let mut seen = BTreeSet::new();
-        let mut to_go_on = std::mem::take(&mut self.pasts);
+        let own = self.initial.model.part(&history.asked[asked].operation);
+        let (mut seen, mut kept) = (BTreeSet::new(), Vec::new());
+        let mut to_go_on = self.pasts.remove(&own).unwrap_or_else(|| vec![self.initial.clone()]);
         while let Some(past) = to_go_on.pop() {
             if let Some(place) = past.early.iter().position(|(index, _)| *index == asked) {
                 if past.early[place].1 == value {
                     let mut past = past;
                     past.early.remove(place);
-                    self.keep(past, &mut seen);
+                    if seen.insert(format!("kept {}", key(&past))) {
+                        kept.push(past);
+                    }
                 }
                 continue;
             }
             for (index, operation) in &self.open {
-                if past.early.iter().any(|(early, _)| early == index) {
+                if past.model.part(operation) != own || past.early.iter().any(|(early, _)| early == index) {
                     continue;
                 }
                 let mut next = past.clone();
-                let result = next.model.execute(0, operation).value;
+                let mut result = next.model.execute(0, operation).value;
+                // Nobody will hear the result of a request that was given up, so only its effect matters.
+                if !history.asked[*index].live && *index != asked {
+                    if key(&next) == key(&past) {
+                        continue;
+                    }
+                    result = 0;
+                }
                 let place = next.early.partition_point(|(early, _)| early < index);
                 next.early.insert(place, (*index, result));
                 // Where it is the answered one, the next turn compares the result.
@@ -90,13 +102,9 @@ impl AnyOrder {
         }
         self.open.retain(|(index, _)| *index != asked);
         self.explained += 1;
-        if self.pasts.is_empty() { Explained::No } else { Explained::Yes }
-    }
-
-    fn keep(&mut self, past: Past, seen: &mut BTreeSet<String>) {
-        if seen.insert(format!("kept {}", key(&past))) {
-            self.pasts.push(past);
-        }
+        let explained = if kept.is_empty() { Explained::No } else { Explained::Yes };
+        self.pasts.insert(own, kept);
+        explained
     }
 }
 

@@ -8,6 +8,7 @@ mod nearness;
 pub(in crate::invariants) mod scrub_conditions;
 pub(in crate::invariants) mod session_history;
 pub(in crate::invariants) mod violation;
+pub(in crate::invariants) mod witness;
 
 pub(in crate::invariants) use crate::base::words::entry as short;
 pub(in crate::invariants) use crate::protocol::kinds;

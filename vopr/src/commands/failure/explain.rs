@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use serde_json::{Value, json};
-use sim::{Verdict, Violation};
+use sim::{Feature, Verdict, Violation};
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed, write_output};
@@ -67,8 +67,8 @@ impl Printed for Report<'_> {
         if let Some(left_out) = self.left_out() {
             let _ = writeln!(text, "                   ({left_out})");
         }
-        let violation = self.violation;
-        let _ = writeln!(text, "\n{}: {}", styled(BAD, violation.invariant), violation.rule);
+        let violation = self.worded();
+        let _ = writeln!(text, "\n{}: {}", styled(BAD, &violation.invariant), violation.rule);
         let _ = writeln!(text, "    promised: {}", format::printable(&violation.expected));
         let _ = writeln!(text, "    seen:     {}", format::printable(&violation.seen));
         for (name, breaks) in self.bugs() {
@@ -102,6 +102,11 @@ impl Printed for Report<'_> {
 }
 
 impl Report<'_> {
+    /// The violation in the words of its system.
+    fn worded(&self) -> engine::cases::violation::Violation {
+        self.system.wording().violation(&self.violation.into())
+    }
+
     fn about(&self) -> String {
         let case = &self.kmb.case;
         let cluster = &case.config.cluster;
@@ -110,15 +115,14 @@ impl Report<'_> {
         } else {
             format!(", of which {} may lie", format::replicas(case.liars))
         };
-        format!(
-            "{} {}, scenario {}: {} replicas{liars}; {} make a replication quorum, {} a view change quorum",
-            case.system,
-            self.system.version,
-            format::printable(&case.scenario),
-            cluster.replicas,
-            cluster.replication_quorum,
-            cluster.view_change_quorum
-        )
+        let quorums = format!(
+            "; {} make a replication quorum, {} a view change quorum",
+            cluster.replication_quorum, cluster.view_change_quorum
+        );
+        let is_unknown = self.system.profile.misses(Feature::Commits);
+        let quorums = if is_unknown { String::new() } else { self.system.wording().text(&quorums) };
+        let (version, scenario) = (self.system.version, format::printable(&case.scenario));
+        format!("{} {version}, scenario {scenario}: {} replicas{liars}{quorums}", case.system, cluster.replicas)
     }
 
     /// The planted bugs: the name of each, and what it breaks.
@@ -136,9 +140,9 @@ impl Report<'_> {
     }
 
     fn markdown(&self) -> String {
-        let violation = self.violation;
+        let violation = self.worded();
         let mut text =
-            format!("# `{}`: {}\n\n{}\n\n", violation.invariant, escaped(violation.rule), escaped(&self.about()));
+            format!("# `{}`: {}\n\n{}\n\n", violation.invariant, escaped(&violation.rule), escaped(&self.about()));
         for (number, step) in (1..).zip(&self.explanation.steps) {
             let _ = writeln!(text, "{number}. ({}) {}", format::moment(step.at), escaped(&step.text));
         }

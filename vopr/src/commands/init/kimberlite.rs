@@ -10,7 +10,8 @@ use std::path::Path;
 use serde::Deserialize;
 use toml::Spanned;
 
-use crate::commands::scaffold::{Files, Scaffold, dependency, release_profile, root_from};
+use crate::commands::origin::dependency;
+use crate::commands::scaffold::{Files, RELEASE_PROFILE, Scaffold, root_from};
 use engine::base::error::Error;
 use engine::base::text;
 use engine::search::targets::Target;
@@ -37,7 +38,7 @@ pub(super) fn files(root: &Path, fuzz: &'static str) -> Result<(Files, Scaffold)
     if let Some(name) = CRATES.iter().find(|name| !root.join("crates").join(name).join("Cargo.toml").is_file()) {
         return Err(Error::usage(format!("this checkout of Kimberlite has no crates/{name}, which the adapter needs")));
     }
-    let vopr = dependency("vopr", "vopr", ", features = [\"kimberlite\"]");
+    let vopr = dependency(&["dashboard", "kimberlite", "tui"]);
     let manifest = format!(
         r#"# vopr with the crates of this checkout. A workspace of its own, so that its patches reach no other build.
 [package]
@@ -53,7 +54,7 @@ publish = false
 
 {}"#,
         patches("../"),
-        release_profile()
+        RELEASE_PROFILE
     );
     let main = "//! vopr with the crates of this checkout.\n\nfn main() -> std::process::ExitCode {\n    vopr::main_of_project()\n}\n";
     let toolchain = "# vopr needs a newer Rust than the product may.\n[toolchain]\nchannel = \"stable\"\n";
@@ -75,16 +76,16 @@ publish = false
     // A build without the system cannot tell which targets apply to it.
     let targets = SystemEntry::find("kimberlite").and_then(|system| Target::several(system, &["all".to_string()]));
     let targets = targets.map_or(vec!["combined".into()], |all| all.into_iter().map(|target| target.name).collect());
-    let (root, engine) = (root_from(fuzz), dependency("engine", "engine", ", features = [\"kimberlite\"]"));
+    let (root, vopr) = (root_from(fuzz), dependency(&["kimberlite"]));
     let scaffold = Scaffold {
         system: Some("kimberlite".into()),
         command: "cargo run --bin vopr --".into(),
         known: "vopr/known.toml".into(),
         fuzz,
         targets,
-        setup: "Setup::built_in(\"kimberlite\")".into(),
+        setup: "FuzzSetup::built_in(\"kimberlite\")".into(),
         package: format!("build = \"{root}vopr/build.rs\"\n"),
-        dependencies: format!("{engine}\n{}", patches(&root)),
+        dependencies: format!("{vopr}\n{}", patches(&root)),
     };
     Ok((files, scaffold))
 }

@@ -57,7 +57,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         )));
     }
     // The targets of a project have other flags and dependencies than these, so they stay apart.
-    let is_ours = fs::read_to_string(root.join("fuzz/Cargo.toml")).is_ok_and(|text| text.contains("vopr-engine"));
+    let is_ours = fs::read_to_string(root.join("fuzz/Cargo.toml")).is_ok_and(|text| text.contains("vopr-targets"));
     let fuzz = if is_ours || !root.join("fuzz").exists() { "fuzz" } else { "vopr/fuzz" };
     let mut done = Done::default();
     let mut longer_manifest = None;
@@ -160,7 +160,7 @@ impl Done {
                 _ => format!("{cargo} {run} --fuzz-dir {fuzz}"),
             },
         ];
-        if let Some(checkout) = scaffold::checkout() {
+        if let Some(checkout) = crate::commands::origin::checkout() {
             let checkout = text::path(&checkout);
             self.notes
                 .push(format!("the manifests take vopr from {checkout}; for CI, name a version or a Git repository"));

@@ -55,6 +55,9 @@ pub(crate) struct Arguments {
     /// for each
     #[arg(long, value_name = "DIR")]
     corpus: Option<PathBuf>,
+    /// Begin without the seed inputs that are built in
+    #[arg(long, env = "VOPR_NO_SEEDS", value_parser = clap::builder::FalseyValueParser::new())]
+    no_seeds: bool,
     /// End at the first finding, or when a worker dies; otherwise findings are saved and the search continues
     #[arg(long)]
     stop_on_first: bool,
@@ -104,6 +107,9 @@ fn parse_goal(text: &str) -> Result<Goal, Error> {
 
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
+    if arguments.no_seeds {
+        engine::search::fuzzing::seed_corpus::leave_out_built_in();
+    }
     let (system, bugs) = arguments.system.resolve()?;
     let (known, ignored) = (arguments.known.resolve(system)?, arguments.ignore.resolve(system)?);
     let mut targets = match (&arguments.scenario_file, arguments.targets.is_empty()) {

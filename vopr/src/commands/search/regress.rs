@@ -15,6 +15,7 @@ use engine::base::{files, format, terminal};
 use engine::cases::seeds;
 use engine::process::judge::Ended;
 use engine::search::corpus;
+use engine::search::fuzzing::seed_corpus;
 use engine::search::regress::{Counts, Difference, Kind, Rates, Regress};
 use engine::search::targets::Target;
 use engine::systems::SystemEntry;
@@ -107,13 +108,14 @@ fn corpora(system: &'static SystemEntry, arguments: &Arguments) -> Result<Vec<Co
     let folder = arguments.corpus.clone().unwrap_or_else(|| arguments.output_directory.path.join("corpus"));
     let mut corpora = Vec::new();
     for target in Target::several(system, &["all".to_string(), arguments.target.clone()])? {
-        let mut paths = vec![folder.join(&target.name), corpus::seeds_of(&target.name)];
+        let mut paths = vec![folder.join(&target.name)];
         paths.retain(|path| path.exists());
         let found = corpus::read(&paths)?;
         for line in &found.skipped {
             tell(&format!("{} left out: {}", styled(DOUBTFUL, "warning:"), format::printable(line)));
         }
         let mut inputs: Vec<_> = found.inputs.into_iter().map(|input| input.bytes).collect();
+        inputs.extend(seed_corpus::packed(&target.name)?.into_iter().flat_map(|seeds| seeds.inputs.into_values()));
         inputs.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
         corpora.push((target, inputs));
     }

@@ -8,6 +8,7 @@ use maud::{Markup, html};
 use scenarios::Scenario;
 use sim::Bug;
 use sim::invariants::NAMES;
+use sim::protocol::terms::stored_name;
 
 use crate::dashboard::pages::failure;
 use crate::dashboard::parts::frame;
@@ -15,22 +16,22 @@ use crate::dashboard::sources::kills;
 use crate::dashboard::sources::kills::Kill;
 use engine::base::terminal::grouped;
 use engine::campaigns::data_dir::Data;
-use engine::systems::SYSTEMS;
+use engine::systems::SystemEntry;
 
 pub fn page(data: &Data) -> Markup {
     let all: Vec<Scenario> = Scenario::all().collect();
-    let checks = data.checks();
+    let (checks, system) = (data.checks(), kills::system(data));
     let rows = html! { @for name in NAMES { (row(name, checks.get(*name).copied().unwrap_or(0), data)) } };
     html! {
         h1 { "Invariants" }
         p.lead {
-            "What has to hold in every run. A planted bug of the reference protocol proves an invariant: with the bug, it has to break."
+            "What has to hold in every run. A planted bug of " (system.name) " proves an invariant: with the bug, it has to break."
         }
         (frame::table("Invariants", &["invariant", "#checks", "#failures here", "planted bugs that prove it"], &rows))
         h2 { "Invariants and scenarios" }
         p.legend {
             span.key.there {} " the scenario is there for this invariant"
-            span.key.kills { "2" } " the number of planted bugs that it caught there, measured by " code { (kills::measured_by()) }
+            span.key.kills { "2" } " the number of planted bugs that it catches there, " (kills::source(system))
             span.key.failed { "3" } " the number of failures here that broke it there"
         }
         (matrix(&all, data))
@@ -39,14 +40,15 @@ pub fn page(data: &Data) -> Markup {
 
 fn row(name: &str, checks: u64, data: &Data) -> Markup {
     let failures: Vec<_> = data.failures_of(name).collect();
-    let proves = |bug: &&Bug| bug.caught_by.contains(&name);
+    let system = kills::system(data);
+    let proves = |bug: &&Bug| bug.caught_by.iter().any(|by| stored_name(by) == name);
     html! {
         tr id=(name) {
-            th scope="row" { span.name { (name) } }
+            th scope="row" { span.name { (system.wording().text(name)) } }
             @if checks > 0 { (frame::number(checks)) } @else { td.number.muted { "0" } }
             @if failures.is_empty() { td.number.muted { "0" } }
             @else { td.number.bad { a href={ "/failures#" (failure::anchor(name)) } { (grouped(failures.len() as u64)) } } }
-            td.text { @for (index, bug) in SYSTEMS[0].bugs.iter().filter(proves).enumerate() {
+            td.text { @for (index, bug) in system.bugs.iter().filter(proves).enumerate() {
                 @if index > 0 { ", " } span.name title=(bug.breaks) { (bug.name) }
             } }
         }
@@ -57,7 +59,7 @@ fn row(name: &str, checks: u64, data: &Data) -> Markup {
 type Broken<'a> = BTreeMap<(&'a str, &'a str), u64>;
 
 fn matrix(all: &[Scenario], data: &Data) -> Markup {
-    let mut broken = Broken::new();
+    let (mut broken, system) = (Broken::new(), kills::system(data));
     for kmb in data.failures.iter().map(|failure| &failure.kmb) {
         let invariant = kmb.expected.iter().map(|expected| expected.invariant.as_str());
         invariant.for_each(|invariant| *broken.entry((invariant, &kmb.case.scenario)).or_default() += 1);
@@ -72,19 +74,18 @@ fn matrix(all: &[Scenario], data: &Data) -> Markup {
                     }
                 } }
                 tbody { @for name in NAMES { tr {
-                    th scope="row" { span.name { (name) } }
-                    @for scenario in all { (cell(name, scenario, &broken)) }
+                    th scope="row" { span.name { (system.wording().text(name)) } }
+                    @for scenario in all { (cell(system, name, scenario, &broken)) }
                 } } }
             }
         }
     }
 }
 
-fn cell(invariant: &str, scenario: &Scenario, broken: &Broken) -> Markup {
+fn cell(system: &SystemEntry, invariant: &str, scenario: &Scenario, broken: &Broken) -> Markup {
     let there = scenario.invariants.contains(&invariant);
-    let caught = |kill: &&Kill| kill.invariant == invariant;
-    let bugs: Vec<_> =
-        kills::of(scenario.name).into_iter().flat_map(|row| &row.kills).filter(caught).map(|kill| kill.bug).collect();
+    let caught = |kill: &Kill| stored_name(kill.invariant) == invariant;
+    let bugs: Vec<_> = kills::of(system, scenario.name).into_iter().filter(caught).map(|kill| kill.bug).collect();
     let failures = broken.get(&(invariant, scenario.name)).copied().unwrap_or_default();
     if !there && bugs.is_empty() && failures == 0 {
         return html! { td {} };

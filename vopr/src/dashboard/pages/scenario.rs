@@ -7,8 +7,9 @@ use crate::dashboard::pages::failure;
 use crate::dashboard::parts::frame;
 use crate::dashboard::sources::kills;
 use engine::base::format;
+use engine::base::terminal::grouped;
 use engine::campaigns::data_dir::{Data, Failure};
-use engine::systems::SYSTEMS;
+use engine::systems::SystemEntry;
 
 /// The topics of the phases, in order.
 const PHASES: [&str; 11] = [
@@ -30,8 +31,8 @@ pub fn list(data: &Data) -> Markup {
     html! {
         h1 { "Scenarios" }
         p.lead {
-            "Each leads a cluster into one kind of trouble. Its kills are the planted bugs that it caught when "
-            code { (kills::measured_by()) } " was run on the reference protocol."
+            "Each leads a cluster into one kind of trouble. Its kills are the planted bugs that it catches, "
+            (kills::source(kills::system(data))) "."
         }
         p.filter hidden { label { "Filter " input #filter type="search" autocomplete="off" spellcheck="false"; } }
         @for (phase, name) in (0..).zip(PHASES) {
@@ -51,12 +52,12 @@ fn failures_in<'a>(data: &'a Data, scenario: &str) -> Vec<&'a Failure> {
 }
 
 fn row(scenario: &Scenario, data: &Data) -> Markup {
-    let kills = kills::of(scenario.name).map_or(0, |row| row.kills.len());
+    let kills = kills::of(kills::system(data), scenario.name).len();
     let failures = failures_in(data, scenario.name).len();
     html! {
         tr {
             th scope="row" { (frame::scenario(scenario.name)) }
-            td.text { (scenario.description) }
+            td.text { (kills::system(data).wording().text(scenario.description)) }
             (frame::number(kills as u64))
             @if failures > 0 { td.number.bad { (failures) } } @else { td.number.muted { "0" } }
         }
@@ -64,7 +65,7 @@ fn row(scenario: &Scenario, data: &Data) -> Markup {
 }
 
 pub fn page(scenario: &Scenario, data: &Data) -> Markup {
-    let name = scenario.name;
+    let (name, system) = (scenario.name, kills::system(data));
     let has = |target: &&FuzzTarget| scenario.kind.is_some_and(|kind| target.scenarios.contains(&kind));
     let targets = TARGETS.iter().filter(has).map(|target| target.name);
     let failures = failures_in(data, name);
@@ -77,9 +78,9 @@ pub fn page(scenario: &Scenario, data: &Data) -> Markup {
         p.crumbs { a href="/scenarios" { "Scenarios" } " / phase " (scenario.phase) }
         h1 { (scenario.title()) }
         p { span.name { (name) } }
-        p.lead { (scenario.description) }
+        p.lead { (system.wording().text(scenario.description)) }
         dl.facts {
-            dt { "Faults" } dd { (scenario.faults) }
+            dt { "Faults" } dd { (system.wording().text(scenario.faults)) }
             dt { "Invariants" } dd { @for (index, name) in scenario.invariants.iter().enumerate() { @if index > 0 { ", " } (frame::invariant(name)) } }
             @if !scenario.marks.is_empty() {
                 dt { "Proves nothing without" } dd { (frame::names(scenario.marks.iter().map(|mark| format!("{mark:?}")).collect::<Vec<_>>().iter().map(String::as_str))) }
@@ -87,7 +88,7 @@ pub fn page(scenario: &Scenario, data: &Data) -> Markup {
             dt { "Fuzz targets" } dd { (frame::names(targets)) }
         }
         h2 { "What it kills" }
-        (kill_row(name))
+        (kill_row(system, name))
         h2 { "Failures in the data directory" }
         @if failures.is_empty() { p.muted { "None." } } @else { (failure::table(&failures)) }
         h2 { "To run it" }
@@ -100,26 +101,26 @@ pub fn page(scenario: &Scenario, data: &Data) -> Markup {
     }
 }
 
-fn kill_row(scenario: &str) -> Markup {
-    let Some(row) = kills::of(scenario) else { return html! { p.muted { "It was not measured." } } };
-    let breaks = |bug: &str| SYSTEMS[0].find_bug(bug).map_or("", |bug| bug.breaks);
+fn kill_row(system: &SystemEntry, scenario: &str) -> Markup {
+    let kills = kills::of(system, scenario);
     let rows = html! {
-        @for kill in &row.kills {
+        @for kill in &kills {
             tr {
                 th scope="row" { span.name { (kill.bug) } }
-                td.text { (breaks(kill.bug)) }
+                td.text { (system.find_bug(kill.bug).map_or("", |bug| bug.breaks)) }
                 td { (frame::invariant(kill.invariant)) }
-                td.number { (kill.run) }
+                td.number { @if let Some(run) = kill.run { (grouped(run)) } }
             }
         }
     };
     html! {
-        @if row.kills.is_empty() { p { "No planted bug names it as its own." } }
+        @if kills.is_empty() { p { "No planted bug names it as its own." } }
         @else { (frame::table("Kills", &["planted bug", "what it does", "caught by", "#in run"], &rows)) }
         p.muted {
-            "The correct protocol here: " (row.correct) ", and " (row.marked) " of them showed all that the scenario is for. "
-            "Measured for the reference protocol by " code { (kills::measured_by()) }
-            ", which tries a bug in those scenarios that the bug names."
+            "The kills are " (kills::source(system)) "."
+            @if let Some(correct) = kills::correct(system, scenario) {
+                " The correct protocol here: " (grouped(correct.runs)) " runs, no violation, " (grouped(correct.vacuous)) " vacuous."
+            }
         }
     }
 }

@@ -1,56 +1,88 @@
-//! The measured kill matrix: which scenario caught which planted bug of the reference protocol. It is read from
-//! results/kill-matrix.md, which `vopr matrix` wrote, when vopr is built.
+//! Which scenario caught which planted bug. That is measured for the reference protocol: `vopr matrix` wrote
+//! results/kill-matrix.json, which is built in.
 
-use std::sync::OnceLock;
+use std::sync::LazyLock;
 
-const PAGE: &str = include_str!("kill-matrix.md");
+use serde::Deserialize;
 
-/// The measurements of a scenario.
-pub struct Row {
-    pub scenario: &'static str,
-    /// The result of the correct protocol.
-    pub correct: &'static str,
-    /// The share of runs in which all marks of the scenario were seen.
-    pub marked: &'static str,
-    pub kills: Vec<Kill>,
+use engine::base::project;
+use engine::campaigns::data_dir::Data;
+use engine::systems::{SystemEntry, default_system};
+
+#[derive(Deserialize)]
+struct Matrix {
+    system: String,
+    iterations: u64,
+    correct_iterations: u64,
+    seed: String,
+    cells: Vec<Cell>,
 }
 
-/// A planted bug that was caught.
+/// The runs of a scenario with one bug, or with none.
+#[derive(Deserialize)]
+pub struct Cell {
+    scenario: String,
+    bug: Option<String>,
+    pub runs: u64,
+    pub vacuous: u64,
+    caught: Option<Caught>,
+}
+
+#[derive(Deserialize)]
+struct Caught {
+    invariant: String,
+    run: u64,
+}
+
+/// A planted bug that a scenario catches.
 pub struct Kill {
     pub bug: &'static str,
     pub invariant: &'static str,
-    /// The number of the run.
-    pub run: &'static str,
+    /// The number of the run, if it was measured.
+    pub run: Option<u64>,
 }
 
-/// All rows.
-pub fn rows() -> &'static [Row] {
-    static ROWS: OnceLock<Vec<Row>> = OnceLock::new();
-    ROWS.get_or_init(|| PAGE.lines().filter_map(row).collect())
+static MATRIX: LazyLock<Matrix> =
+    LazyLock::new(|| serde_json::from_str(include_str!("kill-matrix.json")).expect("`vopr matrix` wrote it"));
+
+/// The system that the pages are about: the one that is named, or that of the findings, or the default.
+pub fn system(data: &Data) -> &'static SystemEntry {
+    let found = data.failures.first().map(|failure| failure.kmb.case.system.as_str());
+    let name = project::named_system().or(found);
+    name.and_then(|name| SystemEntry::find(name).ok()).unwrap_or_else(default_system)
 }
 
-/// The command that produced the matrix.
-pub fn measured_by() -> &'static str {
-    PAGE.lines().find_map(|line| line.strip_prefix('`')?.strip_suffix("`.")).unwrap_or_default()
+/// Where the kills of this system come from, in words.
+pub fn source(system: &SystemEntry) -> String {
+    let Matrix { iterations, correct_iterations, seed, .. } = &*MATRIX;
+    if system.name == MATRIX.system {
+        format!(
+            "measured by vopr matrix --own --iterations {iterations} --correct-iterations {correct_iterations} --seed {seed}"
+        )
+    } else {
+        format!("as the planted bugs of {} state it; vopr matrix --own measures it", system.name)
+    }
 }
 
-/// The row of a scenario.
-pub fn of(scenario: &str) -> Option<&'static Row> {
-    rows().iter().find(|row| row.scenario == scenario)
+/// The runs of a scenario without a bug, if they were measured.
+pub fn correct(system: &SystemEntry, scenario: &str) -> Option<&'static Cell> {
+    let is_it = |cell: &&Cell| cell.scenario == scenario && cell.bug.is_none() && cell.caught.is_none();
+    MATRIX.cells.iter().find(is_it).filter(|_| system.name == MATRIX.system)
 }
 
-fn row(line: &'static str) -> Option<Row> {
-    let mut cells = line.strip_prefix("| `")?.strip_suffix(" |")?.split(" | ");
-    let scenario = cells.next()?.strip_suffix('`')?;
-    let (correct, marked) = (cells.next()?, cells.next()?);
-    let kills = cells.next().unwrap_or_default().split("), ").filter_map(kill).collect();
-    Some(Row { scenario, correct, marked, kills })
-}
-
-fn kill(text: &'static str) -> Option<Kill> {
-    let (bug, rest) = text.strip_prefix('`')?.split_once("` (")?;
-    let (invariant, run) = rest.trim_end_matches(')').split_once(", ")?;
-    Some(Kill { bug, invariant, run })
+/// The planted bugs of a system that a scenario catches.
+pub fn of(system: &SystemEntry, scenario: &str) -> Vec<Kill> {
+    if system.name != MATRIX.system {
+        let named = system.bugs.iter().filter(|bug| bug.scenarios.contains(&scenario));
+        return named
+            .filter_map(|bug| Some(Kill { bug: bug.name, invariant: bug.caught_by.first()?, run: None }))
+            .collect();
+    }
+    let kill = |cell: &'static Cell| {
+        let Caught { invariant, run } = cell.caught.as_ref()?;
+        Some(Kill { bug: cell.bug.as_deref()?, invariant, run: Some(*run) })
+    };
+    MATRIX.cells.iter().filter(|cell| cell.scenario == scenario).filter_map(kill).collect()
 }
 
 #[cfg(test)]
@@ -61,17 +93,20 @@ mod tests {
     use engine::systems::SYSTEMS;
 
     #[test]
-    fn the_page_is_understood_and_every_name_in_it_is_known() {
-        let names: Vec<_> = rows().iter().map(|row| row.scenario).collect();
-        assert_eq!(names, ScenarioType::ALL.iter().map(|kind| kind.name()).collect::<Vec<_>>());
-        let kills: Vec<_> = rows().iter().flat_map(|row| &row.kills).collect();
+    fn every_scenario_is_measured_and_every_name_is_known() {
+        let vsr = &SYSTEMS[0];
+        let names = || ScenarioType::ALL.iter().map(|kind| kind.name());
+        assert!(names().all(|name| correct(vsr, name).is_some_and(|cell| cell.runs > cell.vacuous)));
+        let kills: Vec<_> = names().flat_map(|name| of(vsr, name)).collect();
         assert!(kills.len() > 80);
         for kill in &kills {
-            let bug = SYSTEMS[0].find_bug(kill.bug).unwrap();
-            assert!(bug.caught_by.contains(&kill.invariant), "{} by {}", kill.bug, kill.invariant);
-            assert!(kill.run.replace(',', "").parse::<u64>().is_ok(), "{}", kill.run);
+            let bug = vsr.find_bug(kill.bug).unwrap();
+            assert!(
+                bug.caught_by.contains(&kill.invariant) && kill.run.is_some(),
+                "{} by {}",
+                kill.bug,
+                kill.invariant
+            );
         }
-        assert!(measured_by().starts_with("vopr matrix --own"), "{}", measured_by());
-        assert!(rows().iter().all(|row| row.correct.ends_with("no violation") && row.marked.ends_with('%')));
     }
 }

@@ -13,6 +13,7 @@ use engine::base::table::Table;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, styled};
 use engine::campaigns::counts::{self, Counts};
 use engine::cases::cause::Cause;
+use engine::systems::SystemEntry;
 
 /// The text.
 pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[ScenarioReport]) -> String {
@@ -44,6 +45,7 @@ pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[Sce
     if results.interrupted {
         let _ = writeln!(text, "interrupted: the table holds the runs that were done");
     }
+    text.extend(SystemEntry::find(results.system.0).map(notes::judged));
     text.push_str(results.whose_code());
     if verdict == ScenarioVerdict::NotRun {
         text.push_str("no scenario was run, so nothing is proved\n");
@@ -87,11 +89,10 @@ fn table(scenarios: &[ScenarioReport]) -> Table {
     let known = scenarios.iter().any(|scenario| !scenario.known.is_empty());
     let mut headers = vec!["scenario", "runs", "vacuous", "violations", "beyond"];
     headers.extend(known.then_some("known"));
-    headers.extend(["requests/s", "median", "99 %", "outage", "runs/s"]);
+    headers.extend(["requests/s", "p50", "p99", "outage", "runs/s"]);
     headers.extend(coverage.then_some("states"));
     headers.push("verdict");
-    let mut table =
-        Table::new(headers).spare(&["runs/s", "outage", "median", "99 %", "requests/s", "beyond", "states"]);
+    let mut table = Table::new(headers).spare(&["runs/s", "outage", "p50", "p99", "requests/s", "beyond", "states"]);
     let shown = || scenarios.iter().filter(|scenario| scenario.verdict != ScenarioVerdict::NotApplicable);
     for scenario in shown() {
         let mut row = vec![

@@ -105,8 +105,34 @@ impl Facts<'_> {
         self.record(seen, if judged { weight + 12 } else { weight }, Merge::Phase, verb);
     }
 
+    /// The requests that fit no order, and their answers.
+    fn witness(&mut self, seen: &Seen) {
+        let (Observation::Invoked { client, session, number, .. }
+        | Observation::Answered { client, session, number, .. }) = seen.what
+        else {
+            return;
+        };
+        let request = (client, session, number);
+        match seen.what {
+            _ if !self.focus.witness.contains(&request) => {}
+            Observation::Invoked { operation, .. } => {
+                let asked = phrase::operation(&operation);
+                self.add_sentence(seen, 97, format!("client {} sends {asked}", client.0));
+                self.asked.insert(request, asked);
+            }
+            Observation::Answered { answer, .. } => {
+                let asked = self.asked.remove(&request).unwrap_or_default();
+                self.add_sentence(seen, 97, format!("client {} receives {} for {asked}", client.0, answer.value));
+            }
+            _ => {}
+        }
+    }
+
     /// Facts about clients, if the violation names them.
     pub(super) fn clients(&mut self, seen: &Seen) {
+        if !self.focus.witness.is_empty() {
+            return self.witness(seen);
+        }
         let end = seen.event == self.violation.event;
         let named = |client: ClientId| end || self.focus.clients.contains(&u64::from(client.0));
         // If the violation names a client but no request, the content of its requests is not relevant.

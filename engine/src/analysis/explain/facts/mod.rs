@@ -9,6 +9,7 @@ mod protocol;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
+use sim::invariants::RequestId;
 use sim::observers::cluster_view::ClusterView;
 use sim::{ActionKind, Begun, Case, EntryHash, Observation, ReplicaId, Seen, Status, Target, Violation, Who};
 
@@ -17,6 +18,10 @@ use crate::analysis::explain::causality::{Cone, Past};
 use crate::analysis::explain::focus::Focus;
 use crate::analysis::explain::phrase;
 use crate::base::format;
+use crate::systems::Wording;
+
+/// What precedes an observation that only one system has.
+const REPORTS: &str = " this: ";
 
 /// Something that one or more replicas did, or that happened to them.
 #[derive(Clone, Debug)]
@@ -77,6 +82,10 @@ pub struct Facts<'a> {
     promised: BTreeMap<u8, u64>,
     /// The op at which a request was executed first.
     executed: BTreeMap<(u64, u32, u32), u64>,
+    /// The open requests of the witness, in words.
+    asked: BTreeMap<RequestId, String>,
+    /// The last event in which a replica appended or acknowledged an op of the focus, with both.
+    touched: Option<(u64, ReplicaId, u64)>,
     initial_state_described: bool,
 }
 
@@ -92,7 +101,7 @@ impl Fact {
     }
 
     /// Converts the fact to a sentence.
-    pub fn told(self) -> Step {
+    pub fn told(self, wording: Wording) -> Step {
         let ids: Vec<ReplicaId> = self.replicas.iter().map(|id| ReplicaId(*id)).collect();
         let mut text = if ids.is_empty() {
             self.verb
@@ -104,7 +113,10 @@ impl Fact {
         if self.times > 1 {
             let _ = write!(text, " ({} times in all)", self.times);
         }
-        Step { at: self.at, event: self.event, replicas: ids, text: format!("{}.", phrase::capital(&text)) }
+        // What the system reports in words of its own follows the colon.
+        let (ours, own) = text.find(REPORTS).map_or((&*text, ""), |start| text.split_at(start));
+        let text = format!("{}{own}.", phrase::capital(&wording.text(ours)));
+        Step { at: self.at, event: self.event, replicas: ids, text }
     }
 }
 
@@ -139,13 +151,15 @@ impl<'a> Facts<'a> {
             votes: BTreeMap::new(),
             promised: BTreeMap::new(),
             executed: BTreeMap::new(),
-            initial_state_described: false,
+            asked: BTreeMap::new(),
+            touched: None,
+            initial_state_described: !focus.reports,
         };
         for seen in recorded {
             facts.observe(seen);
             facts.cluster_view.apply(seen);
         }
-        if focus.absence {
+        if focus.absence && focus.reports {
             facts.final_states(recorded);
         }
         facts.told
@@ -156,6 +170,7 @@ impl<'a> Facts<'a> {
             Who::Replica(id) => {
                 self.fault(seen);
                 self.log(seen, id);
+                self.losses(seen, id);
                 self.views(seen, id);
                 self.restarts(seen, id);
                 self.devices(seen, id);

@@ -1,9 +1,9 @@
 //! Facts about the protocol: entries, views, crashes and recovery.
 
 use sim::invariants::process::resource_limits;
-use sim::{EntryHash, Observation, PropertyKind, ReplicaId, Seen, Status};
+use sim::{EntryHash, MessageKind, Observation, PropertyKind, ReplicaId, Seen, Status};
 
-use crate::analysis::explain::facts::{Facts, Merge, short};
+use crate::analysis::explain::facts::{Facts, Merge, REPORTS, short};
 use crate::analysis::explain::phrase;
 use crate::base::format;
 
@@ -20,6 +20,7 @@ impl Facts<'_> {
             Observation::Appended { op, view, entry, .. } if self.focus.ops.contains(&op) && !loading => {
                 let leads = replica.primary && replica.status == Status::Normal && replica.view == view;
                 let hash = short(entry);
+                self.touched = Some((seen.event, id, op));
                 if leads && self.entries.insert((op, entry)) {
                     self.record(
                         seen,
@@ -48,7 +49,15 @@ impl Facts<'_> {
                     let held = if focused == op { Some(entry) } else { earlier() };
                     let Some(held) = held else { continue };
                     if self.holders.entry((focused, held)).or_default().insert(id.0) {
-                        let weight = if names { 68 } else { 56 };
+                        self.touched = Some((seen.event, id, focused));
+                        // Two entries at one op are what most violations come from, so the first holder of each counts.
+                        let is_contested = self.focus.contested.contains(&focused);
+                        let is_first = self.holders[&(focused, held)].len() == 1;
+                        let weight = match (is_contested && (is_first || names), names) {
+                            (true, _) => 79,
+                            (false, true) => 68,
+                            (false, false) => 56,
+                        };
                         told.push((weight, format!("acknowledge[s] op {focused} ({}) in view {view}", short(held))));
                     }
                 }
@@ -91,6 +100,16 @@ impl Facts<'_> {
         }
         for (weight, verb) in told {
             self.record(seen, weight, Merge::Phase, verb);
+        }
+    }
+
+    /// The messages about an op of the focus that were lost. They matter where something fails to happen.
+    pub(super) fn losses(&mut self, seen: &Seen, id: ReplicaId) {
+        if let Observation::Dropped { to, kind: kind @ (MessageKind::Prepare | MessageKind::PrepareOk), .. } = seen.what
+            && let Some((_, _, op)) = self.touched.filter(|(event, by, _)| (*event, *by) == (seen.event, id))
+        {
+            let weight = if self.focus.absence { 91 } else { 50 };
+            self.record(seen, weight, Merge::Run, format!("send[s] {to} a {kind:?} for op {op}, which is lost"));
         }
     }
 
@@ -186,10 +205,10 @@ impl Facts<'_> {
             Observation::Custom { what } => {
                 // No invariant of all systems knows it, so it matters to the system's own ones.
                 let weight = if self.focus.kinds == 0 && self.focus.names(id) { 86 } else { 40 };
-                self.record(seen, weight, Merge::Last, format!("report[s]: {what}"));
+                self.record(seen, weight, Merge::Last, format!("report[s]{REPORTS}{what}"));
             }
             Observation::PropertyReached { property } if is_milestone(property.kind) => {
-                self.record(seen, 61, Merge::Run, format!("come[s] to {:?}", property.message));
+                self.record(seen, 53, Merge::Run, format!("come[s] to {:?}", property.message));
             }
             _ => {}
         }

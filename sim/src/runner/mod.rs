@@ -1,5 +1,9 @@
 //! Worlds of all systems behind one type, so that what runs cases is compiled once, and the simulator once for each system.
 
+mod isolated;
+
+pub use isolated::{Isolation, isolated};
+
 use crate::observers::coverage::{Goal, Moment};
 use crate::observers::outcomes::Outcomes;
 use crate::observers::trace::Trace;

@@ -1,0 +1,28 @@
+//! What the adapter of a system under test needs. The crate `vopr` exports all of it.
+//!
+//! The adapters that `vopr new` copies import this crate under the name `vopr`. So their sources compile unchanged in a user's
+//! crate, and cannot use anything internal.
+#![forbid(unsafe_code)]
+
+#[cfg(feature = "async")]
+#[doc(inline)]
+pub use async_host;
+#[doc(inline)]
+pub use {host, properties};
+
+pub use sim::base::ids::{DISKS_MAX, REPLICAS_MAX};
+pub use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
+pub use sim::config::model::Store;
+pub use sim::config::spec::Cluster;
+pub use sim::protocol::lie::LieRule;
+pub use sim::protocol::observation::Fault;
+pub use sim::{
+    AdminCommand, Answer, Bug, BugSet, Case, ClientId, ClusterSpec, Code, Config, Context, Custom, CustomKind,
+    EntryHash, Env, Feature, Field, How, Invariant, IoId, IoResult, Liar, Lie, LieClass, Mark, MessageKind,
+    Observation, Operation, OperationKind, OwnInvariant, OwnWorkload, Profile, RejectReason, ReplicaId, ReplicaSet,
+    Reply, Request, Status, System, Terms, Time, TimerId, Violation, Workload, Zone, kinds,
+};
+
+// For the systems that are built in.
+#[doc(hidden)]
+pub use sim::{Runner, runner};

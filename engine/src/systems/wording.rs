@@ -1,0 +1,114 @@
+//! Describes runs and violations in the words of their system. What the system itself wrote stays as it is: the message of a
+//! panic, a property, an invariant of its own.
+
+use sim::invariants::process::{no_panic, property};
+use sim::protocol::terms::stored_name;
+use sim::{MessageKind, Observation, Seen, Terms};
+
+use crate::base::format;
+use crate::cases::cause::Cause;
+use crate::cases::violation::Violation;
+
+/// The words of a system.
+#[derive(Clone, Copy, Debug)]
+pub struct Wording(&'static Terms);
+
+impl Default for Wording {
+    fn default() -> Self {
+        Wording(&Terms::VSR)
+    }
+}
+
+impl Wording {
+    pub(super) fn new(terms: &'static Terms) -> Self {
+        Wording(terms)
+    }
+
+    /// A text of the simulator, or the name of an invariant.
+    pub fn text(self, text: &str) -> String {
+        self.0.translate(text)
+    }
+
+    /// The name of a kind of message.
+    pub fn message(self, kind: MessageKind) -> String {
+        self.text(&format!("{kind:?}"))
+    }
+
+    /// A view in as few letters as possible: `v3`, or `t3` for a term.
+    pub fn short_view(self, view: u64) -> String {
+        self.text("view").chars().take(1).chain(view.to_string().chars()).collect()
+    }
+
+    /// A rule of this invariant, or a text about its violation.
+    pub fn of(self, invariant: &str, text: &str) -> String {
+        if is_worded_here(invariant) { self.text(text) } else { text.to_string() }
+    }
+
+    /// A violation, for people only.
+    pub fn violation(self, violation: &Violation) -> Violation {
+        let of = |text| self.of(&violation.invariant, text);
+        Violation {
+            invariant: of(&violation.invariant),
+            rule: of(&violation.rule),
+            expected: of(&violation.expected),
+            seen: of(&violation.seen),
+            ..*violation
+        }
+    }
+
+    /// A cause, for people only.
+    pub fn cause(self, Cause { invariant, rule, step }: &Cause) -> Cause {
+        let step = step.as_deref().map(|step| self.text(step));
+        Cause { invariant: self.of(invariant, invariant), rule: self.of(invariant, rule), step }
+    }
+
+    /// An observation as a line.
+    pub fn observation(self, seen: &Seen) -> String {
+        let line = format::observation(seen);
+        if matches!(seen.what, Observation::Custom { .. }) { line } else { self.text(&line) }
+    }
+
+    /// An invariant or `invariant: rule` as files store it, whether it is written so or as it is shown.
+    pub fn stored_rule(self, entry: &str) -> String {
+        match entry.split_once(": ") {
+            Some((invariant, rule)) if is_worded_here(stored_name(invariant)) => {
+                format!("{}: {}", stored_name(invariant), self.0.stored(rule))
+            }
+            _ => stored_name(entry).to_string(),
+        }
+    }
+
+    /// A step as files store it.
+    pub fn stored_step(self, step: &str) -> String {
+        if sim::Step::all().any(|stored| stored.to_string() == step) { step.to_string() } else { self.0.stored(step) }
+    }
+}
+
+/// Whether the simulator writes the texts of this invariant.
+fn is_worded_here(invariant: &str) -> bool {
+    sim::invariants::NAMES.contains(&invariant) && ![no_panic::NAME, property::NAME].contains(&invariant)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const RAFT: Wording = Wording(&Terms::RAFT);
+
+    #[test]
+    fn what_the_system_wrote_stays() {
+        assert_eq!(RAFT.of("no_panic", "no view for this op"), "no view for this op");
+        assert_eq!(RAFT.stored_rule("no_panic: no term for this index"), "no_panic: no term for this index");
+    }
+
+    #[test]
+    fn a_cause_is_accepted_as_it_is_shown_and_as_it_is_stored() {
+        let cause = Cause::new("view_monotonic", "a view decreased", Some("Prepare while normal".into()));
+        let shown = RAFT.cause(&cause);
+        assert_eq!(shown.to_string(), "leadership_monotonic: a term decreased, on AppendEntries while active");
+        for Cause { invariant, rule, step } in [shown, cause] {
+            assert_eq!(RAFT.stored_rule(&format!("{invariant}: {rule}")), "view_monotonic: a view decreased");
+            assert_eq!(RAFT.stored_step(&step.unwrap()), "Prepare while normal");
+        }
+    }
+}

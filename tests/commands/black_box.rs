@@ -1,0 +1,31 @@
+//! The front door: the example of `vopr new --kind black-box`, and what its program says.
+
+use std::path::Path;
+
+use crate::support::{command, directory, example, kmb_files, stdout};
+
+fn black_box(directory: &Path, arguments: &str) -> assert_cmd::Command {
+    command(&example("black_box_program"), directory, arguments)
+}
+
+#[test]
+fn a_system_that_reports_nothing_passes_every_scenario_that_applies() {
+    let text = stdout(&mut black_box(directory().path(), "run --scenario all --iterations 20 --seed 1"), 0);
+    assert!(text.lines().filter(|line| line.ends_with("passed")).count() > 15, "{text}");
+    assert!(text.contains("judged by: linearizability, livelock, liveness, no_panic, property\n"), "{text}");
+    assert!(text.contains("to switch on log_consistency, hash_chain") && text.contains("`Feature::Log`"), "{text}");
+}
+
+#[test]
+fn a_stale_read_is_explained_by_a_few_operations() {
+    let here = directory();
+    let run =
+        "run --scenario swizzle_clogging --bug stale-reads --iterations 50 --seed 1 --save-failures --no-minimize";
+    stdout(&mut black_box(here.path(), run), 1);
+    let file = &kmb_files(&here.path().join("failures"))[0];
+    let text = stdout(black_box(here.path(), "explain").arg(file), 0);
+    let count = |words| text.lines().filter(|line| line.contains(words)).count();
+    assert!(text.contains("linearizability: no order explains the answers"), "{text}");
+    assert_eq!(count("sends `read("), 1, "{text}");
+    assert!((1..=2).contains(&count("sends `save(")), "{text}");
+}

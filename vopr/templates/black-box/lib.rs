@@ -1,0 +1,1 @@
+../../../examples/black_box.rs

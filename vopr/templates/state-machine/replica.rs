@@ -1,0 +1,1 @@
+../../../systems/primary-backup/src/replica.rs
