@@ -25,6 +25,7 @@ use sim::observers::coverage::Goal;
 
 /// The arguments of `vopr fuzz`.
 #[derive(Args)]
+#[allow(clippy::struct_excessive_bools, reason = "the flags of a command")]
 #[command(after_help = "\
 Examples:
   vopr fuzz combined --time 10m
