@@ -6,6 +6,9 @@ pub mod adapter;
 #[cfg(test)]
 #[path = "../systems/omnipaxos/tests/cluster/mod.rs"]
 pub mod cluster;
+#[cfg(test)]
+#[path = "kept.rs"]
+mod kept;
 #[path = "../systems/omnipaxos/src/before_0_2_3.rs"]
 pub mod library;
 #[path = "../systems/omnipaxos/src/links.rs"]
@@ -42,12 +45,7 @@ pub fn finds(scenario: &str, runs: u64, rule: &str) -> bool {
     })
 }
 
-/// Whether the run in results/findings still breaks its rule.
-#[cfg(test)]
-pub fn breaks(file: &str) -> bool {
-    let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../results/findings").join(NAME);
-    let kmb = engine::cases::kmb::Kmb::read(&folder.join(file)).expect("a failure file");
-    let expected = kmb.expected.expect("a violation");
-    let verdict = sim::World::<OmniPaxos>::new().run(&kmb.case, false).verdict;
-    matches!(verdict, sim::Verdict::Violated(violation) if expected.matches(&violation))
+#[test]
+fn the_runs_of_the_findings_show_them() {
+    kept::replay::<OmniPaxos>(NAME, 2);
 }

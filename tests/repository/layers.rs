@@ -27,6 +27,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
     ("vopr-textbook-raft", &["vopr-host", "vopr-sim"]),
     ("vopr-omnipaxos", &["vopr-host", "vopr-sim"]),
     ("vopr-raftbare", &["vopr-host", "vopr-sim"]),
+    ("vopr-noraft", &["vopr-host", "vopr-sim"]),
     ("vopr-async-host", &["vopr-host", "vopr-sim"]),
     ("vopr-openraft", &["vopr-async-host", "vopr-host", "vopr-sim"]),
     ("systems-tests", &[]),
@@ -36,6 +37,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
         &[
             "vopr-c-host",
             "vopr-kimberlite",
+            "vopr-noraft",
             "vopr-omnipaxos",
             "vopr-openraft",
             "vopr-primary-backup",

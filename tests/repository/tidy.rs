@@ -17,6 +17,7 @@ pub(crate) const CRATES: &[&str] = &[
     "systems/raft",
     "systems/omnipaxos",
     "systems/raftbare",
+    "systems/noraft",
     "systems/async-host",
     "systems/openraft",
     "scenarios",

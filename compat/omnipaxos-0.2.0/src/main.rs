@@ -16,7 +16,7 @@ fn main() -> std::process::ExitCode {
 #[cfg(test)]
 mod tests {
     use crate::cluster::{Cluster, all, without};
-    use crate::earlier::{breaks, finds};
+    use crate::earlier::finds;
 
     /// With the crate alone: docs/findings/omnipaxos.md, finding 1.
     #[test]
@@ -55,11 +55,5 @@ mod tests {
         for pid in 1..=3 {
             assert_eq!((cluster.log(pid), cluster.decided(pid)), (b"a".to_vec(), 1), "of {pid}");
         }
-    }
-
-    #[test]
-    fn the_runs_of_the_findings_show_them() {
-        assert!(breaks("acceptsync-leaves-a-gap.kmb"));
-        assert!(breaks("restarted-leader-does-not-lead.kmb"));
     }
 }

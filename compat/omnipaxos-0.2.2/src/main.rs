@@ -20,7 +20,7 @@ fn main() -> std::process::ExitCode {
 #[cfg(test)]
 mod tests {
     use crate::cluster::{Cluster, all, without};
-    use crate::earlier::{breaks, finds};
+    use crate::earlier::finds;
     use crate::store::{Op, Store};
 
     /// With the crate alone: docs/findings/omnipaxos.md, finding 2.
@@ -88,11 +88,5 @@ mod tests {
     #[test]
     fn the_bug_that_needs_no_crash_is_found() {
         assert!(finds("gray_failure_intermittent_network", 200, "a view started without a committed entry"));
-    }
-
-    #[test]
-    fn the_runs_of_the_findings_show_them() {
-        assert!(breaks("crash-in-acceptsync.kmb"));
-        assert!(breaks("entries-in-the-wrong-place.kmb"));
     }
 }

@@ -4,6 +4,10 @@
 //! and may never send a snapshot to a replica that needs one. A replica may go by members that nobody agreed on, and
 //! panics when entries that it still sends were replaced.
 
+#[cfg(test)]
+#[path = "../../kept.rs"]
+mod kept;
+
 use openraft_system::OpenRaft;
 use vopr::systems::SystemEntry;
 
@@ -22,14 +26,9 @@ fn main() -> std::process::ExitCode {
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
-
-    use engine::cases::kmb::Kmb;
     use openraft_system::OpenRaft;
     use scenarios::Scenario;
     use sim::{Verdict, World};
-
-    const FINDINGS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../results/findings/openraft-0.9.24");
 
     /// Whether one of the first 20 random runs breaks this rule. `systems/tests` has the same runs of 0.9.25, which pass.
     fn finds(scenario: &str, rule: &str) -> bool {
@@ -55,16 +54,6 @@ mod tests {
 
     #[test]
     fn the_runs_of_the_findings_show_them() {
-        let files = Path::new(FINDINGS).read_dir().expect("a folder").map(|entry| entry.expect("an entry").path());
-        let runs: Vec<_> = files.filter(|file| file.extension().is_some_and(|ending| ending == "kmb")).collect();
-        assert_eq!(runs.len(), 5);
-        for file in runs {
-            let (name, kmb) = (file.display(), Kmb::read(&file).expect("a failure file"));
-            let expected = kmb.expected.expect("a violation");
-            match World::<OpenRaft>::new().run(&kmb.case, false).verdict {
-                Verdict::Violated(violation) => assert!(expected.matches(&violation), "{name}: {violation:?}"),
-                verdict => panic!("{name}: {verdict:?}"),
-            }
-        }
+        crate::kept::replay::<OpenRaft>("openraft-0.9.24", 5);
     }
 }

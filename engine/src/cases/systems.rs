@@ -155,11 +155,13 @@ pub const SYSTEMS: &[SystemEntry] = &[
     SystemEntry::built_in::<openraft_system::OpenRaft>(openraft_system::world),
     #[cfg(feature = "raftbare")]
     SystemEntry::built_in::<raftbare_system::Raftbare>(raftbare_system::world),
+    #[cfg(feature = "noraft")]
+    SystemEntry::built_in::<noraft_system::Noraft>(noraft_system::world),
 ];
 
 /// The Cargo features that add systems. The names of a feature's systems begin with its own, so one that begins with another
 /// one's name comes first.
-const FEATURES: [&str; 9] = [
+const FEATURES: [&str; 10] = [
     "kimberlite",
     "primary-backup",
     "textbook-raft",
@@ -169,6 +171,7 @@ const FEATURES: [&str; 9] = [
     "c-library",
     "c-raft",
     "openraft",
+    "noraft",
 ];
 
 /// The system that a command is about if none is named: the first one of a program that has its own, or else the first one

@@ -14,8 +14,8 @@ use kimberlite_crypto::verified::VerifiedSigningKey;
 use kimberlite_kernel::Command;
 use kimberlite_types::{DataClass, Generation, Offset, Placement, StreamId, StreamName};
 use kimberlite_vsr::{
-    ClientId, ClusterConfig, Message, MessagePayload, OpNumber, ReconfigCommand, ReplicaEvent, ReplicaId, ReplicaState,
-    ReplicaStatus, TimeoutKind,
+    ClientId, Clock, ClockError, ClusterConfig, CommitNumber, LogEntry, Message, MessagePayload, OpNumber,
+    ReconfigCommand, ReplicaEvent, ReplicaId, ReplicaState, ReplicaStatus, StartView, TimeoutKind, ViewNumber,
 };
 
 /// A cluster. The test delivers the messages that a replica sends.
@@ -63,6 +63,11 @@ impl Cluster {
         }
     }
 
+    /// Delivers messages to one replica. Returns what it sends, which is not delivered.
+    fn answers(&mut self, id: usize, messages: &[Message]) -> Vec<Message> {
+        messages.iter().flat_map(|message| self.step(id, ReplicaEvent::Message(Box::new(message.clone())))).collect()
+    }
+
     fn request(&mut self, id: usize, name: &str, number: u64) -> Vec<Message> {
         self.step(id, request(create(name), number))
     }
@@ -98,6 +103,14 @@ fn create(name: &str) -> Command {
 fn request(command: Command, number: u64) -> ReplicaEvent {
     let (client_id, request_number) = (Some(ClientId::new(1)), Some(number));
     ReplicaEvent::ClientRequest { command, idempotency_id: None, client_id, request_number }
+}
+
+/// The message, signed with its sender's key: the crate derives the keys for tests from the replica's number.
+fn signed(message: Message) -> Message {
+    let mut seed = [0; 32];
+    seed[0] = message.from.as_u8();
+    seed[1..9].copy_from_slice(b"kimbrlte");
+    message.sign(&VerifiedSigningKey::from_bytes(&seed))
 }
 
 const ALL: &[usize] = &[0, 1, 2];
@@ -477,10 +490,7 @@ fn scrubs_after(claimed: u64) -> bool {
         let lied = answers.iter_mut().find(|answer| answer.from == ReplicaId::new(1)).unwrap();
         let MessagePayload::RecoveryResponse(answer) = &mut lied.payload else { panic!("it answers a recovery") };
         answer.op_number = OpNumber::new(claimed);
-        // Signed with its own key: the crate derives the keys for tests from the replica's number.
-        let mut seed = [0; 32];
-        seed[..9].copy_from_slice(b"\x01kimbrlte");
-        *lied = lied.clone().sign(&VerifiedSigningKey::from_bytes(&seed));
+        *lied = signed(lied.clone());
         cluster.deliver(answers, &[2]);
         assert_eq!(cluster.at(2).op_number().as_u64(), claimed);
         cluster.timeout(2, TimeoutKind::Scrub);
@@ -493,4 +503,218 @@ fn scrubs_after(claimed: u64) -> bool {
 fn a_false_op_number_keeps_the_scrubber_of_who_recovers_busy_for_ever() {
     assert!(scrubs_after(1));
     assert!(!scrubs_after(1 << 40));
+}
+
+#[test]
+fn a_state_transfer_whose_tail_does_not_fit_clears_the_log() {
+    let mut cluster = Cluster::new(3);
+    let prepares = cluster.request(0, "a", 1);
+    let late = cluster.answers(1, &prepares);
+    cluster.change_view(&[1, 2]);
+    let messages = cluster.request(1, "b", 2);
+    cluster.deliver(messages, &[1, 2]);
+    let heartbeat = cluster.step(1, ReplicaEvent::Tick);
+    let asked = cluster.answers(0, &heartbeat);
+    // The old leader commits op 1 while it waits for a state that begins there.
+    cluster.answers(0, &late);
+    cluster.deliver(asked, ALL);
+    assert_eq!(cluster.numbers(0), (2, 2, 0), "two ops, and no entry");
+    assert_eq!(cluster.names(0), ["a"], "and its kernel lacks op 2");
+}
+
+#[test]
+fn a_recovering_replica_votes_without_what_it_has_acknowledged() {
+    let mut cluster = Cluster::new(3);
+    let prepares = cluster.request(0, "a", 1);
+    let acknowledgement = cluster.answers(2, &prepares);
+    let _lost = cluster.answers(0, &acknowledgement);
+    assert_eq!(cluster.numbers(0), (1, 1, 1));
+    cluster.step(2, ReplicaEvent::Crash);
+    assert!(cluster.at(2).is_recovering());
+    cluster.change_view(&[1, 2]);
+    assert!(cluster.at(1).is_acting_leader());
+    assert_eq!(cluster.numbers(1), (0, 0, 0), "view 1 lacks the committed op");
+}
+
+fn entry(op: u64, view: u64) -> LogEntry {
+    LogEntry::new(OpNumber::new(op), ViewNumber::new(view), create("a"), None, None, None)
+}
+
+/// A cluster whose replica 2 has received a `StartView` for view 1, with one entry and these numbers.
+fn started_with(op: u64, commit: u64) -> Cluster {
+    let mut start = StartView::new(ViewNumber::new(1), OpNumber::new(1), CommitNumber::ZERO, vec![entry(1, 0)]);
+    (start.op_number, start.commit_number) = (OpNumber::new(op), CommitNumber::new(OpNumber::new(commit)));
+    let mut cluster = Cluster::new(3);
+    cluster.answers(2, &[signed(Message::broadcast(ReplicaId::new(1), MessagePayload::StartView(start)))]);
+    cluster
+}
+
+#[test]
+fn a_start_view_that_contradicts_itself_is_used() {
+    assert_eq!(started_with(1, 0).numbers(2), (1, 0, 1));
+    assert_eq!(started_with(1, 9).numbers(2), (1, 1, 1), "a commit number past the log commits all of it");
+    let refused = started_with(9, 0);
+    assert_eq!(refused.numbers(2), (0, 0, 0));
+    assert_eq!((refused.at(2).view().as_u64(), refused.at(2).status()), (1, ReplicaStatus::Normal));
+}
+
+#[test]
+fn a_prepare_may_differ_from_its_entry() {
+    let mut cluster = Cluster::new(3);
+    let mut message = cluster.request(0, "a", 1).remove(0);
+    let MessagePayload::Prepare(prepare) = &mut message.payload else { panic!("it prepares") };
+    prepare.entry = entry(7, 3);
+    assert!(matches!(cluster.answers(1, &[signed(message)])[0].payload, MessagePayload::PrepareOk(_)));
+    let first = cluster.at(1).log_entry(OpNumber::new(1)).unwrap();
+    assert_eq!((first.op_number.as_u64(), first.view.as_u64()), (7, 3));
+}
+
+#[test]
+fn a_state_transfer_makes_a_replica_normal_in_a_view_that_never_started() {
+    let mut cluster = Cluster::new(3);
+    cluster.change_view(&[1, 2]);
+    let messages = cluster.request(1, "a", 1);
+    cluster.deliver(messages, &[1, 2]);
+    let prepares = cluster.request(1, "b", 2);
+    let _lost = cluster.answers(2, &prepares);
+    let heartbeat = cluster.step(1, ReplicaEvent::Tick);
+    let asked = cluster.answers(0, &heartbeat);
+    // The others have begun to change to view 2 when they answer.
+    let votes = cluster.timeout(2, TimeoutKind::Heartbeat);
+    let _lost = cluster.answers(1, &votes);
+    cluster.deliver(asked, ALL);
+    assert_eq!((cluster.at(0).view().as_u64(), cluster.at(0).status()), (2, ReplicaStatus::Normal));
+    assert_eq!(cluster.at(2).status(), ReplicaStatus::ViewChange, "the leader of view 2");
+    cluster.change_view(&[0, 1]);
+    assert!(cluster.at(0).is_acting_leader());
+    assert_eq!(cluster.numbers(0), (1, 1, 1), "its vote has outranked one with op 2, which a majority holds");
+}
+
+#[test]
+fn an_op_that_has_its_quorum_stays_uncommitted() {
+    let mut cluster = Cluster::new(3);
+    let mut prepares = cluster.request(0, "a", 1);
+    prepares.extend(cluster.request(0, "b", 2));
+    let mut acknowledgements = cluster.answers(1, &prepares);
+    assert_eq!(acknowledgements.len(), 2);
+    acknowledgements.reverse();
+    for _ in 0..2 {
+        cluster.answers(0, &acknowledgements);
+        assert_eq!(cluster.numbers(0), (2, 1, 2));
+    }
+}
+
+fn ids(ids: &[u8]) -> Vec<ReplicaId> {
+    ids.iter().copied().map(ReplicaId::new).collect()
+}
+
+#[test]
+fn a_member_whose_id_is_not_below_the_number_of_members_panics() {
+    let start = |id| catch_unwind(|| drop(ReplicaState::new(ReplicaId::new(id), ClusterConfig::new(ids(&[1, 2, 3])))));
+    assert!(start(2).is_ok());
+    assert!(start(3).unwrap_err().downcast_ref::<String>().unwrap().contains("replica ID exceeds cluster size"));
+}
+
+const MILLISECOND: i64 = 1_000_000;
+const HOUR: i64 = 3_600_000 * MILLISECOND;
+/// Only clocks that differ by so much are ever synchronized: finding 23.
+const APART: i64 = 700 * MILLISECOND;
+
+/// Sets the time to so many seconds after the start.
+fn set_time(seconds: u64) {
+    hermetic::set_clocks(seconds * 1_000_000_000, (1_700_000_000 + seconds) * 1_000_000_000);
+}
+
+/// The clock learns, without delay, that a peer's clock is so far ahead.
+fn sample(clock: &mut Clock, peer: u8, ahead: i64) {
+    let now = Clock::monotonic_nanos();
+    clock.learn_sample(ReplicaId::new(peer), now, Clock::realtime_nanos() + ahead, now).unwrap();
+}
+
+#[test]
+fn a_clock_that_was_set_right_still_counts_as_wrong() {
+    let synchronize = |ahead_at_first| {
+        hermetic::run(1, || {
+            set_time(0);
+            let mut clock = Clock::new(ReplicaId::new(0), 3);
+            sample(&mut clock, 1, ahead_at_first);
+            // Sixty times the longest window.
+            for second in 1..600 {
+                set_time(second);
+                sample(&mut clock, 1, APART);
+                if matches!(clock.synchronize(), Ok(true)) {
+                    return Ok(true);
+                }
+            }
+            clock.synchronize()
+        })
+    };
+    assert!(matches!(synchronize(APART), Ok(true)));
+    assert!(matches!(synchronize(HOUR), Err(ClockError::NoQuorumAgreement { .. })));
+}
+
+#[test]
+fn a_clock_that_is_an_hour_ahead_of_the_quorum_counts_as_synchronized() {
+    hermetic::run(1, || {
+        set_time(0);
+        let (mut clock, start) = (Clock::new(ReplicaId::new(0), 3), Clock::realtime_nanos());
+        set_time(4);
+        sample(&mut clock, 1, -HOUR);
+        sample(&mut clock, 2, APART - HOUR);
+        assert!(matches!(clock.synchronize(), Ok(true)));
+        let ahead = clock.realtime_synchronized().unwrap() - (start - HOUR);
+        assert!(ahead >= HOUR, "{ahead}");
+    });
+}
+
+/// A cluster of three, whose leader has committed a change of the members with the answers of these replicas.
+fn reconfigured(add: &[u8], remove: &[u8], among: &[usize]) -> Cluster {
+    let mut cluster = Cluster::new(3);
+    // Without stream 0, the change hangs the leader: finding 14.
+    let (stream_id, stream_name) = (StreamId::new(0), StreamName::new("zero"));
+    let zero =
+        Command::CreateStream { stream_id, stream_name, data_class: DataClass::Public, placement: Placement::Global };
+    let messages = cluster.step(0, request(zero, 1));
+    cluster.deliver(messages, ALL);
+    let change = ReconfigCommand::Replace { add: ids(add), remove: ids(remove) };
+    let messages = cluster.step(0, ReplicaEvent::ReconfigCommand(change));
+    cluster.deliver(messages, among);
+    assert_eq!(cluster.numbers(0), (2, 2, 2));
+    cluster
+}
+
+fn members(cluster: &Cluster, id: usize) -> Vec<ReplicaId> {
+    cluster.at(id).config().replicas().collect()
+}
+
+#[test]
+fn only_the_leader_completes_a_change_of_the_members() {
+    let cluster = reconfigured(&[3, 4], &[], ALL);
+    assert_eq!(cluster.numbers(1), (2, 2, 2), "the backup has committed the change, too");
+    assert_eq!((members(&cluster, 0), members(&cluster, 1)), (ids(&[0, 1, 2, 3, 4]), ids(&[0, 1, 2])));
+}
+
+#[test]
+fn a_change_is_committed_without_a_majority_of_the_new_members() {
+    let cluster = reconfigured(&[3, 4], &[1, 2], &[0, 1]);
+    assert_eq!(members(&cluster, 0), ids(&[0, 3, 4]), "of which only replica 0 has heard of it");
+}
+
+#[test]
+fn nobody_hears_an_added_replica() {
+    let mut cluster = reconfigured(&[3, 4], &[], ALL);
+    cluster.replicas.push(Some(ReplicaState::new(ReplicaId::new(3), cluster.at(0).config().clone())));
+    for (from, view) in [(3, 0), (2, 1)] {
+        let votes = cluster.timeout(from, TimeoutKind::Heartbeat);
+        assert!(matches!(votes[0].payload, MessagePayload::StartViewChange(_)));
+        cluster.answers(0, &votes);
+        assert_eq!(cluster.at(0).view().as_u64(), view, "after the vote of replica {from}");
+    }
+}
+
+#[test]
+fn a_change_of_the_members_gives_the_running_view_another_leader() {
+    let cluster = reconfigured(&[3], &[0], ALL);
+    let old = cluster.at(0);
+    assert_eq!((old.view().as_u64(), old.status(), old.leader()), (0, ReplicaStatus::Normal, ReplicaId::new(1)));
 }

@@ -4,7 +4,7 @@
 //! ([`network`]), a storage and a state machine ([`storage`]). `store.rs` reports what the replica does, in the simulator's
 //! terms; [`node`] starts it.
 //!
-//! Left out: reads that bypass the log (`ensure_linearizable`), and errors of connections and disks.
+//! Left out: errors of connections and disks.
 #![forbid(unsafe_code)]
 
 mod content;

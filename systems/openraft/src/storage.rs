@@ -1,7 +1,7 @@
 //! The storage and the state machine that `openraft` asks for, as a careful user writes them.
 //!
-//! Votes and entries are durable before the crate hears so. The committed index and the beginning of the log are written,
-//! and nobody waits for them. The state machine is in memory: a restart begins with the snapshot, and the crate applies the
+//! Votes, entries and the committed index are durable before the crate hears so. The beginning of the log is written,
+//! and nobody waits for it. The state machine is in memory: a restart begins with the snapshot, and the crate applies the
 //! log up to the committed index again.
 
 use std::borrow::Cow;
@@ -100,11 +100,15 @@ impl RaftLogStorage<Types> for Storage {
     }
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> Stored<()> {
-        let mut state = self.state();
-        if let Some(last) = committed {
-            state.commit(last);
-        }
-        drop(state.write(Record::Committed(committed)));
+        let written = {
+            let mut state = self.state();
+            if let Some(last) = committed {
+                state.commit(last);
+            }
+            state.write(Record::Committed(committed))
+        };
+        // Clients are answered next. A leader that restarts goes on in its term, and serves reads from this index.
+        written.await;
         Ok(())
     }
 

@@ -1,4 +1,4 @@
-//! The finding in raft 0.6.0-alpha, shown with the crate alone, and that 0.7.0 does not have it: docs/findings/raft.md.
+//! The findings in raft 0.6.0-alpha and 0.7.0, shown with the crate alone: docs/findings/raft.md.
 
 /// What the leader of a group of one requests for a proposed entry: the number of entries to write, and whether they
 /// have to be durable before anything follows from them.
@@ -97,7 +97,11 @@ fn persist(node: &mut raft::RawNode<raft::storage::MemStorage>) -> Vec<raft::era
 }
 
 /// Nodes with the crate alone. Each does what its `Ready` asks for, and applies what is committed.
-struct Group(Vec<raft::RawNode<raft::storage::MemStorage>>);
+struct Group {
+    nodes: Vec<raft::RawNode<raft::storage::MemStorage>>,
+    /// Whether entries without data are skipped, as in the crate's documentation.
+    skips_empty: bool,
+}
 
 impl Group {
     /// Nodes 1 to 5, of which the first three are the members.
@@ -109,18 +113,18 @@ impl Group {
             let config = raft::Config { id, pre_vote, ..raft::Config::default() };
             raft::RawNode::new(&config, storage, &logger).expect("a valid configuration")
         };
-        Group((1..=5).map(node).collect())
+        Group { nodes: (1..=5).map(node).collect(), skips_empty: false }
     }
 
     fn node(&mut self, id: u64) -> &mut raft::RawNode<raft::storage::MemStorage> {
-        &mut self.0[id as usize - 1]
+        &mut self.nodes[id as usize - 1]
     }
 
     /// Handles what a node asks for. Returns its messages.
     fn work(&mut self, id: u64) -> Vec<raft::eraftpb::Message> {
         use protobuf::Message as _;
         use raft::eraftpb::{ConfChangeV2, EntryType};
-        let (node, mut messages) = (self.node(id), Vec::new());
+        let (skips_empty, node, mut messages) = (self.skips_empty, self.node(id), Vec::new());
         while node.has_ready() {
             let mut ready = node.ready();
             messages.extend(ready.take_messages());
@@ -133,6 +137,7 @@ impl Group {
             let mut rest = node.advance(ready);
             messages.extend(rest.take_messages());
             committed.extend(rest.take_committed_entries());
+            committed.retain(|entry| !(skips_empty && entry.data.is_empty()));
             for entry in committed.iter().filter(|entry| entry.get_entry_type() == EntryType::EntryConfChangeV2) {
                 let change = ConfChangeV2::parse_from_bytes(&entry.data).expect("a change");
                 let members = node.apply_conf_change(&change).expect("it fits");
@@ -213,6 +218,60 @@ fn a_removed_node_with_one_more_entry_keeps_the_others_from_electing_a_leader() 
     assert!(elects_another(true, false));
     assert!(elects_another(false, true));
     assert!(!elects_another(true, true));
+}
+
+/// Nodes 4 and 5 are added in one change, which the crate ends by itself. Whether the leader leaves the joint membership.
+fn leaves_the_joint_membership(skips_empty: bool) -> bool {
+    use raft::eraftpb::{ConfChangeSingle, ConfChangeV2};
+    let mut group = Group { skips_empty, ..Group::new(false) };
+    group.node(1).campaign().expect("it may lead");
+    group.settle(&[1, 2, 3]);
+    let mut change = ConfChangeV2::default();
+    change.set_changes([4, 5].map(|node_id| ConfChangeSingle { node_id, ..Default::default() }).to_vec().into());
+    group.node(1).propose_conf_change(Vec::new(), change).expect("it leads");
+    for _ in 0..100 {
+        group.settle(&[1, 2, 3, 4, 5]);
+        group.node(1).tick();
+    }
+    let leader = &group.node(1).raft;
+    assert_eq!(leader.raft_log.applied, 3, "the first entry of the term, and both of the change");
+    leader.prs().conf().to_conf_state().voters_outgoing.is_empty()
+}
+
+#[test]
+fn the_example_in_the_documentation_never_leaves_a_joint_membership() {
+    assert!(leaves_the_joint_membership(false));
+    assert!(!leaves_the_joint_membership(true));
+}
+
+/// Node 1 has this priority, and entries of term 1 that nobody else received. Node 2 has a shorter log that ends in term 2, from
+/// node 3, which is down. Whether the two elect a leader.
+fn elects_despite(priority: i64) -> bool {
+    use raft::eraftpb::{ConfState, Entry};
+    let logger = slog::Logger::root(slog::Discard, slog::o!());
+    let node = |id, priority, terms: &[u64]| {
+        let members = ConfState { voters: vec![1, 2, 3], ..ConfState::default() };
+        let storage = raft::storage::MemStorage::new_with_conf_state(members);
+        let entries: Vec<_> =
+            (1..).zip(terms).map(|(index, &term)| Entry { term, index, ..Entry::default() }).collect();
+        storage.wl().append(&entries).expect("entries without a gap");
+        storage.wl().mut_hard_state().term = 2;
+        let config = raft::Config { id, priority, ..raft::Config::default() };
+        raft::RawNode::new(&config, storage, &logger).expect("a valid configuration")
+    };
+    let mut group = Group { nodes: vec![node(1, priority, &[1, 1, 1]), node(2, 0, &[1, 2])], skips_empty: false };
+    (0..1_000).any(|_| {
+        group.node(1).tick();
+        group.node(2).tick();
+        group.settle(&[1, 2]);
+        group.nodes.iter().any(|node| node.raft.state == raft::StateRole::Leader)
+    })
+}
+
+#[test]
+fn a_node_with_a_priority_and_an_outdated_log_keeps_a_majority_from_electing_a_leader() {
+    assert!(elects_despite(0));
+    assert!(!elects_despite(1));
 }
 
 /// A user who applies a change of the members again after a restart stops at this error: issue 314.

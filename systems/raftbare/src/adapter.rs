@@ -1,4 +1,4 @@
-//! The adapter: `raftbare` as a `host::Library`.
+//! The adapter: `raftbare`, or its successor `noraft`, as a `host::Library`. `version.rs` has what differs between them.
 //!
 //! A term is a view, an index is an op. Everything that the library asks for in one event is written in one record; messages
 //! leave once that is durable, as the documentation of its actions demands. A message takes the commands along that it
@@ -11,17 +11,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use host::{Act, Disks, Start, node, replica, state_hash};
-use raftbare::{Action, Log, LogEntries, LogEntry, LogIndex, LogPosition, Message, Node, NodeId, Term};
-use sim::{Bug, Mark, MessageKind, Observation, ReplicaId, ReplicaSet};
+use sim::{Bug, BugSet, Mark, MessageKind, Observation, ReplicaId, ReplicaSet};
 
 use crate::held::{Held, replicas};
 use crate::record::{Item, Members, Record, Snapshot};
+use crate::version::library::{Action, Log, LogEntries, LogEntry, LogIndex, LogPosition, Message, Node, NodeId, Term};
+use crate::version::{self, Numbers};
 
 /// A message between replicas.
 #[derive(Clone, Debug)]
 pub enum Packet {
-    /// One of the library, with the commands that it refers to, by their index.
-    Raft(Message, Vec<(u64, Rc<[u8]>)>),
+    /// One of the library, with its number, and the commands that it refers to, by their index.
+    Raft(Message, u64, Vec<(u64, Rc<[u8]>)>),
     /// A state, from the leader of this term.
     Snapshot(u64, Snapshot),
 }
@@ -70,19 +71,27 @@ pub struct Adapter {
     /// Leader: reads, with the number of the heartbeat that was sent for them, and the last one that each follower answered.
     reads: Vec<(Option<u64>, Vec<u8>)>,
     answered: BTreeMap<NodeId, u64>,
+    numbers: Numbers,
+    /// The ticks for which the last leader that was heard still counts as alive.
+    lease: u64,
     /// Leader: how far the others have the log.
     matched: BTreeMap<NodeId, u64>,
-    /// Whether reads leave out what the documentation does.
-    reads_as_documented: bool,
+    /// The mistakes that are switched on.
+    bugs: BugSet,
 }
 
 impl Adapter {
+    /// Whether a leader counts as alive.
+    fn has_leader(&self) -> bool {
+        self.node.role().is_leader() || self.lease > 0 || self.bugs.has(LASTING_FILTER)
+    }
+
     /// Answers the reads for which a quorum has confirmed that this replica still leads.
     fn answer_reads(&mut self, acts: &mut Acts) {
         let commit = self.node.commit_index();
         // Before that, the leader does not know what earlier leaders have committed.
         let knows = self.node.log().entries().get_term(commit) == Some(self.node.current_term());
-        if !knows && !self.reads_as_documented {
+        if !knows && !self.bugs.has(HASTY_READS) {
             return;
         }
         let (id, config, answered) = (self.node.id(), self.node.config(), &self.answered);
@@ -177,7 +186,7 @@ impl Adapter {
     }
 
     /// Adds the commands to a message.
-    fn packet(&self, message: Message) -> Packet {
+    fn packet(&self, message: Message, number: u64) -> Packet {
         let mut commands = Vec::new();
         if let Message::AppendEntriesCall { entries, .. } = &message {
             for (position, _) in entries.iter_with_positions() {
@@ -187,7 +196,7 @@ impl Adapter {
                 }
             }
         }
-        Packet::Raft(message, commands)
+        Packet::Raft(message, number, commands)
     }
 
     /// A record with term and vote.
@@ -226,12 +235,15 @@ impl Adapter {
     /// Reports what a message promises.
     fn promise(&mut self, packet: &Packet, acts: &mut Acts) {
         match packet {
-            Packet::Raft(Message::RequestVoteCall { .. } | Message::RequestVoteReply { vote_granted: true, .. }, _) => {
+            Packet::Raft(
+                Message::RequestVoteCall { .. } | Message::RequestVoteReply { vote_granted: true, .. },
+                ..,
+            ) => {
                 self.vote(acts);
             }
             // Each leader begins with an entry of its own term. Before a replica has that, its answer only says where its log
             // ends, and the leader counts it for nothing.
-            Packet::Raft(Message::AppendEntriesReply { last_position, .. }, _)
+            Packet::Raft(Message::AppendEntriesReply { last_position, .. }, ..)
                 if last_position.term.get() == self.view =>
             {
                 self.start_view(acts);
@@ -262,10 +274,13 @@ impl Adapter {
     }
 }
 
-/// The planted bugs: those of the host, and one of the adapter.
-const BUGS: &[Bug] = &host::joined::<{ HOST.len() + 1 }>(HOST, &[READS_AS_DOCUMENTED]);
+/// The planted bugs: those of the host, and those of the adapter.
+const BUGS: &[Bug] = &host::joined::<{ HOST.len() + version::BUGS.len() }>(HOST, version::BUGS);
 const HOST: &[Bug] = host::BUGS_OF_THE_HOST;
-const READS_AS_DOCUMENTED: Bug = Bug {
+/// The numbers of `reads-as-documented` and, for `noraft`, of `filters-as-documented`.
+const HASTY_READS: usize = HOST.len();
+const LASTING_FILTER: usize = HOST.len() + 1;
+pub const READS_AS_DOCUMENTED: Bug = Bug {
     name: "reads-as-documented",
     breaks: "a new leader answers reads before it has committed an entry of its own term",
     caught_by: &["linearizability"],
@@ -292,8 +307,8 @@ const EXEMPT: &[(&str, &str)] = &[
 
 impl host::Library for Adapter {
     type Message = Envelope;
-    const NAME: &'static str = "raftbare";
-    const VERSION: &'static str = "0.2.2";
+    const NAME: &'static str = version::NAME;
+    const VERSION: &'static str = version::VERSION;
     const BUGS: &'static [Bug] = BUGS;
     const EXEMPT: &'static [(&'static str, &'static str)] = EXEMPT;
     const SNAPSHOTS: bool = true;
@@ -377,7 +392,9 @@ impl host::Library for Adapter {
             reads: Vec::new(),
             answered: BTreeMap::new(),
             matched: BTreeMap::new(),
-            reads_as_documented: start.bugs.has(HOST.len()),
+            numbers: Numbers::default(),
+            lease: 0,
+            bugs: start.bugs,
         }
     }
 
@@ -391,6 +408,7 @@ impl host::Library for Adapter {
             self.wanted.get_or_insert(replicas(&Members::of(self.node.config()).voters));
             self.reconfigure_further(&mut Vec::new());
         }
+        self.lease = self.lease.saturating_sub(1);
         self.timer = self.timer.map(|left| left - 1);
         if self.timer == Some(0) {
             self.timer = None;
@@ -401,18 +419,24 @@ impl host::Library for Adapter {
     fn receive(&mut self, (to, packet): Envelope) {
         match packet {
             _ if to != self.node.id() => {}
-            Packet::Raft(message, commands) => {
-                if let Message::AppendEntriesReply { header, last_position } = &message
-                    && header.term.get() == self.view
+            // A removed node must not depose a leader that is alive.
+            Packet::Raft(message, ..) if version::disrupts(&self.node, &message) && self.has_leader() => {}
+            Packet::Raft(message, number, commands) => {
+                if let Some(end) = version::reported_end(&message)
+                    && message.term().get() == self.view
                 {
-                    let answered = self.answered.entry(header.from).or_default();
-                    *answered = header.seqno.get().max(*answered);
-                    if last_position.term == header.term {
-                        self.matched.insert(header.from, last_position.index.get());
+                    let answered = self.answered.entry(message.from()).or_default();
+                    *answered = number.max(*answered);
+                    if end.term == message.term() {
+                        self.matched.insert(message.from(), end.index.get());
                     }
                 }
+                if matches!(message, Message::AppendEntriesCall { .. }) && message.term() >= self.node.current_term() {
+                    self.lease = self.election;
+                }
+                self.numbers.received(&message, number);
                 self.commands.extend(commands);
-                self.node.handle_message(message);
+                version::handle(&mut self.node, message);
             }
             Packet::Snapshot(term, snapshot) => {
                 if term == self.node.current_term().get()
@@ -455,10 +479,11 @@ impl host::Library for Adapter {
                     (writes, self.grown) = (true, true);
                 }
                 Action::BroadcastMessage(message) => {
-                    self.reads.iter_mut().for_each(|read| _ = read.0.get_or_insert(message.seqno().get()));
-                    messages.extend(self.node.peers().map(|peer| (peer, message.clone())));
+                    let number = self.numbers.of(&message);
+                    self.reads.iter_mut().for_each(|read| _ = read.0.get_or_insert(number));
+                    messages.extend(self.node.peers().map(|peer| (peer, number, message.clone())));
                 }
-                Action::SendMessage(to, message) => messages.push((to, message)),
+                Action::SendMessage(to, message) => messages.push((to, self.numbers.of(&message), message)),
                 Action::InstallSnapshot(to) => {
                     let snapshot = self.log.snapshot.clone().expect("the library has dropped nothing else");
                     self.sends.push((to, Packet::Snapshot(self.view, snapshot)));
@@ -469,7 +494,8 @@ impl host::Library for Adapter {
         self.truncate(self.node.log().last_position().index.get(), acts);
         assert_eq!(self.node.log().last_position().index.get(), self.log.last(), "the copy of the log");
         self.commands.clear();
-        let packets: Vec<_> = messages.into_iter().map(|(to, message)| (to, self.packet(message))).collect();
+        let packets: Vec<_> =
+            messages.into_iter().map(|(to, number, message)| (to, self.packet(message, number))).collect();
         self.sends.extend(packets);
         if installs {
             acts.push(Act::Replace(self.whole()));
@@ -552,11 +578,11 @@ impl host::Library for Adapter {
     fn kind((_, packet): &Envelope) -> MessageKind {
         match packet {
             Packet::Snapshot(..) => MessageKind::State,
-            Packet::Raft(Message::RequestVoteCall { .. }, _) => MessageKind::StartViewChange,
-            Packet::Raft(Message::RequestVoteReply { .. }, _) => MessageKind::DoViewChange,
-            Packet::Raft(Message::AppendEntriesCall { entries, .. }, _) if entries.is_empty() => MessageKind::Commit,
-            Packet::Raft(Message::AppendEntriesCall { .. }, _) => MessageKind::Prepare,
-            Packet::Raft(Message::AppendEntriesReply { .. }, _) => MessageKind::PrepareOk,
+            Packet::Raft(Message::RequestVoteCall { .. }, ..) => MessageKind::StartViewChange,
+            Packet::Raft(Message::RequestVoteReply { .. }, ..) => MessageKind::DoViewChange,
+            Packet::Raft(Message::AppendEntriesCall { entries, .. }, ..) if entries.is_empty() => MessageKind::Commit,
+            Packet::Raft(Message::AppendEntriesCall { .. }, ..) => MessageKind::Prepare,
+            Packet::Raft(Message::AppendEntriesReply { .. }, ..) => MessageKind::PrepareOk,
         }
     }
 }

@@ -7,6 +7,7 @@
 mod adapter;
 mod held;
 mod record;
+mod version;
 
 /// A replica: the library with its host.
 pub type Raftbare = host::Host<adapter::Adapter>;

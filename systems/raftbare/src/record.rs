@@ -1,10 +1,11 @@
-//! What is stored and sent beside what `raftbare` itself knows: it leaves the content of commands to its user.
+//! What is stored and sent beside what the library itself knows: it leaves the content of commands to its user.
 
 use std::rc::Rc;
 
-use raftbare::{ClusterConfig, LogEntry, LogIndex, LogPosition, NodeId, Term};
 use serde::{Deserialize, Serialize};
 use sim::EntryHash;
+
+use crate::version::library::{ClusterConfig, LogEntry, LogIndex, LogPosition, NodeId, Term};
 
 /// An entry of the log, with its content.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

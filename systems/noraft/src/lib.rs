@@ -1,0 +1,20 @@
+//! The published crate `noraft`, a Raft without I/O, as a system under test.
+//!
+//! It is the successor of `raftbare`, whose adapter it shares. What was found in both is in docs/findings/raftbare.md.
+#![forbid(unsafe_code)]
+
+#[path = "../../raftbare/src/adapter.rs"]
+mod adapter;
+#[path = "../../raftbare/src/held.rs"]
+mod held;
+#[path = "../../raftbare/src/record.rs"]
+mod record;
+mod version;
+
+/// A replica: the library with its host.
+pub type Noraft = host::Host<adapter::Adapter>;
+
+/// A world of [`Noraft`]. The simulator is compiled for it here.
+pub fn world() -> Box<dyn sim::Runner> {
+    sim::runner::<Noraft>()
+}
