@@ -1,5 +1,5 @@
-//! The runs in results/findings of the bugs in raft, raftbare, openraft and omnipaxos: each still breaks its rule, and a version without the
-//! bug passes the same plan. (Versions that need a workspace of their own are tested there. `.ci/run` replays the runs
+//! The runs in results/findings of the bugs in raft, raftbare, noraft, openraft and omnipaxos: each still breaks its rule, and a
+//! version without the bug passes the same plan. (Versions that need a workspace of their own are tested there. `.ci/run` replays the runs
 //! of kimberlite.)
 //!
 //! `histories/` has a run for each planted bug of textbook-raft that has no scenario and is no needle. `passes/` has runs that
@@ -8,6 +8,7 @@
 use std::path::Path;
 
 use engine::cases::kmb::Kmb;
+use noraft_system::Noraft;
 use omnipaxos_system::{OmniPaxos, OmniPaxosStrict};
 use openraft_system::OpenRaft;
 use raft_system::{Raft, RaftAlpha, RaftOptions};
@@ -100,6 +101,34 @@ fn the_runs_of_raftbare_show_its_bugs_and_pass_where_the_user_avoids_them() {
 }
 
 #[test]
+fn the_runs_of_noraft_show_its_bugs_and_pass_where_the_user_avoids_them() {
+    show_unless_avoided::<Noraft>("noraft-0.7.1");
+}
+
+#[test]
+fn the_runs_of_raftbare_pass_in_its_successor() {
+    for (name, kmb) in files("raftbare-0.2.2") {
+        let case = Case { system: Noraft::NAME.to_string(), bugs: Vec::new(), ..kmb.case };
+        let verdict = World::<Noraft>::new().run(&case, false).verdict;
+        assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
+    }
+}
+
+#[test]
+fn a_leader_of_openraft_that_restarts_reads_nothing_from_the_past() {
+    let text = include_str!("openraft-power-losses.toml");
+    let scenario = Scenario::from_toml(text).expect("a scenario").of_system::<OpenRaft>();
+    let mut world = World::<OpenRaft>::new();
+    for seed in 1..=40 {
+        assert_eq!(
+            world.run(&scenario.random_case(OpenRaft::NAME, &[], seed), false).verdict,
+            Verdict::Passed,
+            "{seed}"
+        );
+    }
+}
+
+#[test]
 fn the_runs_of_omnipaxos_leave_a_replica_behind_and_clients_served() {
     show::<OmniPaxosStrict, OmniPaxos>("omnipaxos-0.2.4");
 }
@@ -162,6 +191,7 @@ fn bugs_of_the_textbook_without_a_scenario_are_shown_by_runs_that_pass_without_t
 fn mistakes_of_adapters_stay_corrected() {
     for (name, kmb) in files_in(Path::new("passes")) {
         let verdict = match kmb.case.system.as_str() {
+            "noraft" => run::<Noraft>(&kmb),
             "omnipaxos" => run::<OmniPaxos>(&kmb),
             "openraft" => run::<OpenRaft>(&kmb),
             "raft" => run::<Raft>(&kmb),

@@ -3,6 +3,7 @@
 //! workspace of their own are tested there, see docs/systems.md.)
 
 use engine::search::check::{check_bugs, check_ignoring};
+use noraft_system::Noraft;
 use omnipaxos_system::OmniPaxos;
 use openraft_system::OpenRaft;
 use raft_system::{Raft, RaftAlpha, RaftAsyncWrites, RaftTwoWrites};
@@ -99,6 +100,11 @@ fn raft_does_not_survive_writes_that_are_confirmed_out_of_order() {
 #[test]
 fn omnipaxos_passes_all_applicable_scenarios() {
     passes_twice_with_the_same_result::<OmniPaxos>();
+}
+
+#[test]
+fn noraft_passes_all_applicable_scenarios() {
+    passes_twice_with_the_same_result::<Noraft>();
 }
 
 #[test]

@@ -510,6 +510,7 @@ fn a_state_transfer_whose_tail_does_not_fit_clears_the_log() {
     let mut cluster = Cluster::new(3);
     let prepares = cluster.request(0, "a", 1);
     let late = cluster.answers(1, &prepares);
+    let _lost = cluster.answers(2, &prepares);
     cluster.change_view(&[1, 2]);
     let messages = cluster.request(1, "b", 2);
     cluster.deliver(messages, &[1, 2]);
@@ -622,7 +623,9 @@ const APART: i64 = 700 * MILLISECOND;
 
 /// Sets the time to so many seconds after the start.
 fn set_time(seconds: u64) {
-    hermetic::set_clocks(seconds * 1_000_000_000, (1_700_000_000 + seconds) * 1_000_000_000);
+    // The crate counts from the first reading in the process, which may be that of a test on the real clock.
+    let now = (1_700_000_000 + seconds) * 1_000_000_000;
+    hermetic::set_clocks(now, now);
 }
 
 /// The clock learns, without delay, that a peer's clock is so far ahead.

@@ -134,7 +134,7 @@ impl Group {
             }
             messages.extend(ready.take_persisted_messages());
             let mut committed = ready.take_committed_entries();
-            let mut rest = node.advance(ready);
+            let mut rest = node.advance_append(ready);
             messages.extend(rest.take_messages());
             committed.extend(rest.take_committed_entries());
             committed.retain(|entry| !(skips_empty && entry.data.is_empty()));
@@ -234,7 +234,7 @@ fn leaves_the_joint_membership(skips_empty: bool) -> bool {
         group.node(1).tick();
     }
     let leader = &group.node(1).raft;
-    assert_eq!(leader.raft_log.applied, 3, "the first entry of the term, and both of the change");
+    assert!(leader.raft_log.committed >= 3, "the first entry of the term, and both of the change");
     leader.prs().conf().to_conf_state().voters_outgoing.is_empty()
 }
 

@@ -60,6 +60,8 @@ pub struct Adapter {
     voted: u64,
     /// The last op that was executed.
     applied: u64,
+    /// The last joint configuration that was reported as committed before it was executed.
+    joint: u64,
     /// What waits for the disk: messages, whether there are new entries, and a state.
     sends: Vec<Envelope>,
     grown: bool,
@@ -149,13 +151,14 @@ impl Adapter {
     }
 
     /// The library appends the end of a change of the members as soon as its first half is committed. That is reported before.
-    fn commit_first_half(&self, acts: &mut Acts) {
+    fn commit_first_half(&mut self, acts: &mut Acts) {
         let committed = self.applied + 1..=self.node.commit_index().get().min(self.log.last());
         let joint = |op: &u64| self.log.change(*op).is_some_and(|(old, new)| old != new);
         if self.node.role().is_leader()
             && self.normal
             && let Some(joint) = committed.clone().rfind(joint)
         {
+            self.joint = joint;
             acts.extend((self.applied + 1..=joint).map(|op| Act::Commit(op, self.log.hash(op))));
         }
     }
@@ -266,7 +269,11 @@ impl Adapter {
                 let epoch = self.log.epoch(op);
                 acts.push(Act::Observe(Observation::Reconfigured { epoch, members }));
                 let me = self.node.id().get();
-                if !members.has(replica(me).0) && self.log.members_before(op).voters.contains(&me) {
+                let id = replica(me).0;
+                // A leader that restarted commits old changes again, and a later one may have brought it back.
+                let is_back =
+                    self.joint > op && self.log.change(self.joint).is_some_and(|(old, new)| old.has(id) || new.has(id));
+                if !members.has(id) && !is_back && self.log.members_before(op).voters.contains(&me) {
                     acts.push(Act::Observe(Observation::Retired { epoch }));
                 }
             }
@@ -383,6 +390,7 @@ impl host::Library for Adapter {
             normal: false,
             voted: 0,
             applied: log.base(),
+            joint: 0,
             log,
             sends: Vec::new(),
             grown: false,
