@@ -1,7 +1,6 @@
 //! `vopr` with `openraft` 0.10 in addition to its other systems.
 //!
-//! Of the faults that docs/findings/openraft.md lists, this version still has number 5: a leader that restarts can answer a
-//! read from an older state. `restarted-leader-reads-the-past.kmb` shows it.
+//! It has none of the faults that docs/findings/openraft.md lists, and so no kept failure files.
 
 use openraft_system::OpenRaft;
 use vopr::systems::SystemEntry;
@@ -25,7 +24,7 @@ mod tests {
 
     use engine::cases::kmb::Kmb;
     use openraft_system::OpenRaft;
-    use scenarios::ScenarioType;
+    use scenarios::{Scenario, ScenarioType};
     use sim::{Verdict, World};
 
     #[test]
@@ -46,14 +45,27 @@ mod tests {
         assert!(runs == 44 && passed >= 40, "{passed} of {runs} runs");
     }
 
+    /// The file broke its rule while `save_committed` did not wait for the disk.
     #[test]
-    fn a_read_from_the_past_is_found() {
+    fn a_leader_that_restarts_reads_nothing_from_the_past() {
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("restarted-leader-reads-the-past.kmb");
         let kmb = Kmb::read(&file).expect("a failure file");
-        let expected = kmb.expected.expect("a violation");
-        match World::<OpenRaft>::new().run(&kmb.case, false).verdict {
-            Verdict::Violated(violation) => assert!(expected.matches(&violation), "{violation:?}"),
-            verdict => panic!("{verdict:?}"),
+        let verdict = World::<OpenRaft>::new().run(&kmb.case, false).verdict;
+        assert!(!matches!(verdict, Verdict::Violated(_)), "{verdict:?}");
+        passes(include_str!("../../../systems/tests/openraft-power-losses.toml"), 10);
+    }
+
+    #[test]
+    fn a_leader_that_removes_itself_is_succeeded() {
+        passes(include_str!("../../../results/findings/openraft-0.9.25/leader-removes-itself.toml"), 15);
+    }
+
+    fn passes(scenario: &str, seeds: u64) {
+        let scenario = Scenario::from_toml(scenario).expect("a scenario").of_system::<OpenRaft>();
+        let mut world = World::<OpenRaft>::new();
+        for seed in 1..=seeds {
+            let verdict = world.run(&scenario.random_case("openraft-0.10", &[], seed), false).verdict;
+            assert_eq!(verdict, Verdict::Passed, "{seed}");
         }
     }
 }
