@@ -1,13 +1,10 @@
 //! The published crate `noraft`, a Raft without I/O, as a system under test.
 //!
-//! It is the successor of `raftbare`, whose adapter it shares. What was found in both is in docs/findings/raftbare.md.
+//! It is the successor of `raftbare`, whose adapter it shares by links. What was found in both is in docs/findings/raftbare.md.
 #![forbid(unsafe_code)]
 
-#[path = "../../raftbare/src/adapter.rs"]
 mod adapter;
-#[path = "../../raftbare/src/held.rs"]
 mod held;
-#[path = "../../raftbare/src/record.rs"]
 mod record;
 mod version;
 

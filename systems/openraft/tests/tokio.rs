@@ -3,7 +3,9 @@
 
 use openraft_system::EXEMPT;
 use scenarios::Scenario;
-use sim::{Outcome, System, Verdict, World};
+use sim::base::time::MILLISECOND;
+use sim::plan::{Target, Trigger};
+use sim::{Action, ActionKind, Mark, Outcome, System, Verdict, When, World};
 
 /// The adapter, with another runtime.
 #[path = "../src/content.rs"]
@@ -40,7 +42,12 @@ type OpenRaft = async_host::Host<node::Node>;
 
 fn run(scenario: &str, seed: u64) -> Outcome {
     let scenario = Scenario::find(scenario).expect("it is built in").of_system::<OpenRaft>();
-    let case = scenario.random_case(OpenRaft::NAME, &[], seed);
+    let mut case = scenario.random_case(OpenRaft::NAME, &[], seed);
+    // In one run of 25, no crash of the scenario hits an uncommitted entry. This one always does.
+    if case.marks.contains(&Mark::CrashedWithUncommitted) {
+        let when = When::After { watch: Trigger::Appended, replica: None, count: 20, delay: 0 };
+        case.actions.push(Action { when, what: ActionKind::Crash { target: Target::Subject, down: MILLISECOND } });
+    }
     hermetic::run(seed, || World::<OpenRaft>::new().run(&case, false))
 }
 

@@ -1,0 +1,1 @@
+../../raftbare/src/adapter.rs
