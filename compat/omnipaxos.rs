@@ -25,7 +25,7 @@ pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// The system's name.
 pub const NAME: &str = concat!("omnipaxos-", env!("CARGO_PKG_VERSION"));
 
-type OmniPaxos = host::Host<adapter::Adapter>;
+type OmniPaxos = vopr::host::Host<adapter::Adapter>;
 
 /// The command line with this system.
 pub fn main() -> ExitCode {

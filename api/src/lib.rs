@@ -12,7 +12,9 @@ pub use {host, properties};
 
 pub use sim::base::ids::{DISKS_MAX, REPLICAS_MAX};
 pub use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
+pub use sim::config::membership::Configuration;
 pub use sim::config::model::Store;
+pub use sim::observers::mark::Phase;
 pub use sim::config::spec::Cluster;
 pub use sim::protocol::lie::LieRule;
 pub use sim::protocol::observation::Fault;

@@ -26,11 +26,11 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
     ("vopr-c-host", &["vopr-host", "vopr-sim"]),
     ("vopr-raft", &["vopr-host", "vopr-properties", "vopr-sim"]),
     ("vopr-textbook-raft", &["vopr-host", "vopr-sim"]),
-    ("vopr-omnipaxos", &["vopr-host", "vopr-sim"]),
+    ("vopr-omnipaxos", &["vopr-api"]),
     ("vopr-raftbare", &["vopr-host", "vopr-sim"]),
     ("vopr-noraft", &["vopr-host", "vopr-sim"]),
     ("vopr-async-host", &["vopr-host", "vopr-sim"]),
-    ("vopr-openraft", &["vopr-async-host", "vopr-host", "vopr-sim"]),
+    ("vopr-openraft", &["vopr-api"]),
     ("systems-tests", &[]),
     ("vopr-scenarios", &["vopr-sim"]),
     (

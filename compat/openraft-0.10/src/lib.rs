@@ -1,13 +1,11 @@
 //! `openraft` 0.10, unmodified, as a system under test on the host for async libraries.
 //!
-//! What its user keeps and reports is that of the adapter for 0.9, in `../../src`. The traits have changed, so these modules
+//! What its user keeps and reports is that of the adapter for 0.9, in `systems/openraft`. The traits have changed, so these modules
 //! are new: the runtime, the network, the storage, and the node that uses them.
 #![forbid(unsafe_code)]
 
 #[path = "../../../systems/openraft/src/content.rs"]
 mod content;
-#[path = "../../../systems/openraft/src/exempt.rs"]
-mod exempt;
 #[path = "../../../systems/openraft/src/members.rs"]
 mod members;
 #[path = "../../../systems/openraft/src/moment.rs"]
@@ -20,7 +18,5 @@ pub mod storage;
 mod store;
 mod types;
 
-use exempt::EXEMPT;
-
 /// This version as a system under test.
-pub type OpenRaft = async_host::Host<node::Node>;
+pub type OpenRaft = vopr::async_host::Host<node::Node>;

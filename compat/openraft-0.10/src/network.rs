@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use async_host::{Port, time};
+use vopr::async_host::{Port, time};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError};
 use openraft::network::RPCOption;
 use openraft::raft::{
@@ -15,7 +15,7 @@ use openraft::raft::{
 };
 use openraft::type_config::alias::SnapshotOf;
 use openraft::{AsyncRuntime, OptionalSend, RaftNetworkFactory, RaftNetworkV2};
-use sim::MessageKind;
+use vopr::{MessageKind};
 
 use crate::runtime::{Runtime, Types};
 use crate::types::Vote;

@@ -4,14 +4,12 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use async_host::{Library, Planted, Port, Start, spawn, time};
-use host::machine::{Said, command};
-use host::{NodeSet, Offers};
+use vopr::async_host::{Library, Planted, Port, Start, spawn, time};
+use vopr::host::machine::{Said, command};
+use vopr::host::NodeSet;
 use openraft::errors::{Fatal, RaftError};
 use openraft::{Config, Raft, ReadPolicy, SnapshotPolicy};
-use sim::config::spec::Cluster;
-use sim::observers::mark::Phase;
-use sim::{Mark, MessageKind, ReplicaId, ReplicaSet, Request};
+use vopr::{Cluster, Phase, Feature, Profile, Terms, Mark, MessageKind, ReplicaId, ReplicaSet, Request};
 
 use crate::network::{Message, Network};
 use crate::runtime::{Command, Types};
@@ -34,7 +32,7 @@ pub struct Node {
 /// The settings for a cluster. A follower waits for the lease of its leader, which is the longest election timeout, and then
 /// for its own timeout: together up to the cluster's timeout.
 fn settings(cluster: &Cluster) -> Config {
-    let milliseconds = |time: sim::Time| (time / 1_000_000).max(1);
+    let milliseconds = |time: vopr::Time| (time / 1_000_000).max(1);
     let heartbeat_interval = milliseconds(cluster.heartbeat);
     let election_timeout_min = (milliseconds(cluster.view_change_timeout) / 4).max(heartbeat_interval + 1);
     let config = Config {
@@ -100,20 +98,24 @@ impl Library for Node {
     type Message = Message;
     const NAME: &'static str = "openraft";
     const VERSION: &'static str = env!("CARGO_PKG_VERSION");
-    const EXEMPT: &'static [(&'static str, &'static str)] = crate::EXEMPT;
-    const TRANSFER: bool = true;
-    const NEW_DISKS: bool = true;
-    const OFFERS: Offers = Offers { snapshots: true, membership: true, steps_down: false, quorums: false, reads: true };
+    const EXEMPT: &'static [(&'static str, &'static str)] = &[(
+        "a replica became a member before it had caught up",
+        "a learner may become a member when it lacks what was committed in the last moment",
+    )];
+    /// A round is the number that `store.rs` makes of a term and its leader.
+    const PROFILE: Profile = Profile::RAFT
+        .with(&[Feature::Snapshots, Feature::Membership, Feature::JointConsensus, Feature::Reads])
+        .with(&[Feature::Transfer, Feature::NewDisks, Feature::SettledLogs, Feature::KeepsUp])
+        .in_terms(Terms::RAFT.view("round"));
 
     fn shows(mark: Mark) -> Option<Mark> {
         match mark {
             // A call that takes longer than the heartbeat interval has failed, and its answer is not read. So less is
             // committed over slow links, and a leader hardly ever commits while the others replace it.
             Mark::CommittedInTrouble(count) => Some(Mark::CommittedInTrouble(count / 2)),
-            // Nor in a joint configuration, which a change leaves as soon as that is committed. A follower forwards nothing:
-            // it names the leader, and the client asks that one.
-            Mark::CommittedDuringViewChange | Mark::CommittedIn(Phase::Joint) | Mark::Forwarded => None,
-            mark => host::shows(mark),
+            // Nor in a joint configuration, which a change leaves as soon as that is committed.
+            Mark::CommittedDuringViewChange | Mark::CommittedIn(Phase::Joint) => None,
+            mark => Some(mark),
         }
     }
 
@@ -123,7 +125,7 @@ impl Library for Node {
         let storage = Storage::new(State::open(port.clone(), id, &cluster, &records), cluster.message_bytes_max.into());
         let network = Network(port.clone());
         let raft =
-            Raft::new(host::node(id, disk), Arc::new(settings(&cluster)), network, storage.clone(), storage.clone())
+            Raft::new(vopr::host::node(id, disk), Arc::new(settings(&cluster)), network, storage.clone(), storage.clone())
                 .await;
         let raft = raft.unwrap_or_else(|why| stopped(&why));
         // One member founds the cluster, and the others hear of it. This has no effect on a node with a log. With a new disk,
@@ -204,7 +206,7 @@ impl Library for Node {
     }
 
     async fn transfer(self, to: ReplicaId) {
-        let to = host::node(to, self.port.disks()[to.index()]);
+        let to = vopr::host::node(to, self.port.disks()[to.index()]);
         self.raft.trigger().transfer_leader(to).await.unwrap_or_else(|why| stopped(&why));
     }
 

@@ -6,8 +6,8 @@ use std::fmt;
 use std::ops::Deref;
 use std::time::Duration;
 
-use async_host::time::{Elapsed, Sleep, Timeout, now, sleep, sleep_until, timeout};
-use async_host::{JoinHandle, random, spawn};
+use vopr::async_host::time::{Elapsed, Sleep, Timeout, now, sleep, sleep_until, timeout};
+use vopr::async_host::{JoinHandle, random, spawn};
 use openraft::{AsyncRuntime, OptionalSend};
 use openraft_rt_tokio::{TokioMpsc, TokioMutex, TokioOneshot, TokioWatch};
 use serde::{Deserialize, Serialize};

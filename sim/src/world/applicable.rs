@@ -59,7 +59,9 @@ impl Profile {
     pub fn when(&self, when: When) -> When {
         match when {
             When::After { watch, count, delay, .. } if !self.offers(reported_by(watch)) => {
-                When::After { watch: Trigger::Delivered(MessageKind::Request), replica: None, count, delay }
+                // A request causes several messages and reports.
+                let (watch, count) = (Trigger::Delivered(MessageKind::Request), count.div_ceil(3));
+                When::After { watch, replica: None, count, delay }
             }
             when => when,
         }
@@ -114,6 +116,7 @@ fn shown_by(mark: Mark) -> &'static [Feature] {
         Mark::NewMemberAcknowledged => &[Feature::Acknowledgements],
         Mark::Forwarded => &[Feature::Forwarding, Feature::MessageKinds],
         Mark::CommittedIn(Phase::Joint) | Mark::CutWhileJoint => &[Feature::JointConsensus],
+        Mark::EvictedCameBack(_) | Mark::ClientsCameBack(_) => &[Feature::Sessions],
         Mark::DiskFailed => &[Feature::Disk],
         Mark::ScrubTours(_) => &[Feature::Scrubber],
         Mark::TimestampedAfterSetBack => &[Feature::Clocks],

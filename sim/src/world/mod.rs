@@ -564,7 +564,7 @@ impl<S: System> World<S> {
             events: core.event,
             observations: core.trace.len(),
             time: core.now,
-            committed,
+            committed: committed.max(core.checkers.explained().0),
             service: core.service.service(),
             actions_done: core.actions_done,
             actions_skipped: core.actions_skipped,

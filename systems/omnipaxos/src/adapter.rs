@@ -14,8 +14,8 @@ use omnipaxos::messages::sequence_paxos::PaxosMsg;
 use omnipaxos::util::FlexibleQuorum;
 use omnipaxos::{ClusterConfig, OmniPaxosConfig, ServerConfig};
 
-use host::{Act, Start, entry_hash};
-use sim::{Bug, Case, EntryHash, MessageKind, Observation, ReplicaId};
+use vopr::host::{Act, Start, entry_hash};
+use vopr::{Feature, Profile, Terms, Bug, Case, EntryHash, MessageKind, Observation, ReplicaId};
 
 use crate::library::{self, Library};
 use crate::links::{Arrival, FIRST, Links, Place};
@@ -28,7 +28,7 @@ pub struct Packet {
     message: Message<Command>,
 }
 
-/// `omnipaxos` as a [`host::Library`]. With `STRICT`, every single replica has to catch up as well.
+/// `omnipaxos` as a [`vopr::host::Library`]. With `STRICT`, every single replica has to catch up as well.
 pub struct Adapter<const STRICT: bool = false> {
     library: Library,
     /// The number of the next command that this process proposes.
@@ -163,38 +163,29 @@ const EXEMPT: &[(&str, &str)] = &[
     ("replicas differ in their logs", BEHIND),
     ("replicas are in different views", BEHIND),
     ("a replica is not normal", BEHIND),
-    (
-        "message_deduplication",
-        "the crate puts into its log what is proposed, as often as it is; that a request takes effect once is up to the \
-         state machine",
-    ),
-    ("resource_limits", "the log grows until its user trims it, which the adapter does not"),
     ("view_quorum", "a leader promises its own ballot without a message, so the adapter does not see that vote"),
     (
         "commit_quorum",
         "a leader accepts entries without a message, so the adapter does not see each of its acknowledgements",
     ),
-    ("availability", "the bound counts timeouts of the reference protocol; the crate promises no time"),
-    ("primary_abdication", "a leader without a quorum is replaced, and need not know of it"),
-    ("keeping_up", BEHIND),
 ];
 const SINGLE: usize = 3;
 
-impl<const STRICT: bool> host::Library for Adapter<STRICT> {
+impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
     type Message = Packet;
     const NAME: &'static str = if STRICT { "omnipaxos-strict" } else { crate::NAME };
     const VERSION: &'static str = crate::VERSION;
-    const BUGS: &'static [Bug] = host::BUGS_OF_A_LOG;
-    const QUORUMS: bool = true;
+    const BUGS: &'static [Bug] = vopr::host::BUGS_OF_A_LOG;
+    const PROFILE: Profile = Profile::PAXOS
+        .with(&[Feature::FlexibleQuorums, Feature::Forwarding, Feature::SettledLogs])
+        .in_terms(Terms::PAXOS.roles("leader", "follower").op("index").message(MessageKind::Prepare, "AcceptDecide"));
     const EXEMPT: &'static [(&'static str, &'static str)] = if STRICT { EXEMPT.split_at(SINGLE).1 } else { EXEMPT };
 
     fn not_applicable(case: &Case) -> Option<&'static str> {
-        host::not_applicable(host::Offers::of::<Self>(), case).or_else(|| {
-            let cluster = &case.config.cluster;
-            let quorums = 2..=cluster.view_change_quorum;
-            (!quorums.contains(&cluster.replication_quorum))
-                .then_some("the crate has quorums of at least two, and none for replication that is larger than that for elections")
-        })
+        let cluster = &case.config.cluster;
+        let quorums = 2..=cluster.view_change_quorum;
+        (!quorums.contains(&cluster.replication_quorum))
+            .then_some("the crate has quorums of at least two, and none for replication that is larger than that for elections")
     }
 
     fn open(start: &Start<'_>, records: &[Vec<u8>], acts: &mut Acts) -> Self {

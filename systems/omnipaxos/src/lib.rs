@@ -5,10 +5,13 @@
 //! position in the log an op.
 //!
 //! Cargo allows only one of several compatible versions, so earlier versions are built in workspaces of their own,
-//! `../0.2.0` and `../0.2.2`, from the same files with `before_0_2_3` instead.
+//! in `compat/`, from the same files with `before_0_2_3` instead.
 //!
 //! Left out: snapshots and trimming, the change to a next configuration (stop signs), priorities of leaders, batches.
 #![forbid(unsafe_code)]
+
+// `vopr new` copies the modules, so they name the crate that users depend on.
+extern crate api as vopr;
 
 pub mod adapter;
 #[path = "since_0_2_3.rs"]
@@ -22,16 +25,16 @@ const NAME: &str = "omnipaxos";
 const VERSION: &str = "0.2.4";
 
 /// The version that is used in production.
-pub type OmniPaxos = host::Host<adapter::Adapter>;
+pub type OmniPaxos = vopr::host::Host<adapter::Adapter>;
 /// The same, but every replica has to catch up, which the crate does not promise.
-pub type OmniPaxosStrict = host::Host<adapter::Adapter<true>>;
+pub type OmniPaxosStrict = vopr::host::Host<adapter::Adapter<true>>;
 
 /// A world of [`OmniPaxos`]. The simulator is compiled for it here.
-pub fn world() -> Box<dyn sim::Runner> {
-    sim::runner::<OmniPaxos>()
+pub fn world() -> Box<dyn vopr::Runner> {
+    vopr::runner::<OmniPaxos>()
 }
 
 /// A world of [`OmniPaxosStrict`]. The simulator is compiled for it here.
-pub fn strict_world() -> Box<dyn sim::Runner> {
-    sim::runner::<OmniPaxosStrict>()
+pub fn strict_world() -> Box<dyn vopr::Runner> {
+    vopr::runner::<OmniPaxosStrict>()
 }

@@ -5,7 +5,7 @@
 //! between two processes. The receiver drops duplicates, late messages, and those to an earlier process. It treats a gap as
 //! a lost connection, and then begins a new one, which informs the other side.
 
-use sim::base::ids::REPLICAS_MAX;
+use vopr::{REPLICAS_MAX};
 
 /// The number of a replica's first process. Later ones have higher numbers.
 pub const FIRST: u64 = 1;

@@ -1,4 +1,4 @@
-//! What `openraft` does not promise, in all of its versions.
+//! For adapters of earlier releases, which have no profile: what `openraft` does not promise.
 
 /// The invariants that `openraft` does not promise.
 pub const EXEMPT: &[(&str, &str)] = &[

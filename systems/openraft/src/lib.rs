@@ -7,6 +7,9 @@
 //! Left out: errors of connections and disks.
 #![forbid(unsafe_code)]
 
+// `vopr new` copies the modules, so they name the crate that users depend on.
+extern crate api as vopr;
+
 mod content;
 mod exempt;
 mod members;
@@ -18,12 +21,15 @@ pub mod storage;
 mod store;
 mod types;
 
+#[doc(hidden)]
 pub use exempt::EXEMPT;
 
+const NAME: &str = "openraft";
+
 /// The version that is used in production.
-pub type OpenRaft = async_host::Host<node::Node>;
+pub type OpenRaft = vopr::async_host::Host<node::Node>;
 
 /// A world of [`OpenRaft`]. The simulator is compiled for it here.
-pub fn world() -> Box<dyn sim::Runner> {
-    sim::runner::<OpenRaft>()
+pub fn world() -> Box<dyn vopr::Runner> {
+    vopr::runner::<OpenRaft>()
 }

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use host::NodeSet;
+use vopr::host::NodeSet;
 use openraft::Membership;
-use sim::config::membership::Configuration;
-use sim::{Observation, ReplicaId, ReplicaSet};
+use vopr::{Configuration, Observation, ReplicaId, ReplicaSet};
 
 /// The configurations in a replica's log.
 #[derive(Clone, Debug)]

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use async_host::Port;
+use vopr::async_host::Port;
 use openraft::error::{InstallSnapshotError, RPCError, RaftError, RemoteError};
 use openraft::network::RPCOption;
 use openraft::raft::{
@@ -12,7 +12,7 @@ use openraft::raft::{
     VoteResponse,
 };
 use openraft::{RaftNetwork, RaftNetworkFactory, Vote};
-use sim::MessageKind;
+use vopr::{MessageKind};
 
 use crate::runtime::Types;
 

@@ -8,8 +8,8 @@ use std::convert::Infallible;
 use std::io::Cursor;
 use std::time::Duration;
 
-use async_host::time::{Elapsed, Sleep, Timeout, now, sleep, sleep_until, timeout};
-use async_host::{JoinHandle, random, spawn};
+use vopr::async_host::time::{Elapsed, Sleep, Timeout, now, sleep, sleep_until, timeout};
+use vopr::async_host::{JoinHandle, random, spawn};
 use openraft::async_runtime::TokioOneShotSender;
 use openraft::{AsyncRuntime, OptionalSend};
 use rand::RngCore;

@@ -10,10 +10,10 @@ use std::io::Cursor;
 use std::ops::{Bound, RangeBounds};
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use async_host::Planted;
+use vopr::async_host::Planted;
 use openraft::storage::{LogFlushed, RaftLogStorage, RaftStateMachine};
 use openraft::{EntryPayload, LogState, OptionalSend, RaftLogReader, RaftSnapshotBuilder, Snapshot, StorageError};
-use sim::BugSet;
+use vopr::{BugSet};
 use tokio::sync::Notify;
 
 use crate::content::{Record, Taken};

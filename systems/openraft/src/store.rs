@@ -12,13 +12,11 @@
 
 use std::borrow::Cow;
 
-use async_host::{Port, Written};
-use host::machine::{Asked, Machine, Said};
-use host::{NodeSet, entry_hash, state_hash};
+use vopr::async_host::{Port, Written};
+use vopr::host::machine::{Asked, Machine, Said};
+use vopr::host::{NodeSet, entry_hash, state_hash};
 use openraft::EntryPayload;
-use sim::base::ids::DISKS_MAX;
-use sim::config::spec::Cluster;
-use sim::{Answer, EntryHash, Observation, RejectReason, ReplicaId, ReplicaSet, Status};
+use vopr::{DISKS_MAX, Cluster, Answer, EntryHash, Observation, RejectReason, ReplicaId, ReplicaSet, Status};
 
 use crate::content::{Content, Record, Taken};
 use crate::members::Members;
@@ -64,7 +62,7 @@ impl State {
         let snapshot = content.snapshot.clone();
         let entries = std::mem::take(&mut content.entries);
         let mut state = State {
-            id: host::node(id, port.disks()[id.index()]),
+            id: vopr::host::node(id, port.disks()[id.index()]),
             port,
             content,
             replicas: cluster.replicas.into(),
@@ -101,7 +99,7 @@ impl State {
         if leader.term == 0 {
             return 0;
         }
-        let (replica, disk) = host::replica(leader.node_id);
+        let (replica, disk) = vopr::host::replica(leader.node_id);
         (leader.term * u64::from(DISKS_MAX) + u64::from(disk)) * self.replicas + u64::from(replica.0)
     }
 

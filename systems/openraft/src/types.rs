@@ -12,6 +12,6 @@ pub(crate) type Vote = openraft::Vote<u64>;
 
 /// What identifies a snapshot that a node takes after `last`.
 pub(crate) fn meta(node: u64, last: Option<LogId>, members: StoredMembership) -> SnapshotMeta {
-    let snapshot_id = format!("{node}-{}-{:x}", last.map_or(0, |last| last.index + 1), async_host::random());
+    let snapshot_id = format!("{node}-{}-{:x}", last.map_or(0, |last| last.index + 1), vopr::async_host::random());
     SnapshotMeta { last_log_id: last, last_membership: members, snapshot_id }
 }

@@ -1,7 +1,8 @@
 //! `openraft` on its own runtime, that of tokio: an example for libraries that need one. The crate then draws random numbers
 //! from the operating system's, so each run is inside of `hermetic::run`.
 
-use openraft_system::EXEMPT;
+extern crate api as vopr;
+
 use scenarios::Scenario;
 use sim::base::time::MILLISECOND;
 use sim::plan::{Target, Trigger};
@@ -38,7 +39,9 @@ mod runtime {
     );
 }
 
-type OpenRaft = async_host::Host<node::Node>;
+const NAME: &str = "openraft";
+
+type OpenRaft = vopr::async_host::Host<node::Node>;
 
 fn run(scenario: &str, seed: u64) -> Outcome {
     let scenario = Scenario::find(scenario).expect("it is built in").of_system::<OpenRaft>();

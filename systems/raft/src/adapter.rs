@@ -13,7 +13,7 @@
 
 use std::collections::VecDeque;
 
-use sim::{Bug, BugSet, EntryHash, MessageKind, Observation, ReplicaId, ReplicaSet};
+use sim::{Bug, BugSet, EntryHash, Feature, MessageKind, Observation, Profile, ReplicaId, ReplicaSet};
 
 use crate::membership::Membership;
 use crate::node::{Entry, HardState, Members, Node, Outgoing, Ready, Role, Settings, Snapshot, Storing};
@@ -260,14 +260,11 @@ impl<N: Node> Library for Adapter<N> {
     type Message = N::Message;
     const NAME: &'static str = N::NAME;
     const VERSION: &'static str = N::VERSION;
-    const EXEMPT: &'static [(&'static str, &'static str)] = crate::EXEMPT;
-    const SNAPSHOTS: bool = N::COMPLETE;
-    const MEMBERSHIP: bool = N::COMPLETE;
-    const STEPS_DOWN: bool = true;
-    const GOES_ON: bool = matches!(N::STORING, Storing::Meanwhile);
-    const READS: bool = N::COMPLETE;
-    const TRANSFER: bool = true;
-    const NEW_DISKS: bool = N::COMPLETE;
+    const PROFILE: Profile = Profile::RAFT
+        .with(&[Feature::StepsDown, Feature::Transfer, Feature::Forwarding, Feature::SettledLogs])
+        .with_if(N::COMPLETE, &[Feature::Snapshots, Feature::Membership, Feature::JointConsensus])
+        .with_if(N::COMPLETE, &[Feature::Reads, Feature::NewDisks])
+        .with_if(matches!(N::STORING, Storing::Meanwhile), &[Feature::AsyncWrites]);
     const BUGS: &'static [Bug] = match (N::COMPLETE, N::STORING) {
         (true, Storing::Meanwhile) => host::BUGS_WHILE_WRITING,
         (true, _) => host::BUGS,
@@ -464,9 +461,7 @@ impl<N: Node> Library for Adapter<N> {
     }
 
     fn leads(&self) -> Option<u64> {
-        // Not the term itself: a client computes the primary as the view modulo the number of replicas.
-        let (me, _) = host::replica(self.settings.id);
-        self.role.leads.then(|| self.role.term * self.settings.nodes + u64::from(me.0))
+        self.role.leads.then_some(self.role.term)
     }
 
     fn encode(message: &N::Message, into: &mut Vec<u8>) {

@@ -33,7 +33,8 @@ fn logger() -> slog::Logger {
     }
 }
 
-/// The invariants that `raft` does not promise.
+/// For adapters of earlier releases, which have no profile: what `raft` does not promise.
+#[doc(hidden)]
 pub const EXEMPT: &[(&str, &str)] = &[
     (
         "message_deduplication",

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use host::{Act, Disks, Start, node, replica, state_hash};
-use sim::{Bug, BugSet, Mark, MessageKind, Observation, ReplicaId, ReplicaSet};
+use sim::{Bug, BugSet, Feature, MessageKind, Observation, Profile, ReplicaId, ReplicaSet};
 
 use crate::held::{Held, replicas};
 use crate::record::{Item, Members, Record, Snapshot};
@@ -45,7 +45,6 @@ enum Saves {
 pub struct Adapter {
     node: Node,
     log: Held,
-    replicas: u64,
     /// The length of the timeouts, in ticks.
     heartbeat: u64,
     election: u64,
@@ -296,37 +295,14 @@ pub const READS_AS_DOCUMENTED: Bug = Bug {
     scenarios: &["reconfig_add_replicas"],
 };
 
-/// The rules and invariants that are not checked, with reasons.
-const EXEMPT: &[(&str, &str)] = &[
-    ("message_deduplication", "the crate puts into its log what is proposed, as often as it is"),
-    ("resource_limits", "the log grows until its user compacts it"),
-    (
-        "recovered without the view that it acknowledged in",
-        "a replica's last normal view is the term of its last entry, and entries of earlier terms are acknowledged, too",
-    ),
-    (
-        "a vote does not say what its sender holds",
-        "a vote names the last entry, which decides elections, and not the last term with a leader",
-    ),
-    ("availability", "the bound counts timeouts of the reference protocol; the crate promises no time"),
-    ("primary_abdication", "a leader without a quorum is replaced, and need not know of it"),
-];
-
 impl host::Library for Adapter {
     type Message = Envelope;
     const NAME: &'static str = version::NAME;
     const VERSION: &'static str = version::VERSION;
     const BUGS: &'static [Bug] = BUGS;
-    const EXEMPT: &'static [(&'static str, &'static str)] = EXEMPT;
-    const SNAPSHOTS: bool = true;
-    const MEMBERSHIP: bool = true;
-    const NEW_DISKS: bool = true;
-    const READS: bool = true;
-
-    fn shows(mark: Mark) -> Option<Mark> {
-        // A follower drops requests. The client finds the leader by itself.
-        if mark == Mark::Forwarded { None } else { host::shows(mark) }
-    }
+    const PROFILE: Profile = Profile::RAFT
+        .with(&[Feature::Snapshots, Feature::Membership, Feature::JointConsensus, Feature::Reads])
+        .with(&[Feature::NewDisks, Feature::SettledLogs, Feature::KeepsUp]);
 
     fn open(start: &Start<'_>, records: &[Vec<u8>], acts: &mut Acts) -> Self {
         let (mut last, mut log, mut items) = (Record::default(), Held::default(), Vec::new());
@@ -381,7 +357,6 @@ impl host::Library for Adapter {
         let ticks = |time: u64| (time / start.tick).max(1);
         Adapter {
             node,
-            replicas: start.cluster.replicas.into(),
             heartbeat: ticks(start.cluster.heartbeat),
             election: ticks(start.cluster.view_change_timeout),
             timer: None,
@@ -579,8 +554,7 @@ impl host::Library for Adapter {
 
     /// Clients expect the primary of view v at replica v modulo n, and any replica can lead a term.
     fn leads(&self) -> Option<u64> {
-        let id = replica(self.node.id().get()).0;
-        (self.node.role().is_leader() && self.normal).then(|| self.view * self.replicas + u64::from(id.0))
+        (self.node.role().is_leader() && self.normal).then_some(self.view)
     }
 
     fn kind((_, packet): &Envelope) -> MessageKind {

@@ -92,7 +92,7 @@ impl Kind {
             },
             Kind::Async => Example {
                 replica: "OpenRaft",
-                files: sources!("async": "lib.rs" "content.rs" "exempt.rs" "members.rs" "moment.rs" "network.rs" "node.rs" "runtime.rs" "storage.rs" "store.rs" "types.rs"),
+                files: sources!("async": "lib.rs" "content.rs" "members.rs" "moment.rs" "network.rs" "node.rs" "runtime.rs" "storage.rs" "store.rs" "types.rs"),
                 dependencies: "openraft = { version = \"=0.9.25\", features = [\"serde\", \"storage-v2\"] }\n\
                                postcard = { version = \"1.1.3\", default-features = false, features = [\"alloc\"] }\n\
                                rand = { version = \"0.8.5\", default-features = false }\n\

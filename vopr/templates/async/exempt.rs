@@ -1,1 +1,0 @@
-../../../systems/openraft/src/exempt.rs
