@@ -26,7 +26,7 @@ vopr-full iterations="10000":
 
 # Which scenario catches which planted bug, with 10,000 runs of each scenario on the correct protocol: results/kill-matrix.md.
 kill-matrix:
-    {{ vopr }} matrix --own --iterations 20000 --correct-iterations 10000 --seed 1 --jobs {{ num_cpus() }} --output results/kill-matrix.md
+    {{ vopr }} matrix --own --iterations 20000 --correct-iterations 10000 --seed 1 --jobs {{ num_cpus() }} --output results/kill-matrix.md --output results/kill-matrix.json
 
 # Replays a failure.
 vopr-repro file:
@@ -90,9 +90,12 @@ corrected *arguments:
 corrected-patches *arguments:
     @scripts/edit-crate systems/kimberlite/corrected/corrections --patches {{ arguments }}
 
-# After a deliberate change of the traces: stores the new ones in the kept failure files, and lists what each shows.
+# After a deliberate change of the traces: stores the new ones in the kept failure files, and lists what each shows. Needs libraft-dev.
 renew:
-    scripts/kept-files --renew cargo run --release --quiet --bin vopr --features raft,raftbare,omnipaxos,openraft,textbook-raft --
+    scripts/kept-files --renew cargo run --release --quiet --bin vopr --features raft,raftbare,noraft,omnipaxos,openraft,textbook-raft,c-raft --
+    for name in omnipaxos-0.2.0 omnipaxos-0.2.2 openraft-0.9.24; do \
+        cargo run --quiet --manifest-path compat/$name/Cargo.toml --target-dir target -- repro --format compact --renew results/findings/$name || [ $? = 1 ] || exit; \
+    done
 
 # All that CI checks.
 ci:

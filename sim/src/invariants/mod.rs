@@ -12,6 +12,7 @@ pub mod guarantees;
 #[cfg(test)]
 mod harness;
 pub mod ignored;
+pub mod needs;
 pub mod own;
 pub mod process;
 pub mod progress;
@@ -21,6 +22,7 @@ mod support;
 #[doc(hidden)]
 pub use Checkers as Judge;
 pub use own::OwnInvariant;
+pub use support::witness::{RequestId, witness};
 pub use support::{Context, Invariant, Violation};
 
 use educe::Educe;
@@ -32,6 +34,8 @@ use crate::config::spec::Config;
 use crate::config::workload::Answer;
 use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::{MessageKind, OBSERVATION_KINDS, Observation, Seen, Who};
+use crate::protocol::profile::{Features, Profile};
+use crate::protocol::terms::stored_name;
 #[doc(hidden)]
 pub use clients::{
     applied_position_monotonic, durability, exactly_once, kernel_command_validation, linearizability,
@@ -238,6 +242,8 @@ pub struct Checkers {
     kinds: Counts,
     /// The invariants that are off in this run: bit i is the i-th of `JUDGED`.
     idle: u64,
+    /// The features that the system does not have.
+    missed: Features,
     /// How many times the end of the run was checked.
     ends: u64,
     each: Each,
@@ -256,6 +262,11 @@ impl Checkers {
         checkers
     }
 
+    /// The same invariants for a system with this profile.
+    pub(crate) fn of(self, profile: &Profile) -> Self {
+        Checkers { missed: profile.missed(), ..self }
+    }
+
     /// Resets everything for a run with this configuration. The system is `exempt` from some invariants.
     pub fn reset(&mut self, config: &Config, liars: ReplicaSet, exempt: &[(&str, &str)]) {
         self.history.reset(config.cluster.sessions_max);
@@ -264,7 +275,8 @@ impl Checkers {
         self.each.reset(config, liars);
         self.own.reset(config, liars);
         let idle = |(place, judged): (usize, &Judged)| {
-            let exempt = exempt.iter().any(|(name, _)| *name == judged.name);
+            let exempt = exempt.iter().any(|(name, _)| stored_name(name) == judged.name)
+                || self.missed != Features::default() && needs::exempts(self.missed, judged.name);
             u64::from(exempt || !(judged.promised)(config, liars)) << place
         };
         self.idle = JUDGED.iter().enumerate().map(idle).sum();
@@ -440,7 +452,7 @@ impl Checkers {
     /// Only correct replicas and the requests sent so far count. The world calls this after the clients have stopped
     /// sending new requests. The check is cheap.
     pub fn converged(&self, cluster_view: &ClusterView) -> bool {
-        liveness::missing(&self.history, cluster_view).is_none()
+        liveness::missing(&self.history, cluster_view, self.missed).is_none()
     }
 
     /// How many answers without a position in a log were explained by an order of the operations, and whether there were too many
@@ -459,7 +471,7 @@ impl Checkers {
             return behind;
         }
         // A replica that is still behind may lack entries, so durability is only checked after convergence.
-        if let Some(missing) = liveness::missing(&self.history, cluster_view) {
+        if let Some(missing) = liveness::missing(&self.history, cluster_view, self.missed) {
             return Some(Box::new(liveness::violation(&missing, at, event, &self.history, cluster_view)));
         }
         let durability = self.ignored.unless_known(self.each.durability.finish(at, event, cluster_view));

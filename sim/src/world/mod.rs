@@ -15,6 +15,7 @@
 //! then.
 
 mod admin;
+mod applicable;
 pub mod branch;
 mod call;
 pub mod case;
@@ -159,6 +160,11 @@ impl<S: System> World<S> {
     /// called last. Nothing else changes.
     pub fn record_output(&mut self, printed: fn() -> String) {
         self.core.printed = Some(printed);
+    }
+
+    /// The next runs call this function with a replica's monotonic clock and wall clock before they call the replica.
+    pub fn share_clocks(&mut self, set_clocks: fn(Time, Time)) {
+        self.core.set_clocks = Some(set_clocks);
     }
 
     /// The coverage of the last run.
@@ -543,6 +549,8 @@ impl<S: System> World<S> {
         } else {
             let mut missing = core.marks.missing();
             let (explained, undecided) = core.checkers.explained();
+            // An answer without a position in a log stands for a commit.
+            missing.retain(|mark| !matches!(mark, Mark::Committed(count) if explained >= u64::from(*count)));
             if undecided {
                 missing.push(Mark::OrderDecided);
             }
@@ -558,7 +566,7 @@ impl<S: System> World<S> {
             events: core.event,
             observations: core.trace.len(),
             time: core.now,
-            committed,
+            committed: committed.max(core.checkers.explained().0),
             service: core.service.service(),
             actions_done: core.actions_done,
             actions_skipped: core.actions_skipped,

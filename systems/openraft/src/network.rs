@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-use async_host::Port;
 use openraft::error::{InstallSnapshotError, RPCError, RaftError, RemoteError};
 use openraft::network::RPCOption;
 use openraft::raft::{
@@ -12,7 +11,8 @@ use openraft::raft::{
     VoteResponse,
 };
 use openraft::{RaftNetwork, RaftNetworkFactory, Vote};
-use sim::MessageKind;
+use vopr::MessageKind;
+use vopr::async_host::Port;
 
 use crate::runtime::Types;
 
