@@ -201,3 +201,26 @@ fn mistakes_of_adapters_stay_corrected() {
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
     }
 }
+
+#[test]
+fn a_failure_of_a_raft_is_explained_and_drawn_in_its_own_words() {
+    use engine::analysis::{explain, timeline};
+    use engine::systems::{self, Engine, SystemEntry};
+
+    systems::add(const { &[SystemEntry::of::<Raftbare>()] });
+    let kmb = Kmb::read(Path::new("../../results/findings/raftbare-0.2.2/vote-ignores-term.kmb")).unwrap();
+    let mut engine = Engine::for_case(&kmb.case).unwrap();
+    let outcome = engine.run(&kmb.case, true);
+    let Verdict::Violated(violation) = &outcome.verdict else { panic!("{outcome:?}") };
+    let steps = explain::explain(&kmb.case, engine.recorded(), &engine.outcomes().begun(), violation).steps;
+    let show = timeline::text::Show { messages: true, faults: true };
+    let drawn = timeline::text::render(&timeline::build::timeline(&kmb, &engine, &outcome), 120, show);
+    let text = steps.into_iter().fold(drawn, |text, step| text + " " + &step.text);
+    let words: Vec<&str> = text.split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_').collect();
+    for own in ["term", "leader", "index", "AppendEntries", "leader_completeness"] {
+        assert!(words.contains(&own), "{own}: {text}");
+    }
+    for vsr in ["view", "primary", "backup", "op", "ops", "normal", "Prepare", "PrepareOk", "DoViewChange"] {
+        assert!(!words.contains(&vsr), "{vsr}: {text}");
+    }
+}

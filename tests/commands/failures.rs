@@ -163,3 +163,15 @@ fn the_causal_events_of_planted_bugs_are_named() {
         assert!(seen.iter().any(|seen| seen.as_str().is_some_and(|seen| seen.contains(what))), "{bug}: {seen:?}");
     }
 }
+
+#[test]
+fn an_explanation_keeps_the_lost_message_and_the_acknowledgement_of_the_other_entry() {
+    let explained = |name: &str| {
+        let file = format!("{}/../results/findings/kimberlite-vsr-0.9.1/{name}.kmb", env!("CARGO_MANIFEST_DIR"));
+        stdout(vopr(directory().path(), "explain").arg(file), 0)
+    };
+    let stalled = explained("requests-not-answered");
+    assert!(stalled.contains("for op 12, which is lost"), "{stalled}");
+    let forked = explained("two-entries-for-one-view");
+    assert_eq!(forked.matches("acknowledges op 23").count(), 2, "{forked}");
+}

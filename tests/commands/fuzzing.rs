@@ -296,3 +296,15 @@ fn a_corpus_grows_in_the_same_way_without_extra_counters() {
     assert!(portable > 10 && is_registered, "{portable} inputs");
     assert_eq!(corpus(None), (portable, !cfg!(target_os = "linux")));
 }
+
+#[test]
+fn an_installed_program_has_the_seeds_of_the_checkout() {
+    let states = |folder: &std::path::Path, flag: &str| {
+        let output = directory();
+        let mut fuzz = vopr(folder, &format!("fuzz byzantine_repair --runs 150 --seed 1 --format json {flag}"));
+        json(fuzz.env_remove("VOPR_NO_SEEDS").arg("--output-dir").arg(output.path()), 0)["states"].as_u64()
+    };
+    let installed = states(directory().path(), "");
+    assert_eq!(installed, states(&crate::repository::tidy::root(), ""));
+    assert!(installed > states(directory().path(), "--no-seeds"));
+}

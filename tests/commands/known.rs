@@ -114,3 +114,20 @@ fn the_same_rule_at_another_step_is_another_violation_everywhere() {
         "other_violation"
     );
 }
+
+#[test]
+fn the_list_of_a_published_library_is_built_in() {
+    let here = directory();
+    let run = "run --system kimberlite --scenario swizzle_clogging --iterations 2 --seed 1";
+    vopr(here.path(), run).assert().code(1);
+    assert!(stdout(&mut vopr(here.path(), &format!("{run} --known built-in")), 0).contains("known: finding"));
+    let without_list = vopr(here.path(), "run --known built-in").assert().code(2);
+    without_list.stderr(predicates::str::contains("no list of known causes for vsr"));
+}
+
+#[test]
+fn an_invariant_can_be_named_by_its_neutral_name() {
+    let run = "run --scenario byzantine_inflated_commit --bug dvc-inflated-commit --iterations 5 --seed 1";
+    let output = vopr(directory().path(), &format!("{run} --ignore committed_prefix")).output().expect("it runs");
+    assert!(String::from_utf8_lossy(&output.stdout).contains("ignored: vsr_prefix_property, in "), "{output:?}");
+}

@@ -10,18 +10,21 @@ use crate::support::{directory, json, stdout, vopr};
 #[test]
 fn a_new_crate_has_the_name_of_its_folder_and_replaces_nothing() {
     let here = directory();
-    for (name, kind, replica, file) in [
-        ("my-system", "state-machine", "PrimaryBackup", "lib.rs"),
-        ("other", "library", "OmniPaxos", "lib.rs"),
-        ("third", "async", "OpenRaft", "node.rs"),
+    for (name, kind, replica) in [
+        ("a-box", "black-box", "Replica"),
+        ("my-system", "state-machine", "PrimaryBackup"),
+        ("other", "library", "OmniPaxos"),
+        ("third", "async", "OpenRaft"),
     ] {
         let next = stdout(&mut vopr(here.path(), &format!("new {name} --kind {kind}")), 0);
         assert!(next.contains(&format!("cd {name}")) && next.contains("cargo test"), "{next}");
         let read = |file: &str| fs::read_to_string(here.path().join(name).join(file)).expect("it is there");
         assert!(read("Cargo.toml").contains(&format!("name = \"{name}\"")));
         assert!(read("src/main.rs").contains(&format!("{}::{replica}", name.replace('-', "_"))));
-        assert!(!read("src/lib.rs").contains("sim::Runner"), "only its program runs cases");
-        assert!(read(&format!("src/{file}")).contains(&format!("\"{name}\"")), "the system has the name, too");
+        assert!(!read("src/lib.rs").contains("Runner"), "only its program runs cases");
+        assert!(read("src/lib.rs").contains("CARGO_PKG_NAME"), "the system has the name, too");
+        assert_eq!(read("Cargo.toml").matches("path = ").count(), 1, "it depends on one crate of vopr");
+        assert!(read("Cargo.lock").contains("name = \"blake3\""));
         assert_eq!(
             read("tests/scenarios.rs").contains("known.toml"),
             here.path().join(name).join("known.toml").exists()

@@ -237,6 +237,13 @@ impl Directory {
         Ok(Directory { data, known_runs: known.total, causes })
     }
 
+    /// The invariant of a cause, and its rule and step, in the words of its system.
+    pub fn worded(&self, cause: &OfCause) -> (String, String) {
+        let system = cause.failures.first().map_or("", |number| &self.failures[*number].kmb.case.system);
+        let wording = crate::systems::wording(system);
+        (wording.name(&cause.invariant), wording.of(&cause.invariant, &cause.words()))
+    }
+
     /// The failures by cause, those with the most files first.
     pub fn causes(&self) -> Vec<OfCause> {
         let mut groups: BTreeMap<_, Vec<usize>> = BTreeMap::new();

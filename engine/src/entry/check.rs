@@ -124,6 +124,8 @@ fn check_all(system: &'static SystemEntry, ignored: Vec<String>, file: Option<&P
     for scenario in &scenarios {
         if let Some((violation, kmb)) = checked.first_violation(scenario, runs) {
             let (Violation { expected, seen, .. }, cause) = (violation, kmb.cause().expect("it has a violation"));
+            let [expected, seen] = [expected, seen].map(|text| system.wording().of(&cause.invariant, &text));
+            let cause = system.wording().cause(&cause);
             let replay = match kmb.write_new(Path::new(FAILURES)) {
                 Ok(file) => format!("cargo run --release -- repro {}", text::path_argument(&file)),
                 Err(error) => format!("no failure file: {error}"),

@@ -6,6 +6,7 @@ use std::path::Path;
 use chrono::Datelike;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use sim::protocol::terms::stored_name;
 use toml::value::{Date, Datetime};
 
 use crate::base::error::{Error, suggestion};
@@ -38,7 +39,7 @@ struct Entry {
 pub fn check(system: &SystemEntry, entry: &str) -> Result<(), Error> {
     limits::check_ignored(entry).map_err(Error::Usage)?;
     let invariant = entry.split_once(": ").map_or(entry, |(invariant, _)| invariant);
-    if system.invariants().any(|name| name == invariant) {
+    if system.invariants().any(|name| name == stored_name(invariant)) {
         return Ok(());
     }
     let next = format!("{} lists them", format::command("stats --invariants"));
@@ -53,7 +54,9 @@ pub fn read(system: &SystemEntry, path: &Path) -> Result<Vec<String>, Error> {
 }
 
 fn parse(system: &SystemEntry, text: &str, today: Date) -> Result<Vec<String>, String> {
-    let checked = |Entry { rule, reason, expires }| check_entry(system, &rule, &reason, expires, today).map(|()| rule);
+    let checked = |Entry { rule, reason, expires }| {
+        check_entry(system, &rule, &reason, expires, today).map(|()| system.wording().stored_rule(&rule))
+    };
     from_toml::<File>(text)?.ignore.into_iter().map(checked).collect()
 }
 

@@ -118,6 +118,8 @@ impl Known {
         for written in ignored::from_toml::<File>(text)?.known {
             let start = written.span().start;
             let Written { rule, step, reason, expires } = written.into_inner();
+            let wording = system.wording();
+            let (rule, step) = (wording.stored_rule(&rule), step.map(|step| wording.stored_step(&step)));
             let checked = ignored::check_entry(system, &rule, &reason, expires, today)
                 .and_then(|()| step.as_deref().map_or(Ok(()), check_step));
             checked.map_err(|message| format!("line {}: {message}", line_of(text, start)))?;

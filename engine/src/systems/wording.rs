@@ -3,7 +3,7 @@
 
 use sim::invariants::process::{no_panic, property};
 use sim::protocol::terms::stored_name;
-use sim::{MessageKind, Observation, Seen, Terms};
+use sim::{Action, MessageKind, Observation, Seen, Terms};
 
 use crate::base::format;
 use crate::cases::cause::Cause;
@@ -44,6 +44,16 @@ impl Wording {
         if is_worded_here(invariant) { self.text(text) } else { text.to_string() }
     }
 
+    /// The name of an invariant.
+    pub fn name(self, invariant: &str) -> String {
+        self.of(invariant, invariant)
+    }
+
+    /// An action of a plan.
+    pub fn action(self, action: &Action) -> String {
+        self.text(&format::action(action))
+    }
+
     /// A violation, for people only.
     pub fn violation(self, violation: &Violation) -> Violation {
         let of = |text| self.of(&violation.invariant, text);
@@ -59,13 +69,17 @@ impl Wording {
     /// A cause, for people only.
     pub fn cause(self, Cause { invariant, rule, step }: &Cause) -> Cause {
         let step = step.as_deref().map(|step| self.text(step));
-        Cause { invariant: self.of(invariant, invariant), rule: self.of(invariant, rule), step }
+        Cause { invariant: self.name(invariant), rule: self.of(invariant, rule), step }
     }
 
     /// An observation as a line.
     pub fn observation(self, seen: &Seen) -> String {
-        let line = format::observation(seen);
-        if matches!(seen.what, Observation::Custom { .. }) { line } else { self.text(&line) }
+        self.about(&seen.what, format::observation(seen))
+    }
+
+    /// A text about an observation.
+    pub fn about(self, what: &Observation, text: String) -> String {
+        if matches!(what, Observation::Custom { .. }) { text } else { self.text(&text) }
     }
 
     /// An invariant or `invariant: rule` as files store it, whether it is written so or as it is shown.

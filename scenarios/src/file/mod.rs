@@ -128,7 +128,9 @@ impl Scenario {
         }
         let mut owed = Vec::new();
         for invariant in &file.invariants {
-            let known = invariants::NAMES.iter().find(|known| *known == invariant.get_ref());
+            let known = invariants::NAMES
+                .iter()
+                .find(|known| **known == sim::protocol::terms::stored_name(invariant.get_ref()));
             let unknown = || wrong(invariant.span().start, format!("there is no invariant {}", invariant.get_ref()));
             owed.push(*known.ok_or_else(unknown)?);
         }

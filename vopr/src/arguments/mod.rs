@@ -168,7 +168,7 @@ pub(crate) struct IgnoreArguments {
 impl IgnoreArguments {
     /// All of them. An unknown invariant or an expired entry is an error.
     pub fn resolve(&self, system: &SystemEntry) -> Result<Vec<String>, Error> {
-        let mut all = self.ignore.clone();
+        let mut all: Vec<_> = self.ignore.iter().map(|entry| system.wording().stored_rule(entry)).collect();
         all.iter().try_for_each(|entry| ignored::check(system, entry))?;
         for file in &self.ignore_file {
             all.extend(ignored::read(system, file)?);

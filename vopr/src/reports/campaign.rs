@@ -54,7 +54,9 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
     for finding in summary.findings.iter().filter(|finding| finding.target == target.name) {
         broken = true;
         let (replay, words) = (format::replay(&finding.file), finding.rule.words(summary.step(&finding.file)));
-        let _ = writeln!(why, "{}: {} in {}\n    {replay}", finding.rule.invariant, words, finding.scenario);
+        let (wording, invariant) = (target.system.wording(), &finding.rule.invariant);
+        let (invariant, words) = (wording.name(invariant), wording.of(invariant, &words));
+        let _ = writeln!(why, "{invariant}: {words} in {}\n    {replay}", finding.scenario);
         if let Some(smaller) = &finding.minimized {
             let replay = format::replay(&smaller.file);
             let (now, before) = (smaller.actions, smaller.actions_before);

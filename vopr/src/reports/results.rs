@@ -17,6 +17,7 @@ use engine::cases::violation::Violation;
 use engine::search::fuzzing::campaign::{Campaign, Summary};
 use engine::stored::kmb::{Kmb, KmbFile};
 use engine::systems::SYSTEMS;
+use engine::systems::{Wording, wording};
 
 /// The outcome of a part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,6 +126,8 @@ pub(crate) struct Found {
     pub violation: Violation,
     /// Its cause.
     pub cause: Cause,
+    /// The words of its system.
+    pub wording: Wording,
     /// The scenario.
     pub scenario: String,
     /// The kinds of actions in the plan.
@@ -144,7 +147,7 @@ pub(crate) struct Found {
 /// The violation in one line, and the command that replays it in another.
 impl fmt::Display for Found {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{}: {} ({})", self.scenario, styled(BAD, &self.cause.invariant), self.words())?;
+        writeln!(f, "{}: {} ({})", self.scenario, styled(BAD, self.name()), self.words())?;
         writeln!(f, "    {}", self.how())
     }
 }
@@ -152,12 +155,17 @@ impl fmt::Display for Found {
 impl Found {
     /// The rule and the step. A panic keeps its line.
     pub fn words(&self) -> String {
-        Cause { rule: self.violation.rule.clone(), ..self.cause.clone() }.words()
+        self.wording.cause(&Cause { rule: self.violation.rule.clone(), ..self.cause.clone() }).words()
+    }
+
+    /// The name of its invariant, for people.
+    pub fn name(&self) -> String {
+        self.wording.name(&self.cause.invariant)
     }
 
     /// When and where it happened, and what was expected; the next line is the command that replays it.
     pub fn how(&self) -> String {
-        let Violation { at, replicas, expected, seen, .. } = &self.violation;
+        let Violation { at, replicas, expected, seen, .. } = &self.wording.violation(&self.violation);
         let actions = match (self.plan.len(), self.actions_before) {
             (now, Some(before)) => format!(" ({now} of {before} actions)"),
             (_, None) => String::new(),
@@ -174,12 +182,14 @@ impl Found {
 
     /// A violation in a case that was not saved.
     pub fn new(case: &Case, violation: Violation, step: Option<String>, replay: String) -> Self {
+        let wording = wording(&case.system);
         Found {
+            wording,
             cause: Cause::new(&violation.invariant, &violation.rule, step),
             violation,
             scenario: case.scenario.clone(),
             shape: shape(&case.actions),
-            plan: case.actions.iter().map(format::action).collect(),
+            plan: case.actions.iter().map(|action| wording.action(action)).collect(),
             actions_before: None,
             file: None,
             original: None,

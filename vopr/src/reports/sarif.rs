@@ -58,13 +58,14 @@ fn rule(name: &str) -> Value {
 
 fn result(part: &Part, found: &Found) -> Value {
     let violation = &found.violation;
+    let shown = found.wording.violation(violation);
     let text = format!(
         "{}: {} in scenario {}. Expected: {}. Seen: {}. Replay: {}",
-        violation.invariant,
+        shown.invariant,
         found.words(),
         found.scenario,
-        format::printable(&violation.expected),
-        format::printable(&violation.seen),
+        format::printable(&shown.expected),
+        format::printable(&shown.seen),
         found.replay
     );
     let id = found.cause.id();

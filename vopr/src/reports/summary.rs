@@ -69,7 +69,7 @@ pub(super) fn markdown(results: &Results) -> String {
 }
 
 fn describe(found: &Found, text: &mut String) {
-    let violation = &found.violation;
+    let violation = found.wording.violation(&found.violation);
     let _ = writeln!(
         text,
         "\n### {}: {}, in {}\n\n{}",

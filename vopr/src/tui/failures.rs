@@ -39,7 +39,8 @@ impl Failures {
         for cause in data.causes() {
             let actions = |number: &&usize| data.failures[**number].smallest().case.actions.len();
             let smallest = cause.failures.iter().min_by_key(actions).copied().unwrap_or_default();
-            let text = format::printable(&format!("{}: {}", cause.invariant, cause.words()));
+            let (invariant, words) = data.worded(&cause);
+            let text = format::printable(&format!("{invariant}: {words}"));
             self.rows.push(Row::Cause { text, count: cause.failures.len(), smallest });
             self.rows.extend(cause.failures.into_iter().map(Row::Failure));
         }

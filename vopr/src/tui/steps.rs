@@ -155,13 +155,20 @@ impl Recording {
                 states[index] = now;
             }
             let Seen { at, event, who, what } = *seen;
-            steps.push(Step { at, event, who, text: format::happening(&what), kind: kind(&what), state });
+            steps.push(Step {
+                at,
+                event,
+                who,
+                text: engine.system().wording().about(&what, format::happening(&what)),
+                kind: kind(&what),
+                state,
+            });
         }
         let violation = match &outcome.verdict {
-            Verdict::Violated(violation) => Some(violation),
+            Verdict::Violated(violation) => Some(engine.system().wording().violation(&violation.into())),
             _ => None,
         };
-        if let Some(violation) = violation {
+        if let Some(violation) = &violation {
             let place = steps.partition_point(|step| step.event <= violation.event);
             let text = format!(
                 "{}: {}; expected {}; saw {}",
@@ -178,7 +185,7 @@ impl Recording {
             liars: kmb.case.liars.iter().map(|liar| liar.0).collect(),
             steps,
             left_out: 0,
-            violation: violation.map(|it| (it.invariant.to_string(), it.rule.to_string())),
+            violation: violation.map(|it| (it.invariant, it.rule)),
             comparison: comparison(kmb, &outcome).to_string(),
         };
         recording.keep_the_last(STEPS_MAX);

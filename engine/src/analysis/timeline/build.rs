@@ -170,7 +170,7 @@ impl Growing {
             _ => {}
         }
         if let Some((kind, words)) = mark(&seen.what) {
-            let words = if matches!(seen.what, Observation::Custom { .. }) { words } else { self.wording.text(&words) };
+            let words = self.wording.about(&seen.what, words);
             self.lane.marks.push(Mark { at, event: seen.event, kind, words });
         }
     }

@@ -18,6 +18,7 @@ use crate::search::fuzzing::campaign::{Campaign, Known, Running, files_in};
 use crate::search::fuzzing::process::{Event, PATIENCE, Process, Start};
 use crate::search::fuzzing::{Death, Message, Said};
 use crate::search::targets::Target;
+use crate::systems::Wording;
 
 /// The number of workers in a row that may die before they run an input.
 const FRUITLESS_MAX: u32 = 10;
@@ -267,7 +268,7 @@ impl Workers<'_, '_> {
                 finding.file =
                     self.running.campaign.output_directory.join(finding.file.file_name().unwrap_or_default());
                 let wanted = self.running.campaign.stop_on.contains(&finding.rule.invariant);
-                let line = announcement(&finding, step.as_deref());
+                let line = announcement(&finding, step.as_deref(), self.target.system.wording());
                 self.note_step(&finding.file, step);
                 if self.running.found(finding) {
                     progress.tell(&line);
@@ -286,7 +287,8 @@ impl Workers<'_, '_> {
                 let file = self.running.campaign.output_directory.join(earlier.unwrap_or_default());
                 // A finding of this campaign is not news.
                 if !told && self.running.known.iter().any(|known| known.file == file) {
-                    progress.tell(&format!("{} {cause}: {}", styled(BAD, "again"), text::path(&file)));
+                    let shown = self.target.system.wording().cause(&cause);
+                    progress.tell(&format!("{} {shown}: {}", styled(BAD, "again"), text::path(&file)));
                     self.note_step(&file, cause.step);
                     let rule = BrokenRule { invariant: cause.invariant, rule: cause.rule };
                     self.running.summary.again.push(Known { target: self.target.name.clone(), rule, file });
@@ -405,13 +407,13 @@ impl Workers<'_, '_> {
     }
 }
 
-fn announcement(finding: &Finding, step: Option<&str>) -> String {
+fn announcement(finding: &Finding, step: Option<&str>, wording: Wording) -> String {
     let again = if finding.reproduced { "" } else { " (NOT the same when run again)" };
     format!(
         "{} {}: {} in {}{again}: {}",
         styled(BAD, "found"),
-        styled(BAD, &finding.rule.invariant),
-        finding.rule.words(step),
+        styled(BAD, wording.name(&finding.rule.invariant)),
+        wording.of(&finding.rule.invariant, &finding.rule.words(step)),
         finding.scenario,
         text::replay(&finding.file)
     )

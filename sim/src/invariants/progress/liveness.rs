@@ -183,6 +183,7 @@ mod tests {
     use super::*;
     use crate::invariants::harness::{Script, entry, found, put};
     use crate::protocol::observation::Observation as O;
+    use crate::protocol::profile::Profile;
 
     fn stuck(script: &mut Script, rule: &str) {
         assert!(!script.checkers.converged(&script.cluster_view));
@@ -248,6 +249,21 @@ mod tests {
         }
         assert_eq!(script.answer(4, found(4, 4, 4)), None);
         stuck(&mut script, "replicas differ in their logs");
+    }
+
+    #[test]
+    fn a_raft_without_empty_entries_need_not_commit_or_follow_before_the_next_request() {
+        let mut script = Script::clean_run();
+        script.ok(1, Script::appended(4, 1));
+        script.ok(2, O::StatusChanged { status: Status::ViewChange, view: 1, primary: false });
+        let missing = |script: &Script, profile: Profile| {
+            missing(&script.checkers.history, &script.cluster_view, profile.missed())
+        };
+        assert_eq!(missing(&script, Profile::RAFT), None);
+        assert_eq!(missing(&script, Profile::RAFT.with(&[Feature::SettledLogs])), Some(Missing::Behind(ReplicaId(1))));
+        script.cluster_view.replicas[0].log.pop();
+        assert_eq!(missing(&script, Profile::RAFT), Some(Missing::Behind(ReplicaId(0))), "it lacks a committed entry");
+        assert_eq!(missing(&script, Profile::BLACK_BOX), None);
     }
 
     #[test]

@@ -116,9 +116,9 @@ struct Report<'a> {
 impl Printed for Report<'_> {
     fn human(&self) -> String {
         let Bisected { violation, curve, begun, prefix, runs, .. } = self.bisected;
-        let mut text = String::new();
-        let _ =
-            writeln!(text, "{}: {}, at event {}", styled(BAD, &violation.invariant), violation.rule, violation.event);
+        let (mut text, wording) = (String::new(), self.wording());
+        let (name, rule) = (wording.name(&violation.invariant), wording.of(&violation.invariant, &violation.rule));
+        let _ = writeln!(text, "{}: {rule}, at event {}", styled(BAD, name), violation.event);
         let _ = writeln!(text, "how likely it is after an event, with other random choices and no further faults:\n");
         let _ = writeln!(text, "    event  fails");
         text.push_str(&draw::text(curve));
@@ -131,7 +131,7 @@ impl Printed for Report<'_> {
         let _ = writeln!(text, "\n{}", self.prefix());
         for begun in &begun[..prefix.needed] {
             let action = &self.case().actions[usize::from(begun.action)];
-            let _ = writeln!(text, "    event {:>7}: {}", begun.event, format::action(action));
+            let _ = writeln!(text, "    event {:>7}: {}", begun.event, wording.action(action));
         }
         let file = format::path_argument(self.file);
         let _ = writeln!(
@@ -195,6 +195,10 @@ impl Report<'_> {
         &self.kmb.case
     }
 
+    fn wording(&self) -> engine::systems::Wording {
+        engine::systems::wording(&self.case().system)
+    }
+
     fn title(&self) -> String {
         format!("{}: how likely {} is broken", self.kmb.name(), self.bisected.violation.invariant)
     }
@@ -232,13 +236,13 @@ impl Report<'_> {
         before.reverse();
         let after = recorded.iter().filter(|seen| seen.event > event).filter(notable).take(AROUND);
         for seen in before {
-            let _ = writeln!(text, "  {}", format::observation(seen));
+            let _ = writeln!(text, "  {}", self.wording().observation(seen));
         }
         for seen in recorded.iter().filter(|seen| seen.event == event) {
-            let _ = writeln!(text, "{}", styled(BAD, format!("> {}", format::observation(seen))));
+            let _ = writeln!(text, "{}", styled(BAD, format!("> {}", self.wording().observation(seen))));
         }
         for seen in after {
-            let _ = writeln!(text, "  {}", format::observation(seen));
+            let _ = writeln!(text, "  {}", self.wording().observation(seen));
         }
     }
 

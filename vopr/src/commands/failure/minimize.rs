@@ -113,11 +113,12 @@ impl Printed for Report<'_> {
         line("requests", before.config.workload.requests.into(), after.config.workload.requests.into());
         line("clients", before.config.workload.clients.into(), after.config.workload.clients.into());
         line("replicas", before.config.cluster.replicas.into(), after.config.cluster.replicas.into());
+        let wording = engine::systems::wording(&after.system);
         for (number, action) in (1..).zip(&after.actions) {
-            let _ = writeln!(text, "    {number:3}. {}", format::action(action));
+            let _ = writeln!(text, "    {number:3}. {}", wording.action(action));
         }
         if let Some(cause) = self.after.cause() {
-            let _ = writeln!(text, "{cause}");
+            let _ = writeln!(text, "{}", wording.cause(&cause));
         }
         let verdict = if self.minimized.minimal {
             styled(GOOD, "no action can be left out")

@@ -33,7 +33,7 @@ use engine::search::targets::Target;
 use engine::stored::comparison::Comparison;
 use engine::stored::description;
 use engine::stored::kmb::{FILE_BYTES_MAX, KmbFile, Origin, read_bounded};
-use engine::systems::Engine;
+use engine::systems::{Engine, Wording};
 
 /// The arguments of `vopr repro`.
 #[derive(Args)]
@@ -292,10 +292,14 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, record: Optio
                 });
             } else {
                 if let Some(violation) = violation {
-                    explain(violation, outcome.step, &mut text);
+                    explain(violation, outcome.step, engine.system().wording(), &mut text);
                 }
                 if let Some(cause) = kmb.cause().filter(|_| comparison == Comparison::OtherViolation) {
-                    let _ = writeln!(text, "the file has {}", format::printable(&cause.to_string()));
+                    let _ = writeln!(
+                        text,
+                        "the file has {}",
+                        format::printable(&engine.system().wording().cause(&cause).to_string())
+                    );
                 }
                 if let Some(entry) = known {
                     let _ = writeln!(text, "a known cause, so no failure: {}", format::printable(&entry.reason));
@@ -432,13 +436,14 @@ fn describe(kmb: &KmbFile, outcome: &Outcome, text: &mut String) {
     }
 }
 
-fn explain(violation: &Violation, step: Option<Step>, text: &mut String) {
+fn explain(violation: &Violation, step: Option<Step>, wording: Wording, text: &mut String) {
+    let violation = wording.violation(&violation.into());
     let _ = writeln!(
         text,
         "{}: {}{}\n    at {}, event {}, {}\n    expected: {}\n    seen:     {}",
         violation.invariant,
         violation.rule,
-        step.map_or(String::new(), |step| format!(", on {step}")),
+        step.map_or(String::new(), |step| wording.text(&format!(", on {step}"))),
         format::moment(violation.at),
         violation.event,
         format::replicas(violation.replicas),

@@ -124,13 +124,12 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
         size if size == cluster.replicas => String::new(),
         size => format!(" ({size} of them members at first)"),
     };
-    line(
-        "cluster",
-        format!(
-            "{} replicas{members}, replication quorum {}, view change quorum {}, liars: {liars}",
-            cluster.replicas, cluster.replication_quorum, cluster.view_change_quorum
-        ),
+    let wording = engine::systems::wording(&case.system);
+    let cluster = format!(
+        "{} replicas{members}, replication quorum {}, view change quorum {}, liars: {liars}",
+        cluster.replicas, cluster.replication_quorum, cluster.view_change_quorum
     );
+    line("cluster", wording.text(&cluster));
     let workload = &case.config.workload;
     line("workload", format::workload(workload));
     line("seed", case.seed.to_string());
@@ -153,12 +152,13 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
             "violation  none: the case was saved without a run, or the system under test or vopr died at it\n",
         ),
         Some(violation) => {
+            let violation = wording.violation(violation);
             let _ = writeln!(
                 text,
                 "violation  {}: {}{}\n    at {}, event {}, {}\n    expected: {}\n    seen:     {}",
                 styled(BAD, format::printable(&violation.invariant)),
                 format::printable(&violation.rule),
-                kmb.step.as_ref().map_or(String::new(), |step| format!(", on {step}")),
+                kmb.step.as_ref().map_or(String::new(), |step| format!(", on {}", wording.text(step))),
                 format::moment(violation.at),
                 violation.event,
                 format::replicas(violation.replicas),

@@ -201,11 +201,12 @@ fn findings(data: &Directory, text: &mut String) {
         let failures = cause.failures.iter().map(|number| &data.failures[*number]);
         let Some(smallest) = failures.min_by_key(|failure| failure.smallest().case.actions.len()) else { continue };
         let actions = count(smallest.smallest().case.actions.len(), "action", "actions");
+        let (invariant, words) = data.worded(cause);
         let _ = writeln!(
             text,
             "{}: {}\n    {}, the smallest with {actions} ({}): {}",
-            styled(BAD, printable(&cause.invariant)),
-            engine::base::format::printable(&cause.words()),
+            styled(BAD, printable(&invariant)),
+            engine::base::format::printable(&words),
             count(cause.failures.len(), "file", "files"),
             cause.shape,
             printable(smallest.smallest_file())

@@ -23,6 +23,7 @@ use engine::search::fuzzing::worker::MEMORY_MEGABYTES_MAX;
 use engine::search::targets::{self, Target};
 use engine::search::terms::Terms;
 use sim::observers::coverage::Goal;
+use sim::protocol::terms::{NEUTRAL_NAMES, stored_name};
 
 /// The arguments of `vopr fuzz`.
 #[derive(Args)]
@@ -64,7 +65,7 @@ pub(crate) struct Arguments {
     #[arg(long)]
     stop_on_first: bool,
     /// End at the first finding under one of these invariants (separated by commas)
-    #[arg(long, value_name = "INVARIANTS", value_delimiter = ',', value_parser = clap::builder::PossibleValuesParser::new(sim::invariants::NAMES))]
+    #[arg(long, value_name = "INVARIANTS", value_delimiter = ',', value_parser = clap::builder::PossibleValuesParser::new(invariants()))]
     stop_on: Vec<String>,
     /// Search toward a run that reaches this, such as `crashes >= 9 and CrashedWhile(ViewChange)`: waypoints (`vopr stats
     /// --coverage` lists them), and the triggers and marks of scenario files
@@ -102,6 +103,14 @@ pub(crate) struct Arguments {
 
 /// At most this many findings of a campaign are minimized.
 const MINIMIZED_MAX: usize = 10;
+
+/// The names of the invariants, each with its neutral one.
+fn invariants() -> impl Iterator<Item = clap::builder::PossibleValue> {
+    sim::invariants::NAMES.iter().map(|name| {
+        let neutral = NEUTRAL_NAMES.iter().filter(|(stored, _)| stored == name).map(|(_, neutral)| *neutral);
+        clap::builder::PossibleValue::new(name).aliases(neutral)
+    })
+}
 
 fn parse_goal(text: &str) -> Result<Goal, Error> {
     scenarios::read_goal(text).map_err(|message| Error::usage(format!("--toward: {}", targets::with_nearest(&message))))
@@ -148,7 +157,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         corpus,
         output_directory,
         stop_on_first: arguments.stop_on_first,
-        stop_on: arguments.stop_on,
+        stop_on: arguments.stop_on.iter().map(|name| stored_name(name).to_string()).collect(),
         seed: arguments.seed.unwrap_or_else(seeds::fresh),
     };
     let terms = Terms { known, limits: Limits { time: Some(arguments.time_limit), megabytes: arguments.memory_limit } };

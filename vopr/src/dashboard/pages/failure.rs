@@ -9,6 +9,7 @@ use crate::dashboard::sources::replay::{Explanation, Replay};
 use engine::base::format;
 use engine::base::terminal::count;
 use engine::campaigns::data_dir::{Directory, Failure, OfCause};
+use engine::cases::violation::Violation;
 use engine::stored::description;
 use engine::stored::kmb::Kmb;
 
@@ -39,8 +40,8 @@ fn of_cause(cause: &OfCause, data: &Directory) -> Markup {
     failures.sort_by_key(|failure| failure.smallest().case.actions.len());
     html! {
         section data-filtered {
-            h2 id=(anchor(&cause.invariant)) { span.name { (format::printable(&cause.invariant)) } }
-            p.muted { (format::printable(&cause.words())) "; " (shape(&cause.shape)) }
+            h2 id=(anchor(&cause.invariant)) { span.name { (format::printable(&data.worded(cause).0)) } }
+            p.muted { (format::printable(&data.worded(cause).1)) "; " (shape(&cause.shape)) }
             (table(&failures))
         }
     }
@@ -61,7 +62,7 @@ fn row(failure: &Failure) -> Markup {
     html! {
         tr {
             th scope="row" { (link(failure)) }
-            td.text { (format::printable(rule(kmb))) }
+            td.text { (format::printable(&rule(kmb))) }
             td { (frame::scenario(&kmb.case.scenario)) }
             td { @if kmb.case.bugs.is_empty() { span.muted { "none" } } @else { (frame::names(kmb.case.bugs.iter().map(String::as_str))) } }
             td.number { (actions(failure)) }
@@ -70,8 +71,13 @@ fn row(failure: &Failure) -> Markup {
     }
 }
 
-fn rule(kmb: &Kmb) -> &str {
-    kmb.expected.as_ref().map_or("the process died at it", |expected| &expected.rule)
+/// The violation of a file, in the words of its system.
+fn violation(kmb: &Kmb) -> Option<Violation> {
+    kmb.expected.as_ref().map(|expected| engine::systems::wording(&kmb.case.system).violation(expected))
+}
+
+fn rule(kmb: &Kmb) -> String {
+    violation(kmb).map_or("the process died at it".to_string(), |violation| violation.rule)
 }
 
 fn link(failure: &Failure) -> Markup {
@@ -111,8 +117,8 @@ pub fn causes(data: &Directory) -> Markup {
             @let smallest = cause.failures.iter().map(|number| &data.failures[*number]);
             @if let Some(smallest) = smallest.min_by_key(|failure| failure.smallest().case.actions.len()) {
                 tr {
-                    th scope="row" { span.name.bad { (format::printable(&cause.invariant)) } }
-                    td.text { (format::printable(&cause.words())) }
+                    th scope="row" { span.name.bad { (format::printable(&data.worded(cause).0)) } }
+                    td.text { (format::printable(&data.worded(cause).1)) }
                     td.text { (shape(&cause.shape)) }
                     td.number { (cause.failures.len()) }
                     td.number { (actions(smallest)) }
@@ -139,7 +145,7 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
     let kmb = failure.smallest();
     html! {
         p.crumbs { a href="/failures" { "Failures" } " / " (format::printable(&failure.file)) }
-        @match &kmb.expected {
+        @match &violation(kmb) {
             Some(expected) => {
                 h1 { span.name.bad { (format::printable(&expected.invariant)) } }
                 p.lead { (format::printable(&expected.rule)) }

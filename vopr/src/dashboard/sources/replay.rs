@@ -78,7 +78,7 @@ impl Replay {
         let comparison = Comparison::of_file(kmb, &outcome);
         let end = kmb.expected.as_ref().map_or(u64::MAX, |expected| expected.event);
         let notable = engine.recorded().iter().filter(|seen| seen.event <= end && format::notable(&seen.what));
-        let lines: Vec<String> = notable.map(format::observation).collect();
+        let lines: Vec<String> = notable.map(|seen| engine.system().wording().observation(seen)).collect();
         let around = lines[lines.len().saturating_sub(AROUND)..].to_vec();
         let mut timeline = timeline::build::timeline(kmb, &engine, &outcome);
         timeline.thin(timeline::downsample::TOLD_APART);

@@ -13,7 +13,7 @@ use engine::campaigns::finding::{Finding, Smaller};
 use engine::cases::violation::BrokenRule;
 use engine::search::fuzzing::campaign::{Campaign, Known, Share, Summary};
 use engine::search::targets::Target;
-use engine::systems::system_option;
+use engine::systems::{Wording, system_option};
 use sim::observers::coverage::{GOAL, MET};
 
 /// The text.
@@ -35,10 +35,11 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary) ->
     text.push_str(&known::text(&results.known));
     let groups = summary.groups();
     for group in &groups {
-        found(summary, group, &mut text);
+        found(summary, group, campaign.system.wording(), &mut text);
     }
-    for again @ Known { rule, file, .. } in &summary.again {
-        let (invariant, rule) = (styled(BAD, &rule.invariant), summary.cause_again(again).words());
+    for again @ Known { file, .. } in &summary.again {
+        let cause = campaign.system.wording().cause(&summary.cause_again(again));
+        let (invariant, rule) = (styled(BAD, &cause.invariant), cause.words());
         let _ = writeln!(text, "{invariant}: {rule}, as found before\n    {}", format::replay(file));
     }
     for death in &summary.deaths {
@@ -79,14 +80,15 @@ fn goal(target: &Target, share: &Share) -> String {
 }
 
 /// The findings of one cause.
-fn found(summary: &Summary, group: &Group, text: &mut String) {
+fn found(summary: &Summary, group: &Group, wording: Wording, text: &mut String) {
     let findings = &summary.findings;
     for (place, finding) in group.iter().map(|number| &findings[*number]).enumerate() {
         let Finding { rule: BrokenRule { invariant, .. }, scenario, file, .. } = finding;
         let again = if finding.reproduced { "" } else { ", but not when run again: not deterministic" };
         let _ = if place == 0 {
             let (name, rule, after) = (&finding.name, finding.rule.words(summary.step(file)), runs(finding.runs));
-            writeln!(text, "{name} {}: {rule} in {scenario} after {after}{again}", styled(BAD, invariant))
+            let (invariant, rule) = (styled(BAD, wording.name(invariant)), wording.of(invariant, &rule));
+            writeln!(text, "{name} {invariant}: {rule} in {scenario} after {after}{again}")
         } else {
             writeln!(text, "    likewise in {scenario}{again}")
         };

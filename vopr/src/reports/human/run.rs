@@ -13,7 +13,7 @@ use engine::base::table::Table;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, styled};
 use engine::campaigns::counts::{self, Counts};
 use engine::cases::cause::Cause;
-use engine::systems::SystemEntry;
+use engine::systems::{SystemEntry, Wording, wording};
 
 /// The text.
 pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[ScenarioReport]) -> String {
@@ -21,7 +21,7 @@ pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[Sce
     if !results.bugs.is_empty() {
         let _ = write!(text, ", planted bugs: {}", results.bugs.join(", "));
     }
-    let _ = writeln!(text, "\n{}", table(scenarios));
+    let _ = writeln!(text, "\n{}", table(scenarios, wording(results.system.0)));
     text.push_str(&known::text(&results.known));
     found(results, &mut text);
     let mut reasons: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
@@ -71,10 +71,10 @@ fn found(results: &Results, text: &mut String) {
             None => causes.push((&found.cause, vec![found])),
         }
     }
-    for (Cause { invariant, .. }, all) in &causes {
+    for (_, all) in &causes {
         // One that was minimized says more than the others.
         let best = all.iter().find(|found| found.actions_before.is_some()).unwrap_or(&all[0]);
-        let _ = writeln!(text, "{}: {}\n    {} {}", styled(BAD, invariant), best.words(), best.scenario, best.how());
+        let _ = writeln!(text, "{}: {}\n    {} {}", styled(BAD, best.name()), best.words(), best.scenario, best.how());
         let others: BTreeSet<_> =
             all.iter().map(|found| &*found.scenario).filter(|name| *name != best.scenario).collect();
         if !others.is_empty() {
@@ -84,7 +84,7 @@ fn found(results: &Results, text: &mut String) {
 }
 
 /// A table of the scenarios that are applicable to the system.
-fn table(scenarios: &[ScenarioReport]) -> Table {
+fn table(scenarios: &[ScenarioReport], wording: Wording) -> Table {
     let coverage = scenarios.iter().any(|scenario| scenario.states.is_some());
     let known = scenarios.iter().any(|scenario| !scenario.known.is_empty());
     let mut headers = vec!["scenario", "runs", "vacuous", "violations", "beyond"];
@@ -99,8 +99,8 @@ fn table(scenarios: &[ScenarioReport]) -> Table {
             scenario.name.to_string(),
             grouped(scenario.runs),
             share(scenario.vacuous, scenario.runs),
-            scenario::counts(&scenario.violations),
-            scenario::counts(&scenario.beyond_the_promise),
+            wording.text(&scenario::counts(&scenario.violations)),
+            wording.text(&scenario::counts(&scenario.beyond_the_promise)),
         ];
         row.extend(known.then(|| grouped(scenario.known.values().sum())));
         row.extend([

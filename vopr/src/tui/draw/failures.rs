@@ -68,7 +68,8 @@ fn describe(app: &App, failure: &Failure, theme: Theme) -> Vec<Line<'static>> {
     let kmb = failure.smallest();
     let case = &kmb.case;
     let mut lines = Vec::new();
-    if let Some(violation) = &kmb.expected {
+    let wording = engine::systems::wording(&case.system);
+    if let Some(violation) = kmb.expected.as_ref().map(|expected| wording.violation(expected)) {
         let rule = format!("{}: {}", violation.invariant, violation.rule);
         lines.push(Line::styled(clip(&printable(&rule)), theme.bad()));
         let (at, whom) = (format::moment(violation.at), format::replicas(violation.replicas));
@@ -82,7 +83,7 @@ fn describe(app: &App, failure: &Failure, theme: Theme) -> Vec<Line<'static>> {
     let about = format!("{} in {} {}{bugs}", case.scenario, case.system, kmb.system_version);
     lines.push(Line::styled(clip(&printable(&about)), theme.faint()));
     for (number, action) in (1..).zip(&case.actions) {
-        lines.push(Line::from(format!("{number:>3}. {}", format::action(action))));
+        lines.push(Line::from(format!("{number:>3}. {}", wording.action(action))));
     }
     let file = app.directory.join(failure.smallest_file());
     let replay = format::replay(&file);
