@@ -285,11 +285,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, record: Optio
             }
             describe(kmb, &outcome, &mut text);
             if arguments.no_check_invariants {
-                text.push_str(match kmb.digest {
-                    None => "the file has no digest to compare with; invariants were not checked\n",
-                    Some(digest) if digest == outcome.digest => "the same digest; invariants were not checked\n",
-                    Some(_) => "another trace than the one in the file; invariants were not checked\n",
-                });
+                text.push_str(traces(kmb, &outcome));
             } else {
                 if let Some(violation) = violation {
                     explain(violation, outcome.step, engine.system().wording(), &mut text);
@@ -319,6 +315,15 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, record: Optio
         }
     };
     terminal::exit_code(violation.is_some() && known.is_none(), [recorded, printed])
+}
+
+/// How the traces compare, in a line.
+fn traces(kmb: &KmbFile, outcome: &Outcome) -> &'static str {
+    match kmb.digest {
+        None => "the file has no digest to compare with; invariants were not checked\n",
+        Some(digest) if digest == outcome.digest => "the same digest; invariants were not checked\n",
+        Some(_) => "another trace than the one in the file; invariants were not checked\n",
+    }
 }
 
 /// Runs the case of a file in another process. Returns the exit code and the output, which say so if that process dies.
