@@ -19,7 +19,7 @@ use crate::search::explore_process::Death;
 use crate::search::fuzzing::Driver;
 use crate::search::fuzzing::campaign::{Campaign, Summary};
 use crate::search::fuzzing::worker::{self, Judging, MEMORY_MEGABYTES_MAX, Options};
-use crate::search::terms::Terms;
+use crate::search::tolerance::Tolerance;
 use crate::stored::comparison::Comparison;
 use crate::stored::kmb::{Kmb, KmbError, KmbFile};
 use crate::stored::known::Known;
@@ -66,7 +66,7 @@ impl Exploration {
         stop: &AtomicBool,
         progress: &mut dyn FnMut(u64),
     ) -> Result<Result<Explored, Death>, Error> {
-        self.explore_under(&Terms::default(), scenario, stop, progress)
+        self.explore_under(&Tolerance::default(), scenario, stop, progress)
     }
 }
 
@@ -74,7 +74,7 @@ impl Exploration {
 impl Campaign {
     pub fn run(&self, stop: &AtomicBool) -> Result<Summary, Error> {
         let limits = Limits { megabytes: MEMORY_MEGABYTES_MAX, ..Limits::OF_A_RUN };
-        self.run_under(&Terms { limits, ..Terms::default() }, stop)
+        self.run_under(&Tolerance { limits, ..Tolerance::default() }, stop)
     }
 }
 

@@ -88,8 +88,8 @@ fn code_inside_a_run_uses_nothing_nondeterministic() {
 fn every_file_is_a_module() {
     let read = |file: PathBuf| fs::read_to_string(file).unwrap_or_default();
     for krate in CRATES {
-        // Some files are modules of a package in a folder of the crate, by their paths.
-        let whole: String = rust_files(krate).into_iter().map(read).collect();
+        // Some files are modules by their paths, here or in a workspace for another version.
+        let whole: String = [krate, "compat"].into_iter().flat_map(rust_files).map(read).collect();
         for file in rust_files(&format!("{krate}/src")) {
             let name = file.file_name().expect("a name").to_string_lossy();
             let module = if name == "mod.rs" { file.parent().expect("a folder") } else { &file.with_extension("") };

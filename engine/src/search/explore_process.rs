@@ -22,7 +22,7 @@ use crate::process::subprocess::{self, Ending, Excess, Limits};
 use crate::search::explore::{Exploration, Explored, note};
 use crate::search::fuzzing::last_input::Left;
 use crate::search::targets;
-use crate::search::terms::Terms;
+use crate::search::tolerance::Tolerance;
 use crate::stored::kmb::{Kmb, KmbFile, Origin};
 use crate::systems::SystemEntry;
 
@@ -39,7 +39,7 @@ struct Order {
     system: String,
     bugs: Vec<String>,
     ignored: Vec<String>,
-    terms: Terms,
+    tolerance: Tolerance,
     seed: u64,
     iterations: u64,
     faults: Option<Vec<FaultClass>>,
@@ -74,7 +74,7 @@ impl Exploration {
     /// If the process cannot be started, or if vopr fails in it.
     pub fn explore_under(
         &self,
-        terms: &Terms,
+        tolerance: &Tolerance,
         scenario: &Scenario,
         stop: &AtomicBool,
         progress: &mut dyn FnMut(u64),
@@ -85,9 +85,9 @@ impl Exploration {
         let runs = || notes().map(|left| left.runs).sum();
         let mut command = subprocess::command(None).map_err(cannot)?;
         let started = Instant::now();
-        let child =
-            subprocess::start(command.arg(COMMAND), &self.order(terms, scenario, scratch.path())?).map_err(cannot)?;
-        let limits = Limits { time: None, megabytes: terms.limits.megabytes.saturating_mul(self.jobs as u64) };
+        let child = subprocess::start(command.arg(COMMAND), &self.order(tolerance, scenario, scratch.path())?)
+            .map_err(cannot)?;
+        let limits = Limits { time: None, megabytes: tolerance.limits.megabytes.saturating_mul(self.jobs as u64) };
         let ending = std::thread::scope(|scope| {
             let (sender, ended) = mpsc::channel();
             scope.spawn(move || sender.send(subprocess::wait(child, limits, stop)));
@@ -111,14 +111,14 @@ impl Exploration {
             Ending::Exited(..) => return Err(Error::Internal(format!("the runs of {} failed", scenario.name))),
             Ending::Exceeded(excess) => excess.to_string(),
             Ending::Died(status) if status.code() == Some(HANGS) => {
-                Excess::Time(terms.limits.time_of_a_run()).to_string()
+                Excess::Time(tolerance.limits.time_of_a_run()).to_string()
             }
             Ending::Died(status) => status.to_string(),
         };
         let (runs, elapsed) = (runs(), started.elapsed());
         let seeds = notes().filter_map(|left| Some(u64::from_le_bytes(left.input?.try_into().ok()?)));
         let deadly =
-            seeds.collect::<Vec<_>>().into_iter().find_map(|seed| self.deadly(scenario, seed, terms.limits, stop));
+            seeds.collect::<Vec<_>>().into_iter().find_map(|seed| self.deadly(scenario, seed, tolerance.limits, stop));
         let (how, kmb) = deadly.map_or((how, None), |(how, kmb)| (how, Some(Box::new(kmb))));
         Ok(Err(Death { how, kmb, runs, elapsed }))
     }
@@ -137,12 +137,12 @@ impl Exploration {
         }
     }
 
-    fn order(&self, terms: &Terms, scenario: &Scenario, notes: &Path) -> Result<Vec<u8>, Error> {
+    fn order(&self, tolerance: &Tolerance, scenario: &Scenario, notes: &Path) -> Result<Vec<u8>, Error> {
         let order = Order {
             system: self.system.name.to_string(),
             bugs: self.bugs.clone(),
             ignored: self.ignored.clone(),
-            terms: terms.clone(),
+            tolerance: tolerance.clone(),
             seed: self.seed,
             iterations: self.iterations,
             faults: self.faults.clone(),
@@ -167,7 +167,7 @@ pub fn work(stop: &Arc<AtomicBool>) -> Result<u8, Error> {
     let order = order.ok_or_else(|| Error::usage("`vopr run` starts this command"))?;
     subprocess::stop_with_parent(stop.clone());
     // A thread that hangs cannot be ended. The parent finds the run by its note.
-    subprocess::watch_runs(order.terms.limits.time_of_a_run(), |_| std::process::exit(HANGS));
+    subprocess::watch_runs(order.tolerance.limits.time_of_a_run(), |_| std::process::exit(HANGS));
     let scenario = match &order.text {
         Some(text) => targets::scenario_of(text, Path::new(&order.scenario))?,
         None => targets::scenario(&order.scenario)?,
@@ -184,7 +184,7 @@ pub fn work(stop: &Arc<AtomicBool>) -> Result<u8, Error> {
         coverage: order.coverage,
         jobs: order.jobs,
     };
-    let explored = exploration.explore_here(&system.scenario(scenario), &order.terms.known, stop, &order.notes)?;
+    let explored = exploration.explore_here(&system.scenario(scenario), &order.tolerance.known, stop, &order.notes)?;
     let bytes = bincode::serde::encode_to_vec(explored, bincode::config::standard())
         .map_err(|error| Error::Internal(format!("no result: {error}")))?;
     Error::output(terminal::write(&bytes))?;

@@ -11,7 +11,7 @@ pub mod mutator;
 pub mod regress;
 pub mod summary;
 pub mod targets;
-pub mod terms;
+pub mod tolerance;
 pub mod vacuity;
 
 // Paths of earlier releases.

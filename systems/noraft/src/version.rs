@@ -10,7 +10,7 @@ pub const VERSION: &str = "0.7.1";
 
 /// The planted bugs that follow those of the host.
 pub const BUGS: &[Bug] = &[
-    crate::adapter::READS_AS_DOCUMENTED,
+    crate::bugs::READS_AS_DOCUMENTED,
     Bug {
         name: "filters-as-documented",
         breaks: "requests for votes that could disrupt a leader are dropped, however long that leader has been silent",

@@ -286,14 +286,6 @@ const HOST: &[Bug] = host::BUGS_OF_THE_HOST;
 /// The numbers of `reads-as-documented` and, for `noraft`, of `filters-as-documented`.
 const HASTY_READS: usize = HOST.len();
 const LASTING_FILTER: usize = HOST.len() + 1;
-pub const READS_AS_DOCUMENTED: Bug = Bug {
-    name: "reads-as-documented",
-    breaks: "a new leader answers reads before it has committed an entry of its own term",
-    caught_by: &["linearizability"],
-    origin: "docs/findings/raftbare.md",
-    target: "combined",
-    scenarios: &["reconfig_add_replicas"],
-};
 
 impl host::Library for Adapter {
     type Message = Envelope;

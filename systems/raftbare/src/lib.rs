@@ -5,6 +5,7 @@
 #![forbid(unsafe_code)]
 
 mod adapter;
+mod bugs;
 mod held;
 mod record;
 mod version;

@@ -9,7 +9,7 @@ pub const NAME: &str = "raftbare";
 pub const VERSION: &str = "0.2.2";
 
 /// The planted bugs that follow those of the host.
-pub const BUGS: &[Bug] = &[crate::adapter::READS_AS_DOCUMENTED];
+pub const BUGS: &[Bug] = &[crate::bugs::READS_AS_DOCUMENTED];
 
 /// Passes a message to the library.
 pub fn handle(node: &mut Node, message: Message) {

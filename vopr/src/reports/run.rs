@@ -15,7 +15,7 @@ use engine::campaigns::counts::{self, Counts};
 use engine::cases::fault_classes::FaultClass;
 use engine::process::subprocess::Limits;
 use engine::search::explore::Exploration;
-use engine::search::terms::Terms;
+use engine::search::tolerance::Tolerance;
 use engine::systems::system_option;
 
 impl<'a> Results<'a> {
@@ -23,7 +23,7 @@ impl<'a> Results<'a> {
     /// reports than scenarios if the exploration was interrupted. `directory` is where runs were saved.
     pub fn of_run(
         exploration: &Exploration,
-        terms: &Terms,
+        tolerance: &Tolerance,
         selection: &[Scenario],
         scenarios: &'a [ScenarioReport],
         interrupted: bool,
@@ -51,10 +51,10 @@ impl<'a> Results<'a> {
             parts: selection
                 .iter()
                 .zip(scenarios)
-                .map(|(scenario, report)| part(exploration, terms.limits, scenario, report))
+                .map(|(scenario, report)| part(exploration, tolerance.limits, scenario, report))
                 .collect(),
             own: Own::Run { iterations: exploration.iterations, verdict, scenarios },
-            known: known::reports(&terms.known, &known, directory),
+            known: known::reports(&tolerance.known, &known, directory),
         }
     }
 }

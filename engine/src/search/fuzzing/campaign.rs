@@ -24,7 +24,7 @@ use crate::search::fuzzing::last_input::Hashes;
 use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
 use crate::search::targets::Target;
-use crate::search::terms::Terms;
+use crate::search::tolerance::Tolerance;
 use crate::stored::kmb::Kmb;
 use crate::systems::SystemEntry;
 
@@ -210,7 +210,7 @@ pub struct Running<'a> {
     pub seeds: Vec<SeedCorpus>,
     /// The results so far.
     pub summary: Summary,
-    pub(super) terms: &'a Terms,
+    pub(super) tolerance: &'a Tolerance,
     pub(super) log: Option<Log>,
     /// A folder for the files that the campaign shares with its workers.
     pub(super) scratch: TempDir,

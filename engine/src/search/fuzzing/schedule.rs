@@ -14,7 +14,7 @@ use crate::search::fuzzing::campaign::{Campaign, Running, Share, Summary};
 use crate::search::fuzzing::last_input::Hashes;
 use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::turn::Turn;
-use crate::search::terms::Terms;
+use crate::search::tolerance::Tolerance;
 
 const OTHER: &str = "choose another with --output-dir";
 /// The minimum length of a turn, unless the total time is too short for one such turn per target.
@@ -28,7 +28,7 @@ const TURNS_EACH: u32 = 4;
 
 impl Campaign {
     /// Runs the campaign until its time is over, its inputs are used up, or `stop` is set.
-    pub fn run_under(&self, terms: &Terms, stop: &AtomicBool) -> Result<Summary, Error> {
+    pub fn run_under(&self, tolerance: &Tolerance, stop: &AtomicBool) -> Result<Summary, Error> {
         let directory = &self.output_directory;
         let temporary = std::env::temp_dir();
         files::clear_leftovers(&temporary);
@@ -45,7 +45,7 @@ impl Campaign {
             known: self.known(),
             seeds,
             summary: Summary::default(),
-            terms,
+            tolerance,
             log: Some(opened),
             scratch,
             shut_out: Hashes::new(),

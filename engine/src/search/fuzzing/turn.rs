@@ -137,7 +137,7 @@ impl Workers<'_, '_> {
         let _ = std::fs::write(&shut_out, self.running.shut_out.iter().flatten().copied().collect::<Vec<u8>>());
         // The user's file may change while the campaign runs, and it may be a pipe.
         let causes = scratch.join(format!("known-{number}"));
-        std::fs::write(&causes, serde_json::to_vec(&self.running.terms.known).unwrap_or_default())
+        std::fs::write(&causes, serde_json::to_vec(&self.running.tolerance.known).unwrap_or_default())
             .map_err(|error| Error::io("write", &causes, &error, "make room for temporary files"))?;
         let mut arguments = vec![OsString::from(&self.target.name)];
         // A value that begins with `-` is not mistaken for another option.
@@ -179,7 +179,7 @@ impl Workers<'_, '_> {
             option("found", file.as_ref());
         }
         option("causes", causes.as_ref());
-        option("megabytes", self.running.terms.limits.megabytes.to_string().as_ref());
+        option("megabytes", self.running.tolerance.limits.megabytes.to_string().as_ref());
         if campaign.jobs > 1 {
             arguments.push("--shared".into());
         }
@@ -202,7 +202,7 @@ impl Workers<'_, '_> {
                 }
             }
             for process in self.slots.iter_mut().filter_map(|worker| worker.process.as_mut()) {
-                process.enforce_limits(self.running.terms.limits);
+                process.enforce_limits(self.running.tolerance.limits);
             }
             if stop.load(Ordering::Relaxed) && self.leaving.is_none() {
                 self.running.summary.interrupted = true;

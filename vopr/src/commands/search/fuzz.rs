@@ -21,9 +21,9 @@ use engine::process::subprocess::Limits;
 use engine::search::fuzzing::campaign::{Campaign, create_corpora};
 use engine::search::fuzzing::worker::MEMORY_MEGABYTES_MAX;
 use engine::search::targets::{self, Target};
-use engine::search::terms::Terms;
+use engine::search::tolerance::Tolerance;
 use sim::observers::coverage::Goal;
-use sim::protocol::terms::{NEUTRAL_NAMES, stored_name};
+use sim::protocol::tolerance::{NEUTRAL_NAMES, stored_name};
 
 /// The arguments of `vopr fuzz`.
 #[derive(Args)]
@@ -160,7 +160,8 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         stop_on: arguments.stop_on.iter().map(|name| stored_name(name).to_string()).collect(),
         seed: arguments.seed.unwrap_or_else(seeds::fresh),
     };
-    let terms = Terms { known, limits: Limits { time: Some(arguments.time_limit), megabytes: arguments.memory_limit } };
+    let tolerance =
+        Tolerance { known, limits: Limits { time: Some(arguments.time_limit), megabytes: arguments.memory_limit } };
     create_corpora(&campaign)?;
     let stop = stop_at_interrupt()?;
     if arguments.stop_at_eof {
@@ -170,7 +171,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
             stop.store(true, Ordering::Relaxed);
         });
     }
-    let mut summary = campaign.run_under(&terms, &stop)?;
+    let mut summary = campaign.run_under(&tolerance, &stop)?;
     // After Ctrl-C, the user does not want to wait.
     if !arguments.no_minimize && !summary.interrupted && summary.failed.is_none() {
         // Each cause gets its turn before any gets a second one.
@@ -189,6 +190,6 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         causes::add_shapes(&mut summary.findings);
     }
     let failed = summary.failed.take();
-    let results = Results::of_campaign(&campaign, &terms.known, &summary);
+    let results = Results::of_campaign(&campaign, &tolerance.known, &summary);
     arguments.reports.conclude(common.format, &results, failed)
 }

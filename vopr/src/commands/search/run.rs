@@ -24,7 +24,7 @@ use engine::cases::seeds;
 use engine::search::explore::{Exploration, Explored};
 use engine::search::explore_process::Death;
 use engine::search::summary::{Failure, Tally};
-use engine::search::terms::Terms;
+use engine::search::tolerance::Tolerance;
 use engine::stored::kmb::{Kmb, KmbFile, Origin};
 use engine::stored::known::Known;
 
@@ -109,7 +109,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         jobs: arguments.jobs,
         ..Exploration::new(system, arguments.seed.unwrap_or_else(seeds::fresh))
     };
-    let terms = Terms { known: arguments.known.resolve(system)?, limits: arguments.limits.of_a_run() };
+    let tolerance = Tolerance { known: arguments.known.resolve(system)?, limits: arguments.limits.of_a_run() };
     let stop = stop_at_interrupt()?;
     let mut scenarios = Vec::new();
     let mut minimized = BTreeSet::new();
@@ -125,12 +125,12 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         }
         number += 1;
         let before = exploration.iterations * (number - 1);
-        let explored = exploration.explore_under(&terms, scenario, &stop, &mut |done| {
+        let explored = exploration.explore_under(&tolerance, scenario, &stop, &mut |done| {
             let (name, done_here, of) = (scenario.name, grouped(done), grouped(exploration.iterations));
             progress.set(before + done, || format!("{name} ({number} of {applicable}): {done_here} of {of} runs"));
         });
         let mut report = match explored {
-            Ok(Ok(explored)) => report(&exploration, &terms.known, scenario, explored, directory, &mut failed),
+            Ok(Ok(explored)) => report(&exploration, &tolerance.known, scenario, explored, directory, &mut failed),
             Ok(Err(death)) => died(&exploration, scenario, death, directory, &mut failed),
             Err(error) => {
                 failed = Some(error);
@@ -160,7 +160,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     drop(progress);
     let results = Results::of_run(
         &exploration,
-        &terms,
+        &tolerance,
         &selection,
         &scenarios,
         stop.load(Ordering::Relaxed),

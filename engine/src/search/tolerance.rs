@@ -1,4 +1,4 @@
-//! The terms under which a search judges its runs.
+//! What a search tolerates: known causes, and the time and memory of a run.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,15 +7,15 @@ use crate::stored::known::Known;
 
 /// What is no failure of a run, and what is too much for one.
 #[derive(Clone, Serialize, Deserialize)]
-pub struct Terms {
+pub struct Tolerance {
     /// The causes at which a run ends without being a failure.
     pub known: Known,
     /// The time for each run, and the memory for each job.
     pub limits: Limits,
 }
 
-impl Default for Terms {
+impl Default for Tolerance {
     fn default() -> Self {
-        Terms { known: Known::default(), limits: Limits::OF_A_RUN }
+        Tolerance { known: Known::default(), limits: Limits::OF_A_RUN }
     }
 }

@@ -1,0 +1,1 @@
+../../raftbare/src/bugs.rs
