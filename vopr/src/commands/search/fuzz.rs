@@ -23,7 +23,7 @@ use engine::search::fuzzing::worker::MEMORY_MEGABYTES_MAX;
 use engine::search::targets::{self, Target};
 use engine::search::tolerance::Tolerance;
 use sim::observers::coverage::Goal;
-use sim::protocol::tolerance::{NEUTRAL_NAMES, stored_name};
+use sim::protocol::terms::{NEUTRAL_NAMES, stored_name};
 
 /// The arguments of `vopr fuzz`.
 #[derive(Args)]
