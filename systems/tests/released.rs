@@ -1,4 +1,4 @@
-//! Every public path of each release in the crates of the systems, but for those in docs/upgrading.md. This file compiles only
+//! Every public path of each release in the crates of the systems, but for those in docs/reference/stability.md. This file compiles only
 //! while they exist.
 
 /// Imports the items of each module, in a scope of their own.

@@ -1,4 +1,4 @@
-//! Every public path of each release in `sim`, `scenarios`, `engine` and `vopr`, but for those in docs/upgrading.md. This file
+//! Every public path of each release in `sim`, `scenarios`, `engine` and `vopr`, but for those in docs/reference/stability.md. This file
 //! compiles only while they exist. `systems/tests/released.rs` has those of the systems.
 
 /// Imports the items of each module, in a scope of their own.

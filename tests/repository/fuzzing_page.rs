@@ -1,4 +1,4 @@
-//! The tables in docs/fuzzing.md and docs/scenario-files.md match the code. `VOPR_WRITE_DOCS=1 cargo test repository`
+//! The tables in docs/guides/other-fuzzers.md and docs/reference/scenario-files.md match the code. `VOPR_WRITE_DOCS=1 cargo test repository`
 //! regenerates them.
 
 use std::collections::{BTreeMap, BTreeSet};

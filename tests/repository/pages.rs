@@ -16,7 +16,7 @@ fn the_numbers_of_scenarios_and_invariants_are_right() {
     let (scenarios, invariants) = (ScenarioType::ALL.len(), sim::invariants::NAMES.len());
     for (path, text) in [
         ("README.md", format!("{invariants} invariants in {scenarios} scenarios")),
-        ("docs/phases/README.md", format!("**{scenarios} scenarios**")),
+        ("docs/reference/scenarios.md", format!("**{scenarios} scenarios**")),
         ("ARCHITECTURE.md", format!("| {invariants} invariants,")),
         ("ARCHITECTURE.md", format!("the {scenarios} baselines")),
     ] {
@@ -42,9 +42,9 @@ fn every_command_has_a_line_on_the_page_of_commands() {
     let here = directory();
     let help = stdout(&mut vopr(here.path(), "--help"), 0);
     let commands = help.split_once("Commands:").and_then(|(_, rest)| rest.split_once("\n\n")).expect("a list").0;
-    let lines = page("docs/commands.md");
+    let lines = page("docs/reference/commands.md");
     for name in commands.lines().filter_map(|line| line.split_whitespace().next()).filter(|name| *name != "help") {
-        assert!(lines.contains(&format!("\n| `vopr {name}")), "docs/commands.md has no line for `vopr {name}`");
+        assert!(lines.contains(&format!("\n| `vopr {name}")), "docs/reference/commands.md has no line for `vopr {name}`");
     }
 }
 
@@ -52,12 +52,12 @@ fn every_command_has_a_line_on_the_page_of_commands() {
 fn every_report_is_on_its_page() {
     let here = directory();
     let help = stdout(&mut vopr(here.path(), "run --help"), 0);
-    let reports = page("docs/reports.md");
+    let reports = page("docs/reference/commands.md");
     let options: Vec<_> =
         help.split_whitespace().filter(|it| it.starts_with("--") && it.ends_with("-output")).collect();
     assert!(options.len() >= 3, "{options:?}");
     for option in options {
-        assert!(reports.contains(&format!("| `{option} FILE` |")), "docs/reports.md has no line for {option}");
+        assert!(reports.contains(&format!("| `{option} FILE` |")), "docs/reference/commands.md has no line for {option}");
     }
 }
 

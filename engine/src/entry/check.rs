@@ -97,7 +97,7 @@ pub fn check<S: System>() {
     check_all(const { &SystemEntry::of::<S>() }, Vec::new(), None);
 }
 
-/// The same as [`check`], but a run that ends at one of the known causes in a file is no failure; `docs/known.md` describes it.
+/// The same as [`check`], but a run that ends at one of the known causes in a file is no failure; `docs/guides/known-bugs.md` describes it.
 ///
 /// # Panics
 /// As [`check`] does, and if the file is wrong or an entry has expired.
@@ -105,7 +105,7 @@ pub fn check_known<S: System>(file: impl AsRef<Path>) {
     check_all(const { &SystemEntry::of::<S>() }, Vec::new(), Some(file.as_ref()));
 }
 
-/// The same as [`check`], but goes on after the known violations in a file; `docs/known.md` describes it.
+/// The same as [`check`], but goes on after the known violations in a file; `docs/guides/known-bugs.md` describes it.
 ///
 /// # Panics
 /// As [`check`] does, and if the file is wrong or an entry has expired.

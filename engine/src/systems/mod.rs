@@ -152,7 +152,7 @@ impl SystemEntry {
     }
 }
 
-/// The systems that are built in. All but the first are behind Cargo features (docs/systems.md).
+/// The systems that are built in. All but the first are behind Cargo features (docs/reference/systems.md).
 pub const SYSTEMS: &[SystemEntry] = &[
     SystemEntry::built_in::<vsr::Vsr>(vsr::world),
     #[cfg(feature = "kimberlite")]

@@ -151,7 +151,7 @@ pub const BUGS_WHILE_WRITING: &[Bug] = &[
         name: "snapshot-older-than-member",
         breaks: "a new member is sent a snapshot from before it was one, and rejects it",
         caught_by: &["liveness"],
-        origin: "docs/raft-storage.md",
+        origin: "docs/reference/systems.md",
         target: "combined",
         scenarios: &["reconfig_during_partition"],
     },

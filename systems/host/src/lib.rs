@@ -78,7 +78,7 @@ pub struct Start<'a> {
 /// A consensus library that leaves disk, network, clock and state machine to its user.
 ///
 /// The methods that return acts name them in the order in which the invariants expect them. A name without a type is an
-/// [`Observation`] in [`Act::Observe`]; docs/new-system.md says which event of a Raft is which observation.
+/// [`Observation`] in [`Act::Observe`]; docs/guides/test-your-system.md says which event of a Raft is which observation.
 pub trait Library: Sized + 'static {
     /// A message between replicas.
     type Message: Clone + 'static;

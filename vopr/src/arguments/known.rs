@@ -22,7 +22,7 @@ const LISTS: &[(&str, &str)] = lists!("c-raft" "kimberlite" "noraft" "omnipaxos"
 #[derive(Args)]
 pub(crate) struct KnownArguments {
     /// A TOML file of known causes: a run ends at one, and is no failure (repeatable). `built-in` is the list that vopr has
-    /// for a published library; docs/known.md
+    /// for a published library; docs/guides/known-bugs.md
     #[arg(long, env = "VOPR_KNOWN", value_name = "FILE", value_parser = clap::builder::OsStringValueParser::new())]
     known: Vec<std::ffi::OsString>,
 }

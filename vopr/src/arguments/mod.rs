@@ -109,7 +109,7 @@ pub(crate) struct ScenarioArguments {
     /// The scenarios of this phase
     #[arg(long, value_name = "N")]
     phase: Option<u8>,
-    /// A scenario of your own, from a TOML file (repeatable); docs/scenario-files.md says how to write one
+    /// A scenario of your own, from a TOML file (repeatable); docs/reference/scenario-files.md says how to write one
     #[arg(long = "scenario-file", value_name = "FILE")]
     files: Vec<PathBuf>,
 }
@@ -160,7 +160,7 @@ pub(crate) struct IgnoreArguments {
     /// Go on after a known violation, and count it: an invariant, or one rule of it as "invariant: rule" (repeatable)
     #[arg(long, value_name = "RULE")]
     ignore: Vec<String>,
-    /// The same for each rule in a TOML file, which has a reason for each and a day on which it expires; docs/known.md
+    /// The same for each rule in a TOML file, which has a reason for each and a day on which it expires; docs/guides/known-bugs.md
     #[arg(long, value_name = "FILE")]
     ignore_file: Vec<PathBuf>,
 }

@@ -210,7 +210,7 @@ fn the_text_of_a_small_failure() {
     assert!(!plain.contains("action") && plain.lines().count() < 25, "{plain}");
 }
 
-/// The picture in docs/timeline.md. `UPDATE_EXPECT=1 cargo test -p vopr-engine --lib picture` updates it.
+/// The picture in docs/guides/read-a-failure.md. `UPDATE_EXPECT=1 cargo test -p vopr-engine --lib picture` updates it.
 #[test]
 fn the_picture_of_the_readme_is_up_to_date() {
     let mut timeline = build::replay(&example()).expect("it runs");

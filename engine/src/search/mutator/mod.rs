@@ -10,7 +10,7 @@
 //! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), start from the inputs that got
 //! furthest (`furthest.rs`), change or cross inputs that reached a new state or many rare ones (`unusual.rs`), or are libFuzzer's
 //! own. What led to new states lately is done more often (`ways.rs`).
-//! `vopr bench bugs --without` measures each part, and docs/measurements.md states the results.
+//! `vopr bench bugs --without` measures each part, and docs/reference/measurements.md states the results.
 //!
 //! The output is a pure function of the bytes, libFuzzer's seed, and the earlier inputs and mutations.
 

@@ -1,4 +1,4 @@
-//! The `.kmb` file: a case, where it came from, and what happened when it was run. docs/kmb.md has the bytes.
+//! The `.kmb` file: a case, where it came from, and what happened when it was run. docs/reference/formats.md has the bytes.
 //!
 //! Reading one is reading untrusted input: its size is bounded before a byte is read, nothing is allocated on the word of
 //! a length field, and each way to be malformed has its own one-line error.

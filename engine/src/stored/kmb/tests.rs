@@ -96,8 +96,8 @@ fn a_step_makes_a_file_of_version_4_with_the_same_name() {
 
 #[test]
 fn the_page_has_the_version_of_the_format() {
-    let page = include_str!("../../../../docs/kmb.md");
-    assert!(page.contains(&format!("| version of the format: {FORMAT_VERSION} if")), "docs/kmb.md");
+    let page = include_str!("../../../../docs/reference/formats.md");
+    assert!(page.contains(&format!("| version of the format: {FORMAT_VERSION} if")), "docs/reference/formats.md");
 }
 
 #[test]

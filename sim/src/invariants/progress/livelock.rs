@@ -6,7 +6,7 @@
 //! each time.
 //!
 //! Owed where liveness is. Source: this protocol itself, in which a long search found two replicas that answered each
-//! other's votes (`docs/phases/10-reconfiguration.md`).
+//! other's votes (the planted bug `votes-answered-for-ever`).
 //! Not checked: chains with a liar, a timer or a disk on the way; messages that differ each time, as from a leader that goes
 //! back through the log of another replica; systems whose messages are not encoded (`System::encode`).
 
