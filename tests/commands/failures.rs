@@ -137,7 +137,7 @@ fn a_failure_is_explained_in_a_few_sentences() {
     vopr(here.path(), "explain missing.kmb").assert().code(3);
 }
 
-/// The statements of docs/guides/read-a-failure.md about planted bugs: the event in which the failure becomes likely, and what is
+/// The examples in results/bisect: the event in which the failure becomes likely, and what is
 /// observed in it.
 #[test]
 fn the_causal_events_of_planted_bugs_are_named() {

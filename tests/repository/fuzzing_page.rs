@@ -1,4 +1,4 @@
-//! The tables in docs/guides/other-fuzzers.md and docs/reference/scenario-files.md match the code. `VOPR_WRITE_DOCS=1 cargo test repository`
+//! The tables in docs/reference/ and results/palettes.csv match the code. `VOPR_WRITE_DOCS=1 cargo test repository`
 //! regenerates them.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,46 +19,43 @@ fn palettes() -> Vec<Vec<Palette>> {
     TARGETS.iter().map(of_target).collect()
 }
 
-/// A table of what each target may use, with one row for each item and one column for each target that uses any.
-fn matrix(first: &str, used: &[BTreeSet<String>], text: &mut String) {
-    let columns: Vec<usize> = (0..TARGETS.len()).filter(|target| !used[*target].is_empty()).collect();
+/// What each target may use: one row for each item, and one column for each target.
+fn matrix(kind: &str, used: &[BTreeSet<String>], text: &mut String) {
     let rows: BTreeSet<&String> = used.iter().flatten().collect();
-    let _ = write!(text, "| {first} |");
-    // The headers are numbers in the order of the first table, because the names would make the table too wide.
-    for target in &columns {
-        let _ = write!(text, " {} |", target + 1);
-    }
-    text.push_str("\n| --- |");
-    text.push_str(&" --- |".repeat(columns.len()));
     for row in rows {
-        let _ = write!(text, "\n| {row} |");
-        for target in &columns {
-            text.push_str(if used[*target].contains(row) { " x |" } else { "  |" });
+        let _ = write!(text, "{kind},\"{row}\"");
+        for of_target in used {
+            text.push_str(if of_target.contains(row) { ",x" } else { "," });
         }
+        text.push('\n');
     }
-    text.push('\n');
 }
 
-fn tables() -> String {
-    let mut text = String::from("\n| | target | looks for | scenarios |\n| --- | --- | --- | --- |\n");
-    for (number, target) in (1..).zip(TARGETS) {
+/// The targets with their scenarios.
+fn targets() -> String {
+    let mut text = String::from("\n| target | scenarios |\n| --- | --- |\n");
+    for target in TARGETS {
         let names: Vec<_> = target.scenarios.iter().map(|kind| kind.name()).collect();
         let names = if target.name == "combined" { format!("all {}", names.len()) } else { names.join(", ") };
-        let _ = writeln!(text, "| {number} | `{}` | {} | {names} |", target.name, target.description);
+        let _ = writeln!(text, "| `{}` | {names} |", target.name);
     }
+    text.push('\n');
+    text
+}
+
+/// The faults and lies that may be laid over the scenarios of each target, as CSV.
+fn faults_and_lies() -> String {
+    let names: Vec<_> = TARGETS.iter().map(|target| target.name).collect();
+    let mut text = format!("kind,name,{}\n", names.join(","));
     let palettes = palettes();
     let of_each = |names: &dyn Fn(&Palette) -> BTreeSet<String>| -> Vec<BTreeSet<String>> {
         palettes.iter().map(|palettes| palettes.iter().flat_map(names).collect()).collect()
     };
-    text.push_str(
-        "\nWhich faults may be laid over the scenarios of each target, by the numbers of the table above:\n\n",
-    );
     let faults = |palette: &Palette| {
         let faults = palette.faults.iter().filter(|fault| **fault != sim::protocol::observation::Fault::Lie);
         faults.map(|fault| format!("{fault:?}")).collect()
     };
     matrix("fault", &of_each(&faults), &mut text);
-    text.push_str("\nAnd which lies: a field of a kind of message, and the ways in which it may be false:\n\n");
     let mut hows: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for (kind, field, how) in palettes.iter().flatten().flat_map(|palette| palette.lies) {
         hows.entry(format!("{kind:?}.{field:?}")).or_default().insert(format!("{how:?}"));
@@ -69,7 +66,6 @@ fn tables() -> String {
         names.map(|name| format!("{name}: {}", ways(&name))).collect()
     };
     matrix("lie", &of_each(&lies), &mut text);
-    text.push('\n');
     text
 }
 
@@ -97,14 +93,14 @@ fn actions() -> String {
 
 /// Compares the tables of a page with those of the code, or writes them.
 fn check(page: &str, tables: &str) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs").join(page);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/reference").join(page);
     let text = std::fs::read_to_string(&path).expect("the page");
     let (before, rest) = text.split_once(BEGIN).expect("the tables begin");
     let (there, after) = rest.split_once(END).expect("the tables end");
     if std::env::var_os("VOPR_WRITE_DOCS").is_some() {
         std::fs::write(&path, format!("{before}{BEGIN}{tables}{END}{after}")).expect("written");
     } else {
-        assert_eq!(there, tables, "docs/{page}; VOPR_WRITE_DOCS=1 cargo test repository writes it anew");
+        assert_eq!(there, tables, "docs/reference/{page}; VOPR_WRITE_DOCS=1 cargo test repository writes it anew");
     }
 }
 
@@ -114,8 +110,18 @@ fn the_page_about_scenario_files_has_the_actions_of_the_code() {
 }
 
 #[test]
-fn the_page_about_fuzzing_has_the_tables_of_the_code() {
-    check("fuzzing.md", &tables());
+fn the_table_of_palettes_is_that_of_the_code() {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../results/palettes.csv");
+    if std::env::var_os("VOPR_WRITE_DOCS").is_some() {
+        std::fs::write(&path, faults_and_lies()).expect("written");
+    }
+    let there = std::fs::read_to_string(&path).expect("the table");
+    assert_eq!(there, faults_and_lies(), "VOPR_WRITE_DOCS=1 cargo test repository writes it anew");
+}
+
+#[test]
+fn the_page_about_scenarios_has_the_targets_of_the_code() {
+    check("scenarios.md", &targets());
     for target in TARGETS {
         let source = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../fuzz/fuzz_targets/{}.rs", target.name));
         assert!(source.exists(), "{} has a file for cargo-fuzz", target.name);

@@ -1,6 +1,7 @@
-//! Tests of the repository: layers, file sizes, dependencies, documentation.
+//! Tests of the repository: layers, dependencies, documentation.
 
 mod dependencies;
+mod examples;
 mod fuzzing_page;
 mod layers;
 mod pages;

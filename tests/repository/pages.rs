@@ -25,15 +25,20 @@ fn the_numbers_of_scenarios_and_invariants_are_right() {
 }
 
 #[test]
-fn every_scenario_is_on_the_page_of_its_phase() {
+fn every_scenario_is_in_the_section_of_its_phase() {
+    let text = page("docs/reference/scenarios.md");
     for scenario in ScenarioType::ALL.iter().map(|kind| kind.create_scenario()) {
-        let files =
-            fs::read_dir(root().join("docs/phases")).expect("a folder").map(|file| file.expect("an entry").path());
-        let begin = format!("{}-", scenario.phase);
-        let pages =
-            files.filter(|file| file.file_name().is_some_and(|name| name.to_string_lossy().starts_with(&begin)));
-        let text: String = pages.map(|file| fs::read_to_string(file).expect("text")).collect();
-        assert!(text.contains(&format!("`{}`", scenario.name)), "docs/phases/{begin}*.md: {}", scenario.name);
+        let heading = format!("Phase {}:", scenario.phase);
+        let section = text.split("\n## ").find(|section| section.starts_with(&heading)).expect("a section");
+        assert!(section.contains(&format!("\n| `{}` |", scenario.name)), "{heading} has no {}", scenario.name);
+    }
+}
+
+#[test]
+fn every_invariant_has_a_line_on_its_page() {
+    let text = page("docs/reference/invariants.md");
+    for name in sim::invariants::NAMES {
+        assert!(text.contains(&format!("\n| `{name}` ")), "docs/reference/invariants.md has no line for {name}");
     }
 }
 
@@ -44,7 +49,10 @@ fn every_command_has_a_line_on_the_page_of_commands() {
     let commands = help.split_once("Commands:").and_then(|(_, rest)| rest.split_once("\n\n")).expect("a list").0;
     let lines = page("docs/reference/commands.md");
     for name in commands.lines().filter_map(|line| line.split_whitespace().next()).filter(|name| *name != "help") {
-        assert!(lines.contains(&format!("\n| `vopr {name}")), "docs/reference/commands.md has no line for `vopr {name}`");
+        assert!(
+            lines.contains(&format!("\n| `vopr {name}")),
+            "docs/reference/commands.md has no line for `vopr {name}`"
+        );
     }
 }
 
@@ -57,7 +65,10 @@ fn every_report_is_on_its_page() {
         help.split_whitespace().filter(|it| it.starts_with("--") && it.ends_with("-output")).collect();
     assert!(options.len() >= 3, "{options:?}");
     for option in options {
-        assert!(reports.contains(&format!("| `{option} FILE` |")), "docs/reference/commands.md has no line for {option}");
+        assert!(
+            reports.contains(&format!("| `{option} FILE` |")),
+            "docs/reference/commands.md has no line for {option}"
+        );
     }
 }
 
