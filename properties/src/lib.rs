@@ -22,7 +22,7 @@ use core::fmt;
 /// No message is longer, in bytes.
 const MESSAGE_BYTES_MAX: usize = 200;
 
-/// What a property asks for.
+/// The kind of a property: which macro states it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// The condition always holds, and is checked in some run.
@@ -59,7 +59,7 @@ impl Kind {
 /// A property, as it stands in the source. Properties with one kind and message count as one.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Property {
-    /// What it asks for.
+    /// Its kind.
     pub kind: Kind,
     /// What it says, for people.
     pub message: &'static str,
@@ -99,7 +99,7 @@ impl Property {
         !matches!(self.kind, Kind::AlwaysOrUnreachable | Kind::Unreachable)
     }
 
-    /// Whether both count as one: they ask for the same in the same words.
+    /// Whether two properties have the same kind and message, and so count as one.
     pub fn is_same(&self, other: &Property) -> bool {
         core::ptr::eq(self, other) || (self.kind, self.message) == (other.kind, other.message)
     }
@@ -119,7 +119,7 @@ impl fmt::Debug for Property {
     }
 }
 
-/// What a property says about: a condition, or a whole number. Larger numbers count as the largest `i64`.
+/// The value of a property: a condition, or a whole number. Larger numbers count as the largest `i64`.
 pub trait Value {
     /// The value; 1 and 0 for a condition.
     fn value(self) -> i64;
@@ -187,7 +187,7 @@ macro_rules! sometimes {
     };
 }
 
-/// Some run comes here.
+/// At least one run reaches this line.
 #[macro_export]
 macro_rules! reachable {
     ($message:literal $(,)?) => {
@@ -195,7 +195,7 @@ macro_rules! reachable {
     };
 }
 
-/// No run comes here. Unlike the macro of the standard library, it does not panic: what follows is executed.
+/// No run reaches this line. Unlike the macro of the standard library, it does not panic: what follows is executed.
 #[macro_export]
 macro_rules! unreachable {
     ($message:literal $(, $detail:expr)* $(,)?) => {

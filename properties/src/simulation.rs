@@ -13,7 +13,7 @@ use crate::{Kind, Property, Value};
 /// Details are cut off after so many bytes: a whole state may be among them.
 const DETAILS_BYTES_MAX: usize = 2_000;
 
-/// What a property said during a call.
+/// One evaluation of a property during a call of a replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
     /// The property.
@@ -52,7 +52,7 @@ std::thread_local! {
     static REPORTS: RefCell<Vec<Report>> = const { RefCell::new(Vec::new()) };
 }
 
-/// From now on, the properties that this thread comes to are reported.
+/// Starts to record the properties that this thread evaluates.
 #[inline]
 pub fn listen() {
     STATE.set(State::Listening);
@@ -76,7 +76,7 @@ pub fn is_simulated() -> bool {
     STATE.get() != State::Deaf
 }
 
-/// Reports what a property says.
+/// Records one evaluation of a property.
 pub fn report<V: Value>(property: &'static Property, value: V, details: &[(&str, &dyn Debug)]) {
     let value = value.value();
     let is_same = |report: &Report| {

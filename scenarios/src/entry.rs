@@ -11,7 +11,7 @@ use crate::palette::Palette;
 use crate::script::Setup;
 use crate::{Scenario, ScenarioType};
 
-/// A scenario as code states it.
+/// A scenario that is defined in Rust.
 #[derive(Debug)]
 pub struct Entry {
     /// Its name on the command line.
@@ -26,7 +26,7 @@ pub struct Entry {
     pub config: fn() -> Config,
     /// The faults and lies that may be added to its own.
     pub palette: Palette,
-    /// Its own faults.
+    /// Its script: draws the faults that it is about.
     pub baseline: fn(&mut Setup<'_>) -> Vec<Action>,
     /// What a run has to show; otherwise it is vacuous.
     pub marks: &'static [Mark],

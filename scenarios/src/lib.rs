@@ -38,7 +38,7 @@ pub use targets::{FuzzTarget, TARGETS};
 
 macro_rules! scenario_types {
     ($($(#[$doc:meta])* $kind:ident)*) => {
-        /// The scenarios, in the order of the user's reference. Their numbers are those of the phases' tables.
+        /// The built-in scenarios, in the order of their phases.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum ScenarioType {
             $($(#[$doc])* $kind),*
@@ -166,7 +166,7 @@ const PHASES: [&[Entry]; 11] = [
 pub struct Scenario {
     /// Its type; `None` if it is not built in.
     pub kind: Option<ScenarioType>,
-    /// The file that it is from, if it is from one.
+    /// The scenario file that it was read from, if any.
     pub file: Option<ScenarioFile>,
     /// Its name on the command line, e.g. `swizzle_clogging`.
     pub name: &'static str,
@@ -347,7 +347,7 @@ impl Scenario {
         self.case(system, bugs, seed, plan.liar, actions)
     }
 
-    /// What an action of a plan does here: what it says if the palette allows that, and otherwise what replaces it.
+    /// The action of a plan if the palette allows it, and otherwise its replacement.
     pub fn allow(&self, action: &Action) -> Option<ActionKind> {
         if self.palette.allows(&action.what) {
             Some(action.what)
@@ -372,7 +372,7 @@ impl Scenario {
         })
     }
 
-    /// The liars that `pick` stands for: as many as the cluster has to bear.
+    /// The set of liars that `pick` selects. It has `cluster.byzantine` replicas.
     pub fn liars(&self, pick: u8) -> ReplicaSet {
         let mut liars = ReplicaSet::default();
         let Some(ReplicaId(first)) = self.liar(pick) else { return liars };
@@ -421,7 +421,7 @@ impl Scenario {
         !matches!(action.when, When::At(at) if at >= self.config.heal_at)
     }
 
-    /// The configuration that it began from: that of its script, or the default.
+    /// The configuration before a file's settings are applied: that of its script, or the default.
     pub fn base_config(&self) -> Config {
         self.own.script.map_or_else(Config::default, |script| (script.config)())
     }

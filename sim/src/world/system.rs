@@ -24,7 +24,7 @@ pub struct Bug {
     pub breaks: &'static str,
     /// The invariants that must catch it; the first is the one that usually does.
     pub caught_by: &'static [&'static str],
-    /// The origin: the user's historic bug, or a classic.
+    /// Where the bug comes from, such as an issue of a real system.
     pub origin: &'static str,
     /// The fuzz target that is made to find it.
     pub target: &'static str,
@@ -38,7 +38,7 @@ pub struct Bug {
 pub struct BugSet([u64; BugSet::MAX / 64]);
 
 impl BugSet {
-    /// A system has at most so many planted bugs.
+    /// The maximum number of planted bugs of a system.
     pub const MAX: usize = 256;
 
     /// Whether the bug with this index is switched on.
@@ -186,7 +186,7 @@ pub trait System: Sized + 'static {
     fn copy(&self) -> Option<Self> {
         None
     }
-    /// A copy of what a crashed replica has left, for the same purpose.
+    /// A copy of the state that [`System::crash`] returned; needed together with [`System::copy`].
     fn copy_durable(_durable: &Self::Durable) -> Option<Self::Durable> {
         None
     }
@@ -337,7 +337,7 @@ impl<S: System> Env<'_, S> {
         self.core.read(self.id, offset, length, false)
     }
 
-    /// The same for a scrubber, for whose reads nobody waits. On a disk with a queue, the world measures how much they
+    /// Like [`Env::read`], for a background scrubber. On a disk with a queue, the world measures how much they
     /// delay the replica's other reads and its syncs.
     pub fn scrub(&mut self, offset: u64, length: usize) -> IoId {
         self.core.read(self.id, offset, length, true)

@@ -5,7 +5,7 @@ use sim::Bug;
 /// A planted bug. Its number is its place in [`BUGS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Planted {
-    /// What waits for the disk does not wait.
+    /// A write completes before it is durable.
     AnsweredBeforeDurable,
     /// The log is dropped when the library says so, even if the snapshot that replaces it is still being installed.
     DroppedBeforeInstalled,

@@ -31,9 +31,9 @@ use ::host::Offers;
 use sim::config::spec::Cluster;
 use sim::{BugSet, Case, Feature, Mark, MessageKind, OwnWorkload, Profile, ReplicaId, ReplicaSet, Request};
 
-/// The input of a library that starts.
+/// What a library is given when its replica starts.
 pub struct Start<M> {
-    /// Its replica.
+    /// The id of this replica.
     pub id: ReplicaId,
     /// Sizes, quorums, timeouts.
     pub cluster: Cluster,
@@ -41,11 +41,11 @@ pub struct Start<M> {
     pub bugs: BugSet,
     /// The records on the disk, oldest first.
     pub records: Vec<Vec<u8>>,
-    /// The connection with everything else.
+    /// Network, disk, replies and observations.
     pub port: Port<M>,
 }
 
-/// An async consensus library, with what its user adds. Its clones are handles of the same replica.
+/// The adapter of an async consensus library. Its clones are handles of the same replica.
 pub trait Library: Clone + 'static {
     /// A call from one replica to another, or an answer.
     type Message: Clone + 'static;
@@ -87,7 +87,7 @@ pub trait Library: Clone + 'static {
     fn serve(self, from: ReplicaId, call: Self::Message) -> impl Future<Output = Option<Self::Message>> + 'static;
     /// Handles a client's request.
     fn request(self, request: Request) -> impl Future<Output = ()> + 'static;
-    /// Handles the administrator's wish for these members.
+    /// Changes the membership to these replicas. The administrator repeats the call until that is done or refused.
     fn reconfigure(self, members: ReplicaSet) -> impl Future<Output = ()> + 'static;
     /// With [`Feature::Transfer`], at the leader: the administrator wants this replica to lead instead.
     fn transfer(self, _to: ReplicaId) -> impl Future<Output = ()> + 'static {

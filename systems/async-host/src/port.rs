@@ -17,9 +17,9 @@ use sim::{Observation, ReplicaId};
 /// A message between replicas. The caller counts its calls, and an answer has the number of its call.
 #[derive(Clone, Debug)]
 pub enum Message<M> {
-    /// A call of the node with the id that comes first.
+    /// A call: the receiver's node id, the call's number, and its content.
     Call(u64, u64, M),
-    /// The answer to one.
+    /// An answer: the call's number, and its content.
     Answer(u64, M),
 }
 
@@ -41,7 +41,7 @@ pub(crate) enum Record {
     First(Vec<u8>),
 }
 
-/// The replica's end of the connection; all clones are the same one.
+/// A replica's access to network, disk, clients and observations. Clones share their state.
 pub struct Port<M>(Arc<Mutex<State<M>>>);
 
 /// The state of the connection. Only one thread uses it; libraries require that their tasks could change threads.
@@ -97,7 +97,7 @@ impl<M> Port<M> {
         self.push(Effect::Observe(what));
     }
 
-    /// Tells a client what has become of its request, in this view.
+    /// Replies to a client, which sends its next request to replica `view % replicas`.
     pub fn tell(&self, view: u64, asked: Asked, said: Said) {
         self.push(Effect::Tell(view, asked, said));
     }
@@ -207,7 +207,7 @@ impl<M> Drop for Call<M> {
     }
 }
 
-/// A record on its way to the disk.
+/// A write in progress. It completes when the record is durable.
 pub struct Written<M> {
     port: Port<M>,
     number: u64,

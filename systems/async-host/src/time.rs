@@ -13,7 +13,7 @@ pub fn now() -> Time {
     current(|current| current.now)
 }
 
-/// Ends when a time is reached.
+/// A future that completes at a deadline.
 #[derive(Debug)]
 pub struct Sleep {
     deadline: Time,
@@ -58,7 +58,7 @@ impl Drop for Sleep {
     }
 }
 
-/// The time for a future has passed.
+/// The error of a [`Timeout`] that expired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Elapsed;
 
@@ -68,7 +68,7 @@ impl std::fmt::Display for Elapsed {
     }
 }
 
-/// A future that has to end in time.
+/// A future with a deadline, from [`timeout`].
 pub struct Timeout<F> {
     future: Pin<Box<F>>,
     sleep: Sleep,

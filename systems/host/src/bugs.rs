@@ -5,7 +5,7 @@ use sim::Bug;
 /// A planted bug. Its number is its place in [`BUGS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Planted {
-    /// Nothing waits for the disk.
+    /// Writes count as durable without a sync.
     SyncLeftOut,
     /// An answer that is given again counts as a use of the session, on this replica only.
     RepeatCountsAsUse,
@@ -28,7 +28,7 @@ pub enum Planted {
     LeaderStaysAfterRemoval,
     /// Term, vote and commit index are written before the entries, in a write of their own.
     HardStateFirst,
-    /// Where a write has no entries, nothing waits for it.
+    /// A write of only term and vote is not synced.
     VoteNotSynced,
     /// A new member gets a snapshot from before it was one.
     SnapshotOlderThanMember,
@@ -39,17 +39,17 @@ pub enum Planted {
     LaterWritesConfirmed,
 }
 
-/// Those for a library without snapshots and membership changes. The host plants them.
+/// The planted bugs that fit every library. They need no code in the adapter.
 pub const BUGS_OF_A_LOG: &[Bug] = BUGS.split_at(2).0;
 
-/// Those that the host plants by itself, whatever the library is.
+/// The planted bugs that need no code in the adapter. Some show only with snapshots, reads or new disks.
 pub const BUGS_OF_THE_HOST: &[Bug] = BUGS.split_at(8).0;
 
-/// Those of the host, and six mistakes in what only the library's adapter does, so that they need code there: it asks
-/// [`Start::bugs`](crate::Start::bugs) for each. `systems/raft` has them.
+/// [`BUGS_OF_THE_HOST`], and six that the adapter has to implement by checking [`Start::bugs`](crate::Start::bugs), as
+/// `systems/raft` does.
 pub const BUGS: &[Bug] = BUGS_WHILE_WRITING.split_at(14).0;
 
-/// Those, and what can only go wrong where the library [goes on](crate::Library::GOES_ON) while the disk writes.
+/// [`BUGS`], and one for a library with [`Feature::AsyncWrites`](sim::Feature::AsyncWrites).
 pub const BUGS_WHILE_WRITING: &[Bug] = &[
     Bug {
         name: "sync-left-out",
@@ -180,8 +180,7 @@ pub const BUGS_WHILE_WRITING: &[Bug] = &[
     },
 ];
 
-/// The bugs of a library: some of the host's lists, and behind them its own, so that the numbers of the host's stay.
-/// `N` is how many there are in total.
+/// Concatenates one of the host's lists and an adapter's own bugs. The host's keep their indexes; `N` is the total.
 pub const fn joined<const N: usize>(host: &[Bug], own: &[Bug]) -> [Bug; N] {
     assert!(host.len() + own.len() == N, "the number of all bugs");
     let mut all = [BUGS[0]; N];

@@ -42,11 +42,11 @@ pub enum Act<M> {
     Install(u64, Vec<u8>),
     /// Send a message.
     Send(ReplicaId, M),
-    /// The state after this op, or after a later one, answers this command, which only reads.
+    /// Answer this read-only command from the state machine, once that has executed this op.
     Read(u64, Vec<u8>),
-    /// The entry at `op` is committed, and is executed later. [`Act::Execute`] reports the same, so this is only needed where
-    /// something that follows from the commit comes first: a leader appends the second half of a change of the members, or
-    /// the entry waits for the disk while the replica goes on to another term. Each op from the last executed one on, in order.
+    /// Report that the entry at this op is committed, without executing it yet. [`Act::Execute`] reports that too, so this is
+    /// needed only if a consequence of the commit comes before the execution: the leader appends the final configuration of a
+    /// change, or the term rises. Push it for every op after the last executed one, in order.
     Commit(u64, EntryHash),
     /// The entry at `op` is committed: report that, and execute its command. An empty command does nothing.
     Execute {
@@ -59,10 +59,10 @@ pub enum Act<M> {
     },
 }
 
-/// The input of a library that starts.
+/// What a library is given when its replica starts.
 #[derive(Clone, Copy, Debug)]
 pub struct Start<'a> {
-    /// Its replica.
+    /// The id of this replica.
     pub id: ReplicaId,
     /// Sizes, quorums, timeouts.
     pub cluster: &'a Cluster,
@@ -77,8 +77,12 @@ pub struct Start<'a> {
 
 /// A consensus library that leaves disk, network, clock and state machine to its user.
 ///
-/// The methods that return acts name them in the order in which the invariants expect them. A name without a type is an
-/// [`Observation`] in [`Act::Observe`]; docs/guides/test-your-system.md says which event of a Raft is which observation.
+/// The host calls [`Library::open`] once, then passes one event at a time (`tick`, `receive`, `propose`). After each it calls
+/// [`Library::work`] until that returns `None`, and follows each `Some` with [`Library::durable`].
+///
+/// Each method lists its acts in the order in which the invariants expect them. Names such as `Appended` are variants of
+/// [`Observation`], pushed as [`Act::Observe`]. A view is a term or ballot, and an op is a log index from 1.
+/// docs/guides/test-your-system.md says which event of a Raft is which observation.
 pub trait Library: Sized + 'static {
     /// A message between replicas.
     type Message: Clone + 'static;
@@ -112,9 +116,8 @@ pub trait Library: Sized + 'static {
     const GOES_ON: bool = Self::PROFILE.has(Feature::AsyncWrites);
     /// The state machine and the operations of its user, if they are not the simulator's store.
     const WORKLOAD: Option<OwnWorkload> = None;
-    /// The mistakes of its user that can be switched on: [`BUGS_OF_THE_HOST`], which need no code in the library;
-    /// [`BUGS_OF_A_LOG`], if it has no snapshots and no membership changes; [`BUGS`], if it has the code for the last six;
-    /// [`BUGS_WHILE_WRITING`], if it [goes on](Feature::AsyncWrites), too; or none. [`joined`] adds its own.
+    /// The planted bugs that can be switched on. [`BUGS_OF_A_LOG`] fits every library, and [`BUGS_OF_THE_HOST`] one with snapshots,
+    /// reads and new disks. [`BUGS`] and [`BUGS_WHILE_WRITING`] need code in the adapter. [`joined`] adds bugs of your own.
     const BUGS: &'static [Bug] = &[];
 
     /// Why a case does not apply to it although its profile says so.
@@ -134,50 +137,50 @@ pub trait Library: Sized + 'static {
     /// 2. for each entry, `Appended`, and `ConfigurationAppended` if it changes the members;
     /// 3. `Recovered`.
     fn open(start: &Start<'_>, records: &[Vec<u8>], acts: &mut Vec<Act<Self::Message>>) -> Self;
-    /// Appends the bytes of a message, as its user sends it; the host adds a checksum. Without this function and the next one, a
+    /// Serializes a message; the host adds a checksum. Without `encode` and `decode`, a
     /// message that is damaged in transit counts as lost.
     fn encode(_message: &Self::Message, _into: &mut Vec<u8>) {}
-    /// The message with these bytes, if there is one.
+    /// Deserializes a message; `None` if the bytes are invalid.
     fn decode(_bytes: &[u8]) -> Option<Self::Message> {
         None
     }
-    /// A copy of it, if it can be copied. Then a fuzzer can go on from the middle of an earlier run.
+    /// A deep copy of the replica, if possible. It lets the fuzzer resume from the middle of an earlier run.
     fn copy(&self) -> Option<Self> {
         None
     }
-    /// Handles a tick.
+    /// Advances the library's timers by [`Start::tick`].
     fn tick(&mut self);
     /// Handles a message.
     fn receive(&mut self, message: Self::Message);
-    /// Proposes a client's command.
+    /// Proposes a client's command. Followers are called too, and drop or forward it.
     fn propose(&mut self, command: Vec<u8>);
-    /// With [`Feature::Reads`], at the leader: a client's command, which only reads, needs no entry in the log. [`Act::Read`] with the commit index follows,
-    /// from [`Library::work`] or [`Library::durable`], once a quorum has confirmed after this call that it still leads, and
-    /// once it has committed an entry of its own term. If it leads no longer, nothing follows.
+    /// With [`Feature::Reads`], at the leader: serves a read-only command without a log entry (Raft's read index). Push
+    /// [`Act::Read`] with the commit index, from [`Library::work`] or [`Library::durable`], once a quorum has confirmed the
+    /// leadership after this call and an entry of the current term is committed. Drop the command if the leadership is lost.
     fn read(&mut self, _command: Vec<u8>) {}
 
     /// With [`Feature::Transfer`], at the leader: the administrator wants this replica to lead instead.
     fn transfer(&mut self, _to: ReplicaId) {}
 
-    /// With [`Feature::NewDisks`]: the administrator has replaced disks by empty ones, and says how often each was. Each replaced node has to leave the
-    /// cluster, and the one with the new disk takes its place.
+    /// With [`Feature::NewDisks`]: disks were replaced by empty ones, each as often as `disks` says. Remove each old [`node`] from
+    /// the cluster, and add the new one in its place.
     fn disks(&mut self, _disks: &Disks) {}
 
-    /// Collects what the last event requires. Returns `None` if that is nothing; otherwise whether all records written
-    /// have to be durable before [`Library::durable`] is called. No other method is called in between, unless the library
-    /// [goes on](Feature::AsyncWrites); then each call is still followed by one of `durable`, in order. Acts:
+    /// Collects the library's pending output. Returns `None` if there is none, `Some(true)` if the disk has to be synced before
+    /// [`Library::durable`] is called, and `Some(false)` if not. No other event is passed in between, except with
+    /// [`Feature::AsyncWrites`]; each `Some` is still followed by one call of `durable`, in order. Acts:
     ///
     /// 1. what has happened in memory: `ViewChangeStarted`, `Truncated`, `Appended`, `ConfigurationAppended`;
     /// 2. [`Act::Write`] with all that has to be durable; or, if it accepts the state of another replica,
     ///    `StateTransferStarted` and [`Act::Replace`];
     /// 3. [`Act::Send`] for messages that promise nothing.
     fn work(&mut self, acts: &mut Vec<Act<Self::Message>>, random: &mut dyn FnMut() -> u64) -> Option<bool>;
-    /// What [`Library::work`] or [`Library::snapshot`] requested is done. Acts:
+    /// The writes of [`Library::work`] or [`Library::snapshot`] are durable. Acts:
     ///
-    /// 1. if that was the state of another replica, [`Act::Install`] and `StateInstalled`; if it was an own one, see
+    /// 1. after a snapshot from the leader, [`Act::Install`] and `StateInstalled`; after its own snapshot, see
     ///    [`Library::snapshot`];
-    /// 2. for each message that had to wait, what it promises (`Voted`, `Acknowledged`), and [`Act::Send`]. A leader promises
-    ///    the same to itself, without a message;
+    /// 2. for each message that had to wait, what it promises (`Voted`, `Acknowledged`), and [`Act::Send`]. A candidate also
+    ///    reports its own vote, and a leader its own durable entries;
     /// 3. [`Act::Execute`] for each committed entry, also those without a command.
     fn durable(&mut self, acts: &mut Vec<Act<Self::Message>>);
 
@@ -189,7 +192,7 @@ pub trait Library: Sized + 'static {
     /// 2. once that is durable, from [`Library::durable`]: `Checkpointed`, then `LogDropped`.
     fn snapshot(&mut self, _op: u64, _state: &[u8], _acts: &mut Vec<Act<Self::Message>>) {}
 
-    /// Whether it needs a snapshot before the next one is due. Returns true once for each need.
+    /// Asks for a call of [`Library::snapshot`] before the next one is due. Return true once for each request.
     fn wants_snapshot(&mut self) -> bool {
         false
     }
@@ -215,14 +218,14 @@ pub trait Library: Sized + 'static {
     }
 }
 
-/// The identity of an entry that follows `parent`, from its view and command.
+/// The hash of a log entry, from the previous entry's hash (0 for the first), its view and its command.
 pub fn entry_hash(parent: EntryHash, view: u64, command: &[u8]) -> EntryHash {
     let mut hasher = blake3::Hasher::new();
     hasher.update(&parent.to_le_bytes()).update(&view.to_le_bytes()).update(command);
     u128::from_le_bytes(hasher.finalize().as_bytes()[..16].try_into().expect("16 bytes"))
 }
 
-/// The identity of a state.
+/// The hash of a snapshot, for `Checkpointed` and `StateInstalled`.
 pub fn state_hash(state: &[u8]) -> EntryHash {
     u128::from_le_bytes(blake3::hash(state).as_bytes()[..16].try_into().expect("16 bytes"))
 }

@@ -27,14 +27,14 @@ pub fn command(request: &Request) -> Vec<u8> {
 /// Identifies a request: its client, session and number.
 pub type Asked = (ClientId, u32, u32);
 
-/// The request that a command in the log is. Number 0: the command is not of a client.
+/// Decodes which request a command belongs to. The number is 0 if no client sent it.
 pub fn asked(command: &[u8]) -> Asked {
     let word = |at: usize| command.get(at..at + 4).map_or(0, |bytes| u32::from_le_bytes(bytes.try_into().expect("4")));
     let client = command.get(..2).map_or(0, |bytes| u16::from_le_bytes(bytes.try_into().expect("2")));
     (ClientId(client), word(2), word(6))
 }
 
-/// What a client hears of its request.
+/// The reply to a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Said {
     /// It was executed.
@@ -43,7 +43,7 @@ pub enum Said {
     Over,
 }
 
-/// A replica tells a client what has become of its request. `view` is its view.
+/// Replies to a client, which sends its next request to replica `view % replicas`.
 pub fn tell<S: System>(env: &mut Env<'_, S>, view: u64, (client, session, number): Asked, said: Said) {
     match said {
         Said::Answer(answer) => env.reply(Reply { client, session, number, view, answer }),
@@ -90,7 +90,7 @@ impl Machine {
         &self.state
     }
 
-    /// The machine of the same kind with this state, after `op`.
+    /// A machine with the same settings, restored from the snapshot `state` that was taken after `op`.
     #[must_use]
     pub fn restored(&self, op: u64, state: &[u8]) -> Self {
         let mut machine = Machine::new(self.sessions_max, self.workload);
@@ -106,7 +106,7 @@ impl Machine {
         machine
     }
 
-    /// What to tell the client of a request now, without executing anything. `None`: nothing, or nothing yet.
+    /// The reply to a request according to the client table; `None` if there is none yet.
     pub fn answer(&self, (client, session, number): Asked) -> Option<Said> {
         let known = self.clients.get(client.index()).copied().unwrap_or_default();
         if number == 0 {

@@ -13,12 +13,12 @@ const DISK: u32 = 61;
 /// How often the disk of each replica was replaced.
 pub type Disks = [u8; REPLICAS_MAX];
 
-/// The id of a replica with one of its disks, counted from 0.
+/// The node id that a library uses for a replica. `disk` is how often its disk was replaced: 0 without `Feature::NewDisks`.
 pub fn node(replica: ReplicaId, disk: u8) -> u64 {
     NODES[replica.index()] | u64::from(disk) << DISK
 }
 
-/// The replica with this id, and its disk. Panics if there is none: a library that sends something to nobody has a bug.
+/// The inverse of [`node`]. Panics if there is none: a library that sends something to nobody has a bug.
 pub fn replica(node: u64) -> (ReplicaId, u8) {
     let place = NODES.iter().position(|known| *known == node & ((1 << DISK) - 1));
     (ReplicaId(place.unwrap_or_else(|| panic!("there is no node {node}")) as u8), (node >> DISK) as u8)
@@ -29,28 +29,28 @@ pub fn replica(node: u64) -> (ReplicaId, u8) {
 pub struct NodeSet(pub u64);
 
 impl NodeSet {
-    /// These replicas, each with the disk that it has.
+    /// The current nodes of these replicas.
     pub fn of(replicas: ReplicaSet, disks: &Disks) -> Self {
         replicas.iter().map(|replica| node(replica, disks[replica.index()])).collect()
     }
 
-    /// The replicas, with whatever disk.
+    /// The replicas that the nodes run on.
     pub fn replicas(self) -> ReplicaSet {
         ReplicaSet(self.0.to_le_bytes().into_iter().fold(0, |replicas, of_a_disk| replicas | of_a_disk))
     }
 
-    /// The ids, disk by disk.
+    /// The node ids, in ascending order.
     pub fn iter(self) -> impl Iterator<Item = u64> {
         let there = (0..u64::BITS as u8).filter(move |place| self.0 & 1 << place != 0);
         there.map(|place| node(ReplicaId(place % REPLICAS_MAX as u8), place / REPLICAS_MAX as u8))
     }
 
-    /// Whether the node is one of them.
+    /// Whether the set contains the node.
     pub fn has(self, node: u64) -> bool {
         self.0 & bit(node) != 0
     }
 
-    /// Whether there are none.
+    /// Whether the set is empty.
     pub fn is_empty(self) -> bool {
         self.0 == 0
     }
