@@ -19,10 +19,10 @@ pub use sim::observers::mark::Phase;
 pub use sim::protocol::lie::LieRule;
 pub use sim::protocol::observation::Fault;
 pub use sim::{
-    AdminCommand, Answer, Bug, BugSet, Case, ClientId, ClusterSpec, Code, Config, Context, Custom, CustomKind,
-    EntryHash, Env, Feature, Field, How, Invariant, IoId, IoResult, Liar, Lie, LieClass, Mark, MessageKind,
+    Action, ActionKind, AdminCommand, Answer, Bug, BugSet, Case, ClientId, ClusterSpec, Code, Config, Context, Custom,
+    CustomKind, EntryHash, Env, Feature, Field, How, Invariant, IoId, IoResult, Liar, Lie, LieClass, Mark, MessageKind,
     Observation, Operation, OperationKind, OwnInvariant, OwnWorkload, Profile, RejectReason, ReplicaId, ReplicaSet,
-    Reply, Request, Status, System, Terms, Time, TimerId, Violation, Workload, Zone, kinds,
+    Reply, Request, Status, System, Target, Terms, Time, TimerId, Trigger, Violation, When, Workload, Zone, kinds,
 };
 
 // For the systems that are built in.

@@ -142,7 +142,12 @@ impl Terms {
             add("changing views", "electing");
             add("changes views", "holds an election");
             let others = [("view change", "election"), ("view changes", "elections"), ("view-change", "election")];
-            let more = [("ViewChange", "Election"), ("normal", "active"), ("checkpoint", "snapshot")];
+            let more = [
+                ("ViewChange", "Election"),
+                ("normal", "active"),
+                ("checkpoint", "snapshot"),
+                ("checkpointed", "snapshotted"),
+            ];
             let verbs = [("prepare", "propose"), ("prepares", "proposes"), ("prepared", "proposed")];
             for (stored, own) in others.into_iter().chain(more).chain(verbs).chain(NEUTRAL_NAMES.iter().copied()) {
                 add(stored, own);

@@ -117,6 +117,8 @@ fn shown_by(mark: Mark) -> &'static [Feature] {
         Mark::Forwarded => &[Feature::Forwarding, Feature::MessageKinds],
         Mark::CommittedIn(Phase::Joint) | Mark::CutWhileJoint => &[Feature::JointConsensus],
         Mark::EvictedCameBack(_) | Mark::ClientsCameBack(_) => &[Feature::Sessions],
+        // It may send none.
+        Mark::Dropped(_) => &[Feature::MessageKinds],
         Mark::DiskFailed => &[Feature::Disk],
         Mark::ScrubTours(_) => &[Feature::Scrubber],
         Mark::TimestampedAfterSetBack => &[Feature::Clocks],

@@ -46,6 +46,7 @@ use crate::observers::mark::Mark;
 use crate::observers::outcomes::Outcomes;
 use crate::observers::trace::Trace;
 use crate::protocol::observation::{Observation, Who};
+use crate::protocol::profile::Feature;
 use crate::protocol::property::Met;
 use crate::protocol::step::Handling;
 use crate::world::branch::Snapshots;
@@ -566,7 +567,7 @@ impl<S: System> World<S> {
             events: core.event,
             observations: core.trace.len(),
             time: core.now,
-            committed: committed.max(core.checkers.explained().0),
+            committed: if S::PROFILE.misses(Feature::Commits) { core.checkers.explained().0 } else { committed },
             service: core.service.service(),
             actions_done: core.actions_done,
             actions_skipped: core.actions_skipped,

@@ -351,7 +351,8 @@ impl<S: System> Env<'_, S> {
     /// Reports what the replica did.
     #[inline(always)]
     pub fn observe(&mut self, what: Observation) {
-        if self.core.effects_left > 0 {
+        // A crash in the middle of an event cannot take back what is in `Durable`, so the reports about that have to stand.
+        if self.core.effects_left > 0 || const { S::PROFILE.misses(Feature::Disk) } {
             self.core.observe(Who::Replica(self.id), what);
         }
     }

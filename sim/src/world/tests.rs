@@ -461,7 +461,7 @@ fn a_panic_of_a_correct_replica_is_a_violation_and_of_a_liar_is_not() {
     case.bugs = vec!["panics".to_owned()];
     let culprit = |violation: Violation| {
         assert_eq!((violation.invariant, &*violation.seen), ("no_panic", "count 5"));
-        assert!(violation.rule.starts_with("panicked at sim/src/world/tests/world.rs:"), "{}", violation.rule);
+        assert!(violation.rule.starts_with("panicked at sim/src/world/tests.rs:"), "{}", violation.rule);
         violation.replicas
     };
     let honest = Case { liars: ReplicaSet::default(), ..case.clone() };

@@ -159,6 +159,8 @@ fn log(
             *hash = Hash::from_bytes([lie.amount; 32]);
             Some(LieClass::Contradiction)
         }
+        // A second lie could cut an oversized log to a well-formed one, which contradicts nothing and takes minutes to execute.
+        _ if entries.len() > ENTRIES_MAX / 2 => None,
         _ => {
             let before = op_number.as_u64().saturating_sub(entries.len() as u64);
             if is_about_size(lie) {

@@ -106,7 +106,7 @@ fn sign(kind: MarkKind) -> Option<(char, &'static str)> {
     match kind {
         MarkKind::Crash => Some(('X', "crash")),
         MarkKind::Lie => Some(('*', "lie")),
-        MarkKind::Vote => Some(('v', "DoViewChange")),
+        MarkKind::Vote => Some(('v', "vote")),
         MarkKind::Loss => Some(('?', "log or disk lost something")),
         MarkKind::ViewStart | MarkKind::Reject | MarkKind::Other => None,
     }

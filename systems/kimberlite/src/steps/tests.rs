@@ -178,4 +178,10 @@ fn a_lie_that_contradicts_itself_has_one_flaw_and_takes_no_guarantee_away() {
         assert_eq!(class, LieClass::Contradiction, "{lie:?}");
         assert!(contradiction(&lied, &config).is_some_and(|flaw| flaw.is(rule)), "{lie:?}");
     }
+    let resized = |message: &Message, how| {
+        let lie = Lie { kind: StartView, field: Field::Tail, how, amount: 1, to: None, count: 1 };
+        tamper::tamper(message, lie, &mut Liar::new(sim::ReplicaId(0), 3, [0; 32])).map(|(lied, _)| lied)
+    };
+    let oversized = resized(&start, How::Increase).unwrap();
+    assert!(resized(&oversized, How::Decrease).is_none(), "two lies together would be a well-formed log");
 }
