@@ -21,8 +21,9 @@ pub use sim::protocol::observation::Fault;
 pub use sim::{
     Action, ActionKind, AdminCommand, Answer, Bug, BugSet, Case, ClientId, ClusterSpec, Code, Config, Context, Custom,
     CustomKind, EntryHash, Env, Feature, Field, How, Invariant, IoId, IoResult, Liar, Lie, LieClass, Mark, MessageKind,
-    Observation, Operation, OperationKind, OwnInvariant, OwnWorkload, Profile, RejectReason, ReplicaId, ReplicaSet,
-    Reply, Request, Status, System, Target, Terms, Time, TimerId, Trigger, Violation, When, Workload, Zone, kinds,
+    Observation, Operation, OperationKind, Options, OwnInvariant, OwnWorkload, Profile, RejectReason, ReplicaId,
+    ReplicaSet, Reply, Request, Status, System, Target, Terms, Time, TimerId, Trigger, Violation, When, Workload, Zone,
+    kinds,
 };
 
 // For the systems that are built in.

@@ -24,6 +24,7 @@ mod phases;
 mod released;
 mod rule;
 mod script;
+mod system_faults;
 mod targets;
 mod variant;
 
@@ -310,8 +311,9 @@ impl Scenario {
         }
         // Among all faults, those that only this system has would be rare.
         let mut draw = Draw::new(seed, "system");
-        if !self.palette.system_faults.is_empty() && draw.chance(40) {
-            let fault = draw.pick(self.palette.system_faults);
+        let named = system_faults::named(self.palette.system_faults);
+        if !named.is_empty() && draw.chance(40) {
+            let fault = draw.pick(named);
             let (begin, rarely) = (draw.below(self.config.heal_at * 3 / 4), draw.chance(10));
             // The loss of a disk keeps many a scenario from what it is about, so it comes rarely, and late.
             let late = fault.damages().then_some(begin / 3 + self.config.heal_at / 2);
@@ -453,7 +455,14 @@ impl Scenario {
         if self.profile.misses(Feature::Commits) && self.file.is_none() {
             variant::limit_clients(&mut config);
         }
+        if self.profile.misses(Feature::Snapshots) && self.file.is_none() {
+            // Its log never gets shorter.
+            config.cluster.log_slots = config.cluster.log_slots.max(config.entries_max());
+        }
         variant::draw_options(system, seed, &mut config.cluster);
+        if self.kind.is_some() {
+            variant::tune(&actions, self.profile, &mut config.cluster);
+        }
         Case {
             system: system.to_string(),
             scenario: self.name.to_string(),

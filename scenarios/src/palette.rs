@@ -163,6 +163,9 @@ fn random_what(fault: Fault, palette: &Palette, draw: &mut Draw, config: &Config
         Fault::Starvation => ActionKind::Starve { target, duration },
         Fault::Branch => ActionKind::Branch { draws: draw.below(1 << 16) as u16 },
         Fault::Heal => ActionKind::Heal,
+        Fault::Link => random_links(target, duration, replicas, draw),
+        Fault::Stranding => random_stranding(target, replicas, draw),
+        Fault::Tuning => ActionKind::Tune { draws: draw.between(1, u16::MAX.into()) as u16 },
         Fault::Twins => ActionKind::Twins { side: ReplicaSet(draw.below(1 << replicas) as u8), duration },
         Fault::CrashMidway => ActionKind::CrashMidway { target, effects: draw.below(6) as u8, down: duration },
         Fault::PowerLoss => ActionKind::PowerLoss { down: duration },
@@ -214,4 +217,23 @@ fn random_what(fault: Fault, palette: &Palette, draw: &mut Draw, config: &Config
             duration,
         },
     }
+}
+
+/// One link, or one of the shapes in which elections are known to fail. It takes several timeouts for that to show.
+fn random_links(target: Target, duration: Time, replicas: u64, draw: &mut Draw) -> ActionKind {
+    let duration = duration * draw.pick(&[1, 4]);
+    match draw.below(5) {
+        0 => ActionKind::Star { target, duration },
+        1 => ActionKind::Chain { target, duration },
+        2 => ActionKind::Bridge { target, side: ReplicaSet(draw.between(1, (1 << replicas) - 1) as u8), duration },
+        _ => ActionKind::Link { from: target, to: Target::Replica(ReplicaId(draw.below(replicas) as u8)), duration },
+    }
+}
+
+/// The target stays down, cut off, deaf, mute, or with some of its links.
+fn random_stranding(target: Target, replicas: u64, draw: &mut Draw) -> ActionKind {
+    let (none, all, some) =
+        (ReplicaSet::default(), ReplicaSet::first(replicas as u8), ReplicaSet(draw.below(1 << replicas) as u8));
+    let (hears, reaches) = draw.pick(&[(none, none), (none, all), (all, none), (some, some)]);
+    if draw.chance(25) { ActionKind::Kill { target } } else { ActionKind::Strand { target, hears, reaches } }
 }

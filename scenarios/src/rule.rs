@@ -5,7 +5,7 @@
 
 use serde::Deserialize;
 use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
-use sim::{Action, Target, Time, When};
+use sim::{Action, ActionKind, Target, Time, When};
 use toml::{Table, Value};
 
 use crate::draw::Draw;
@@ -43,15 +43,19 @@ impl Rule {
         for choice in (0..choices.max(1)).chain([u64::MAX]) {
             let action = rule.action(&mut |choices| choice.min(choices - 1));
             let action = action.map_err(|error| error.message().trim().replace('\n', " "))?;
-            let named = match action.what.target() {
+            let named = match action.what {
+                ActionKind::Link { from, to, .. } => [Some(from), Some(to)],
+                what => [what.target(), None],
+            };
+            let named = named.into_iter().filter_map(|target| match target {
                 Some(Target::Replica(replica)) => Some(replica),
                 _ => None,
-            };
+            });
             let watched = match action.when {
                 When::After { replica, .. } => replica,
                 When::At(_) => None,
             };
-            if let Some(replica) = named.into_iter().chain(watched).find(|replica| replica.0 >= replicas) {
+            if let Some(replica) = named.chain(watched).find(|replica| replica.0 >= replicas) {
                 return Err(format!("there is no {replica} among the {replicas} replicas, which are numbered from 0"));
             }
         }
@@ -197,7 +201,7 @@ fn count_choices(value: &Value) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use sim::{ActionKind, Trigger};
+    use sim::Trigger;
 
     use super::*;
 

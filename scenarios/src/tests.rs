@@ -1,6 +1,6 @@
 //! Tests of the tables, and of the cases that are made from them.
 
-use sim::plan::codec::{decode, decode_action};
+use sim::plan::codec::{decode, each_kind};
 use sim::plan::detail::LIE_KINDS;
 use sim::protocol::observation::Fault;
 use sim::{ActionKind, Lie};
@@ -53,11 +53,11 @@ fn configurations_and_invariants_are_valid() {
 /// What no palette has, `vopr run` never draws, and a plan that has it does something else.
 #[test]
 fn every_fault_is_in_some_palette() {
-    for slot in 0..ActionKind::COUNT as u8 {
-        let fault = decode_action(&std::array::from_fn(|byte| if byte == 1 { slot } else { 0 })).what.fault();
+    for fault in each_kind(0).map(|what| what.fault()) {
         // A system has it, and adds it to the palettes.
         let of_a_system =
-            matches!(fault, Fault::Transfer | Fault::Wipe | Fault::Starvation | Fault::Branch | Fault::Heal);
+            matches!(fault, Fault::Transfer | Fault::Wipe | Fault::Starvation | Fault::Branch | Fault::Heal)
+                || matches!(fault, Fault::Link | Fault::Stranding | Fault::Tuning);
         let drawn = scenarios().any(|scenario| scenario.palette.faults.contains(&fault));
         assert!(drawn || of_a_system, "no palette has {fault:?}");
     }

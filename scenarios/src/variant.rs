@@ -3,11 +3,11 @@
 
 use sim::config::spec::{Cluster, Config};
 use sim::protocol::observation::Fault;
-use sim::{Case, Feature, Mark, Part, System};
+use sim::{Action, ActionKind, Case, Feature, Mark, Part, Profile, System, When};
 
 use crate::draw::Draw;
 use crate::palette::Palette;
-use crate::{Own, Scenario, phases::phase_0_core};
+use crate::{Own, Scenario, phases::phase_0_core, system_faults};
 
 /// Why a system lacks a part; `None` if it has it.
 pub(crate) type Lacks = fn(Part) -> Option<&'static str>;
@@ -57,7 +57,7 @@ impl Scenario {
         self.refuses = refuses::<S>;
         self.profile = const { &S::PROFILE };
         self.reads_past_log = S::READS_PAST_LOG;
-        self.palette.system_faults = if self.palette.faults.contains(&Fault::Crash) { S::FAULTS } else { &[] };
+        self.palette.system_faults = system_faults::of::<S>(self.palette.faults);
         self.palette.system_lies = if self.palette.lies.is_empty() { &[] } else { S::LIES };
         self
     }
@@ -152,9 +152,34 @@ pub(crate) fn draw_reads(seed: u64, config: &mut Config) {
 
 /// Draws the options of a hosted library from the seed. For all other systems they are as the scenario states them.
 pub(crate) fn draw_options(system: &str, seed: u64, cluster: &mut Cluster) {
-    if !system.ends_with(ENDING) {
-        return;
+    if system.ends_with(ENDING) {
+        vary_options(seed, cluster);
     }
+}
+
+/// Draws the options in the configuration from a `Tune` at the start of a plan, which also chooses a library's other ones.
+/// So an input without one keeps its meaning.
+pub(crate) fn tune(actions: &[Action], profile: &Profile, cluster: &mut Cluster) {
+    let first = actions.iter().find_map(|action| match *action {
+        Action { when: When::At(0), what: ActionKind::Tune { draws: draws @ 1.. } } => Some(u64::from(draws)),
+        _ => None,
+    });
+    let Some(draws) = first.filter(|_| profile.has(Feature::Options)) else { return };
+    // What `+options` has drawn may not fit.
+    cluster.reads_past_log = cluster.reads_past_log.min(1);
+    vary_options(draws, cluster);
+    if !profile.has(Feature::Leases) {
+        cluster.reads_past_log = cluster.reads_past_log.min(1);
+    }
+    if !profile.has(Feature::Priorities) {
+        cluster.preferred_leader = 0;
+    }
+    if cluster.reads_past_log == 1 && profile.has(Feature::FollowerReads) && Draw::new(draws, "followers").chance(50) {
+        cluster.reads_past_log = 3;
+    }
+}
+
+fn vary_options(seed: u64, cluster: &mut Cluster) {
     let mut draw = Draw::new(seed, "options");
     if draw.chance(20) {
         cluster.preferred_leader = 1 + draw.below(cluster.replicas.into()) as u8;

@@ -45,6 +45,7 @@ pub use protocol::custom::{Custom, CustomKind};
 pub use protocol::kinds;
 pub use protocol::lie::{Field, How, Liar, Lie, LieClass};
 pub use protocol::observation::{EntryHash, MessageKind, Observation, RejectReason, Seen, Status, Who};
+pub use protocol::options::Options;
 pub use protocol::profile::{Feature, Profile};
 pub use protocol::step::{Handling, Step};
 pub use protocol::terms::Terms;

@@ -128,6 +128,8 @@ struct vopr {
     void (*configured)(struct vopr *v, uint64_t op, uint32_t members);
     /* The replica cannot go on, which it never should say. The message becomes part of the finding. */
     void (*panic)(struct vopr *v, const char *message);
+    /* After `voted`: the replica that gets the vote. During `boot`, before `recovered`: the vote that it starts with. */
+    void (*voted_for)(struct vopr *v, uint64_t view, uint32_t candidate);
 };
 
 /* A replicated system. */

@@ -67,6 +67,7 @@ fn the_runs_of_raft_0_7_0_show_its_bugs_and_pass_where_the_user_avoids_them() {
         }
         let mut careful = Case { bugs: Vec::new(), ..kmb.case.clone() };
         (careful.config.cluster.preferred_leader, careful.config.cluster.pre_vote) = (0, 0);
+        careful.config.cluster.check_quorum = 1;
         careful.config.cluster.reads_past_log = careful.config.cluster.reads_past_log.min(1);
         let verdict = World::<Raft>::new().run(&careful, false).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
@@ -74,7 +75,8 @@ fn the_runs_of_raft_0_7_0_show_its_bugs_and_pass_where_the_user_avoids_them() {
 }
 
 /// Asserts that each run in the folder breaks its rule, and none without the mistakes of the user that are switched on.
-fn show_unless_avoided<S: System>(folder: &str) {
+/// `others` are the rules of further findings, which those runs meet.
+fn show_unless_avoided<S: System>(folder: &str, others: &[&str]) {
     for (name, kmb) in files(folder) {
         let expected = kmb.expected.as_ref().expect("a violation");
         match run::<S>(&kmb) {
@@ -84,7 +86,8 @@ fn show_unless_avoided<S: System>(folder: &str) {
         if kmb.case.bugs.is_empty() {
             continue; // nothing a user does avoids it
         }
-        let careful = Case { bugs: Vec::new(), ..kmb.case.clone() };
+        let ignored = others.iter().map(ToString::to_string).collect();
+        let careful = Case { bugs: Vec::new(), ignored, ..kmb.case.clone() };
         let verdict = World::<S>::new().run(&careful, false).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
     }
@@ -92,17 +95,17 @@ fn show_unless_avoided<S: System>(folder: &str) {
 
 #[test]
 fn the_runs_of_openraft_show_its_bugs_and_pass_where_the_user_avoids_them() {
-    show_unless_avoided::<OpenRaft>("openraft-0.9.25");
+    show_unless_avoided::<OpenRaft>("openraft-0.9.25", &[]);
 }
 
 #[test]
 fn the_runs_of_raftbare_show_its_bugs_and_pass_where_the_user_avoids_them() {
-    show_unless_avoided::<Raftbare>("raftbare-0.2.2");
+    show_unless_avoided::<Raftbare>("raftbare-0.2.2", &["needless_view_change: left a primary that it hears"]);
 }
 
 #[test]
 fn the_runs_of_noraft_show_its_bugs_and_pass_where_the_user_avoids_them() {
-    show_unless_avoided::<Noraft>("noraft-0.7.1");
+    show_unless_avoided::<Noraft>("noraft-0.7.1", &[]);
 }
 
 #[test]

@@ -5,8 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::path::Path;
 
-use scenarios::{Draw, Palette, TARGETS};
-use sim::ActionKind;
+use scenarios::{Palette, TARGETS};
 use sim::plan::codec;
 
 const BEGIN: &str = "<!-- tables: begin -->\n";
@@ -72,20 +71,15 @@ fn faults_and_lies() -> String {
 /// The actions with the names of their fields.
 fn actions() -> String {
     let mut kinds: BTreeMap<String, String> = BTreeMap::new();
-    // Plans decoded from random bytes have every kind.
-    let mut draw = Draw::new(1, "actions");
-    while kinds.len() < ActionKind::COUNT {
-        let input: Vec<u8> = (0..2_000).map(|_| draw.below(256) as u8).collect();
-        for action in codec::decode(&input).actions {
-            let value = serde_json::to_value(action.what).expect("an action");
-            if let Some(name) = value.as_str() {
-                kinds.insert(name.to_string(), format!("none: `what = \"{name}\"`"));
-                continue;
-            }
-            let (name, fields) = value.as_object().and_then(|kind| kind.iter().next()).expect("one key");
-            let fields = fields.as_object().expect("fields").keys().map(|field| format!("`{field}`"));
-            kinds.insert(name.clone(), fields.collect::<Vec<_>>().join(", "));
+    for what in codec::each_kind(0) {
+        let value = serde_json::to_value(what).expect("an action");
+        if let Some(name) = value.as_str() {
+            kinds.insert(name.to_string(), format!("none: `what = \"{name}\"`"));
+            continue;
         }
+        let (name, fields) = value.as_object().and_then(|kind| kind.iter().next()).expect("one key");
+        let fields = fields.as_object().expect("fields").keys().map(|field| format!("`{field}`"));
+        kinds.insert(name.clone(), fields.collect::<Vec<_>>().join(", "));
     }
     let rows = kinds.iter().map(|(name, fields)| format!("| `{name}` | {fields} |\n"));
     format!("\n| action | fields |\n| --- | --- |\n{}\n", rows.collect::<String>())

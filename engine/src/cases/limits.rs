@@ -98,9 +98,9 @@ fn check_action(action: &Action) -> Result<(), String> {
 
 fn check_detail(detail: &Detail<'_>) -> Result<(), String> {
     match detail {
-        Detail::Target(Target::Replica(replica)) | Detail::Lie(Lie { to: Some(replica), .. }) => {
-            check_replica(*replica)
-        }
+        Detail::Target(Target::Replica(replica))
+        | Detail::Peer(Target::Replica(replica))
+        | Detail::Lie(Lie { to: Some(replica), .. }) => check_replica(*replica),
         Detail::Duration(span) | Detail::Extra(span) => check_span(**span),
         Detail::Drift(ppm) if **ppm <= -1_000_000 => Err(format!("a drift of {ppm} ppm would turn the clock around")),
         Detail::Bandwidth(limit) if **limit < BANDWIDTH_MIN => {
@@ -111,7 +111,9 @@ fn check_detail(detail: &Detail<'_>) -> Result<(), String> {
         | Detail::Lie(_)
         | Detail::PerMille(_)
         | Detail::Bandwidth(_)
+        | Detail::Peer(_)
         | Detail::Replicas(_)
+        | Detail::Receivers(_)
         | Detail::Outgoing(_)
         | Detail::Client(_)
         | Detail::Zone(_)

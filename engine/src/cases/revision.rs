@@ -2,7 +2,7 @@
 
 /// The revision of the behaviour of the simulator and its adapters. It grows whenever a case gets another trace; `just renew` then
 /// brings the kept files up to date.
-pub const REVISION: u32 = 2;
+pub const REVISION: u32 = 3;
 
 /// The planted bugs that a system once had, with the reason why they are gone.
 const WITHDRAWN: &[(&str, &str, &str)] =
@@ -13,6 +13,30 @@ const MOVED: &[(&str, &str, &str)] = &[
     ("committed without a quorum", "reconfiguration_safety", "commit_quorum"),
     ("a view started without a quorum", "reconfiguration_safety", "view_quorum"),
 ];
+
+/// The rules for a Raft or a Paxos that came with revision 3.
+const ADDED: &[&str] = &[
+    "commit_quorum: committed an entry of an earlier view by its copies alone",
+    "commit_quorum: committed before the acknowledgements had arrived",
+    "linearizability: a new primary answered a read before it had committed its log",
+    "linearizability: a read was answered before a quorum had confirmed the primary",
+    "log_consistency: acknowledges what its primary does not hold",
+    "needless_view_change: left a primary that it hears",
+    "view_quorum: a view started on votes that its primary had not received",
+    "view_quorum: voted for two candidates in one view",
+    "vsr_recovery_safety: dropped an entry that it had acknowledged in this view",
+    "vsr_recovery_safety: recovered without its vote",
+    "vsr_view_change_safety: a view started without the newest log of its votes",
+    "vsr_view_change_safety: voted for a candidate with an older log",
+    "availability: a quorum that could serve does not",
+    "primary_abdication: leads on without a quorum",
+];
+
+/// The rules that did not judge a Raft or a Paxos when a file of this revision was written. They may end its run before the
+/// violation that it shows.
+pub fn added_since(revision: Option<u32>) -> &'static [&'static str] {
+    if revision < Some(3) { ADDED } else { &[] }
+}
 
 /// Why a planted bug that a stored case names is gone, if it is.
 pub fn withdrawn(system: &str, bug: &str) -> Option<&'static str> {
@@ -34,7 +58,7 @@ mod tests {
     /// If this fails after a deliberate change: raise the revision, add its digest, and run `just renew`.
     #[test]
     fn the_revision_changes_with_the_traces() {
-        const DIGESTS: [u64; REVISION as usize] = [0x95f1_1f84_2a2d_eabf, 0x95f1_1f84_2a2d_eabf];
+        const DIGESTS: [u64; REVISION as usize] = [0x95f1_1f84_2a2d_eabf; 3];
         let mut engine = Engine::without_coverage(&SYSTEMS[0]);
         let built_in = Scenario::all().filter(|scenario| scenario.kind.is_some());
         let digests = built_in.map(|scenario| engine.run(&scenario.random_case("vsr", &[], 1), false).digest);

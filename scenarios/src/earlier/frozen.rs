@@ -1,10 +1,8 @@
 //! The part of each palette from which an action of an input is replaced. It is what the release 15afc60e had, so a replaced
 //! action stays the same when a palette grows. New faults and lies go to the end of a palette.
 
-use sim::protocol::observation::Fault;
-
 use crate::palette::Palette;
-use crate::{Scenario, ScenarioType};
+use crate::{Scenario, ScenarioType, system_faults};
 
 /// How many faults and lies each palette had, in the order of [`ScenarioType::ALL`]. Never change these numbers.
 const LENGTHS: &[(&str, usize, usize)] = &[
@@ -56,17 +54,13 @@ const LENGTHS: &[(&str, usize, usize)] = &[
     ("reconfig_during_partition", 12, 0),
 ];
 
-/// The last fault that there was.
-const LAST_FAULT: Fault = Fault::Heal;
-
 /// The palette of a built-in scenario without what was added to its end.
 fn frozen(kind: ScenarioType, palette: Palette) -> Palette {
     let Some(&(_, faults, lies)) = LENGTHS.get(kind as usize) else { return palette };
-    let of_system = palette.system_faults.iter().take_while(|fault| **fault as usize <= LAST_FAULT as usize).count();
     Palette {
         faults: &palette.faults[..faults],
         lies: &palette.lies[..lies],
-        system_faults: &palette.system_faults[..of_system],
+        system_faults: system_faults::named(palette.system_faults),
         ..palette
     }
 }
@@ -79,7 +73,7 @@ impl Scenario {
             (Some(kind), Some(entry)) if (faults, lies) == (entry.palette.faults, entry.palette.lies) => {
                 frozen(kind, self.palette)
             }
-            _ => self.palette,
+            _ => Palette { system_faults: system_faults::named(self.palette.system_faults), ..self.palette },
         }
     }
 }
@@ -87,6 +81,7 @@ impl Scenario {
 #[cfg(test)]
 mod tests {
     use sim::plan::codec::decode_action;
+    use sim::protocol::observation::Fault;
     use sim::{Field, How, MessageKind};
 
     use super::*;

@@ -79,7 +79,8 @@ pub struct Cluster {
     /// 1: a leader adds entries to messages that wait to be sent; 0: it does not.
     pub batching: u8,
     /// Where a read of a key takes place (`System::READS_PAST_LOG`). 0: at its entry in the log. 1: at a leader that has
-    /// asked a quorum whether it still leads. 2: at a leader that relies on its lease.
+    /// asked a quorum whether it still leads. 2: at a leader that relies on its lease. 3: as 1, and at followers that
+    /// have asked the leader.
     pub reads_past_log: u8,
 }
 
@@ -394,11 +395,14 @@ impl Config {
             ("inflight_max", inflight_max.into(), 1, 4096),
             ("message_bytes_max", message_bytes_max, 0, 1 << 20),
             ("batching", batching.into(), 0, 1),
-            ("reads_past_log", reads_past_log.into(), 0, if check_quorum == 1 { 2 } else { 1 }),
+            ("reads_past_log", reads_past_log.into(), 0, 3),
         ] {
             if !(min..=max).contains(&value) {
                 return Err(format!("{name} is {value}; it must be between {min} and {max}"));
             }
+        }
+        if (reads_past_log, check_quorum) == (2, 0) {
+            return Err("reads_past_log is 2; a lease needs check_quorum".into());
         }
         Ok(())
     }

@@ -9,6 +9,7 @@
 use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::random::MILLION;
 use crate::base::time::Time;
+use crate::faults::cuts::{self, cut};
 use crate::plan::ActionKind;
 
 /// The combined effects of all active faults.
@@ -121,9 +122,9 @@ impl Faults {
         Some((what, target))
     }
 
-    /// Ends all faults.
+    /// Ends all faults but those that last for good.
     pub fn end_all(&mut self) {
-        self.active.clear();
+        self.active.retain(|active| matches!(active.what, ActionKind::Strand { .. }));
         self.add_up();
     }
 
@@ -145,6 +146,11 @@ impl Faults {
                 ActionKind::Partition { .. }
                 | ActionKind::Isolate { .. }
                 | ActionKind::Cut { .. }
+                | ActionKind::Link { .. }
+                | ActionKind::Star { .. }
+                | ActionKind::Bridge { .. }
+                | ActionKind::Chain { .. }
+                | ActionKind::Strand { .. }
                 | ActionKind::Pause { .. }
                 | ActionKind::ClockDrift { .. }
                 | ActionKind::ClockFreeze { .. }
@@ -154,17 +160,6 @@ impl Faults {
                 _ => 1 << at,
             };
             match *what {
-                ActionKind::Partition { side, .. } => {
-                    let side = ReplicaSet(side.0 & all.0);
-                    cut(&mut effects.cut, side, ReplicaSet(all.0 & !side.0));
-                    cut(&mut effects.cut, ReplicaSet(all.0 & !side.0), side);
-                }
-                ActionKind::Isolate { .. } => {
-                    cut(&mut effects.cut, others, ReplicaSet(1 << at));
-                    cut(&mut effects.cut, ReplicaSet(1 << at), others);
-                }
-                ActionKind::Cut { outgoing: true, .. } => cut(&mut effects.cut, ReplicaSet(1 << at), others),
-                ActionKind::Cut { outgoing: false, .. } => cut(&mut effects.cut, others, ReplicaSet(1 << at)),
                 ActionKind::Clog { outgoing: true, .. } => cut(&mut effects.clogged, ReplicaSet(1 << at), others),
                 ActionKind::Clog { outgoing: false, .. } => cut(&mut effects.clogged, others, ReplicaSet(1 << at)),
                 ActionKind::Loss { per_mille, .. } => effects.loss = effects.loss.max(per_million(per_mille)),
@@ -204,6 +199,7 @@ impl Faults {
                 ActionKind::Twins { side, .. } => effects.twins = Some(ReplicaSet(side.0 & all.0)),
                 // The replica knows.
                 ActionKind::Starve { .. } => {}
+                _ if cuts::add(&mut effects.cut, what, *target, self.replicas) => {}
                 _ => unreachable!("{what:?} lasts and has no effect"),
             }
         }
@@ -211,18 +207,11 @@ impl Faults {
     }
 }
 
-/// Adds the links from each of `sources` to each of `targets`.
-fn cut(links: &mut [ReplicaSet; REPLICAS_MAX], sources: ReplicaSet, targets: ReplicaSet) {
-    for source in sources.iter() {
-        links[source.index()].0 |= targets.0;
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::plan::codec::decode_action;
-    use crate::plan::{RECORD_BYTES, Target};
+    use crate::plan::Target;
+    use crate::plan::codec::each_kind;
 
     const ANY: Target = Target::Primary;
 
@@ -242,13 +231,10 @@ mod tests {
         assert_eq!(*faults.effects(), Effects::default());
     }
 
-    /// All faults with detail 7: each lasting one has an effect, and no other one is in the list.
+    /// All faults with detail 3: each lasting one has an effect, and no other one is in the list.
     #[test]
     fn every_fault_that_lasts_has_an_effect() {
-        for slot in 0..ActionKind::COUNT {
-            let mut record = [7; RECORD_BYTES];
-            record[1] = slot as u8;
-            let what = decode_action(&record).what;
+        for what in each_kind(3) {
             if what.lasts() {
                 let mut faults = Faults::default();
                 faults.reset(5);

@@ -4,9 +4,10 @@ use super::{Checkers, Violation};
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet};
 use crate::base::time::{SECOND, Time};
 use crate::config::spec::Config;
-use crate::config::workload::{Answer, Operation, OperationKind, value};
+use crate::config::workload::{Answer, Operation, OperationKind, Reply, value};
 use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::{EntryHash, MessageKind, Observation, RejectReason, Seen, Status, Who};
+use crate::protocol::profile::Profile;
 
 /// A simulated cluster that consists only of a stream of observations; it has three replicas by default.
 pub(in crate::invariants) struct Script {
@@ -16,6 +17,8 @@ pub(in crate::invariants) struct Script {
     event: u64,
     /// The time for which the script has waited.
     waited: Time,
+    /// The number of messages.
+    sent: u32,
 }
 
 /// The budget of the scrubbers in these scripts, in reads per second.
@@ -53,6 +56,28 @@ impl Script {
         script
     }
 
+    /// The same for a system with this profile.
+    pub fn with_profile(profile: &Profile, config: &Config) -> Self {
+        let mut script = Script { checkers: Checkers::default().of(profile), ..Self::new() };
+        script.begin(config);
+        script
+    }
+
+    /// A replica sends a message, which arrives at once.
+    pub fn message(&mut self, from: u8, to: u8, kind: MessageKind) {
+        let (from, to, number) = (ReplicaId(from), ReplicaId(to), self.sent);
+        (self.sent, self.event) = (number + 1, self.event + 2);
+        self.checkers.departs((from, to), self.event - 1, &self.cluster_view);
+        let moment = (self.waited + self.event * 1000, self.event);
+        self.checkers.arrives((from, to, kind), number, moment, &self.cluster_view);
+    }
+
+    /// A replica sends a reply.
+    pub fn reply(&mut self, replica: u8, reply: &Reply) -> Option<Box<Violation>> {
+        self.event += 1;
+        self.checkers.replied(ReplicaId(replica), reply, (self.event * 1000, self.event), &self.cluster_view)
+    }
+
     pub fn with_liar(liar: u8) -> Self {
         let mut liars = ReplicaSet::default();
         liars.insert(ReplicaId(liar));
@@ -60,8 +85,14 @@ impl Script {
     }
 
     fn start(liars: ReplicaSet) -> Self {
-        let mut script =
-            Script { checkers: Checkers::default(), cluster_view: ClusterView::default(), liars, event: 0, waited: 0 };
+        let mut script = Script {
+            checkers: Checkers::default(),
+            cluster_view: ClusterView::default(),
+            liars,
+            event: 0,
+            waited: 0,
+            sent: 0,
+        };
         script.reset();
         script
     }

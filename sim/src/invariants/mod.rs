@@ -8,6 +8,7 @@
 pub mod clients;
 pub mod clocks;
 pub mod disks;
+mod evidence;
 pub mod guarantees;
 #[cfg(test)]
 mod harness;
@@ -31,10 +32,10 @@ use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::config::own_workload::{Model, OwnWorkload};
 use crate::config::spec::Config;
-use crate::config::workload::Answer;
+use crate::config::workload::{Answer, Reply};
 use crate::observers::cluster_view::ClusterView;
-use crate::protocol::observation::{MessageKind, OBSERVATION_KINDS, Observation, Seen, Who};
-use crate::protocol::profile::{Features, Profile};
+use crate::protocol::observation::{Fault, MessageKind, OBSERVATION_KINDS, Observation, Seen, Who};
+use crate::protocol::profile::{Feature, Features, Profile};
 use crate::protocol::terms::stored_name;
 #[doc(hidden)]
 pub use clients::{
@@ -45,6 +46,7 @@ pub use clients::{
 pub use clocks::{clock_offset_detection, commit_timestamp_order};
 #[doc(hidden)]
 pub use disks::{corruption_detection, scrub_completeness, scrub_rate, scrub_repair};
+use evidence::Evidence;
 use ignored::Ignored;
 use own::OwnInvariants;
 #[doc(hidden)]
@@ -244,6 +246,11 @@ pub struct Checkers {
     idle: u64,
     /// The features that the system does not have.
     missed: Features,
+    /// Its profile, if it is a Raft or a Paxos, and the rules of that family.
+    library: Option<Profile>,
+    evidence: Option<Box<Evidence>>,
+    /// The rules from which it is exempt.
+    waived: Vec<String>,
     /// How many times the end of the run was checked.
     ends: u64,
     each: Each,
@@ -264,7 +271,7 @@ impl Checkers {
 
     /// The same invariants for a system with this profile.
     pub(crate) fn of(self, profile: &Profile) -> Self {
-        Checkers { missed: profile.missed(), ..self }
+        Checkers { missed: profile.missed(), library: profile.family().map(|_| *profile), ..self }
     }
 
     /// Resets everything for a run with this configuration. The system is `exempt` from some invariants.
@@ -274,10 +281,22 @@ impl Checkers {
         self.ends = 0;
         self.each.reset(config, liars);
         self.own.reset(config, liars);
+        self.evidence = self.library.and_then(|profile| Some(Box::new(Evidence::new(profile.family()?, config))));
+        self.waived = self.library.iter().flat_map(|_| exempt).map(|(name, _)| (*name).to_string()).collect();
+        // Bounds follow from the timeouts of a library, unless it promises those of the reference protocol.
+        let library = self.library.filter(|profile| !profile.has(Feature::Timeouts));
+        let available = library.map(|profile| self.each.availability.of_library(config, liars, &profile));
+        let abdicates = library.map(|profile| self.each.primary_abdication.of_library(config, &profile));
         let idle = |(place, judged): (usize, &Judged)| {
+            let promised = match judged.name {
+                availability::NAME => available,
+                primary_abdication::NAME => abdicates,
+                _ => None,
+            };
+            let promised = promised.unwrap_or_else(|| (judged.promised)(config, liars));
             let exempt = exempt.iter().any(|(name, _)| stored_name(name) == judged.name)
                 || self.missed != Features::default() && needs::exempts(self.missed, judged.name);
-            u64::from(exempt || !(judged.promised)(config, liars)) << place
+            u64::from(exempt || !promised) << place
         };
         self.idle = JUDGED.iter().enumerate().map(idle).sum();
     }
@@ -299,7 +318,8 @@ impl Checkers {
                 if let Observation::Sent { kind, .. } | Observation::Delivered { kind, .. } = seen.what {
                     interested &= OF_MESSAGE[kind as usize];
                 }
-                if interested == 0 && !self.own.care(&seen.what) {
+                let is_evidence = self.evidence.is_some() && seen.what.is_one_of(evidence::INTERESTS);
+                if interested == 0 && !self.own.care(&seen.what) && !is_evidence {
                     None
                 } else {
                     self.judge_replica(interested, seen, id, cluster_view)
@@ -342,14 +362,25 @@ impl Checkers {
         while left != 0 {
             let violation = OBSERVE[left.trailing_zeros() as usize](&mut self.each, &context);
             left &= left - 1;
-            if violation.is_some() {
+            if violation.as_ref().is_some_and(|violation| !self.is_waived(violation.rule)) {
                 first = first.or(self.ignored.unless_known(violation));
+            }
+        }
+        if let Some(evidence) = self.evidence.as_mut().filter(|_| seen.what.is_one_of(evidence::INTERESTS)) {
+            for violation in evidence.observe(&context).into_iter().flatten() {
+                first = first.or(self.ignored.unless_known(Some(violation)));
             }
         }
         if seen.what.is_one_of(session_eviction::INTERESTS) {
             self.history.executed(id, &seen.what);
         }
         first
+    }
+
+    /// Whether a Raft or a Paxos does not owe this rule. It must not hide the rules of the family, which are checked last.
+    #[cold]
+    fn is_waived(&self, rule: &str) -> bool {
+        self.library.is_some() && (needs::exempts(self.missed, rule) || self.waived.iter().any(|waived| waived == rule))
     }
 
     fn judge_client(&mut self, seen: &Seen, cluster_view: &ClusterView) -> Option<Box<Violation>> {
@@ -367,6 +398,12 @@ impl Checkers {
             }
             Observation::Invoked { client, session, number, operation } => {
                 self.history.invoked(client, session, number, operation);
+                self.evidence.iter_mut().for_each(|evidence| evidence.observe_client(seen));
+                None
+            }
+            // Small limits make a follower slower than the bound allows.
+            Observation::Injected { fault: Fault::Tuning } => {
+                self.idle |= NAMES.iter().position(|name| *name == keeping_up::NAME).map_or(0, |place| 1 << place);
                 None
             }
             Observation::ClientCrashed { client } => {
@@ -425,6 +462,34 @@ impl Checkers {
         self.each.livelock.sent(event, by_liar)
     }
 
+    /// A replica of a Raft or a Paxos sends the next message.
+    pub(crate) fn departs(&mut self, link: (ReplicaId, ReplicaId), event: u64, cluster_view: &ClusterView) {
+        self.evidence.iter_mut().for_each(|evidence| evidence.sent(link, event, cluster_view));
+    }
+
+    /// The message with this number reaches a replica of a Raft or a Paxos.
+    pub(crate) fn arrives(
+        &mut self,
+        message: (ReplicaId, ReplicaId, MessageKind),
+        number: u32,
+        moment: (Time, u64),
+        cluster_view: &ClusterView,
+    ) {
+        self.evidence.iter_mut().for_each(|evidence| evidence.delivered(message, number, moment, cluster_view));
+    }
+
+    /// Checks a reply of a Raft or a Paxos as it leaves.
+    pub(crate) fn replied(
+        &mut self,
+        id: ReplicaId,
+        reply: &Reply,
+        moment: (Time, u64),
+        cluster_view: &ClusterView,
+    ) -> Option<Box<Violation>> {
+        let is_past_log = self.history.placed_at(reply.client, reply.session, reply.number).is_none();
+        self.evidence.as_mut().filter(|_| is_past_log)?.replied(id, reply, moment, cluster_view)
+    }
+
     /// Checks the last message, which belongs to a long chain of answers, by the hash of its content.
     pub fn answered_again(
         &mut self,
@@ -466,6 +531,11 @@ impl Checkers {
     /// of acknowledged requests are checked here.
     pub fn finish(&mut self, at: Time, event: u64, cluster_view: &ClusterView) -> Option<Box<Violation>> {
         self.ends += 1;
+        // Which of the replicas hold the log is then up to the library.
+        if cluster_view.has_stranded() {
+            let missing = liveness::missing(&self.history, cluster_view, self.missed)?;
+            return Some(Box::new(liveness::violation(&missing, at, event, &self.history, cluster_view)));
+        }
         let behind = self.ignored.unless_known(self.each.state_transfer.finish(at, event, cluster_view));
         if behind.is_some() {
             return behind;

@@ -2,7 +2,7 @@
 
 use crate::protocol::profile::Feature::{
     Acknowledgements, BoundedLog, Clocks, Commits, Deduplication, Elections, KeepsUp, LastNormalView, Liars, Log,
-    Membership, Repair, Scrubber, Sessions, Snapshots, Timeouts,
+    Membership, PaxosRules, RaftRules, Repair, Scrubber, Sessions, Snapshots, StepsDown, Timeouts,
 };
 use crate::protocol::profile::{Feature, Features, Profile};
 
@@ -27,8 +27,8 @@ const NEEDS: &[(&str, &[Feature])] = &[
     ("keeping_up", &[Commits, KeepsUp]),
     ("message_deduplication", &[Commits, Deduplication]),
     ("resource_limits", &[BoundedLog]),
-    ("availability", &[Commits, Elections, Timeouts]),
-    ("primary_abdication", &[Elections, Timeouts]),
+    ("availability", &[Commits, Elections]),
+    ("primary_abdication", &[Elections]),
     ("state_transfer", &[Snapshots]),
     ("reconfiguration_safety", &[Membership]),
     ("session_eviction", &[Commits, Sessions]),
@@ -58,7 +58,15 @@ const STEPS: &[(Feature, &str)] = &[
 
 /// Whether a system that misses these features is exempt from an invariant or a rule.
 pub(crate) fn exempts(missed: Features, name: &str) -> bool {
-    NEEDS.iter().any(|(of, needs)| *of == name && needs.iter().any(|feature| missed.has(*feature)))
+    let has_family = !missed.has(RaftRules) || !missed.has(PaxosRules);
+    // Without timeouts of its own, a Raft or a Paxos is held to those that its elections need.
+    let lacks_bounds = missed.has(Timeouts)
+        && match name {
+            "availability" => !has_family,
+            "primary_abdication" => !has_family || missed.has(StepsDown),
+            _ => false,
+        };
+    lacks_bounds || NEEDS.iter().any(|(of, needs)| *of == name && needs.iter().any(|feature| missed.has(*feature)))
 }
 
 /// The feature that a system best adds next.

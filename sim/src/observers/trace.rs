@@ -185,6 +185,8 @@ mod tests {
     fn the_digest_is_the_same_everywhere() {
         let who = Who::Replica(ReplicaId(1));
         let seen: Vec<Seen> = samples().into_iter().map(|what| Seen { at: 3, event: 4, who, what }).collect();
-        expect_test::expect!["9524788a392d8871"].assert_eq(&format!("{:016x}", digest(&seen)));
+        let (later, first): (Vec<Seen>, Vec<Seen>) = seen.into_iter().partition(|seen| seen.what.kind() >= 74);
+        expect_test::expect!["9524788a392d8871"].assert_eq(&format!("{:016x}", digest(&first)));
+        expect_test::expect!["952fa2df1e69c3cf"].assert_eq(&format!("{:016x}", digest(&later)));
     }
 }

@@ -422,6 +422,57 @@ action_kinds! {
     } => Branch, "begin the next part of the plan{}", anew(draws);
     /// Begins the heal phase now, and clients send no new requests. The run ends as soon as the cluster has converged.
     39 once Heal => Heal, "end all faults and the workload";
+    /// Cuts one link, in one direction.
+    40 lasts Link {
+        /// The sender.
+        from: Target = Target,
+        /// The receiver.
+        to: Target = Peer,
+        /// The duration.
+        duration: Time = Duration,
+    } => Link, "lose all that {from} sends to {to} for {}", time(duration);
+    /// Cuts all links but those of the target.
+    41 lasts Star {
+        /// The center.
+        target: Target = Target,
+        /// The duration.
+        duration: Time = Duration,
+    } => Link, "cut all links but those of {target} for {}", time(duration);
+    /// Cuts the replicas of `side` off from the others, but none from the target.
+    42 lasts Bridge {
+        /// The replica that reaches both sides.
+        target: Target = Target,
+        /// One side.
+        side: ReplicaSet = Replicas,
+        /// The duration.
+        duration: Time = Duration,
+    } => Link, "cut {} off from all others but {target} for {}", replicas(side), time(duration);
+    /// Puts the replicas in a row, by their ids from the target on, and cuts all links but those between neighbours.
+    43 lasts Chain {
+        /// The first of the row.
+        target: Target = Target,
+        /// The duration.
+        duration: Time = Duration,
+    } => Link, "link the replicas in a chain that begins at {target} for {}", time(duration);
+    /// Crashes the target for good. The others have to be a quorum, and to serve without it.
+    44 once Kill {
+        /// The target.
+        target: Target = Target,
+    } => Stranding, "crash {target} for good";
+    /// Cuts links of the target for good. The others have to be a quorum, and to serve whatever it does.
+    45 lasts Strand {
+        /// The target.
+        target: Target = Target,
+        /// The replicas whose messages still reach it.
+        hears: ReplicaSet = Replicas,
+        /// The replicas that its messages still reach.
+        reaches: ReplicaSet = Receivers,
+    } => Stranding, "let {target} hear {} and reach {} for good", only(hears), only(reaches);
+    /// Chooses the [options](crate::Options) of the replicas that start from now on.
+    46 once Tune {
+        /// Selects the options; 0 for the defaults.
+        draws: u16 = Draws,
+    } => Tuning, "start replicas with other options ({draws})";
 }
 
 impl ActionKind {
@@ -472,6 +523,10 @@ fn anew(draws: u16) -> String {
 
 fn older(away: u8) -> String {
     if away == 0 { "its older content".to_string() } else { format!("the record {away} before it") }
+}
+
+fn only(those: ReplicaSet) -> String {
+    if those.is_empty() { "nobody".to_string() } else { format!("only {}", replicas(those)) }
 }
 
 fn replicas_or_all(side: ReplicaSet) -> String {

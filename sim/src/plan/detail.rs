@@ -169,6 +169,10 @@ details! {
         |record, ppm| put(record, 10, signed(ppm, DRIFT_UNIT));
     /// A lie, in bytes 8 to 13.
     Lie: Lie, |record| decode_lie(record), |record, lie| encode_lie(lie, record);
+    /// The other end of a link, in byte 14.
+    Peer: Target, |record| decode_target(record[14]), |record, peer| record[14] = encode_target(peer);
+    /// A second set of replicas, in byte 12.
+    Receivers: ReplicaSet, |record| ReplicaSet(record[12]), |record, set| record[12] = set.0;
 }
 
 fn get(record: &Record, at: usize) -> u16 {

@@ -64,11 +64,12 @@ impl Action {
             wrap(replica);
         }
         self.what.details(|detail| match detail {
-            Detail::Target(Target::Replica(target)) => wrap(target),
+            Detail::Target(Target::Replica(target)) | Detail::Peer(Target::Replica(target)) => wrap(target),
             Detail::Lie(Lie { to: Some(to), .. }) => wrap(to),
-            Detail::Replicas(set) => *set = set.and(ReplicaSet::first(replicas)),
+            Detail::Replicas(set) | Detail::Receivers(set) => *set = set.and(ReplicaSet::first(replicas)),
             Detail::Client(client) => client.0 %= config.workload.clients.max(1),
             Detail::Target(_)
+            | Detail::Peer(_)
             | Detail::Lie(_)
             | Detail::Duration(_)
             | Detail::PerMille(_)

@@ -25,6 +25,8 @@ pub fn slot(byte: u8, length: usize, frozen: usize) -> usize {
 /// The number of entries of each table when the meaning of all bytes was fixed. Never change these numbers.
 pub(super) mod frozen {
     pub const KINDS: usize = 32;
+    /// The kinds of actions whose records have no mark.
+    pub const UNMARKED: usize = 40;
     pub const WATCHES: usize = 36;
     pub const LIE_KINDS: usize = 12;
     pub const FIELDS: usize = 22;

@@ -146,4 +146,10 @@ faults! {
     Branch: Plan, keeps disks;
     /// The heal phase begins early.
     Heal: Plan, keeps disks;
+    /// Single links are cut.
+    Link: Network, keeps disks;
+    /// A replica stays down, or loses links, for good: also in the heal phase.
+    Stranding: Crash, keeps disks;
+    /// Replicas start with other options.
+    Tuning: Administration, keeps disks;
 }

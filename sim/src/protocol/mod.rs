@@ -8,6 +8,7 @@ pub mod fault;
 pub mod lie;
 pub mod message;
 pub mod observation;
+pub mod options;
 pub mod profile;
 pub mod property;
 pub mod reason;

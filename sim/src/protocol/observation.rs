@@ -524,6 +524,16 @@ observations! {
     /// The replica's disk was replaced by an empty one. What it promised before is not owed any longer.
     73 DISK_REPLACED DiskReplaced;
 
+    // ---- reported by a system in which any replica can be a candidate
+    /// The replica grants its vote to this candidate, or to itself; after `Voted`, and each time that it says so. Before
+    /// `Recovered`: it starts with this vote.
+    74 VOTED_FOR VotedFor {
+        /// The view.
+        view: u64,
+        /// The candidate.
+        candidate: ReplicaId,
+    } digest (word(candidate), view);
+
     // ---- what only one system reports
     /// Something that only this system does. Its own invariants judge it.
     70 CUSTOM Custom {

@@ -1,6 +1,7 @@
 //! What a system reports, does and promises. The invariants that judge it, the scenarios that apply to it and the marks that its
 //! runs need all follow from this one value.
 
+use crate::config::spec::Cluster;
 use crate::protocol::terms::Terms;
 
 /// Something that a system reports, does or promises.
@@ -72,6 +73,29 @@ pub enum Feature {
     Timeouts,
     /// Its votes rank logs by the last view with a leader, as in VSR and Paxos. Raft ranks them by their last entries.
     LastNormalView,
+
+    /// It votes, commits and reads by the rules of Raft, so each such step is checked for its reason.
+    RaftRules,
+    /// The same for Multi-Paxos.
+    PaxosRules,
+    /// A connected quorum serves although other replicas have lost only some of their links, as long as `pre_vote` and
+    /// `check_quorum` are on. Without this, the others have to be down or cut off.
+    PartialPartitions,
+    /// It takes the options in the cluster's configuration, and draws others from [`Options`](crate::Options). Campaigns vary both.
+    Options,
+    /// A follower answers reads without an entry in the log, too.
+    FollowerReads,
+    /// A leader can rely on a lease for such reads.
+    Leases,
+    /// It can prefer one replica as the leader.
+    Priorities,
+}
+
+/// The protocols whose safety arguments the invariants know.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Family {
+    Raft,
+    Paxos,
 }
 
 /// A set of features.
@@ -115,10 +139,14 @@ impl Profile {
     /// A Raft that reports its log, commits, acknowledgements and elections.
     pub const RAFT: Profile = Profile::BLACK_BOX
         .with(&[Feature::Log, Feature::Commits, Feature::Acknowledgements, Feature::Elections, Feature::MessageKinds])
+        .with(&[Feature::RaftRules])
         .in_terms(Terms::RAFT);
 
     /// A Multi-Paxos that reports the same.
-    pub const PAXOS: Profile = Profile::RAFT.with(&[Feature::LastNormalView]).in_terms(Terms::PAXOS);
+    pub const PAXOS: Profile = Profile::RAFT
+        .without(&[Feature::RaftRules])
+        .with(&[Feature::PaxosRules, Feature::LastNormalView])
+        .in_terms(Terms::PAXOS);
 
     /// A system that declares nothing: every invariant and every scenario applies, unless it names an exception.
     pub const UNDECLARED: Profile = Profile { is_declared: false, ..Profile::BLACK_BOX };
@@ -168,6 +196,19 @@ impl Profile {
     /// Its words.
     pub const fn terms(&self) -> &Terms {
         &self.terms
+    }
+
+    /// Whether a connected quorum of this cluster serves, whichever links the others have.
+    pub(crate) const fn survives_partial_partitions(&self, cluster: &Cluster) -> bool {
+        self.has(Feature::PartialPartitions) && cluster.pre_vote == 1 && cluster.check_quorum == 1
+    }
+
+    pub(crate) const fn family(&self) -> Option<Family> {
+        match (self.has(Feature::RaftRules), self.has(Feature::PaxosRules)) {
+            (true, _) => Some(Family::Raft),
+            (_, true) => Some(Family::Paxos),
+            _ => None,
+        }
     }
 
     pub(crate) const fn missed(&self) -> Features {

@@ -20,6 +20,19 @@ pub enum Handling {
     Start,
     /// A command of the administrator.
     Command,
+    /// Nothing: the heal phase has ended, and the cluster has not converged.
+    End(Stall),
+}
+
+/// The circumstances in which a cluster stalls.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stall {
+    /// None of the others.
+    Plain,
+    /// A change of the members has begun, or a disk was replaced.
+    MembersChanged,
+    /// One replica is preferred as the primary.
+    PrimaryPreferred,
 }
 
 /// A step of a replica.
@@ -35,7 +48,8 @@ impl Step {
     /// Every possible step.
     pub fn all() -> impl Iterator<Item = Step> {
         let others = [Handling::Request, Handling::Timer, Handling::Disk, Handling::Start, Handling::Command];
-        MessageKind::ALL.into_iter().map(Handling::Message).chain(others).flat_map(|handling| {
+        let ends = [Stall::Plain, Stall::MembersChanged, Stall::PrimaryPreferred].map(Handling::End);
+        MessageKind::ALL.into_iter().map(Handling::Message).chain(others).chain(ends).flat_map(|handling| {
             [Status::Normal, Status::ViewChange, Status::Recovering].map(|status| Step { handling, status })
         })
     }
@@ -51,6 +65,9 @@ impl fmt::Display for Step {
             Handling::Disk => f.write_str("a disk operation")?,
             Handling::Start => return f.write_str("a start"),
             Handling::Command => f.write_str("a command")?,
+            Handling::End(Stall::Plain) => return f.write_str("a heal phase"),
+            Handling::End(Stall::MembersChanged) => return f.write_str("a heal phase after a change of the members"),
+            Handling::End(Stall::PrimaryPreferred) => return f.write_str("a heal phase with a preferred primary"),
         }
         f.write_str(match self.status {
             Status::Normal => " while normal",

@@ -17,7 +17,9 @@ impl Profile {
             Part::Sessions => (Feature::Sessions, "it registers and evicts sessions, and the system keeps none"),
             Part::Scrubber => (Feature::Scrubber, "it is about a scrubber, and the system has none"),
             Part::Membership => (Feature::Membership, "it changes the membership, and the system's is fixed"),
-            Part::Quorums => (Feature::FlexibleQuorums, "its quorums are not majorities, as those of the system are"),
+            Part::Quorums => {
+                (Feature::FlexibleQuorums, "it needs flexible quorums, and the system has only majorities")
+            }
         };
         self.misses(feature).then_some(why)
     }

@@ -39,8 +39,9 @@ use crate::observers::triggers::{Fired, Triggers};
 use crate::plan::{Action, ActionKind};
 use crate::protocol::lie::{Field, How, LieClass};
 use crate::protocol::observation::{Observation, Seen, Status, Who};
+use crate::protocol::options::Options;
 use crate::protocol::property::Properties;
-use crate::protocol::step::{Handling, Step};
+use crate::protocol::step::{Handling, Stall, Step};
 use crate::protocol::terms::stored_name;
 use crate::world::case::Case;
 use crate::world::event::{Event, Midway, Split, TWIN};
@@ -66,6 +67,8 @@ struct Timer {
 pub(crate) struct Node<M> {
     pub(crate) up: bool,
     pub(crate) paused: bool,
+    /// Whether it never starts again.
+    pub(crate) killed: bool,
     /// The number of its crashes.
     pub(crate) incarnation: u32,
     /// How often its disk was replaced by an empty one.
@@ -168,6 +171,8 @@ pub struct Core<S: System> {
     pub(crate) set_clocks: Option<fn(Time, Time)>,
     /// The replica that replied last. It stands for the leader of a system that reports none.
     pub(crate) replied: ReplicaId,
+    /// The options of the replicas that start now.
+    pub(crate) options: Options,
 }
 
 impl<M> Node<M> {
@@ -175,6 +180,7 @@ impl<M> Node<M> {
         Node {
             up: false,
             paused: false,
+            killed: false,
             incarnation: 0,
             disks_replaced: 0,
             timers: [Timer { deadline: NEVER, queued: NEVER, generation: 0 }; TIMERS_MAX],
@@ -265,6 +271,7 @@ impl<S: System> Core<S> {
             printed: None,
             set_clocks: None,
             replied: ReplicaId(0),
+            options: Options::DEFAULT,
         }
     }
 
@@ -308,7 +315,23 @@ impl<S: System> Core<S> {
         (self.healed, self.planless, self.progress, self.settling) = (false, false, false, false);
         (self.running, self.observing, self.replied) = (None, false, ReplicaId(0));
         (self.midway, self.effects_left, self.split) = (None, ALL_EFFECTS, None);
+        self.options = Options::DEFAULT;
         self.plan(case);
+    }
+
+    /// What tells one stall of a Raft or Paxos from another, at the end of a run. Known ones mostly need one of these
+    /// circumstances, so they hide no other.
+    pub(crate) fn stall(&self) -> Option<Step> {
+        let (view, is_replaced) = (&self.cluster_view, self.nodes.iter().any(|node| node.disks_replaced > 0));
+        let is_changed = view.configurations.iter().any(|configuration| !configuration.is_settled_on(view.initial.new));
+        let stall = if is_replaced || is_changed || view.has_open_change() || !view.asked.is_empty() {
+            Stall::MembersChanged
+        } else if self.config.cluster.preferred_leader > 0 {
+            Stall::PrimaryPreferred
+        } else {
+            Stall::Plain
+        };
+        S::PROFILE.family().map(|_| Step { handling: Handling::End(stall), status: Status::Normal })
     }
 
     /// Notes what a replica is about to handle.
@@ -416,7 +439,8 @@ impl<S: System> Core<S> {
             return;
         }
         let enforced = guarantees::enforced(violation.invariant, self.owed);
-        if enforced && self.violation.is_none() && invariants::is_broken_by_a_step(violation.invariant) {
+        let is_stall = violation.invariant == invariants::liveness::NAME;
+        if enforced && self.violation.is_none() && (is_stall || invariants::is_broken_by_a_step(violation.invariant)) {
             self.wrong_step = self.step;
         }
         let place = if enforced { &mut self.violation } else { &mut self.beyond };

@@ -15,6 +15,7 @@ use crate::observers::outcomes::ActionOutcome;
 use crate::plan::{ActionKind, Target, When};
 use crate::protocol::lie::How;
 use crate::protocol::observation::{Observation, SkipReason, Status, Who};
+use crate::protocol::options::Options;
 use crate::protocol::profile::Feature;
 use crate::world::case::Case;
 use crate::world::core::{ALL_EFFECTS, Core};
@@ -45,6 +46,8 @@ pub(crate) enum Effect {
     Branch { action: u16 },
     /// The heal phase begins.
     Heal,
+    /// A replica stops, if it runs, and never starts again.
+    Kill { target: ReplicaId },
 }
 
 impl<S: System> Core<S> {
@@ -124,12 +127,15 @@ impl<S: System> Core<S> {
     fn attempt(
         &mut self,
         action: u16,
-        what: ActionKind,
+        mut what: ActionKind,
         subject: Option<ReplicaId>,
     ) -> Result<Effect, (Who, SkipReason)> {
         let all = ReplicaSet::first(self.replicas());
         let injected = Observation::Injected { fault: what.fault() };
         let target = self.target(&what, subject);
+        if let ActionKind::Link { to, .. } = &mut what {
+            *to = Target::Replica(self.resolve(*to, subject));
+        }
         let who = if let Some(target) = target { Who::Replica(target) } else { Who::World };
         self.may(&what, target).map_err(|why| (who, why))?;
         // Only actions that have a target use it.
@@ -151,24 +157,6 @@ impl<S: System> Core<S> {
             ActionKind::PowerLoss { down } => {
                 self.observe(who, injected);
                 return Ok(Effect::PowerLoss { down: down.max(MILLISECOND) });
-            }
-            ActionKind::BitFlip { zone, record, bit, .. } => {
-                self.damage(target, zone, |disk, zone| disk.flip_bits(zone, record, bit, 1), injected)?;
-            }
-            ActionKind::FlippedBits { zone, record, bit, count, .. } => {
-                self.damage(target, zone, |disk, zone| disk.flip_bits(zone, record, bit, count), injected)?;
-            }
-            ActionKind::TruncatedRecord { zone, record, keep, .. } => {
-                self.damage(target, zone, |disk, zone| disk.cut_off(zone, record, keep), injected)?;
-            }
-            ActionKind::ShiftedRecord { zone, record, from, by, .. } => {
-                self.damage(target, zone, |disk, zone| disk.push_in(zone, record, from, by), injected)?;
-            }
-            ActionKind::LostWrite { zone, record, .. } => {
-                self.damage(target, zone, |disk, zone| disk.lose_write(zone, record), injected)?;
-            }
-            ActionKind::MisdirectedWrite { zone, record, away, .. } => {
-                self.damage(target, zone, |disk, zone| disk.misdirect(zone, record, away), injected)?;
             }
             ActionKind::ClockStep { micros, .. } => {
                 self.observe(who, injected);
@@ -217,6 +205,15 @@ impl<S: System> Core<S> {
             }
             ActionKind::Branch { .. } => return Ok(Effect::Branch { action }),
             ActionKind::Heal => return Ok(Effect::Heal),
+            ActionKind::Kill { .. } => {
+                self.observe(who, injected);
+                self.nodes[target.index()].killed = true;
+                return Ok(Effect::Kill { target });
+            }
+            ActionKind::Tune { draws } => {
+                self.observe(who, injected);
+                self.options = Options(draws);
+            }
             ActionKind::Starve { .. } => return Ok(self.starve(action, what, target)),
             ActionKind::StaleRead { zone, .. } => {
                 let zone = self.damageable(target, zone).map_err(|why| (who, why))?;
@@ -224,6 +221,7 @@ impl<S: System> Core<S> {
                 self.begin(action, what, target, who);
             }
             _ if what.lasts() => self.begin(action, what, target, who),
+            _ if what.fault().damages() => self.harm(what, target, injected)?,
             _ => unreachable!("{what:?} has no effect"),
         }
         Ok(Effect::Done)
@@ -260,6 +258,14 @@ impl<S: System> Core<S> {
             {
                 Err(SkipReason::NotAllowed)
             }
+            ActionKind::Link { to: Target::Replica(to), .. } if Some(to) == target => Err(SkipReason::NoTarget),
+            ActionKind::Kill { .. } | ActionKind::Strand { .. }
+                if !target.is_some_and(|id| self.may_strand(what, id)) =>
+            {
+                Err(SkipReason::NotAllowed)
+            }
+            ActionKind::Tune { .. } if !S::PROFILE.has(Feature::Options) => Err(SkipReason::NotAllowed),
+            ActionKind::Wipe { .. } if self.cluster_view.has_stranded() => Err(SkipReason::TooMuchDamage),
             ActionKind::Wipe { .. }
                 if !self.survives(1, target) || S::FOUNDED && self.cluster_view.committed.is_empty() =>
             {
@@ -298,7 +304,29 @@ impl<S: System> Core<S> {
         self.observe(who, Observation::Injected { fault: what.fault() });
         self.faults.begin(action, what, target);
         self.faults_changed();
-        self.queue.push(self.now.saturating_add(what.duration().unwrap_or(0)), Event::ActEnd(action));
+        if let Some(duration) = what.duration() {
+            self.queue.push(self.now.saturating_add(duration), Event::ActEnd(action));
+        }
+    }
+
+    /// Whether the others still owe their service if the target has this fault for good.
+    fn may_strand(&self, what: &ActionKind, target: ReplicaId) -> bool {
+        let cluster = &self.config.cluster;
+        let others = ReplicaSet::first(cluster.replicas).without(ReplicaSet(1 << target.0));
+        let keeps_links =
+            matches!(*what, ActionKind::Strand { hears, reaches, .. } if !hears.or(reaches).and(others).is_empty());
+        let left = others.iter().filter(|id| !self.cluster_view.replicas[id.index()].stranded).count();
+        let is_whole = self.nodes.iter().all(|node| node.disks_replaced == 0)
+            && self.cluster_view.replicas.iter().all(|replica| !replica.damaged);
+        // Nobody else would found the cluster.
+        let is_founded = !S::FOUNDED || !self.cluster_view.committed.is_empty();
+        S::PROFILE.family().is_some()
+            && (!keeps_links || S::PROFILE.survives_partial_partitions(cluster))
+            && left >= cluster.replication_quorum.max(cluster.view_change_quorum).into()
+            && !cluster.reconfigures()
+            && self.liars.is_empty()
+            && is_whole
+            && is_founded
     }
 
     /// A task of the target gets no processor time for so long, or until the faults end.
@@ -318,6 +346,31 @@ impl<S: System> Core<S> {
         };
         let down = (0..self.replicas()).map(ReplicaId).filter(unwell).count() as u8;
         down.saturating_add(more) <= most
+    }
+
+    /// Carries out an action that damages a record once.
+    fn harm(&mut self, what: ActionKind, target: ReplicaId, injected: Observation) -> Result<(), (Who, SkipReason)> {
+        match what {
+            ActionKind::BitFlip { zone, record, bit, .. } => {
+                self.damage(target, zone, |disk, zone| disk.flip_bits(zone, record, bit, 1), injected)
+            }
+            ActionKind::FlippedBits { zone, record, bit, count, .. } => {
+                self.damage(target, zone, |disk, zone| disk.flip_bits(zone, record, bit, count), injected)
+            }
+            ActionKind::TruncatedRecord { zone, record, keep, .. } => {
+                self.damage(target, zone, |disk, zone| disk.cut_off(zone, record, keep), injected)
+            }
+            ActionKind::ShiftedRecord { zone, record, from, by, .. } => {
+                self.damage(target, zone, |disk, zone| disk.push_in(zone, record, from, by), injected)
+            }
+            ActionKind::LostWrite { zone, record, .. } => {
+                self.damage(target, zone, |disk, zone| disk.lose_write(zone, record), injected)
+            }
+            ActionKind::MisdirectedWrite { zone, record, away, .. } => {
+                self.damage(target, zone, |disk, zone| disk.misdirect(zone, record, away), injected)
+            }
+            _ => unreachable!("{what:?} has no effect"),
+        }
     }
 
     /// Damages a disk, if the damage budget allows it.
@@ -341,17 +394,21 @@ impl<S: System> Core<S> {
     /// The zone (modulo the number of zones), if the damage budget allows damage in it.
     fn damageable(&self, target: ReplicaId, zone: u8) -> Result<usize, SkipReason> {
         let zone = usize::from(zone).checked_rem(self.zones.len()).ok_or(SkipReason::NothingWritten)?;
-        if self.damage_budget.may_damage(target, zone) { Ok(zone) } else { Err(SkipReason::TooMuchDamage) }
+        let may = self.damage_budget.may_damage(target, zone) && !self.cluster_view.has_stranded();
+        if may { Ok(zone) } else { Err(SkipReason::TooMuchDamage) }
     }
 
     /// The replica that an action targets, if any.
     fn target(&self, what: &ActionKind, subject: Option<ReplicaId>) -> Option<ReplicaId> {
-        let target = what.target()?;
-        Some(match target {
+        Some(self.resolve(what.target()?, subject))
+    }
+
+    fn resolve(&self, target: Target, subject: Option<ReplicaId>) -> ReplicaId {
+        match target {
             Target::Replica(id) => ReplicaId(id.0 % self.replicas()),
             Target::Primary => self.believed_primary(),
             Target::Subject => subject.unwrap_or_else(|| self.believed_primary()),
-        })
+        }
     }
 
     /// The primary of the highest started view according to the cluster view. If it is unknown, the usual primary of

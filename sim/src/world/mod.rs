@@ -5,7 +5,7 @@
 //! 2. The heal phase begins at `heal_at`, or earlier when nothing is left to wait for (`world/inject.rs`) or an action
 //!    says so. All faults end, including the configured loss of the network; crashed replicas restart; liars stop lying;
 //!    waiting clients send their requests again to all replicas. Wrong clocks stay wrong,
-//!    unless too few are good (`world/ntp.rs`).
+//!    unless too few are good (`world/ntp.rs`). `Kill` and `Strand` last, and the others have to serve without their targets.
 //! 3. In the second half of the heal phase clients send no new requests, so that every request has at least that long.
 //! 4. The run ends when the cluster has converged, when an invariant that is owed is broken, or when the heal phase is
 //!    over; only the last is a violation of liveness.
@@ -118,7 +118,7 @@ impl<S: System> World<S> {
         }
         match panics::caught(|| self.live(branch)) {
             Ok(Ending::Healed) => {
-                self.core.step = None;
+                self.core.step = self.core.stall();
                 let Core { now, event, checkers, cluster_view, .. } = &mut self.core;
                 if let Some(violation) = checkers.finish(*now, *event, cluster_view) {
                     self.core.broken(*violation);
@@ -420,7 +420,7 @@ impl<S: System> World<S> {
 
     fn boot(&mut self, id: ReplicaId) {
         let node = &mut self.core.nodes[id.index()];
-        if node.up {
+        if node.up || node.killed {
             return;
         }
         node.up = true;
@@ -441,6 +441,11 @@ impl<S: System> World<S> {
         match effect {
             Effect::Done => {}
             Effect::Crash { target, back } => self.crash(target, back),
+            Effect::Kill { target } => {
+                if self.core.nodes[target.index()].up {
+                    self.crash(target, self.core.now);
+                }
+            }
             Effect::Wipe { target, back } => {
                 if self.core.nodes[target.index()].up {
                     self.crash(target, back);

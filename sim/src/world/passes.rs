@@ -9,8 +9,8 @@ use crate::config::model::Store;
 use crate::config::own_workload::{OwnWorkload, Workload};
 use crate::config::spec::Cluster;
 use crate::config::workload::{Answer, Code, Operation, OperationKind, Reply, Request};
-use crate::plan::codec::decode_action;
-use crate::plan::{Action, ActionKind, RECORD_BYTES, Target, When};
+use crate::plan::codec::each_kind;
+use crate::plan::{Action, ActionKind, Target, When};
 use crate::protocol::observation::{EntryHash, Fault, Status};
 use crate::world::branch::Onward;
 use crate::world::system::Bug;
@@ -177,11 +177,8 @@ fn clients_crash_burst_and_repeat_themselves() {
 
 #[test]
 fn every_action_is_carried_out_or_skipped() {
-    for slot in 0..ActionKind::COUNT {
-        let mut record = [1; RECORD_BYTES];
-        // Byte 0: an action at a fixed time. Byte 1: the slot of its kind.
-        (record[0], record[1]) = (0, slot as u8);
-        let action = decode_action(&record);
+    for what in each_kind(1) {
+        let action = Action { when: When::At(25 * MILLISECOND), what };
         let outcome = run(|case| {
             case.config.cluster.members = 1;
             case.actions = vec![action];

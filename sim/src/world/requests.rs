@@ -115,6 +115,13 @@ impl<S: System> Core<S> {
             reply.answer.position = 0;
         }
         self.replied = from;
+        // After a crash in the middle of an event, the reports that lead up to the reply are missing.
+        if const { S::PROFILE.family().is_some() }
+            && self.effects_left > 0
+            && let Some(violation) = self.checkers.replied(from, &reply, (self.now, self.event), &self.cluster_view)
+        {
+            self.broken(*violation);
+        }
         self.tell(from, reply.client, reply.session, reply.number, &Event::Reply(reply));
     }
 

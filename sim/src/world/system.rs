@@ -11,6 +11,7 @@ use crate::invariants::OwnInvariant;
 use crate::observers::mark::Mark;
 use crate::protocol::lie::{Liar, Lie, LieClass, LieRule};
 use crate::protocol::observation::{Fault, MessageKind, Observation, RejectReason, Who};
+use crate::protocol::options::Options;
 use crate::protocol::profile::{Feature, Profile};
 use crate::world::case::Case;
 use crate::world::core::Core;
@@ -268,6 +269,11 @@ impl<S: System> Env<'_, S> {
     /// others.
     pub fn disks_replaced(&self, replica: ReplicaId) -> u8 {
         self.core.nodes.get(replica.index()).map_or(0, |node| node.disks_replaced)
+    }
+
+    /// The options with which a replica starts now, for a system with [`Feature::Options`].
+    pub fn options(&self) -> Options {
+        self.core.options
     }
 
     /// The size of the message that is being delivered ([`System::size`]). A receiver knows it before it reads the message.

@@ -102,6 +102,9 @@ impl<S: System> Core<S> {
         self.observe(Who::Replica(from), Observation::Sent { to, kind });
         let number = self.outcomes.departs(self.trace.recorded().len());
         self.coverage.sent = number + 1;
+        if const { S::PROFILE.family().is_some() } {
+            self.checkers.departs((from, to), self.event, &self.cluster_view);
+        }
         if self.checkers.sent(self.event, self.liars.has(from)) {
             self.answer_of_many(from, to, kind, &message);
         }
@@ -212,6 +215,9 @@ impl<S: System> Core<S> {
             self.coverage.arrives(from, to, number, kind, &self.cluster_view);
             self.outcomes.ends(number, self.trace.recorded().len());
             self.checkers.delivered(number, self.event);
+            if const { S::PROFILE.family().is_some() } {
+                self.checkers.arrives((from, to, kind), number, (self.now, self.event), &self.cluster_view);
+            }
             return Some(message);
         } else {
             DropReason::Down

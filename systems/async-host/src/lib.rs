@@ -96,4 +96,8 @@ pub trait Library: Clone + 'static {
 
     /// The kind of a call or an answer.
     fn kind(message: &Self::Message) -> MessageKind;
+    /// Its approximate size in bytes. Without it, messages take no time on a link with a bandwidth.
+    fn size(_message: &Self::Message) -> u64 {
+        0
+    }
 }

@@ -12,7 +12,7 @@ use std::task::{Context, Poll, Waker};
 
 use host::Disks;
 use host::machine::{Asked, Said};
-use sim::{Observation, ReplicaId};
+use sim::{Observation, Options, ReplicaId};
 
 /// A message between replicas. The caller counts its calls, and an answer has the number of its call.
 #[derive(Clone, Debug)]
@@ -60,6 +60,7 @@ struct State<M> {
     /// Whether a planted bug is on: nobody waits for records.
     hasty: bool,
     disks: Disks,
+    options: Options,
 }
 
 impl<M> Clone for Port<M> {
@@ -70,7 +71,7 @@ impl<M> Clone for Port<M> {
 
 impl<M> Port<M> {
     /// A connection whose calls have numbers above `called`.
-    pub(crate) fn new(called: u64, hasty: bool, disks: Disks) -> Self {
+    pub(crate) fn new(called: u64, hasty: bool, disks: Disks, options: Options) -> Self {
         Port(Arc::new(Mutex::new(State {
             effects: Vec::new(),
             calls: BTreeMap::new(),
@@ -81,6 +82,7 @@ impl<M> Port<M> {
             waiting: Vec::new(),
             hasty,
             disks,
+            options,
         })))
     }
 
@@ -106,6 +108,11 @@ impl<M> Port<M> {
     /// [node](host::node) then.
     pub fn disks(&self) -> Disks {
         self.state().disks
+    }
+
+    /// The options with which the replica has started, for a library with [`Feature::Options`](sim::Feature::Options).
+    pub fn options(&self) -> Options {
+        self.state().options
     }
 
     /// The administrator has replaced disks.

@@ -52,7 +52,7 @@ impl<L: Library> Host<L> {
         let mut executor = Executor::new(env.random(), L::TOKIO);
         let hasty = self.spec.bugs.has(Planted::AnsweredBeforeDurable as usize);
         // Calls are numbered from a random start, so replies to calls made before a crash are dropped.
-        let port = Port::new(env.random(), hasty, self.disks);
+        let port = Port::new(env.random(), hasty, self.disks, env.options());
         let library = Rc::new(OnceCell::new());
         let start = Start {
             id: self.id,
@@ -225,5 +225,10 @@ impl<L: Library> System for Host<L> {
     fn kind(message: &Self::Message) -> MessageKind {
         let (Message::Call(_, _, message) | Message::Answer(_, message)) = message;
         L::kind(message)
+    }
+
+    fn size(message: &Self::Message) -> u64 {
+        let (Message::Call(_, _, message) | Message::Answer(_, message)) = message;
+        L::size(message)
     }
 }

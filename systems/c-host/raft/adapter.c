@@ -347,6 +347,8 @@ static void recover(struct replica *r, const struct vopr_start *s)
     }
     for (raft_index i = r->applied + 1; i <= r->last; i++)
         report_entry(r, i);
+    if (r->vote != 0)
+        r->v->voted_for(r->v, r->term, (uint32_t)r->vote - 1);
     r->v->recovered(r->v, r->term);
 }
 

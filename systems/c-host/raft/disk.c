@@ -18,6 +18,7 @@ struct writing {
     struct raft_io_snapshot_put *put; /* Or this. */
     raft_index last, dropped;
     raft_term term;
+    bool installs; /* The snapshot is another replica's. */
 };
 
 /* ---- the log, as it is on the disk once all is written */
@@ -108,6 +109,7 @@ static int set_vote(struct raft_io *io, raft_id id)
         r->v->sync(r->v);
     r->vote = id;
     r->v->voted(r->v, r->term);
+    r->v->voted_for(r->v, r->term, (uint32_t)id - 1);
     return 0;
 }
 
@@ -225,7 +227,7 @@ static int snapshot_put(struct raft_io *io,
     put(&w, term_at(r, dropped));
     put_entries(&w, r->log + (dropped - r->dropped), (unsigned)(r->last - dropped));
     request->cb = cb;
-    *writing = (struct writing){.put = request, .last = s->index, .dropped = dropped};
+    *writing = (struct writing){.put = request, .last = s->index, .dropped = dropped, .installs = trailing == 0};
     r->v->replace(r->v, w.data, w.length, (uint64_t)(uintptr_t)writing);
     raft_free(w.data);
     if (trailing == 0) {
@@ -246,6 +248,9 @@ void disk_written(struct replica *r, uint64_t token)
         if (r->leads && term_at(r, writing->last) == writing->term)
             r->v->acknowledged(r->v, r->term, writing->last - BEFORE);
         writing->append->cb(writing->append, 0);
+    } else if (writing->installs && r->raft.state != RAFT_FOLLOWER) {
+        /* The callback would take the address of its answer from a follower's part of a union. */
+        r->v->panic(r->v, "raft has become a candidate while it installed a snapshot");
     } else {
         if (writing->last == r->snapshot.index)
             r->v->checkpointed(r->v, writing->last - BEFORE, state->base, state->len, writing->dropped - BEFORE);

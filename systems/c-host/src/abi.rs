@@ -137,6 +137,7 @@ struct Vopr {
     change_refused: extern "C" fn(*mut Vopr, u32),
     configured: extern "C" fn(*mut Vopr, u64, u32),
     panic: extern "C" fn(*mut Vopr, *const c_char),
+    voted_for: extern "C" fn(*mut Vopr, u64, u32),
 }
 
 /// The time and the random numbers of a call.
@@ -207,6 +208,9 @@ extern "C" fn view_change(v: *mut Vopr, view: u64) {
 extern "C" fn voted(v: *mut Vopr, view: u64) {
     call(v).effects.voted(view);
 }
+extern "C" fn voted_for(v: *mut Vopr, view: u64, candidate: u32) {
+    call(v).effects.voted_for(view, candidate);
+}
 extern "C" fn view_started(v: *mut Vopr, view: u64, primary: c_int) {
     call(v).effects.view_started(view, primary != 0);
 }
@@ -269,6 +273,7 @@ const VOPR: Vopr = Vopr {
     change_refused,
     configured,
     panic,
+    voted_for,
 };
 
 /// Passes the table to a function of the code.

@@ -253,6 +253,13 @@ impl Effects {
         self.observe(Observation::Voted { view, last_normal, op, commit });
     }
 
+    pub fn voted_for(&mut self, view: u64, candidate: u32) {
+        if u64::from(candidate) >= self.replicas {
+            return self.panic(format!("vopr.h: a vote for replica {candidate}"));
+        }
+        self.observe(Observation::VotedFor { view, candidate: ReplicaId(candidate as u8) });
+    }
+
     pub fn view_started(&mut self, view: u64, primary: bool) {
         self.leads = primary.then(|| view * self.replicas + self.id);
         self.observe(Observation::ViewStarted { view, op: self.last(), commit: self.committed, primary });

@@ -30,6 +30,8 @@ pub trait Code: 'static {
     const VERSION: &'static str;
     /// The words in which its runs are described.
     const TERMS: sim::Terms = sim::Terms::VSR;
+    /// What it promises beside what the table of its functions says, such as [`Feature::RaftRules`](sim::Feature::RaftRules).
+    const FEATURES: &'static [sim::Feature] = &[];
     /// The mistakes that can be switched on: bit i of `vopr_start.bugs` is the i-th.
     const BUGS: &'static [sim::Bug] = &[];
     /// What it does not promise, beside [`EXEMPT`].

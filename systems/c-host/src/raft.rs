@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use sim::{Bug, Terms};
+use sim::{Bug, Feature, Terms};
 
 use crate::abi::{Functions, raft};
 use crate::{Code, EXEMPT};
@@ -22,7 +22,9 @@ impl Code for Raft {
         target: "crash_recovery",
         scenarios: &["crash_during_view_change"],
     }];
-    const EXEMPT: &'static [(&'static str, &'static str)] = EXEMPT;
+    const FEATURES: &'static [Feature] = &[Feature::RaftRules, Feature::StepsDown, Feature::Options];
+    /// All but the last two, since the bounds of a Raft apply.
+    const EXEMPT: &'static [(&'static str, &'static str)] = EXEMPT.split_at(EXEMPT.len() - 2).0;
 
     fn functions() -> Result<&'static Functions, &'static str> {
         static FUNCTIONS: OnceLock<Functions> = OnceLock::new();

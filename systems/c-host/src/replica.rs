@@ -150,7 +150,7 @@ impl<C: Code> System for Replica<C> {
     const NAME: &'static str = C::NAME;
     const VERSION: &'static str = C::VERSION;
     /// Its features are known only when the code is loaded.
-    const PROFILE: Profile = Profile::UNDECLARED.in_terms(C::TERMS);
+    const PROFILE: Profile = Profile::UNDECLARED.with(C::FEATURES).in_terms(C::TERMS);
     const BUGS: &'static [Bug] = C::BUGS;
     const EXEMPT: &'static [(&'static str, &'static str)] = C::EXEMPT;
     /// Code without the function for it ignores that.
@@ -229,5 +229,9 @@ impl<C: Code> System for Replica<C> {
 
     fn kind(message: &Message) -> MessageKind {
         message.kind
+    }
+
+    fn size(message: &Message) -> u64 {
+        message.bytes.len() as u64
     }
 }

@@ -6,8 +6,8 @@ use std::ops::Range;
 use sim::config::spec::Cluster;
 use sim::protocol::observation::Fault;
 use sim::{
-    AdminCommand, Bug, BugSet, Case, ClusterSpec, Env, IoId, IoResult, Mark, MessageKind, Observation, OwnWorkload,
-    Part, Profile, RejectReason, ReplicaId, ReplicaSet, Request, System, Time, TimerId,
+    AdminCommand, Bug, BugSet, Case, ClusterSpec, Env, Feature, IoId, IoResult, Mark, MessageKind, Observation,
+    OwnWorkload, Part, Profile, RejectReason, ReplicaId, ReplicaSet, Request, System, Time, TimerId,
 };
 
 use crate::disk::{Disk, Progress};
@@ -106,6 +106,7 @@ impl<L: Library> Host<L> {
     }
 
     fn feed(&mut self, env: &mut Env<'_, Self>, input: Input<L::Message>) {
+        let at_followers = self.reads_at_followers();
         let Some(library) = &mut self.library else { return };
         match input {
             Input::Tick => {
@@ -138,7 +139,7 @@ impl<L: Library> Host<L> {
                     {
                         tell(env, me, asked, Said::Answer(answer));
                     }
-                    (None, Some(_), Some(_)) => library.read(command),
+                    (None, leads, Some(_)) if leads.is_some() || at_followers => library.read(command),
                     (None, ..) => library.propose(command),
                 }
             }
@@ -173,7 +174,8 @@ impl<L: Library> Host<L> {
                 Act::Read(op, command) => {
                     // It may lead no longer. Then the client will learn that from its next request.
                     let leader = self.library.as_ref().and_then(Library::leads).map_or(0, |_| self.id.0.into());
-                    self.reads.push((op, leader, command));
+                    let next = if self.reads_at_followers() { u64::from(self.id.0) + 1 } else { leader };
+                    self.reads.push((op, next, command));
                 }
                 Act::Commit(op, entry) => {
                     let first = if op == self.committed.end { self.committed.start } else { op };
@@ -211,6 +213,11 @@ impl<L: Library> Host<L> {
                 tell(env, leader, asked(&command), Said::Answer(answer));
             }
         }
+    }
+
+    /// Whether clients go round the replicas with their reads.
+    fn reads_at_followers(&self) -> bool {
+        L::PROFILE.has(Feature::FollowerReads) && self.cluster.reads_past_log == 3
     }
 
     fn takes_snapshots(&self) -> bool {
@@ -376,7 +383,7 @@ impl<L: Library> System for Host<L> {
             Some(Progress::Loaded(records)) => {
                 let (tick, disks) = (self.tick(), self.disks);
                 let start = Start { id: self.id, cluster: &self.cluster, bugs: self.bugs, tick, disks };
-                self.library = Some(L::open(&start, &records, &mut acts));
+                self.library = Some(L::open_with(&start, env.options(), &records, &mut acts));
                 self.carry_out(env, &mut acts);
                 env.set_timer(TICK, self.tick());
             }
@@ -396,5 +403,9 @@ impl<L: Library> System for Host<L> {
 
     fn kind(message: &L::Message) -> MessageKind {
         L::kind(message)
+    }
+
+    fn size(message: &L::Message) -> u64 {
+        L::size(message)
     }
 }

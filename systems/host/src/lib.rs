@@ -26,7 +26,8 @@ pub use nodes::{Disks, NodeSet, node, replica};
 
 use sim::config::spec::Cluster;
 use sim::{
-    Bug, BugSet, Case, EntryHash, Feature, Mark, MessageKind, Observation, OwnWorkload, Profile, ReplicaId, ReplicaSet,
+    Bug, BugSet, Case, EntryHash, Feature, Mark, MessageKind, Observation, Options, OwnWorkload, Profile, ReplicaId,
+    ReplicaSet,
 };
 
 /// A request of a library to its host. The host carries them out in order.
@@ -137,6 +138,19 @@ pub trait Library: Sized + 'static {
     /// 2. for each entry, `Appended`, and `ConfigurationAppended` if it changes the members;
     /// 3. `Recovered`.
     fn open(start: &Start<'_>, records: &[Vec<u8>], acts: &mut Vec<Act<Self::Message>>) -> Self;
+    /// With [`Feature::Options`], in the place of [`Library::open`]: starts with options that it picks from `options`.
+    fn open_with(
+        start: &Start<'_>,
+        _options: Options,
+        records: &[Vec<u8>],
+        acts: &mut Vec<Act<Self::Message>>,
+    ) -> Self {
+        Self::open(start, records, acts)
+    }
+    /// The approximate size of a message in bytes. Without it, messages take no time on a link with a bandwidth.
+    fn size(_message: &Self::Message) -> u64 {
+        0
+    }
     /// Serializes a message; the host adds a checksum. Without `encode` and `decode`, a
     /// message that is damaged in transit counts as lost.
     fn encode(_message: &Self::Message, _into: &mut Vec<u8>) {}
@@ -157,6 +171,7 @@ pub trait Library: Sized + 'static {
     /// With [`Feature::Reads`], at the leader: serves a read-only command without a log entry (Raft's read index). Push
     /// [`Act::Read`] with the commit index, from [`Library::work`] or [`Library::durable`], once a quorum has confirmed the
     /// leadership after this call and an entry of the current term is committed. Drop the command if the leadership is lost.
+    /// With [`Feature::FollowerReads`], followers are called too, and ask the leader for the index.
     fn read(&mut self, _command: Vec<u8>) {}
 
     /// With [`Feature::Transfer`], at the leader: the administrator wants this replica to lead instead.

@@ -5,7 +5,7 @@
 //! - The crate stores one ballot for a whole log. The view of an entry is the ballot in which this replica accepted it
 //!   first. That may be a later ballot than the one in which a leader first proposed it, never an earlier one.
 //! - It promises to hold its log up to an index when it sends this to its leader, and, as the leader, when its own
-//!   entries are written. It votes when it promises.
+//!   entries are written. It votes when it promises, also its own ballot.
 //! - Elections depend only on the initial ballots and on the order of messages: the crate draws no random numbers.
 
 use omnipaxos::ballot_leader_election::Ballot;
@@ -15,7 +15,7 @@ use omnipaxos::util::FlexibleQuorum;
 use omnipaxos::{ClusterConfig, OmniPaxosConfig, ServerConfig};
 
 use vopr::host::{Act, Start, entry_hash};
-use vopr::{Bug, Case, EntryHash, Feature, MessageKind, Observation, Profile, ReplicaId, Terms};
+use vopr::{Bug, Case, CustomKind, EntryHash, Feature, MessageKind, Observation, Options, Profile, ReplicaId, Terms};
 
 use crate::library::{self, Library};
 use crate::links::{Arrival, FIRST, Links, Place};
@@ -29,6 +29,7 @@ pub struct Packet {
 }
 
 /// `omnipaxos` as a [`vopr::host::Library`]. With `STRICT`, every single replica has to catch up as well.
+#[allow(clippy::struct_excessive_bools, reason = "independent facts about a replica")]
 pub struct Adapter<const STRICT: bool = false> {
     library: Library,
     /// The number of the next command that this process proposes.
@@ -48,6 +49,10 @@ pub struct Adapter<const STRICT: bool = false> {
     starts: bool,
     /// The commit number that was last reported.
     commit: u64,
+    /// The last op that was executed.
+    executed: u64,
+    /// Whether it has just promised its own ballot, which no message says.
+    stands: bool,
     /// Whether the leader's own log has grown.
     grown: bool,
     /// What waits for a write to become durable.
@@ -85,7 +90,7 @@ impl<const STRICT: bool> Adapter<STRICT> {
             Op::Promise(ballot) => {
                 let view = self.view(*ballot);
                 if view > self.promised {
-                    (self.promised, self.normal) = (view, false);
+                    (self.promised, self.normal, self.stands) = (view, false, ballot.pid == self.pid);
                     acts.push(Act::Observe(Observation::ViewChangeStarted { view }));
                 }
             }
@@ -129,7 +134,7 @@ impl<const STRICT: bool> Adapter<STRICT> {
     /// already contains the entries that a leader had waiting.
     fn report_started(&mut self, acts: &mut Acts) {
         if std::mem::take(&mut self.starts) {
-            self.normal = true;
+            (self.normal, self.grown) = (true, self.last() > 0);
             let (view, op, commit, primary) = (self.promised, self.last(), self.commit, self.leads_now());
             acts.push(Act::Observe(Observation::ViewStarted { view, op, commit, primary }));
         }
@@ -158,18 +163,12 @@ const BEHIND: &str = "a quorum serves, but a single replica may stay behind: an 
                       the decision in it, until something else is proposed; and a replica that crashes when it has promised its \
                       own ballot, and nobody else has, waits until there is another leader";
 
-/// The rules and invariants that are not checked, with reasons. The first [`SINGLE`] are about single replicas.
+/// The rules that are not checked, with reasons.
 const EXEMPT: &[(&str, &str)] = &[
     ("replicas differ in their logs", BEHIND),
     ("replicas are in different views", BEHIND),
     ("a replica is not normal", BEHIND),
-    ("view_quorum", "a leader promises its own ballot without a message, so the adapter does not see that vote"),
-    (
-        "commit_quorum",
-        "a leader accepts entries without a message, so the adapter does not see each of its acknowledgements",
-    ),
 ];
-const SINGLE: usize = 3;
 
 impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
     type Message = Packet;
@@ -178,8 +177,9 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
     const BUGS: &'static [Bug] = vopr::host::BUGS_OF_A_LOG;
     const PROFILE: Profile = Profile::PAXOS
         .with(&[Feature::FlexibleQuorums, Feature::Forwarding, Feature::SettledLogs])
+        .with(&[Feature::Options, Feature::PartialPartitions])
         .in_terms(Terms::PAXOS.roles("leader", "follower").op("index").message(MessageKind::Prepare, "AcceptDecide"));
-    const EXEMPT: &'static [(&'static str, &'static str)] = if STRICT { EXEMPT.split_at(SINGLE).1 } else { EXEMPT };
+    const EXEMPT: &'static [(&'static str, &'static str)] = if STRICT { &[] } else { EXEMPT };
 
     fn not_applicable(case: &Case) -> Option<&'static str> {
         let cluster = &case.config.cluster;
@@ -190,6 +190,11 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
     }
 
     fn open(start: &Start<'_>, records: &[Vec<u8>], acts: &mut Acts) -> Self {
+        Self::open_with(start, Options::DEFAULT, records, acts)
+    }
+
+    fn open_with(start: &Start<'_>, options: Options, records: &[Vec<u8>], acts: &mut Acts) -> Self {
+        static TUNED: CustomKind<1> = CustomKind::new("options", ["batch_size"]);
         let cluster = start.cluster;
         let (replicas, pid) = (u64::from(cluster.replicas), u64::from(start.id.0) + 1);
         let store = Shared::default();
@@ -217,9 +222,12 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
                 // A leader is suspected after one timeout, and replaced after another.
                 election_tick_timeout: ticks(cluster.view_change_timeout / 2),
                 resend_message_tick_timeout: ticks(2 * cluster.heartbeat),
-                ..ServerConfig::default()
+                ..library::settings(options)
             },
         };
+        if options != Options::DEFAULT {
+            acts.push(Act::Observe(Observation::Custom { what: TUNED.with([config.server_config.batch_size as u64]) }));
+        }
         let library = config.build(store.clone()).expect("a valid configuration");
         // Each process writes at least one record, so a later one has a higher number.
         let process = FIRST + records.len() as u64;
@@ -240,6 +248,8 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
             normal: false,
             starts: false,
             commit: 0,
+            executed: 0,
+            stands: false,
             grown: false,
             waits: Vec::new(),
         };
@@ -256,7 +266,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
         }
         let (view, last_normal, op) = (adapter.promised, adapter.accepted, adapter.last());
         acts.push(Act::Observe(Observation::Recovered { view, last_normal, op }));
-        adapter.grown = false;
+        (adapter.grown, adapter.stands) = (false, false);
         adapter
     }
 
@@ -282,18 +292,25 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
 
     fn work(&mut self, acts: &mut Acts, _: &mut dyn FnMut() -> u64) -> Option<bool> {
         let written = std::mem::take(&mut self.store.0.borrow_mut().written);
-        for ops in &written {
-            for op in ops {
-                self.report(op, acts);
-            }
-            acts.push(Act::Write(encode(ops)));
+        for op in written.iter().flatten() {
+            self.report(op, acts);
         }
         self.report_started(acts);
+        // Before the writes, so that no crash keeps a decision that was never reported. If the replica claims to have decided
+        // more than it holds, only the first such op is reported.
+        let decided = self.decided.min(self.last() + 1);
+        acts.extend((self.commit + 1..=decided).map(|op| Act::Commit(op, self.entry(op))));
+        self.commit = self.commit.max(decided);
+        acts.extend(written.iter().map(|ops| Act::Write(encode(ops))));
         self.waits = library::outgoing(&mut self.library);
-        (!written.is_empty() || !self.waits.is_empty()).then_some(!written.is_empty())
+        (!written.is_empty() || !self.waits.is_empty() || self.executed < self.commit).then_some(!written.is_empty())
     }
 
     fn durable(&mut self, acts: &mut Acts) {
+        if std::mem::take(&mut self.stands) {
+            let (view, last_normal, op, commit) = (self.promised, self.accepted, self.last(), self.commit);
+            acts.push(Act::Observe(Observation::Voted { view, last_normal, op, commit }));
+        }
         if std::mem::take(&mut self.grown) && self.leads_now() {
             let (view, op) = (self.promised, self.last());
             acts.push(Act::Observe(Observation::Acknowledged { view, op, entry: self.entry(op) }));
@@ -305,14 +322,22 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
             let place = self.links.send(to);
             acts.push(Act::Send(ReplicaId(to as u8), Packet { place, message }));
         }
-        // If it claims to have decided more than it holds, only the first such op is reported.
-        let decided = self.decided.min(self.last() + 1);
         let Store { log, .. } = &*self.store.0.borrow();
-        while self.commit < decided {
-            let command = log.get(self.commit as usize).map_or_else(Vec::new, |command| command.bytes.to_vec());
-            self.commit += 1;
-            acts.push(Act::Execute { op: self.commit, entry: self.entry(self.commit), command });
+        while self.executed < self.commit {
+            let command = log.get(self.executed as usize).map_or_else(Vec::new, |command| command.bytes.to_vec());
+            self.executed += 1;
+            acts.push(Act::Execute { op: self.executed, entry: self.entry(self.executed), command });
         }
+    }
+
+    fn size(packet: &Packet) -> u64 {
+        let Message::SequencePaxos(message) = &packet.message else { return 48 };
+        let entries = match &message.msg {
+            PaxosMsg::AcceptDecide(accept) => &accept.entries,
+            PaxosMsg::ProposalForward(entries) => entries,
+            other => library::suffix(other),
+        };
+        48 + entries.iter().map(|command| 4 + command.bytes.len() as u64).sum::<u64>()
     }
 
     fn leads(&self) -> Option<u64> {

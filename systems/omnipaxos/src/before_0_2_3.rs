@@ -2,8 +2,11 @@
 //! the length of the log, and no write is atomic.
 
 use omnipaxos::ballot_leader_election::Ballot;
+use omnipaxos::ServerConfig;
 use omnipaxos::messages::Message;
+use omnipaxos::messages::sequence_paxos::PaxosMsg;
 use omnipaxos::storage::{NoSnapshot, StopSign, Storage, StorageResult};
+use vopr::Options;
 
 use crate::store::{Command, Op, Shared};
 
@@ -13,6 +16,20 @@ pub type Library = omnipaxos::OmniPaxos<Command, Shared>;
 /// Takes the messages to send.
 pub fn outgoing(library: &mut Library) -> Vec<Message<Command>> {
     library.outgoing_messages()
+}
+
+/// The settings that options choose: none, since no timer ends a batch in these versions.
+pub fn settings(_: Options) -> ServerConfig {
+    ServerConfig::default()
+}
+
+/// The entries with which a message synchronizes a log.
+pub fn suffix(message: &PaxosMsg<Command>) -> &[Command] {
+    match message {
+        PaxosMsg::Promise(promise) => &promise.suffix,
+        PaxosMsg::AcceptSync(accept) => &accept.suffix,
+        _ => &[],
+    }
 }
 
 impl Storage<Command> for Shared {

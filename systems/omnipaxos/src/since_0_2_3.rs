@@ -1,9 +1,12 @@
 //! The part of the crate's interface that changed, for version 0.2.3 and later: indexes are `usize`, and a log is
 //! synchronized with `write_atomically`.
 
+use omnipaxos::ServerConfig;
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
+use omnipaxos::messages::sequence_paxos::PaxosMsg;
 use omnipaxos::storage::{NoSnapshot, StopSign, Storage, StorageOp, StorageResult};
+use vopr::Options;
 
 use crate::store::{Command, Op, Shared};
 
@@ -15,6 +18,24 @@ pub fn outgoing(library: &mut Library) -> Vec<Message<Command>> {
     let mut messages = Vec::new();
     library.take_outgoing_messages(&mut messages);
     messages
+}
+
+/// The settings that options choose.
+pub fn settings(options: Options) -> ServerConfig {
+    ServerConfig {
+        batch_size: options.pick("batch_size", &[1, 2, 5]),
+        flush_batch_tick_timeout: 2,
+        ..ServerConfig::default()
+    }
+}
+
+/// The entries with which a message synchronizes a log.
+pub fn suffix(message: &PaxosMsg<Command>) -> &[Command] {
+    match message {
+        PaxosMsg::Promise(promise) => promise.log_sync.as_ref().map_or(&[], |sync| &sync.suffix),
+        PaxosMsg::AcceptSync(accept) => &accept.log_sync.suffix,
+        _ => &[],
+    }
 }
 
 impl Storage<Command> for Shared {

@@ -10,11 +10,12 @@ use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, InstallSnapshotRequest, InstallSnapshotResponse, VoteRequest,
     VoteResponse,
 };
-use openraft::{RaftNetwork, RaftNetworkFactory, Vote};
+use openraft::{EntryPayload, RaftNetwork, RaftNetworkFactory, Vote};
 use vopr::MessageKind;
 use vopr::async_host::Port;
 
 use crate::runtime::Types;
+use crate::types::Entry;
 
 /// A request of `openraft`, or the answer to one.
 #[derive(Clone)]
@@ -47,6 +48,18 @@ impl Message {
             Message::Snapshot(_) => MessageKind::State,
             Message::Received(_) | Message::Elect => MessageKind::Other,
         }
+    }
+
+    /// Its approximate size in bytes.
+    pub fn size(&self) -> u64 {
+        let size =
+            |entry: &Entry| if let EntryPayload::Normal(command) = &entry.payload { 24 + command.len() } else { 24 };
+        let content = match self {
+            Message::Append(request) => request.entries.iter().map(size).sum(),
+            Message::Snapshot(request) => request.data.len(),
+            _ => 0,
+        };
+        64 + content as u64
     }
 }
 

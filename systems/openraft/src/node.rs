@@ -9,7 +9,10 @@ use openraft::{Config, Raft, SnapshotPolicy};
 use vopr::async_host::{Library, Planted, Port, Start, spawn, time};
 use vopr::host::NodeSet;
 use vopr::host::machine::{Said, command};
-use vopr::{Cluster, Feature, Mark, MessageKind, Phase, Profile, ReplicaId, ReplicaSet, Request, Terms};
+use vopr::{
+    Cluster, CustomKind, Feature, Mark, MessageKind, Observation, Options, Phase, Profile, ReplicaId, ReplicaSet,
+    Request, Terms,
+};
 
 use crate::network::{Message, Network};
 use crate::runtime::{IS_TOKIO, Types};
@@ -34,7 +37,7 @@ static DEFAULTS: LazyLock<Config> = LazyLock::new(Config::default);
 
 /// The settings for a cluster. A follower waits for the lease of its leader, which is the longest election timeout, and then
 /// for its own timeout: together up to the cluster's timeout.
-fn settings(cluster: &Cluster) -> Config {
+fn settings(cluster: &Cluster, options: Options) -> Config {
     let milliseconds = |time: vopr::Time| (time / 1_000_000).max(1);
     let heartbeat_interval = milliseconds(cluster.heartbeat);
     let election_timeout_min = (milliseconds(cluster.view_change_timeout) / 4).max(heartbeat_interval + 1);
@@ -46,12 +49,28 @@ fn settings(cluster: &Cluster) -> Config {
             0 => SnapshotPolicy::Never,
             interval => SnapshotPolicy::LogsSinceLast(interval.into()),
         },
-        max_in_snapshot_log_to_keep: 0,
+        max_payload_entries: options.pick("max_payload_entries", &[DEFAULTS.max_payload_entries, 1, 3]),
+        snapshot_max_chunk_size: options
+            .pick("snapshot_max_chunk_size", &[DEFAULTS.snapshot_max_chunk_size, 256, 2048]),
+        max_in_snapshot_log_to_keep: options.pick("max_in_snapshot_log_to_keep", &[0, 2, 20]),
+        purge_batch_size: options.pick("purge_batch_size", &[1, 5]),
         // How far behind a learner may be when it becomes a member.
         replication_lag_threshold: 0,
         ..DEFAULTS.clone()
     };
     config.validate().expect("valid settings")
+}
+
+/// The report of the settings that were drawn.
+fn report(config: &Config) -> Observation {
+    static TUNED: CustomKind<4> = CustomKind::new(
+        "options",
+        ["max_payload_entries", "snapshot_max_chunk_size", "max_in_snapshot_log_to_keep", "purge_batch_size"],
+    );
+    let Config { max_payload_entries: entries, snapshot_max_chunk_size: chunk, .. } = *config;
+    Observation::Custom {
+        what: TUNED.with([entries, chunk, config.max_in_snapshot_log_to_keep, config.purge_batch_size]),
+    }
 }
 
 /// The core of the crate has ended by itself. Its user would restart the process.
@@ -107,6 +126,7 @@ impl Library for Node {
     const PROFILE: Profile = Profile::RAFT
         .with(&[Feature::Snapshots, Feature::Membership, Feature::JointConsensus, Feature::Reads])
         .with(&[Feature::Transfer, Feature::NewDisks, Feature::SettledLogs, Feature::KeepsUp])
+        .with(&[Feature::Options, Feature::PartialPartitions])
         .in_terms(Terms::RAFT.view("round"));
 
     fn shows(mark: Mark) -> Option<Mark> {
@@ -125,15 +145,12 @@ impl Library for Node {
         let disk = port.disks()[id.index()];
         let storage =
             Storage::new(State::open(port.clone(), id, &cluster, &records), cluster.message_bytes_max.into(), bugs);
-        let network = Network(port.clone());
-        let raft = Raft::new(
-            vopr::host::node(id, disk),
-            Arc::new(settings(&cluster)),
-            network,
-            storage.clone(),
-            storage.clone(),
-        )
-        .await;
+        let (network, config) = (Network(port.clone()), settings(&cluster, port.options()));
+        if port.options() != Options::DEFAULT {
+            port.observe(report(&config));
+        }
+        let raft =
+            Raft::new(vopr::host::node(id, disk), Arc::new(config), network, storage.clone(), storage.clone()).await;
         let raft = raft.unwrap_or_else(|why| stopped(&why));
         // One member founds the cluster, and the others hear of it. This has no effect on a node with a log. With a new disk,
         // the same replica would found another cluster.
@@ -219,5 +236,9 @@ impl Library for Node {
 
     fn kind(message: &Message) -> MessageKind {
         message.kind()
+    }
+
+    fn size(message: &Message) -> u64 {
+        message.size()
     }
 }

@@ -84,6 +84,9 @@ impl State {
         state.append(&entries);
         state.content.entries = entries;
         state.view = state.content.vote.map_or(0, |vote| state.view_of(&vote));
+        if let Some(vote) = state.content.vote {
+            state.voted_for(&vote);
+        }
         let (last_normal, op) = state.end();
         state.port.observe(Observation::Recovered { view: state.view, last_normal, op });
         state.resume();
@@ -203,6 +206,12 @@ impl State {
     pub fn voted(&self, vote: &Vote) {
         let (last_normal, op) = self.end();
         self.port.observe(Observation::Voted { view: self.view_of(vote), last_normal, op, commit: self.commit });
+        self.voted_for(vote);
+    }
+
+    fn voted_for(&self, vote: &Vote) {
+        let (candidate, _) = vopr::host::replica(vote.leader_id.node_id);
+        self.port.observe(Observation::VotedFor { view: self.view_of(vote), candidate });
     }
 
     /// After a restart, a leader goes on to lead its view, and a follower to follow, unless they hear of a higher one.

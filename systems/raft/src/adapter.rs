@@ -13,11 +13,12 @@
 
 use std::collections::VecDeque;
 
-use sim::{Bug, BugSet, EntryHash, Feature, MessageKind, Observation, Profile, ReplicaId, ReplicaSet};
+use sim::{Bug, BugSet, EntryHash, Feature, MessageKind, Observation, Options, Profile, ReplicaId, ReplicaSet};
 
 use crate::membership::Membership;
 use crate::node::{Entry, HardState, Members, Node, Outgoing, Ready, Role, Settings, Snapshot, Storing};
 use crate::record::{Record, decode, encode};
+use crate::tuning::{LAG_ENDS, Tuning};
 use host::{Act, Disks, Library, NodeSet, Planted, Start, entry_hash, state_hash};
 
 /// `raft` as a [`Library`].
@@ -44,8 +45,14 @@ pub struct Adapter<N: Node> {
     voted: (u64, u64),
     /// The term of the last vote that this process has reported.
     reported: u64,
-    /// The commit index that was last reported.
+    /// The last index that was applied.
     commit: u64,
+    tuning: Tuning,
+    /// If applying lags: the commit index that was last reported, the ticks so far, and the committed entries, each with the
+    /// tick at which it is applied.
+    known: u64,
+    ticks: u64,
+    unapplied: VecDeque<(u64, Entry)>,
     /// The role for which the election timeout was drawn.
     drawn_for: Option<Role>,
     timeout: usize,
@@ -62,6 +69,8 @@ enum Waits<M> {
     Ready(Written<M>),
     /// The second write of a `Ready`, and what to do once that is done, too.
     Second(Vec<u8>, Written<M>),
+    /// Nothing: entries were applied.
+    Applied,
     /// A snapshot of the replica's own state.
     Checkpoint {
         op: u64,
@@ -150,6 +159,29 @@ impl<N: Node> Adapter<N> {
         acts.push(Act::Observe(Observation::Voted { view: term, last_normal, op, commit }));
     }
 
+    /// Reports what the node has committed, if that is not applied at once.
+    fn report_commits(&mut self, acts: &mut Vec<Act<N::Message>>) {
+        if self.tuning.lags()
+            && let Some(HardState { commit, .. }) = self.node.hard_state()
+        {
+            acts.extend((self.known.max(self.commit) + 1..=commit).map(|op| Act::Commit(op, self.entry(op).1)));
+            self.known = self.known.max(commit);
+        }
+    }
+
+    /// Applies the entries that have waited long enough. Returns whether there were any.
+    fn apply_due(&mut self, acts: &mut Vec<Act<N::Message>>) -> bool {
+        let due = self.unapplied.partition_point(|(tick, _)| *tick <= self.ticks);
+        if due > 0 {
+            self.report_commits(acts);
+            let entries = self.unapplied.drain(..due).map(|(_, entry)| entry).collect();
+            self.apply(entries, acts);
+            self.node.applied(self.commit);
+            self.waits.push_back(Waits::Applied);
+        }
+        due > 0
+    }
+
     fn send(&mut self, messages: Vec<Outgoing<N::Message>>, acts: &mut Vec<Act<N::Message>>) {
         for Outgoing { to, term, acknowledges, message } in messages {
             if acknowledges.is_some() && term < self.role.term {
@@ -161,15 +193,18 @@ impl<N: Node> Adapter<N> {
                 let entry = self.entry(op).1;
                 acts.push(Act::Observe(Observation::Acknowledged { view: term, op, entry }));
             }
-            if N::kind(&message) == MessageKind::DoViewChange && self.reported < term {
-                // The replica had crashed when the vote was durable, and only now somebody hears of it.
-                self.report_vote(term, acts);
+            let (replica, disk) = host::replica(to);
+            if N::kind(&message) == MessageKind::DoViewChange {
+                if self.reported < term {
+                    // The replica had crashed when the vote was durable, and only now somebody hears of it.
+                    self.report_vote(term, acts);
+                }
+                acts.push(Act::Observe(Observation::VotedFor { view: term, candidate: replica }));
             }
             if N::kind(&message) == MessageKind::State {
                 self.sent.retain(|sent| sent.0 != to);
                 self.sent.push((to, self.settings.election_tick));
             }
-            let (replica, disk) = host::replica(to);
             if disk == self.disks[replica.index()] {
                 acts.push(Act::Send(replica, message));
             }
@@ -177,6 +212,19 @@ impl<N: Node> Adapter<N> {
     }
 
     fn execute(&mut self, committed: Vec<Entry>, acts: &mut Vec<Act<N::Message>>) {
+        if !committed.is_empty() {
+            self.report_commits(acts);
+        }
+        match self.tuning.apply_lag {
+            0 => self.apply(committed, acts),
+            lag => {
+                let due = (self.ticks + lag).min(LAG_ENDS.max(self.ticks));
+                self.unapplied.extend(committed.into_iter().map(|entry| (due, entry)));
+            }
+        }
+    }
+
+    fn apply(&mut self, committed: Vec<Entry>, acts: &mut Vec<Act<N::Message>>) {
         let mut reports = Vec::new();
         for mut entry in committed {
             let op = entry.index;
@@ -242,6 +290,9 @@ impl<N: Node> Adapter<N> {
         {
             self.voted = (term, vote);
             self.report_vote(term, acts);
+            if vote == self.settings.id {
+                acts.push(Act::Observe(Observation::VotedFor { view: term, candidate: host::replica(vote).0 }));
+            }
             self.report_role(acts);
         }
         if let Some((view, op, entry)) = entries.filter(|written| self.role.leads && written.0 == self.role.term) {
@@ -263,7 +314,8 @@ impl<N: Node> Library for Adapter<N> {
     const PROFILE: Profile = Profile::RAFT
         .with(&[Feature::StepsDown, Feature::Transfer, Feature::Forwarding, Feature::SettledLogs])
         .with_if(N::COMPLETE, &[Feature::Snapshots, Feature::Membership, Feature::JointConsensus])
-        .with_if(N::COMPLETE, &[Feature::Reads, Feature::NewDisks])
+        .with_if(N::COMPLETE, &[Feature::Reads, Feature::FollowerReads, Feature::NewDisks])
+        .with_if(N::COMPLETE, &[Feature::Options, Feature::Leases, Feature::Priorities, Feature::PartialPartitions])
         .with_if(matches!(N::STORING, Storing::Meanwhile), &[Feature::AsyncWrites]);
     const BUGS: &'static [Bug] = match (N::COMPLETE, N::STORING) {
         (true, Storing::Meanwhile) => host::BUGS_WHILE_WRITING,
@@ -272,6 +324,16 @@ impl<N: Node> Library for Adapter<N> {
     };
 
     fn open(start: &Start<'_>, records: &[Vec<u8>], acts: &mut Vec<Act<N::Message>>) -> Self {
+        Self::open_with(start, Options::DEFAULT, records, acts)
+    }
+
+    fn open_with(start: &Start<'_>, options: Options, records: &[Vec<u8>], acts: &mut Vec<Act<N::Message>>) -> Self {
+        let mut tuning = Tuning::of(options);
+        if N::STORING == Storing::Meanwhile {
+            // Entries wait for the disk there, and are reported by a rule of their own.
+            (tuning.apply_lag, tuning.max_committed_size_per_ready) = (0, 0);
+        }
+        acts.extend((options != Options::DEFAULT).then(|| Act::Observe(tuning.report())));
         let cluster = start.cluster;
         let members = Members { voters: NodeSet::of(cluster.initial(), &Disks::default()), ..Members::default() };
         let mut snapshot = Snapshot { members, ..Snapshot::default() };
@@ -300,7 +362,7 @@ impl<N: Node> Library for Adapter<N> {
             sends_outdated: start.bugs.has(Planted::SnapshotOlderThanMember as usize),
         };
         let mut adapter = Adapter {
-            node: N::open(&settings, &snapshot, &entries, hard_state),
+            node: N::open_with(&settings, tuning, &snapshot, &entries, hard_state),
             settings,
             bugs: start.bugs,
             membership: Membership::new(members, 0),
@@ -314,6 +376,10 @@ impl<N: Node> Library for Adapter<N> {
             voted: (hard_state.term, hard_state.vote),
             reported: 0,
             commit: 0,
+            tuning,
+            known: 0,
+            ticks: 0,
+            unapplied: VecDeque::new(),
             drawn_for: None,
             timeout: 0,
             waits: VecDeque::new(),
@@ -326,12 +392,17 @@ impl<N: Node> Library for Adapter<N> {
         for entry in &entries {
             adapter.append(entry, acts);
         }
+        let HardState { term, vote, .. } = adapter.node.hard_state().unwrap_or(hard_state);
+        acts.extend(
+            (vote != 0).then(|| Act::Observe(Observation::VotedFor { view: term, candidate: host::replica(vote).0 })),
+        );
         let last_normal = adapter.last_term();
-        acts.push(Act::Observe(Observation::Recovered { view: hard_state.term, last_normal, op: adapter.last() }));
+        acts.push(Act::Observe(Observation::Recovered { view: term, last_normal, op: adapter.last() }));
         adapter
     }
 
     fn tick(&mut self) {
+        self.ticks += 1;
         for (to, left) in &mut self.sent {
             *left -= 1;
             if *left == 0 {
@@ -382,7 +453,7 @@ impl<N: Node> Library for Adapter<N> {
             self.timeout = self.settings.election_tick + (random() % self.settings.election_tick as u64) as usize;
         }
         self.node.set_election_timeout(self.timeout);
-        let mut ready = self.node.ready()?;
+        let Some(mut ready) = self.node.ready() else { return self.apply_due(acts).then_some(false) };
         let Ready { snapshot, messages, entries, hard_state, must_sync, .. } = &mut ready;
         let mut second = None;
         self.report_role(acts);
@@ -398,8 +469,12 @@ impl<N: Node> Library for Adapter<N> {
             let known = self.hard_state.commit;
             acts.extend((known + 1..=*commit).map(|op| Act::Commit(op, self.entry(op).1)));
         }
+        if snapshot.is_none() {
+            self.report_commits(acts);
+        }
         self.hard_state = hard_state.unwrap_or(self.hard_state);
         if let Some(snapshot) = snapshot {
+            self.unapplied.clear();
             acts.push(Act::Observe(Observation::StateTransferStarted { at_least: 0 }));
             acts.push(Act::Replace(self.first_record(snapshot, entries)));
         } else if hard_state.is_some()
@@ -456,7 +531,7 @@ impl<N: Node> Library for Adapter<N> {
             Some(Waits::Ready(written)) => self.written(written, acts),
             Some(Waits::Second(record, written)) => self.second = Some((record, written)),
             Some(Waits::Checkpoint { op, state, drop }) => self.checkpointed(op, state, drop, acts),
-            None => {}
+            Some(Waits::Applied) | None => {}
         }
     }
 
@@ -474,5 +549,9 @@ impl<N: Node> Library for Adapter<N> {
 
     fn kind(message: &N::Message) -> MessageKind {
         N::kind(message)
+    }
+
+    fn size(message: &N::Message) -> u64 {
+        N::size(message)
     }
 }

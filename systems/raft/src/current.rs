@@ -8,9 +8,11 @@ use protobuf::Message as _;
 use raft::RawNode;
 use raft::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState, Message};
 use raft::{ReadOnlyOption, SnapshotStatus, StateRole, eraftpb};
+use sim::Options;
 
 use crate::node::{Change, Entry, HardState, Members, Node, Ready, Settings, Snapshot, Storing, forward, translate};
 use crate::store::Store;
+use crate::tuning::Tuning;
 
 translate!(raft, 0, EntryConfChangeV2);
 
@@ -33,6 +35,8 @@ pub struct Current<const VARIANT: usize = 0> {
     ready: Option<raft::Ready>,
     /// The numbers of those that were advanced before they are durable.
     unstored: VecDeque<u64>,
+    /// Whether the entries of a `Ready` are applied after it is advanced.
+    lags: bool,
 }
 
 impl<const VARIANT: usize> Node for Current<VARIANT> {
@@ -44,6 +48,17 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
     const STORING: Storing = VARIANTS[VARIANT].1;
 
     fn open(settings: &Settings, snapshot: &Snapshot, entries: &[Entry], hard_state: HardState) -> Self {
+        Self::open_with(settings, Tuning::of(Options::DEFAULT), snapshot, entries, hard_state)
+    }
+
+    fn open_with(
+        settings: &Settings,
+        tuning: Tuning,
+        snapshot: &Snapshot,
+        entries: &[Entry],
+        hard_state: HardState,
+    ) -> Self {
+        let limit = |bytes: u64| if bytes == 0 { raft::NO_LIMIT } else { bytes };
         let (entries, hard_state) = stored(entries, hard_state);
         let mut store = Store::new(to_crate(snapshot));
         store.append(&entries);
@@ -53,10 +68,17 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
             applied: snapshot.index,
             priority: settings.preferred.into(),
             read_only_option: if settings.lease_reads { ReadOnlyOption::LeaseBased } else { ReadOnlyOption::Safe },
+            skip_bcast_commit: tuning.skip_bcast_commit,
+            max_uncommitted_size: limit(tuning.max_uncommitted_size).max(settings.message_bytes_max),
+            max_committed_size_per_ready: limit(tuning.max_committed_size_per_ready),
             ..configuration(settings)
         };
         let node = RawNode::new(&configuration, store, &logger).expect("a valid configuration");
-        Current { node, ready: None, unstored: VecDeque::new() }
+        Current { node, ready: None, unstored: VecDeque::new(), lags: tuning.lags() }
+    }
+
+    fn hard_state(&self) -> Option<HardState> {
+        Some(hard_state_of(&self.node.raft.hard_state()))
     }
 
     fn compact(&mut self, index: u64, data: Vec<u8>, drop: u64) -> (Snapshot, Vec<Entry>) {
@@ -158,7 +180,7 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
             self.node.on_persist_ready(number);
         }
         let Some(ready) = self.ready.take() else { return Ready::default() };
-        let mut light = self.node.advance(ready);
+        let mut light = if self.lags { self.node.advance_append(ready) } else { self.node.advance(ready) };
         if let Some(commit) = light.commit_index() {
             self.node.mut_store().hard_state.commit = commit;
         }

@@ -12,6 +12,7 @@ pub mod membership;
 pub mod node;
 pub mod record;
 pub mod store;
+pub mod tuning;
 
 /// The version that is used in production.
 pub type Raft = host::Host<adapter::Adapter<current::Current>>;

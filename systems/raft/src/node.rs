@@ -3,6 +3,8 @@
 use host::NodeSet;
 use sim::MessageKind;
 
+use crate::tuning::Tuning;
+
 /// An entry of the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
@@ -170,6 +172,24 @@ pub trait Node: Sized + 'static {
 
     /// Starts a node with this content of its storage.
     fn open(settings: &Settings, snapshot: &Snapshot, entries: &[Entry], hard_state: HardState) -> Self;
+    /// The same with these options, if it is [complete](Node::COMPLETE).
+    fn open_with(
+        settings: &Settings,
+        _: Tuning,
+        snapshot: &Snapshot,
+        entries: &[Entry],
+        hard_state: HardState,
+    ) -> Self {
+        Self::open(settings, snapshot, entries, hard_state)
+    }
+    /// Term, vote and commit index as the node has them in memory, if it shows them.
+    fn hard_state(&self) -> Option<HardState> {
+        None
+    }
+    /// The size of a message in bytes.
+    fn size(_message: &Self::Message) -> u64 {
+        0
+    }
     /// Makes a snapshot of the state `data` after `index`, and drops the log up to `drop`. Returns the snapshot and the
     /// entries that follow it.
     fn compact(&mut self, _index: u64, _data: Vec<u8>, _drop: u64) -> (Snapshot, Vec<Entry>) {
@@ -384,6 +404,10 @@ macro_rules! forward {
 
         fn receiver(message: &Self::Message) -> u64 {
             message.to
+        }
+
+        fn size(message: &Self::Message) -> u64 {
+            protobuf::Message::compute_size(message).into()
         }
 
         fn kind(message: &Self::Message) -> sim::MessageKind {

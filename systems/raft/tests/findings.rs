@@ -220,6 +220,40 @@ fn a_removed_node_with_one_more_entry_keeps_the_others_from_electing_a_leader() 
     assert!(!elects_another(true, true));
 }
 
+/// While node 3 is cut off and raises its term, nodes 4 and 5 replace 1 and 2. Whether node 3 then gets the log.
+fn comes_back(pre_vote: bool, check_quorum: bool) -> bool {
+    use raft::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2};
+    let mut group = Group::new(pre_vote);
+    group.node(3).raft.check_quorum = check_quorum;
+    group.node(1).campaign().expect("it may lead");
+    group.settle(&[1, 2, 3]);
+    let single = |(node_id, change_type)| ConfChangeSingle { change_type, node_id, ..ConfChangeSingle::default() };
+    let (add, remove) = (ConfChangeType::AddNode, ConfChangeType::RemoveNode);
+    let mut change = ConfChangeV2::default();
+    change.set_changes([(4, add), (5, add), (1, remove), (2, remove)].map(single).to_vec().into());
+    group.node(1).propose_conf_change(Vec::new(), change).expect("it leads");
+    let mut run = |ticks, connected: &[u64], ticking: &[u64]| {
+        for _ in 0..ticks {
+            group.settle(connected);
+            for id in ticking {
+                group.node(*id).tick();
+            }
+        }
+    };
+    run(10, &[1, 2, 4, 5], &[1]);
+    run(2_000, &[3], &[3]);
+    run(200, &[4, 5], &[4, 5]);
+    run(2_000, &[3, 4, 5], &[3, 4, 5]);
+    assert!((3..=5).any(|id| group.node(id).raft.state == raft::StateRole::Leader));
+    group.node(3).raft.raft_log.committed == group.node(4).raft.raft_log.committed
+}
+
+#[test]
+fn a_member_with_a_higher_term_and_old_members_never_comes_back() {
+    assert!(!comes_back(false, false));
+    assert!(comes_back(true, false) && comes_back(false, true));
+}
+
 /// Nodes 4 and 5 are added in one change, which the crate ends by itself. Whether the leader leaves the joint membership.
 fn leaves_the_joint_membership(skips_empty: bool) -> bool {
     use raft::eraftpb::{ConfChangeSingle, ConfChangeV2};

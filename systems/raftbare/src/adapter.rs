@@ -235,13 +235,18 @@ impl Adapter {
     }
 
     /// Reports what a message promises.
-    fn promise(&mut self, packet: &Packet, acts: &mut Acts) {
+    fn promise(&mut self, to: NodeId, packet: &Packet, acts: &mut Acts) {
         match packet {
             Packet::Raft(
-                Message::RequestVoteCall { .. } | Message::RequestVoteReply { vote_granted: true, .. },
+                message @ (Message::RequestVoteCall { .. } | Message::RequestVoteReply { vote_granted: true, .. }),
                 ..,
             ) => {
                 self.vote(acts);
+                let candidate = if matches!(message, Message::RequestVoteCall { .. }) { self.node.id() } else { to };
+                acts.push(Act::Observe(Observation::VotedFor {
+                    view: self.view,
+                    candidate: replica(candidate.get()).0,
+                }));
             }
             // Each leader begins with an entry of its own term. Before a replica has that, its answer only says where its log
             // ends, and the leader counts it for nothing.
@@ -330,21 +335,19 @@ impl host::Library for Adapter {
         for ((position, _), item) in entries.iter_with_positions().zip(items) {
             acts.extend(log.append(position.term.get(), item).map(Act::Observe));
         }
-        acts.push(Act::Observe(Observation::Recovered {
-            view: last.term,
-            last_normal: log.last_term(),
-            op: log.last(),
-        }));
 
         let id = NodeId::new(node(start.id, disk));
         let mut node = Node::start(id);
         if is_member || !records.is_empty() {
             let voted_for = last.voted_for.map(NodeId::new);
             node = Node::restart(id, Term::new(last.term), voted_for, Log::new(config, entries));
-            if records.is_empty() && start.id == ReplicaId(0) {
-                // Somebody has to be the first. This one need not wait.
-                node.handle_election_timeout();
-            }
+        }
+        let (view, vote) = (node.current_term().get(), node.voted_for().map(|vote| replica(vote.get()).0));
+        acts.extend(vote.map(|candidate| Act::Observe(Observation::VotedFor { view, candidate })));
+        acts.push(Act::Observe(Observation::Recovered { view, last_normal: log.last_term(), op: log.last() }));
+        if is_member && records.is_empty() && start.id == ReplicaId(0) {
+            // Somebody has to be the first. This one need not wait.
+            node.handle_election_timeout();
         }
         let ticks = |time: u64| (time / start.tick).max(1);
         Adapter {
@@ -505,7 +508,7 @@ impl host::Library for Adapter {
         }
         self.grown = false;
         for (to, packet) in std::mem::take(&mut self.sends) {
-            self.promise(&packet, acts);
+            self.promise(to, &packet, acts);
             acts.push(Act::Send(replica(to.get()).0, (to, packet)));
         }
         self.execute(acts);
@@ -547,6 +550,14 @@ impl host::Library for Adapter {
     /// Clients expect the primary of view v at replica v modulo n, and any replica can lead a term.
     fn leads(&self) -> Option<u64> {
         (self.node.role().is_leader() && self.normal).then_some(self.view)
+    }
+
+    fn size((_, packet): &Envelope) -> u64 {
+        let content = match packet {
+            Packet::Raft(_, _, commands) => commands.iter().map(|(_, command)| 8 + command.len()).sum(),
+            Packet::Snapshot(_, snapshot) => snapshot.state.len(),
+        };
+        48 + content as u64
     }
 
     fn kind((_, packet): &Envelope) -> MessageKind {

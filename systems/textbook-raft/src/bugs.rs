@@ -99,7 +99,7 @@ histories! {
         from "thesis, figure 3.1; etcd-io/raft pull request 139" in ["crash_during_view_change"];
     HeartbeatVouchesForLog "heartbeat-vouches-for-log":
         "a follower whose log differs answers a heartbeat with the end of it, and the leader takes all for its own entries",
-        caught by ["vsr_agreement", "vsr_view_change_safety", "commit_quorum", "liveness", "keeping_up", "resource_limits"],
+        caught by ["log_consistency", "vsr_agreement", "vsr_view_change_safety", "commit_quorum", "liveness", "keeping_up", "resource_limits"],
         from "Apache Ratis issue 2605" in ["client_session_view_change_lockout"];
     LateAcknowledgementCounts "late-acknowledgement-counts":
         "a leader counts what was acknowledged to it in an earlier term",

@@ -82,6 +82,7 @@ impl Replica {
         match message.body {
             Body::Vote { pre: false, granted: true } => {
                 acts.push(Act::Observe(Observation::Voted { view, last_normal, op, commit }));
+                acts.push(Act::Observe(Observation::VotedFor { view, candidate: to }));
             }
             Body::Appended { rejected: false, index: op @ 1.., .. } if op >= log.snapshot.index => {
                 let entry = self.raft.log.hash(op);
@@ -179,6 +180,7 @@ impl Library for Replica {
             }
             parent = entry;
         }
+        acts.extend(vote.map(|candidate| Act::Observe(Observation::VotedFor { view: term, candidate })));
         acts.push(Act::Observe(Observation::Recovered { view: term, last_normal: log.last_term(), op: log.last() }));
         Replica {
             raft: Raft::new(start.id, settings, term, vote, log),
@@ -281,6 +283,7 @@ impl Library for Replica {
             let Raft { term: view, log, commit, .. } = &self.raft;
             let (view, last_normal, op, commit) = (*view, log.last_term(), log.last(), *commit);
             acts.push(Act::Observe(Observation::Voted { view, last_normal, op, commit }));
+            acts.push(Act::Observe(Observation::VotedFor { view, candidate: self.raft.id }));
         }
         self.report_followed(acts);
         for (to, message) in std::mem::take(&mut self.waits) {
@@ -306,6 +309,17 @@ impl Library for Replica {
 
     fn leads(&self) -> Option<u64> {
         (self.raft.role == Role::Leader).then_some(self.raft.term)
+    }
+
+    fn size(message: &Message) -> u64 {
+        let size = |entry: &Entry| if let Content::Command(command) = &entry.content { 8 + command.len() } else { 8 };
+        let content = match &message.body {
+            Body::Append { entries, .. } => entries.iter().map(size).sum(),
+            Body::Propose(command) => command.len(),
+            Body::Install(snapshot) => snapshot.state.len(),
+            _ => 0,
+        };
+        32 + content as u64
     }
 
     fn kind(message: &Message) -> MessageKind {

@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 
 use scenarios::{Draw, Scenario, ScenarioType};
-use sim::plan::codec::decode_action;
+use sim::plan::codec::each_kind;
 use sim::protocol::fault::Fault;
-use sim::{Action, ActionKind, Observation, Plan, Seen, When, World};
+use sim::{Action, Observation, Plan, Seen, When, World};
 use vsr::Vsr;
 
 /// So many runs of each scenario that allows a fault.
@@ -57,16 +57,15 @@ fn changes_a_run(fault: Fault, world: &mut World<Vsr>) -> bool {
 #[test]
 fn every_fault_changes_some_run() {
     let mut world = World::<Vsr>::new();
-    let kinds = (0..ActionKind::COUNT as u8)
-        .map(|slot| decode_action(&std::array::from_fn(|byte| if byte == 1 { slot } else { 0 })).what);
-    let mut faults: BTreeSet<Fault> = kinds.map(|kind| kind.fault()).collect();
+    let mut faults: BTreeSet<Fault> = each_kind(0).map(|kind| kind.fault()).collect();
     // These order a plan, and no palette has them (`branches.rs`).
     faults.retain(|fault| !matches!(fault, Fault::Branch | Fault::Heal));
     let idle: Vec<_> = faults.into_iter().filter(|fault| !changes_a_run(*fault, &mut world)).collect();
-    // No replica of VSR can hand its leadership over: the view decides who leads. And none has tasks.
+    // No replica of VSR can hand its leadership over: the view decides who leads. None has tasks, and the last three
+    // follow from a profile (`systems/tests/libraries.rs`).
     assert_eq!(
         idle,
-        [Fault::Transfer, Fault::Starvation],
+        [Fault::Transfer, Fault::Starvation, Fault::Link, Fault::Stranding, Fault::Tuning],
         "nothing comes of these: nobody reads their effect, or no palette has them"
     );
 }

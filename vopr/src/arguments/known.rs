@@ -37,7 +37,9 @@ impl KnownArguments {
     pub fn resolve(&self, system: &SystemEntry) -> Result<Known, Error> {
         let mut known = Known::read_all(system, &self.files())?;
         if self.known.iter().any(|name| name == BUILT_IN) {
-            let (_, list) = LISTS.iter().find(|(name, _)| *name == system.name).ok_or_else(|| {
+            // The variants of raft differ only in their user.
+            let library = if system.name.starts_with("raft+") { "raft" } else { system.name };
+            let (_, list) = LISTS.iter().find(|(name, _)| *name == library).ok_or_else(|| {
                 Error::usage(format!("vopr has no list of known causes for {}; name a file", system.name))
             })?;
             Known::parse(system, list, BUILT_IN)?.entries().iter().for_each(|entry| known.add(entry.clone()));

@@ -257,6 +257,7 @@ fn kind(what: &Observation) -> Kind {
         O::ViewChangeWanted { .. }
         | O::ViewChangeStarted { .. }
         | O::Voted { .. }
+        | O::VotedFor { .. }
         | O::ViewStarted { .. }
         | O::StatusChanged { .. }
         | O::Abdicated { .. } => Kind::ViewChange,

@@ -105,7 +105,9 @@ fn simpler_what(what: ActionKind) -> Vec<ActionKind> {
         }
         // A smaller value of these is a different fault, not a smaller one.
         Detail::Target(_)
+        | Detail::Peer(_)
         | Detail::Replicas(_)
+        | Detail::Receivers(_)
         | Detail::Outgoing(_)
         | Detail::Client(_)
         | Detail::Zone(_)

@@ -5,7 +5,7 @@
 use scenarios::{Draw, Scenario};
 use sim::plan::{RECORD_BYTES, Target, codec};
 use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, Plan, ReplicaId};
+use sim::{Action, ActionKind, Plan, ReplicaId, When};
 
 use super::aimed;
 
@@ -21,6 +21,8 @@ const COHERENT: u64 = 50;
 /// The percentages of the first two ways, among the plans whose faults are not aimed.
 const MIXED: u64 = 40;
 const REPEATED: u64 = 30;
+/// The percentage of plans without options that get some.
+const TUNED: u64 = 60;
 
 /// A plan for the scenario, without its number and its seed.
 pub fn plan(scenario: &Scenario, is_aimed: bool, actions_max: usize, draw: &mut Draw) -> Plan {
@@ -51,6 +53,15 @@ pub fn plan(scenario: &Scenario, is_aimed: bool, actions_max: usize, draw: &mut 
     }
     plan.actions.truncate(actions_max);
     plan
+}
+
+/// Often lets a plan begin with other options, if the system has any and the plan has none.
+pub fn tune(scenario: &Scenario, actions: &mut Vec<Action>, draw: &mut Draw) {
+    let is_tuned = actions.iter().any(|action| (action.when, action.what.fault()) == (When::At(0), Fault::Tuning));
+    if scenario.palette.system_faults.contains(&Fault::Tuning) && !is_tuned && draw.chance(TUNED) {
+        let what = scenario.palette.random(Fault::Tuning, draw, &scenario.config);
+        actions.insert(0, Action { when: When::At(0), what });
+    }
 }
 
 /// Adds to each lie the same one about another kind of messages. A lie that contradicts what the liar says elsewhere is mostly

@@ -251,7 +251,8 @@ impl Mutator {
             Some(Change::Bytes) if bytes.is_none() => false,
             part => part.is_none_or(|part| !without.contains(&part)),
         };
-        let plan = match self.ways.pick(is_possible, &mut draw) {
+        let way = self.ways.pick(is_possible, &mut draw);
+        let mut plan = match way {
             Way::Fresh => self.fresh(actions_max, &mut draw),
             Way::Continue if let Some(place) = self.frontier.pick(|count| draw.below(count)) => {
                 self.continued(&place, actions_max, &mut draw)
@@ -267,6 +268,10 @@ impl Mutator {
             // Nothing is known yet.
             _ => self.changed(&data[..size], actions_max, &mut draw),
         };
+        // Other options would lead away from the state that a plan goes on from.
+        if !matches!(way, Way::Continue) && plan.actions.len() < actions_max {
+            fresh::tune(self.choice.pick(plan.scenario), &mut plan.actions, &mut draw);
+        }
         write_plan(data, &plan)
     }
 

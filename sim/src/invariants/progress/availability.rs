@@ -14,6 +14,9 @@
 //! messages. Owed if `abdicate_timeout` or `commit_stall_timeout` is set, the configured network loses and duplicates
 //! nothing, and the log has room. With liars it has to be `commit_stall_timeout`: a liar that leads may commit nothing.
 //! A replica whose disk was damaged does not count as sound. Not checked: clients that wait but never repeat their request.
+//!
+//! A Raft or a Paxos owes it without those timeouts, until a disk is replaced. Its elections are random, so the bound has
+//! [`ELECTIONS`] of them. The other replicas have to be down or cut off, unless it promises more (`Feature::PartialPartitions`).
 
 use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
@@ -23,6 +26,7 @@ use crate::invariants::support::{Context, Invariant, Nearness, Violation, kinds}
 use crate::observers::cluster_view::ClusterView;
 use crate::observers::coverage::Waypoint;
 use crate::protocol::observation::{Observation, Seen};
+use crate::protocol::profile::Profile;
 
 /// The invariant's name.
 pub const NAME: &str = "availability";
@@ -32,11 +36,19 @@ const INTERESTS: u128 = kinds::COMMITTED
     | kinds::PAUSED
     | kinds::LOADING
     | kinds::RESTARTED
+    | kinds::RESUMED
+    | kinds::DISK_REPLACED
     | kinds::CLOCK_LOST;
+
+/// The election timeouts in which a library elects a primary. A failed election takes at most two, and fails again with a
+/// probability far below a half.
+pub const ELECTIONS: Time = 30;
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::invariants) struct Availability {
     promised: bool,
+    /// For a library: whether the replicas outside of the quorum may have some links to it.
+    library: Option<bool>,
     quorum: u32,
     /// The time for everything except view changes.
     notice: Time,
@@ -82,14 +94,22 @@ impl Invariant for Availability {
 
     fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         let Context { id, me, cluster_view, .. } = *context;
+        let is_for_libraries = matches!(context.seen.what, Observation::DiskReplaced | Observation::Resumed);
+        if is_for_libraries && self.library.is_none() {
+            return None;
+        }
         if me.delay > 0 {
             // On a link that keeps its order, a message cannot overtake an earlier one with a longer delay.
             let late = &mut self.late_until[id.index()];
             *late = (*late).max(context.seen.at + me.delay);
         }
         match context.seen.what {
+            // A replica that catches up is progress, too: the quorum may need it.
+            Observation::Committed { .. } if self.library.is_some() && self.group.has(id) => self.waiting = None,
+            Observation::DiskReplaced => self.promised = false,
             Observation::Committed { op, .. } if op == cluster_view.committed.len() as u64 + 1 => self.waiting = None,
             Observation::Committed { .. } => {}
+            _ if self.library.is_some() => self.group = ReplicaSet::default(),
             Observation::Conditions { hears, sound, .. } if sound && hears.0 & self.group.0 == self.group.0 => {}
             _ if self.group.has(id) => self.group = ReplicaSet::default(),
             _ => {}
@@ -99,6 +119,19 @@ impl Invariant for Availability {
 }
 
 impl Availability {
+    /// Sets the bounds of a Raft or a Paxos. Returns whether it owes availability.
+    pub fn of_library(&mut self, config: &Config, liars: ReplicaSet, profile: &Profile) -> bool {
+        let (cluster, network) = (&config.cluster, &config.network);
+        let reliable = network.loss == 0 && network.duplication == 0 && network.reordering == 0;
+        let round = cluster.heartbeat + 2 * (config.message_max() + config.sync_max());
+        self.promised =
+            reliable && liars.is_empty() && !cluster.reconfigures() && 2 * round <= cluster.view_change_timeout;
+        self.library = Some(profile.survives_partial_partitions(cluster));
+        self.notice = 2 * config.workload.timeout + ELECTIONS * cluster.view_change_timeout;
+        (self.view_change, self.room) = (0, usize::MAX);
+        self.promised
+    }
+
     /// A client received a reply, or forgot its request.
     pub fn answered(&mut self) {
         self.waiting = None;
@@ -161,7 +194,10 @@ impl Availability {
                 continue;
             }
             let linked = |id: ReplicaId| members.iter().all(|other| other == id || cluster_view.linked(id, other));
-            if members.iter().all(|id| well(id) && linked(id)) {
+            let others = ReplicaSet::first(count).without(members);
+            let is_harmless =
+                |id| self.library.is_none_or(|partial| cluster_view.is_apart(id, members) || partial && well(id));
+            if members.iter().all(|id| well(id) && linked(id)) && others.iter().all(is_harmless) {
                 best = members;
             }
         }

@@ -8,6 +8,8 @@
 //! A system is held only to what it reports. Without `Feature::SettledLogs`, a member just has to hold the committed log: a Raft
 //! whose new leader appends nothing commits nothing more until the next request.
 //!
+//! If a replica has a fault for good, only the answers are owed: the others are a quorum, but which of them serve is not fixed.
+//!
 //! Source: "Viewstamped Replication Revisited", section 4 (with at most f failed replicas and messages delivered in
 //! time, requests are executed). Owed only if enough replicas are intact (`invariants/guarantees.rs`).
 //! Not checked: how fast; the time during the faults; the state of liars, except for the primary, which may be a liar; the
@@ -69,6 +71,9 @@ pub(in crate::invariants) fn missing(
     if history.outstanding > 0 {
         return Some(Missing::Answers);
     }
+    if cluster_view.has_stranded() {
+        return None;
+    }
     if let Some(asked) = cluster_view.asked.first() {
         return Some(Missing::Asked(*asked));
     }
@@ -112,6 +117,19 @@ pub(in crate::invariants) fn missing(
     if led || by_a_liar || !elects { None } else { Some(Missing::Primary(view)) }
 }
 
+/// The rule that requests without a reply break.
+fn unanswered(cluster_view: &ClusterView) -> &'static str {
+    let all = ReplicaSet::first(cluster_view.replicas.len() as u8);
+    let mut stranded = all.iter().filter(|id| cluster_view.replicas[id.index()].stranded);
+    if !cluster_view.has_stranded() {
+        "requests are not answered"
+    } else if stranded.all(|id| cluster_view.is_apart(id, all.without(set([id])))) {
+        "a quorum does not serve without the others"
+    } else {
+        "a quorum does not serve beside a replica with some links"
+    }
+}
+
 #[cold]
 pub(in crate::invariants) fn violation(
     missing: &Missing,
@@ -128,7 +146,7 @@ pub(in crate::invariants) fn violation(
                 format!(", the first of them request {number} of client {client} in session {session}")
             });
             let seen = format!("{} have no reply{first}", history.outstanding);
-            ("requests are not answered", None, "all requests of live sessions are answered".to_owned(), seen)
+            (unanswered(cluster_view), None, "all requests of live sessions are answered".to_owned(), seen)
         }
         Missing::Sessions => {
             let seen = format!("{} clients have none", history.sessions.registering);

@@ -15,6 +15,9 @@
 //! replica's conditions restarts the time, and so does an acknowledgement over a link that works in its direction only: a
 //! backup with a bad disk answers late, and the primary cannot know that this was its last answer.
 //! Not checked: a primary whose backups are down, or whose links only delay or lose messages.
+//!
+//! A Raft with `Feature::StepsDown` owes rule 1 alone, with `check_quorum`, after four election timeouts: it counts answers once in
+//! each, a transfer begins the count anew, and the last answers may be from before.
 
 use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
@@ -23,6 +26,7 @@ use crate::config::spec::Config;
 use crate::invariants::support::{Context, Invariant, Violation, kinds};
 use crate::observers::coverage::Waypoint;
 use crate::protocol::observation::{MessageKind, Observation, Status};
+use crate::protocol::profile::{Feature, Profile};
 
 /// The invariant's name.
 pub const NAME: &str = "primary_abdication";
@@ -40,6 +44,7 @@ const INTERESTS: u128 = kinds::DELIVERED
 #[derive(Clone, Debug, Default)]
 pub(in crate::invariants) struct PrimaryAbdication {
     quorum: usize,
+    is_library: bool,
     /// How long a primary may lead without links; `None` if that is not limited.
     alone_max: Option<Time>,
     /// How long it may lead without the time.
@@ -56,8 +61,14 @@ impl Invariant for PrimaryAbdication {
     const NAME: &'static str = NAME;
     const SENTENCE: &'static str = "Primary abdication: a primary without a quorum, without the time or without membership stops leading its view.";
     const INTERESTS: u128 = INTERESTS;
-    const MESSAGES: &'static [MessageKind] =
-        &[MessageKind::Prepare, MessageKind::PrepareOk, MessageKind::Commit, MessageKind::StartView];
+    const MESSAGES: &'static [MessageKind] = &[
+        MessageKind::Prepare,
+        MessageKind::PrepareOk,
+        MessageKind::Commit,
+        MessageKind::StartView,
+        MessageKind::Pong,
+        MessageKind::RequestRepair,
+    ];
 
     /// Whether the configuration guarantees abdication.
     fn promised(config: &Config, _: ReplicaSet) -> bool {
@@ -100,7 +111,9 @@ impl Invariant for PrimaryAbdication {
                         return leads_on(context, "leads on without a quorum", expected, alone_for);
                     }
                 }
-                if !matches!(what, Observation::Sent { kind: MessageKind::Prepare | MessageKind::Commit, .. }) {
+                if self.is_library
+                    || !matches!(what, Observation::Sent { kind: MessageKind::Prepare | MessageKind::Commit, .. })
+                {
                     return None;
                 }
                 let unsynchronized_for = me.unsynchronized.map_or(0, |since| now - since.max(changed));
@@ -115,7 +128,7 @@ impl Invariant for PrimaryAbdication {
                 }
                 None
             }
-            Observation::Delivered { from, kind: MessageKind::PrepareOk } if !cluster_view.linked(id, from) => {
+            Observation::Delivered { from, kind } if self.is_answer(kind) && !cluster_view.linked(id, from) => {
                 self.links_changed = now;
                 None
             }
@@ -134,6 +147,24 @@ impl Invariant for PrimaryAbdication {
                 None
             }
         }
+    }
+}
+
+impl PrimaryAbdication {
+    /// Sets the bound of a Raft or a Paxos. Returns whether it owes an abdication.
+    pub fn of_library(&mut self, config: &Config, profile: &Profile) -> bool {
+        let cluster = &config.cluster;
+        self.is_library = true;
+        self.alone_max = Some(4 * cluster.view_change_timeout + 2 * (cluster.heartbeat + config.message_max()));
+        // Ticks that come during a sync are not counted.
+        let ticks = 2 * config.sync_max() <= cluster.heartbeat && 2 * cluster.heartbeat <= cluster.view_change_timeout;
+        profile.has(Feature::StepsDown) && cluster.check_quorum == 1 && !cluster.reconfigures() && ticks
+    }
+
+    /// Whether a message of this kind shows a primary that its sender follows.
+    fn is_answer(&self, kind: MessageKind) -> bool {
+        kind == MessageKind::PrepareOk
+            || self.is_library && matches!(kind, MessageKind::Pong | MessageKind::RequestRepair)
     }
 }
 

@@ -176,7 +176,7 @@ impl StateTransfer {
         for (id, state) in cluster_view.correct_replicas() {
             let others = cluster_view.correct_replicas().filter(|(other, _)| *other != id);
             let begin = others.map(|(_, other)| other.dropped).min().unwrap_or(0);
-            let needs = state.op() < begin && cluster_view.is_member(id);
+            let needs = state.op() < begin && cluster_view.is_member(id) && !cluster_view.has_stranded();
             self.replicas[id.index()].needs = if needs { begin } else { 0 };
         }
     }

@@ -12,7 +12,7 @@ use crate::base::time::Time;
 use crate::config::membership::Configuration;
 use crate::config::spec::Config;
 use crate::protocol::kinds;
-use crate::protocol::observation::{EntryHash, Observation, Seen, Status, Who};
+use crate::protocol::observation::{EntryHash, Fault, Observation, Seen, Status, Who};
 
 /// The kinds of observations that change nothing here; messages are frequent.
 const IGNORED: u128 = kinds::SENT
@@ -77,6 +77,8 @@ pub struct ReplicaView {
     pub damaged: bool,
     /// Whether its disk was replaced by an empty one, and it has neither voted nor acknowledged anything since.
     pub replaced: bool,
+    /// Whether it has a fault that lasts for good.
+    pub stranded: bool,
     /// Whether it has reported a loss and acknowledged nothing since.
     pub lost: bool,
     /// The configurations in its log, in order.
@@ -250,6 +252,11 @@ impl ReplicaView {
         (self.lost, self.replaced, self.loading) = (true, true, true);
     }
 
+    fn suffer(&mut self, fault: Fault) {
+        self.damaged |= fault.damages();
+        self.stranded |= fault == Fault::Stranding;
+    }
+
     fn vote(&mut self, view: u64) {
         self.voted = self.voted.max(view);
         self.replaced = false;
@@ -335,7 +342,7 @@ impl ClusterView {
             }
             Observation::Paused => replica.paused = true,
             Observation::Resumed => replica.paused = false,
-            Observation::Injected { fault } => replica.damaged |= fault.damages(),
+            Observation::Injected { fault } => replica.suffer(fault),
             Observation::Healed => self.healed = true,
             Observation::Loading => {
                 if replica.before.is_empty() {
@@ -425,6 +432,17 @@ impl ClusterView {
                 self.primary_view = view;
             }
         }
+    }
+
+    /// Whether a replica has a fault that lasts for good.
+    pub fn has_stranded(&self) -> bool {
+        self.replicas.iter().any(|replica| replica.stranded)
+    }
+
+    /// Whether a replica is down, or has no link with one of `others` in either direction.
+    pub fn is_apart(&self, id: ReplicaId, others: ReplicaSet) -> bool {
+        let state = &self.replicas[id.index()];
+        !state.up || others.iter().all(|other| !state.hears.has(other) && !self.replicas[other.index()].hears.has(id))
     }
 
     /// Whether a log has a change of the members that is not committed.

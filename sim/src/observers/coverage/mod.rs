@@ -29,9 +29,7 @@ use crate::config::spec::Config;
 use crate::observers::cluster_view::{ClusterView, ReplicaView};
 use crate::protocol::digest::{property_word, text_word};
 use crate::protocol::kinds;
-use crate::protocol::observation::{
-    DropReason, MessageKind, OBSERVATION_KINDS, Observation, RejectReason, Seen, Status,
-};
+use crate::protocol::observation::{DropReason, MessageKind, Observation, RejectReason, Seen, Status};
 use crate::protocol::property::{progress, step};
 
 use regions::{CLUSTERS, EFFECTS, FAULTS, LATE, LIES, LOGS, OUTCOMES, PROPERTIES, REPLICAS, TRANSITIONS};
@@ -58,6 +56,7 @@ const IGNORED: u128 = kinds::SENT
     | kinds::ACKNOWLEDGED
     | kinds::EXECUTED
     | kinds::VOTED
+    | kinds::VOTED_FOR
     | kinds::CLIENT_CRASHED
     | kinds::HOLDING
     | kinds::CLOCK_SET
@@ -77,8 +76,9 @@ const IGNORED: u128 = kinds::SENT
 const CAUSES: usize = 4;
 /// Marks a replica's word that is not computed yet.
 const NO_WORD: u32 = u32::MAX;
-/// The code of rejections among the effects; the other effects use the kinds of observations.
-const EFFECT_REJECTED: u32 = OBSERVATION_KINDS as u32;
+/// The code of rejections among the effects; the other effects use the kinds of observations. Later kinds are no effects,
+/// since another code would lead seeded searches elsewhere.
+const EFFECT_REJECTED: u32 = kinds::VOTED_FOR.trailing_zeros();
 /// The number of different roles, see [`role`].
 const ROLES: u32 = 8;
 /// The outcomes of a message: delivered, dropped for a reason, rejected for a reason.

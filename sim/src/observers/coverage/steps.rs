@@ -13,6 +13,7 @@ const INCIDENTAL: u128 = kinds::DROPPED
     | kinds::CONDITIONS
     | kinds::HELD_UP_BY_SCRUBBER
     | kinds::HOLDING
+    | kinds::VOTED_FOR
     | kinds::EXECUTED
     | kinds::TIMESTAMP_ASSIGNED
     | kinds::TIMESTAMPED

@@ -37,6 +37,8 @@
 //!
 //! A lie has other fields from byte 8 on, one byte each: kind (a slot of `LIE_KINDS`), field (of `FIELDS`), way (of
 //! `HOWS`), amount (mostly 1, see `amount`), receiver (like the trigger's replica), count less 1.
+//!
+//! Stored inputs have every value in byte 1. So a slot from 40 on counts only in a record with a mark in bytes 10, 11 and 15.
 
 use arbitrary::{Arbitrary, Unstructured};
 
@@ -47,6 +49,9 @@ use crate::plan::{ACTIONS_MAX, Action, ActionKind, Plan, RECORD_BYTES, Trigger, 
 
 /// The unit of a trigger's delay.
 const DELAY_UNIT: Time = 10 * MICROSECOND;
+
+/// The bytes that mark a record whose slot is one of the later ones, with their values.
+const MARK: [(usize, u8); 3] = [(10, 0xB7), (11, 0x5C), (15, 0xE9)];
 
 /// Decodes a plan. Every byte string is a valid plan.
 ///
@@ -121,8 +126,14 @@ pub fn decode_action(record: &[u8; RECORD_BYTES]) -> Action {
             delay: Time::from(word(5)) * DELAY_UNIT,
         }
     };
-    let what = ActionKind::decode(slot(record[1], ActionKind::COUNT, frozen::KINDS), record);
-    Action { when, what }
+    let is_marked = MARK.iter().all(|(at, byte)| record[*at] == *byte);
+    let kinds = if is_marked { ActionKind::COUNT } else { frozen::UNMARKED };
+    Action { when, what: ActionKind::decode(slot(record[1], kinds, frozen::KINDS), record) }
+}
+
+/// An action of each kind, whose details are decoded from a record that is filled with this byte.
+pub fn each_kind(byte: u8) -> impl Iterator<Item = ActionKind> {
+    (0..ActionKind::COUNT).map(move |slot| ActionKind::decode(slot, &[byte; RECORD_BYTES]))
 }
 
 /// Encodes an action as a record; unused bytes are 0.
@@ -139,6 +150,11 @@ pub fn encode_action(action: &Action) -> [u8; RECORD_BYTES] {
         }
     }
     record[1] = action.what.slot();
+    if usize::from(record[1]) >= frozen::UNMARKED {
+        for (at, byte) in MARK {
+            record[at] = byte;
+        }
+    }
     let mut what = action.what;
     what.details(|detail| detail.encode(&mut record));
     record

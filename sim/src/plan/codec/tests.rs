@@ -39,9 +39,9 @@ fn too_long_an_input_is_cut_off() {
 
 #[test]
 fn every_fault_and_every_lie_can_be_said() {
-    let mut faults: Vec<Fault> = (0..=255)
-        .map(|tag| decode_action(&std::array::from_fn(|i| if i == 1 { tag } else { 0 })).what.fault())
-        .collect();
+    let said = |what| decode_action(&encode_action(&Action { when: When::At(0), what })).what;
+    assert!(each_kind(7).all(|what| said(what) == what));
+    let mut faults: Vec<Fault> = each_kind(0).map(|what| what.fault()).collect();
     faults.sort_unstable();
     faults.dedup();
     assert_eq!(faults.len(), Fault::COUNT);
@@ -100,7 +100,8 @@ fn the_numbers_of_all_entries_are_fixed() {
         ClockStep ClockDrift ClockFreeze ClientCrash DuplicateRequest Lie
         NoNtp WrongNtp FlippedBits TruncatedRecord ShiftedRecord StaleRead
         Reconfigure Garble CrashMidway Throttle Twins Transfer
-        Wipe Starve Branch Heal"]]
+        Wipe Starve Branch Heal Link Star
+        Bridge Chain Kill Strand Tune"]]
     .assert_eq(&lines(&kinds));
     expect_test::expect![[r"
         Partition Isolate Cut Clog Loss Delay
@@ -109,7 +110,8 @@ fn the_numbers_of_all_entries_are_fixed() {
         ClockDrift ClockFreeze Burst ClientCrash DuplicateRequest Lie
         NoNtp WrongNtp FlippedBits TruncatedRecord ShiftedRecord StaleRead
         Reconfigure Garble CrashMidway Throttle Twins Transfer
-        Wipe Starve Branch Heal"]]
+        Wipe Starve Branch Heal Link Star
+        Bridge Chain Kill Strand Tune"]]
     .assert_eq(&lines(&variants));
     expect_test::expect![[r"
         Sent(Prepare) Sent(PrepareOk) Sent(Commit) Sent(StartViewChange) Sent(DoViewChange) Sent(StartView)
@@ -153,7 +155,7 @@ fn every_byte_means_what_it_meant() {
         })
     };
     let tables = [
-        (1, frozen::KINDS, ActionKind::COUNT),
+        (1, frozen::KINDS, frozen::UNMARKED),
         (2, frozen::WATCHES, Trigger::ALL.len()),
         (8, frozen::LIE_KINDS, LIE_KINDS.len()),
         (9, frozen::FIELDS, FIELDS.len()),

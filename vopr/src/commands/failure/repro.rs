@@ -11,7 +11,7 @@ use anstyle::Style;
 use clap::Args;
 use scenarios::Release;
 use serde_json::json;
-use sim::{Case, Outcome, Step, Verdict, Violation};
+use sim::{Case, Feature, Outcome, Step, Verdict, Violation};
 
 use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
@@ -24,7 +24,7 @@ use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, styled};
 use engine::base::{debugger, exit, files, format, printed, run_time};
 use engine::cases::cause::{Cause, Stepped};
-use engine::cases::revision::REVISION;
+use engine::cases::revision::{self, REVISION};
 use engine::cases::seeds;
 use engine::entry::fuzz_entry;
 use engine::process::subprocess::{self, Ending};
@@ -214,8 +214,23 @@ fn earlier_meaning(arguments: &Arguments, kmb: &KmbFile) -> Result<Option<(Relea
     Ok(earlier.map(|(release, case)| (release, KmbFile::new(case, &kmb.system_version, kmb.origin.clone(), None))))
 }
 
+/// The file, whose run goes on past those newer rules that it breaks. So it shows what it was kept for.
+fn past_newer_rules(kmb: &KmbFile, engine: &mut Engine) -> KmbFile {
+    let (mut kmb, profile) = (kmb.clone(), engine.system().profile);
+    let added = revision::added_since(kmb.revision);
+    if !added.is_empty() && (profile.has(Feature::RaftRules) || profile.has(Feature::PaxosRules)) {
+        let mut case = kmb.case.clone();
+        case.ignored.extend(added.iter().map(ToString::to_string));
+        let broken = engine.run(&case, false).ignored;
+        let new: Vec<_> = broken.into_iter().filter(|rule| !kmb.case.ignored.contains(rule)).collect();
+        kmb.case.ignored.extend(new);
+    }
+    kmb
+}
+
 fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, record: Option<&Path>) -> Result<u8, Error> {
     let mut engine = Engine::for_case(&kmb.case)?;
+    let kmb = &past_newer_rules(kmb, &mut engine);
     let known = arguments.known.resolve(engine.system())?;
     if let Some(event) = arguments.break_at {
         engine.pause_before(event, debugger::stop);

@@ -11,7 +11,9 @@ use std::fmt::Write;
 
 use sim::invariants::RequestId;
 use sim::observers::cluster_view::ClusterView;
-use sim::{ActionKind, Begun, Case, EntryHash, Observation, ReplicaId, Seen, Status, Target, Violation, Who};
+use sim::{
+    ActionKind, Begun, Case, EntryHash, MessageKind, Observation, ReplicaId, Seen, Status, Target, Violation, Who,
+};
 
 use crate::analysis::explain::Step;
 use crate::analysis::explain::causality::{Cone, Past};
@@ -78,6 +80,8 @@ pub struct Facts<'a> {
     entries: BTreeSet<(u64, EntryHash)>,
     /// The replicas that voted for a view, with the event of the vote.
     votes: BTreeMap<u64, Vec<(u64, ReplicaId)>>,
+    /// For whom a replica has voted in a view, if it reports that.
+    candidates: BTreeMap<(u64, ReplicaId), sim::ReplicaSet>,
     /// The last op that a replica had acknowledged when it crashed.
     promised: BTreeMap<u8, u64>,
     /// The op at which a request was executed first.
@@ -149,6 +153,7 @@ impl<'a> Facts<'a> {
             committed: BTreeMap::new(),
             entries: BTreeSet::new(),
             votes: BTreeMap::new(),
+            candidates: BTreeMap::new(),
             promised: BTreeMap::new(),
             executed: BTreeMap::new(),
             asked: BTreeMap::new(),
@@ -243,7 +248,9 @@ impl<'a> Facts<'a> {
             // A request comes from a client, possibly through another replica.
             Some(cause) if cause.from != id => {
                 let lying = if cause.lie { "lying " } else { "" };
-                format!(", on {}'s {lying}{:?},", cause.from, cause.kind)
+                let kind =
+                    if cause.kind == MessageKind::Other { "message".into() } else { format!("{:?}", cause.kind) };
+                format!(", on {}'s {lying}{kind},", cause.from)
             }
             _ => String::new(),
         }

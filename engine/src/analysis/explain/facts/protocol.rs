@@ -161,12 +161,19 @@ impl Facts<'_> {
                 );
                 self.record(seen, weight, Merge::Run, verb);
             }
+            Observation::VotedFor { view, candidate } if !self.cluster_view.replicas[id.index()].loading => {
+                self.candidates.entry((view, id)).or_default().insert(candidate);
+                let weight = if near(view) { 74 } else { 23 };
+                self.record(seen, weight, Merge::Phase, format!("give[s] [its] vote in view {view} to {candidate}"));
+            }
             Observation::ViewStarted { view, op, commit, primary: true } if view > 0 => {
                 self.describe_initial_state(seen);
                 let weight = if near(view) { 90 } else { 60 };
                 let known = self.past.cone(&[(seen.event, id)]);
                 let votes = self.votes.get(&view).into_iter().flatten().filter(|(event, id)| known.has(*event, *id));
-                let votes: BTreeSet<ReplicaId> = votes.map(|(_, id)| *id).collect();
+                let is_for_it =
+                    |voter: &ReplicaId| self.candidates.get(&(view, *voter)).is_none_or(|those| those.has(id));
+                let votes: BTreeSet<ReplicaId> = votes.map(|(_, id)| *id).filter(is_for_it).collect();
                 let votes = match votes.len() {
                     0 => String::new(),
                     _ => format!(" on the votes of {}", phrase::replicas(votes)),

@@ -1,0 +1,133 @@
+//! The reasons of acknowledgements and commits.
+//!
+//! 1. An acknowledgement names an entry that the primary of its view holds (`log_consistency`).
+//! 2. A replica keeps what it has acknowledged as long as it stays in that view (`vsr_recovery_safety`).
+//! 3. A primary commits only when a quorum's acknowledgements have reached it (`commit_quorum`).
+//! 4. Raft: an entry of an earlier view is committed only when a quorum has acknowledged an entry of this one (`commit_quorum`).
+//!
+//! Source: Ongaro's thesis, sections 3.5 and 3.6.2. Not checked: rule 1 once that primary has left the view.
+
+use crate::base::ids::{REPLICAS_MAX, ReplicaId};
+use crate::config::membership::lacking;
+use crate::config::spec::Cluster;
+use crate::invariants::replication::{commit_quorum, log_consistency, vsr_recovery_safety};
+use crate::invariants::support::{ByView, Context, Violation, short};
+use crate::protocol::observation::{EntryHash, Observation};
+use crate::protocol::profile::Family;
+
+use super::knowledge::Knowledge;
+use super::those;
+
+#[derive(Clone, Debug, Default)]
+struct View {
+    primary: Option<ReplicaId>,
+    /// The op of its first entry.
+    first: Option<u64>,
+    /// The highest op that each replica has acknowledged in it.
+    acknowledged: [u64; REPLICAS_MAX],
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Commits {
+    views: ByView<View>,
+}
+
+impl Commits {
+    pub fn observe(
+        &mut self,
+        context: &Context<'_>,
+        family: Family,
+        cluster: &Cluster,
+        knowledge: &Knowledge,
+    ) -> Option<Box<Violation>> {
+        match context.seen.what {
+            Observation::ViewStarted { view, primary: true, .. } => self.views.at(view).primary = Some(context.id),
+            Observation::Appended { op, view, .. } => {
+                let first = &mut self.views.at(view).first;
+                *first = Some(first.map_or(op, |first| first.min(op)));
+            }
+            Observation::Acknowledged { view, op, entry } => return self.acknowledged(context, view, op, entry),
+            Observation::Truncated { op } if !context.me.loading => return truncated(context, op, knowledge),
+            Observation::Committed { op, .. } if op == context.cluster_view.committed.len() as u64 + 1 => {
+                return self.committed(context, op, family, cluster, knowledge);
+            }
+            _ => {}
+        }
+        None
+    }
+
+    fn acknowledged(&mut self, context: &Context<'_>, view: u64, op: u64, entry: EntryHash) -> Option<Box<Violation>> {
+        let (id, known) = (context.id, self.views.at(view));
+        known.acknowledged[id.index()] = op.max(known.acknowledged[id.index()]);
+        let primary = known.primary.filter(|primary| *primary != id)?;
+        let state = &context.cluster_view.replicas[primary.index()];
+        let held = state.entry(op).map(|held| held.entry);
+        if !state.primary || state.loading || state.view != view || held == Some(entry) {
+            return None;
+        }
+        context.violation_with(
+            primary,
+            log_consistency::NAME,
+            "acknowledges what its primary does not hold",
+            format!("{id} acknowledges in view {view} only entries of {primary}, which leads it"),
+            match held {
+                Some(held) => {
+                    format!("it acknowledged {} at op {op}, where {primary} has {}", short(entry), short(held))
+                }
+                None => format!("it acknowledged op {op}, and the log of {primary} ends at op {}", state.op()),
+            },
+        )
+    }
+
+    fn committed(
+        &self,
+        context: &Context<'_>,
+        op: u64,
+        family: Family,
+        cluster: &Cluster,
+        knowledge: &Knowledge,
+    ) -> Option<Box<Violation>> {
+        let Context { id, me, cluster_view, .. } = *context;
+        let (view, configuration) = (me.view, cluster_view.configuration(me));
+        let known = self.views.get(view)?;
+        let lacks = |those| lacking(cluster, &configuration, those, cluster.replication_quorum).is_some();
+        let needed = if family == Family::Raft { known.first.unwrap_or(u64::MAX).max(op) } else { op };
+        let holders = those(cluster, |other| known.acknowledged[other.index()] >= needed);
+        if lacks(holders) {
+            // Otherwise, this is the first rule of `commit_quorum`.
+            let prepared = me.entry(op).map(|held| held.view).filter(|_| needed > op)?;
+            return context.violation(
+                commit_quorum::NAME,
+                "committed an entry of an earlier view by its copies alone",
+                format!(
+                    "op {op} of view {prepared} is committed once a quorum has acknowledged an entry of view {view}"
+                ),
+                format!("{id} committed it when {holders} had acknowledged one"),
+            );
+        }
+        let has_told = |other| other == id || knowledge.told(id, other).acknowledged >= (view, needed);
+        let arrived = holders.and(those(cluster, has_told));
+        if !me.primary || !lacks(arrived) {
+            return None;
+        }
+        context.violation(
+            commit_quorum::NAME,
+            "committed before the acknowledgements had arrived",
+            format!("{id} commits op {op} in view {view} once it has heard that a quorum holds op {needed}"),
+            format!("it could know that of {arrived} only"),
+        )
+    }
+}
+
+fn truncated(context: &Context<'_>, op: u64, knowledge: &Knowledge) -> Option<Box<Violation>> {
+    let (id, (view, acknowledged)) = (context.id, knowledge.acknowledged(context.id));
+    if view != context.me.view || acknowledged <= op {
+        return None;
+    }
+    context.violation(
+        vsr_recovery_safety::NAME,
+        "dropped an entry that it had acknowledged in this view",
+        format!("{id} keeps its log up to op {acknowledged} as long as it is in view {view}"),
+        format!("it truncated its log to op {op}"),
+    )
+}

@@ -1,0 +1,144 @@
+//! The safety arguments of Raft and Paxos, step by step: each decisive step needs its reason, and the replica has to know it.
+//!
+//! A wrong step rarely has a consequence, so these rules find in a few runs what takes the others thousands. They judge a system
+//! that names its [`Family`], and are reported under the invariant whose guarantee they protect.
+
+mod commits;
+mod knowledge;
+mod leaders;
+mod reads;
+#[cfg(test)]
+mod tests;
+mod votes;
+
+use crate::base::ids::{ReplicaId, ReplicaSet};
+use crate::base::time::Time;
+use crate::config::membership::lacking;
+use crate::config::spec::{Cluster, Config};
+use crate::config::workload::Reply;
+use crate::invariants::support::{Context, Violation, kinds};
+use crate::observers::cluster_view::ClusterView;
+use crate::protocol::observation::{MessageKind, Observation, Seen};
+use crate::protocol::profile::Family;
+
+use commits::Commits;
+use knowledge::Knowledge;
+use leaders::Leaders;
+use reads::Reads;
+use votes::Votes;
+
+/// The observations of replicas that the rules need.
+pub(in crate::invariants) const INTERESTS: u128 = kinds::APPENDED
+    | kinds::TRUNCATED
+    | kinds::ACKNOWLEDGED
+    | kinds::COMMITTED
+    | kinds::VOTED
+    | kinds::VOTED_FOR
+    | kinds::VIEW_CHANGE_STARTED
+    | kinds::VIEW_STARTED
+    | kinds::LOADING
+    | kinds::RECOVERED
+    | kinds::DISK_REPLACED
+    | kinds::CONDITIONS
+    | kinds::PAUSED
+    | kinds::INJECTED;
+
+/// The state of the rules in a run.
+#[derive(Clone, Debug)]
+pub(in crate::invariants) struct Evidence {
+    family: Family,
+    cluster: Cluster,
+    knowledge: Knowledge,
+    commits: Commits,
+    votes: Votes,
+    reads: Reads,
+    leaders: Leaders,
+}
+
+impl Evidence {
+    pub fn new(family: Family, config: &Config) -> Self {
+        Evidence {
+            family,
+            cluster: config.cluster.clone(),
+            knowledge: Knowledge::default(),
+            commits: Commits::default(),
+            votes: Votes::default(),
+            reads: Reads::default(),
+            leaders: Leaders::new(config),
+        }
+    }
+
+    /// Checks an observation of a replica. Each part sees it, whatever the others find.
+    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 3] {
+        let Evidence { family, cluster, knowledge, commits, votes, reads, leaders } = self;
+        let found = [
+            commits.observe(context, *family, cluster, knowledge),
+            votes.observe(context, *family, cluster, knowledge),
+            if *family == Family::Raft { leaders.observe(context) } else { None },
+        ];
+        reads.observe(context);
+        knowledge.observe(context);
+        found
+    }
+
+    /// Notes an observation of a client.
+    pub fn observe_client(&mut self, seen: &Seen) {
+        if let Observation::Invoked { client, session, number, operation } = seen.what {
+            self.reads.invoked(client, (session, number), seen.event, operation.writes());
+        }
+    }
+
+    /// A replica sends the next message.
+    pub fn sent(&mut self, (from, to): (ReplicaId, ReplicaId), event: u64, cluster_view: &ClusterView) {
+        self.confirm(from, event, cluster_view);
+        self.knowledge.sent(from, to, event, cluster_view);
+    }
+
+    /// The message with this number arrives.
+    pub fn delivered(
+        &mut self,
+        (from, to, kind): (ReplicaId, ReplicaId, MessageKind),
+        number: u32,
+        (at, event): (Time, u64),
+        cluster_view: &ClusterView,
+    ) {
+        if self.knowledge.delivered(from, to, number, event, cluster_view) {
+            self.leaders.heard(to, kind, at, cluster_view);
+        }
+        self.confirm(to, event, cluster_view);
+    }
+
+    /// Checks a reply to a request that is not in the log.
+    pub fn replied(
+        &mut self,
+        id: ReplicaId,
+        reply: &Reply,
+        (at, event): (Time, u64),
+        cluster_view: &ClusterView,
+    ) -> Option<Box<Violation>> {
+        if self.cluster.reads_past_log == 0 {
+            return None;
+        }
+        self.confirm(id, event, cluster_view);
+        let confirmed = reads::are_confirmed(&self.cluster).then(|| self.knowledge.confirmed(id));
+        self.reads.replied(id, reply, confirmed, (at, event), cluster_view)
+    }
+
+    fn confirm(&mut self, id: ReplicaId, event: u64, cluster_view: &ClusterView) {
+        if reads::are_confirmed(&self.cluster) {
+            // The members may have changed since the read arrived, by way of a joint configuration.
+            let logged = cluster_view.replicas[id.index()].configurations.iter().rev();
+            let (recent, cluster) = (logged.chain([&cluster_view.initial]).take(3), &self.cluster);
+            let is_quorum =
+                |those| recent.clone().any(|of| lacking(cluster, of, those, cluster.replication_quorum).is_none());
+            self.knowledge.confirm(id, event, is_quorum);
+        }
+    }
+}
+
+/// The replicas for which something holds.
+fn those(cluster: &Cluster, holds: impl Fn(ReplicaId) -> bool) -> ReplicaSet {
+    let mut those = ReplicaSet::default();
+    ReplicaSet::first(cluster.replicas).iter().filter(|id| holds(*id)).for_each(|id| those.insert(id));
+    those
+}

@@ -1,0 +1,216 @@
+//! For each rule, a script that keeps it, and the same with the one step that breaks it.
+
+use crate::base::ids::{ClientId, ReplicaId};
+use crate::base::time::MILLISECOND;
+use crate::config::spec::Config;
+use crate::config::workload::{Answer, Reply};
+use crate::invariants::harness::{Script, entry, get};
+use crate::protocol::observation::{MessageKind, Observation as O};
+use crate::protocol::profile::Profile;
+
+fn script(profile: &Profile) -> Script {
+    let mut config = Config::default();
+    config.cluster.reads_past_log = 1;
+    Script::with_profile(profile, &config)
+}
+
+fn append(script: &mut Script, replica: u8, op: u64, view: u64) {
+    let parent = if op > 1 { entry(op - 1) } else { 0 };
+    script.ok(replica, O::Appended { op, view, entry: entry(op), parent });
+}
+
+fn acknowledged(view: u64, op: u64) -> O {
+    O::Acknowledged { view, op, entry: entry(op) }
+}
+
+fn committed(op: u64) -> O {
+    O::Committed { op, entry: entry(op) }
+}
+
+fn voted_for(view: u64, candidate: u8) -> O {
+    O::VotedFor { view, candidate: ReplicaId(candidate) }
+}
+
+/// The replica leaves for the view, and reports a vote with the log that it holds.
+fn vote(script: &mut Script, replica: u8, view: u64) {
+    let me = &script.cluster_view.replicas[usize::from(replica)];
+    let (last_normal, op) = (me.log.last().map_or(0, |last| last.view), me.op());
+    script.ok(replica, O::ViewChangeStarted { view });
+    script.ok(replica, O::Voted { view, last_normal, op, commit: 0 });
+}
+
+fn started(script: &Script, replica: u8, view: u64) -> O {
+    O::ViewStarted { view, op: script.cluster_view.replicas[usize::from(replica)].op(), commit: 0, primary: true }
+}
+
+/// Replica 0 leads the view on its own vote and that of replica 1.
+fn elect(script: &mut Script, view: u64) {
+    for replica in [0, 1] {
+        vote(script, replica, view);
+        script.ok(replica, voted_for(view, 0));
+    }
+    script.message(1, 0, MessageKind::DoViewChange);
+    script.ok(0, started(script, 0, view));
+}
+
+/// Replica 0 leads view 1, and has op 1 with replica 1. Nothing is committed.
+fn replicated() -> Script {
+    let mut script = script(&Profile::RAFT);
+    elect(&mut script, 1);
+    for replica in [0, 1] {
+        append(&mut script, replica, 1, 1);
+        script.ok(replica, acknowledged(1, 1));
+    }
+    script
+}
+
+#[test]
+fn a_commit_waits_for_the_acknowledgements_to_arrive() {
+    replicated().caught(0, committed(1), "commit_quorum", "committed before the acknowledgements had arrived");
+    let mut script = replicated();
+    script.message(1, 0, MessageKind::PrepareOk);
+    script.ok(0, committed(1));
+}
+
+#[test]
+fn an_entry_of_an_earlier_view_is_committed_with_one_of_this_view() {
+    let acknowledged_up_to = |op| {
+        let mut script = replicated();
+        elect(&mut script, 2);
+        for replica in [0, 1] {
+            append(&mut script, replica, 2, 2);
+            script.ok(replica, acknowledged(2, op));
+        }
+        script.message(1, 0, MessageKind::PrepareOk);
+        script
+    };
+    let rule = "committed an entry of an earlier view by its copies alone";
+    acknowledged_up_to(1).caught(0, committed(1), "commit_quorum", rule);
+    acknowledged_up_to(2).ok(0, committed(1));
+}
+
+#[test]
+fn an_acknowledgement_is_of_the_log_of_the_primary_and_is_kept() {
+    let mut script = replicated();
+    append(&mut script, 1, 2, 1);
+    script.ok(1, O::Truncated { op: 1 });
+    append(&mut script, 1, 2, 1);
+    script.caught(1, acknowledged(1, 2), "log_consistency", "acknowledges what its primary does not hold");
+
+    let rule = "dropped an entry that it had acknowledged in this view";
+    replicated().caught(1, O::Truncated { op: 0 }, "vsr_recovery_safety", rule);
+    let mut script = replicated();
+    script.ok(1, O::ViewChangeStarted { view: 2 });
+    script.ok(1, O::Truncated { op: 0 });
+}
+
+#[test]
+fn a_replica_has_one_vote_and_a_restart_knows_it() {
+    let voted = || {
+        let mut script = script(&Profile::RAFT);
+        (0..3).for_each(|replica| vote(&mut script, replica, 1));
+        script.ok(1, voted_for(1, 0));
+        script.ok(1, voted_for(1, 0));
+        script
+    };
+    voted().caught(1, voted_for(1, 2), "view_quorum", "voted for two candidates in one view");
+    let (mut script, recovered) = (voted(), O::Recovered { view: 1, last_normal: 0, op: 0 });
+    for what in [O::Loading, voted_for(1, 0), recovered, O::Loading] {
+        script.ok(1, what);
+    }
+    script.caught(1, recovered, "vsr_recovery_safety", "recovered without its vote");
+}
+
+#[test]
+fn a_vote_is_for_a_log_that_is_as_new() {
+    let mut script = replicated();
+    (1..3).for_each(|replica| vote(&mut script, replica, 2));
+    script.ok(2, voted_for(2, 1));
+    script.caught(1, voted_for(2, 2), "vsr_view_change_safety", "voted for a candidate with an older log");
+}
+
+#[test]
+fn a_view_starts_on_votes_for_its_primary_that_have_arrived() {
+    for (candidate, arrives) in [(0, false), (2, true)] {
+        let mut script = script(&Profile::RAFT);
+        (0..2).for_each(|replica| vote(&mut script, replica, 1));
+        script.ok(1, voted_for(1, candidate));
+        if arrives {
+            script.message(1, 0, MessageKind::DoViewChange);
+        }
+        let rule = "a view started on votes that its primary had not received";
+        script.caught(0, started(&script, 0, 1), "view_quorum", rule);
+    }
+}
+
+#[test]
+fn a_view_of_paxos_starts_with_the_newest_log_of_its_votes() {
+    let promised = || {
+        let mut script = script(&Profile::PAXOS);
+        append(&mut script, 1, 1, 0);
+        (0..2).for_each(|replica| vote(&mut script, replica, 1));
+        script.message(1, 0, MessageKind::DoViewChange);
+        script
+    };
+    let mut script = promised();
+    let rule = "a view started without the newest log of its votes";
+    script.caught(0, started(&script, 0, 1), "vsr_view_change_safety", rule);
+    let mut script = promised();
+    append(&mut script, 0, 1, 0);
+    script.ok(0, started(&script, 0, 1));
+}
+
+/// The rule that an answer to the client's first request breaks.
+fn answer(script: &mut Script, replica: u8, position: u64) -> Option<&'static str> {
+    let answer = Answer { position, ..Answer::default() };
+    let reply = Reply { client: ClientId(0), session: 1, number: 1, view: 0, answer };
+    script.reply(replica, &reply).map(|violation| violation.rule)
+}
+
+#[test]
+fn a_read_waits_for_answers_to_what_was_sent_after_it() {
+    let unconfirmed = Some("a read was answered before a quorum had confirmed the primary");
+    let mut script = replicated();
+    script.message(0, 1, MessageKind::Commit);
+    script.invoke(1, get());
+    script.message(1, 0, MessageKind::Pong);
+    assert_eq!(answer(&mut script, 0, 0), unconfirmed, "the heartbeat is older than the read");
+
+    script.ok(2, O::ViewChangeStarted { view: 2 });
+    script.message(0, 2, MessageKind::Commit);
+    script.message(2, 0, MessageKind::Pong);
+    assert_eq!(answer(&mut script, 0, 0), unconfirmed, "the answer is from a later view");
+
+    script.message(0, 1, MessageKind::Commit);
+    script.message(1, 0, MessageKind::Pong);
+    assert_eq!((answer(&mut script, 0, 0), answer(&mut script, 2, 0)), (None, unconfirmed));
+    script.message(0, 2, MessageKind::Other);
+    assert_eq!(answer(&mut script, 2, 0), None, "the primary has told it");
+}
+
+#[test]
+fn a_new_primary_reads_from_its_whole_log() {
+    let mut script = replicated();
+    elect(&mut script, 2);
+    script.invoke(1, get());
+    script.message(0, 1, MessageKind::Commit);
+    script.message(1, 0, MessageKind::Pong);
+    assert_eq!(answer(&mut script, 0, 0), Some("a new primary answered a read before it had committed its log"));
+    assert_eq!(answer(&mut script, 0, 1), None);
+}
+
+#[test]
+fn a_replica_that_hears_its_primary_stays() {
+    let heard_until_before = |silence| {
+        let mut script = replicated();
+        for _ in 0..5 {
+            script.wait(40 * MILLISECOND);
+            script.message(0, 1, MessageKind::Commit);
+        }
+        script.wait(silence * MILLISECOND);
+        script
+    };
+    let leaves = O::ViewChangeStarted { view: 2 };
+    heard_until_before(40).caught(1, leaves, "needless_view_change", "left a primary that it hears");
+    heard_until_before(200).ok(1, leaves);
+}
