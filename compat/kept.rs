@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use engine::stored::kmb::Kmb;
-use sim::{System, World};
+use sim::{System, Verdict, World};
 
 /// Asserts that a folder of results/findings has so many failure files, and that each replays to its violation and its digest.
 pub fn replay<S: System>(folder: &str, count: usize) {
@@ -14,7 +14,9 @@ pub fn replay<S: System>(folder: &str, count: usize) {
     for file in files {
         let (name, kmb) = (file.display(), Kmb::read(&file).expect("a failure file"));
         let outcome = World::<S>::new().run(&kmb.case, false);
-        assert!(kmb.is_reproduced_by(&outcome), "{name}: {:?}", outcome.verdict);
+        let expected = kmb.expected.as_ref().expect("a violation");
+        let is_same = matches!(&outcome.verdict, Verdict::Violated(violation) if expected.matches(violation));
+        assert!(is_same, "{name}: {:?}", outcome.verdict);
         assert_eq!(kmb.digest, Some(outcome.digest), "{name}: after a deliberate change, run `just renew`");
     }
 }

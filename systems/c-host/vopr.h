@@ -130,6 +130,10 @@ struct vopr {
     void (*panic)(struct vopr *v, const char *message);
     /* After `voted`: the replica that gets the vote. During `boot`, before `recovered`: the vote that it starts with. */
     void (*voted_for)(struct vopr *v, uint64_t view, uint32_t candidate);
+
+    /* From now on this function hears of each failed sync of a record with a token. vopr writes the record again in any case,
+     * and `written` follows. Code that gives it up takes it back with a later record. */
+    void (*on_failure)(struct vopr *v, void (*failed)(void *replica, struct vopr *v, uint64_t token));
 };
 
 /* A replicated system. */

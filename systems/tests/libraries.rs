@@ -50,6 +50,11 @@ fn a_quorum_serves_while_its_leader_is_deaf() {
 }
 
 #[test]
+fn openraft_replaces_a_leader_that_is_gone() {
+    assert_eq!(results::<OpenRaft>("leader-gone", 20), ["passed"]);
+}
+
+#[test]
 fn a_quorum_serves_whatever_fault_the_leader_has_for_good() {
     fn with<S: System>(what: ActionKind) -> (&'static str, u32) {
         let outcome = World::<S>::new().run(&baseline::<S>(1, &[(450, what)]), false);

@@ -281,7 +281,7 @@ impl Checkers {
         self.ends = 0;
         self.each.reset(config, liars);
         self.own.reset(config, liars);
-        self.evidence = self.library.and_then(|profile| Some(Box::new(Evidence::new(profile.family()?, config))));
+        self.evidence = self.library.and_then(|profile| Evidence::new(&profile, config).map(Box::new));
         self.waived = self.library.iter().flat_map(|_| exempt).map(|(name, _)| (*name).to_string()).collect();
         // Bounds follow from the timeouts of a library, unless it promises those of the reference protocol.
         let library = self.library.filter(|profile| !profile.has(Feature::Timeouts));

@@ -244,6 +244,13 @@ static void written(void *replica, struct vopr *v, uint64_t token)
     leave(replica);
 }
 
+static void failed(void *replica, struct vopr *v, uint64_t token)
+{
+    enter(replica, v);
+    disk_failed(replica, token);
+    leave(replica);
+}
+
 static int init(struct raft_io *io, raft_id id, const char *address)
 {
     (void)io, (void)id, (void)address;
@@ -360,6 +367,7 @@ static void *boot(struct vopr *v, const struct vopr_start *s)
 
     enter(r, v);
     r->bugs = s->bugs;
+    v->on_failure(v, failed);
     recover(r, s);
     r->io = (struct raft_io){.version = 1, .impl = r, .init = init, .start = start, .send = send, .time = now, .random = draw};
     disk_init(&r->io);

@@ -3,7 +3,7 @@
  *
  * Term and vote are durable when the library goes on, as it asks. Entries are not: it handles other events while they are written,
  * and is told when they are durable. A snapshot begins a new log, with term, vote and the entries that stay. One that another
- * replica sent is durable before anything else happens.
+ * replica sent is durable before anything else happens. If a write of entries fails, the library hears so, and they are taken back.
  */
 #include <string.h>
 
@@ -16,9 +16,11 @@ enum record { TERM = 1, VOTE, ENTRIES, TRUNCATE, SNAPSHOT };
 struct writing {
     struct raft_io_append *append;
     struct raft_io_snapshot_put *put; /* Or this. */
-    raft_index last, dropped;
+    raft_index first, last, dropped;
     raft_term term;
-    bool installs; /* The snapshot is another replica's. */
+    bool installs;          /* The snapshot is another replica's. */
+    bool failed;            /* The library has heard so. */
+    struct writing *before; /* The entries that were given to the disk before these. */
 };
 
 /* ---- the log, as it is on the disk once all is written */
@@ -128,7 +130,9 @@ static int append(struct raft_io *io,
         report_entry(r, r->last);
     }
     request->cb = cb;
-    *writing = (struct writing){.append = request, .last = r->last, .term = entries[n - 1].term};
+    *writing = (struct writing){
+        .append = request, .first = r->last + 1 - n, .last = r->last, .term = entries[n - 1].term, .before = r->appends};
+    r->appends = writing;
     put(&w, ENTRIES);
     put_entries(&w, entries, n);
     write_record(r, &w, writing);
@@ -244,7 +248,13 @@ void disk_written(struct replica *r, uint64_t token)
     struct writing *writing = (struct writing *)(uintptr_t)token;
     const struct raft_buffer *state = &r->snapshot.state;
 
-    if (writing->append) {
+    if (writing->failed) {
+        /* A later record takes it back. */
+    } else if (writing->append) {
+        struct writing **link = &r->appends;
+        while (*link != writing)
+            link = &(*link)->before;
+        *link = writing->before;
         if (r->leads && term_at(r, writing->last) == writing->term)
             r->v->acknowledged(r->v, r->term, writing->last - BEFORE);
         writing->append->cb(writing->append, 0);
@@ -259,6 +269,28 @@ void disk_written(struct replica *r, uint64_t token)
         writing->put->cb(writing->put, 0);
     }
     raft_free(writing);
+}
+
+/* Entries fail together with all later ones, which would leave a gap. A snapshot is written again, and so are replaced entries. */
+void disk_failed(struct replica *r, uint64_t token)
+{
+    struct writing *writing = (struct writing *)(uintptr_t)token;
+
+    if (!writing->append || writing->failed || writing->first <= r->applied || term_at(r, writing->last) != writing->term)
+        return;
+    write_word(r, TRUNCATE, writing->first);
+    remove_entries(r, writing->first);
+    while (!writing->failed) {
+        struct writing *last = r->appends;
+        r->appends = last->before;
+        last->failed = true;
+        last->append->cb(last->append, RAFT_IOERR);
+    }
+    report_role(r);
+    r->v->truncated(r->v, r->last - BEFORE);
+    /* raft_io.append names no index, so the next entries would be stored in their place. */
+    if (raft_last_index(&r->raft) > r->last)
+        r->v->panic(r->v, "raft keeps entries whose write has failed");
 }
 
 /* Takes over what a record says. */

@@ -47,6 +47,7 @@ struct replica {
     raft_term dropped_term;
     struct snapshot snapshot; /* Its index is 0 if there is none. */
     struct raft_io_snapshot_get *get;
+    struct writing *appends; /* The last of the entries that are being written. */
 
     /* What was reported. */
     bool leads, normal;
@@ -59,6 +60,7 @@ struct replica {
 void disk_init(struct raft_io *io);
 void disk_found(struct replica *r, const struct vopr_bytes *record);
 void disk_written(struct replica *r, uint64_t token);
+void disk_failed(struct replica *r, uint64_t token);
 void disk_give_snapshot(struct replica *r);
 void add_entry(struct replica *r, const struct raft_entry *entry);
 const struct raft_entry *entry_at(struct replica *r, raft_index index);

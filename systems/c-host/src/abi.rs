@@ -138,7 +138,13 @@ struct Vopr {
     configured: extern "C" fn(*mut Vopr, u64, u32),
     panic: extern "C" fn(*mut Vopr, *const c_char),
     voted_for: extern "C" fn(*mut Vopr, u64, u32),
+    on_failure: extern "C" fn(*mut Vopr, Option<Failed>),
 }
+
+/// The code's function for a failed sync.
+#[derive(Clone, Copy, Debug)]
+#[repr(transparent)]
+pub struct Failed(unsafe extern "C" fn(*mut c_void, *mut Vopr, u64));
 
 /// The time and the random numbers of a call.
 pub struct Clock<'a> {
@@ -211,6 +217,9 @@ extern "C" fn voted(v: *mut Vopr, view: u64) {
 extern "C" fn voted_for(v: *mut Vopr, view: u64, candidate: u32) {
     call(v).effects.voted_for(view, candidate);
 }
+extern "C" fn on_failure(v: *mut Vopr, failed: Option<Failed>) {
+    call(v).effects.on_failure = failed;
+}
 extern "C" fn view_started(v: *mut Vopr, view: u64, primary: c_int) {
     call(v).effects.view_started(view, primary != 0);
 }
@@ -274,6 +283,7 @@ const VOPR: Vopr = Vopr {
     configured,
     panic,
     voted_for,
+    on_failure,
 };
 
 /// Passes the table to a function of the code.
@@ -356,6 +366,13 @@ impl Instance {
         let Some(transfer) = self.functions.transfer else { return };
         // SAFETY: the state is what `boot` returned.
         with(effects, clock, |v| unsafe { transfer(self.state.as_ptr(), v, to.0.into()) });
+    }
+
+    /// A sync of a record failed.
+    pub fn failed(&self, effects: &mut Effects, clock: &mut Clock<'_>, token: u64) {
+        let Some(Failed(failed)) = effects.on_failure else { return };
+        // SAFETY: the state is what `boot` returned.
+        with(effects, clock, |v| unsafe { failed(self.state.as_ptr(), v, token) });
     }
 
     /// A record is durable.

@@ -12,6 +12,8 @@ use host::{entry_hash, state_hash};
 use sim::config::spec::Cluster;
 use sim::{EntryHash, MessageKind, Observation, RejectReason, ReplicaId, ReplicaSet, Time, TimerId};
 
+use crate::abi::Failed;
+
 /// A message between replicas.
 #[derive(Clone, Debug)]
 pub struct Message {
@@ -68,6 +70,7 @@ pub struct Effects {
     pub acts: VecDeque<Act>,
     /// Why the replica cannot go on.
     pub panic: Option<String>,
+    pub on_failure: Option<Failed>,
 }
 
 impl Effects {

@@ -46,6 +46,7 @@ enum Input {
     Request(Request),
     Timer(TimerId),
     Written(u64),
+    Failed(u64),
     Reconfigure(ReplicaSet),
     Transfer(ReplicaId),
 }
@@ -92,6 +93,7 @@ impl<C: Code> Replica<C> {
             Input::Request(request) => instance.request(effects, &mut clock, &command(&request)),
             Input::Timer(timer) => instance.timer(effects, &mut clock, timer),
             Input::Written(token) => instance.written(effects, &mut clock, token),
+            Input::Failed(token) => instance.failed(effects, &mut clock, token),
             Input::Reconfigure(members) => instance.reconfigure(effects, &mut clock, members),
             Input::Transfer(to) => instance.transfer(effects, &mut clock, to),
         }
@@ -216,6 +218,10 @@ impl<C: Code> System for Replica<C> {
 
     fn disk_done(&mut self, env: &mut Env<'_, Self>, io: IoId, result: IoResult<'_>) {
         match self.disk.done(env, io, &result) {
+            Some(Progress::Pending) if result == IoResult::Failed && self.instance.is_some() => {
+                self.inbox.extend(self.writing.iter().copied().filter(|token| *token != 0).map(Input::Failed));
+                self.run_until_blocked(env);
+            }
             None | Some(Progress::Pending) => {}
             Some(Progress::Loaded(records)) => self.start(env, &records),
             Some(Progress::Synced) => {

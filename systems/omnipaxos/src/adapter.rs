@@ -11,7 +11,7 @@
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
 use omnipaxos::messages::sequence_paxos::PaxosMsg;
-use omnipaxos::util::FlexibleQuorum;
+use omnipaxos::util::{FlexibleQuorum, LogEntry};
 use omnipaxos::{ClusterConfig, OmniPaxosConfig, ServerConfig};
 
 use vopr::host::{Act, Start, entry_hash};
@@ -19,7 +19,7 @@ use vopr::{Bug, Case, CustomKind, EntryHash, Feature, MessageKind, Observation, 
 
 use crate::library::{self, Library};
 use crate::links::{Arrival, FIRST, Links, Place};
-use crate::store::{Command, Op, Shared, Store, decode, encode};
+use crate::store::{Command, Op, Shared, decode, encode};
 
 /// A message with its position on its link.
 #[derive(Clone, Debug)]
@@ -210,12 +210,14 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
             read_quorum_size: cluster.view_change_quorum.into(),
             write_quorum_size: cluster.replication_quorum.into(),
         };
+        // The crate computes majorities itself.
+        let (sizes, majority) = ([cluster.view_change_quorum, cluster.replication_quorum], cluster.replicas / 2 + 1);
         let ticks = |time: u64| (time / start.tick).max(1);
         let config = OmniPaxosConfig {
             cluster_config: ClusterConfig {
                 configuration_id: 1,
                 nodes: (1..=replicas).collect(),
-                flexible_quorum: Some(quorum),
+                flexible_quorum: (sizes != [majority; 2]).then_some(quorum),
             },
             server_config: ServerConfig {
                 pid,
@@ -322,9 +324,13 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
             let place = self.links.send(to);
             acts.push(Act::Send(ReplicaId(to as u8), Packet { place, message }));
         }
-        let Store { log, .. } = &*self.store.0.borrow();
+        let unread = (self.executed < self.commit).then(|| library::decided(&self.library, self.executed));
+        let mut decided = unread.into_iter().flatten();
         while self.executed < self.commit {
-            let command = log.get(self.executed as usize).map_or_else(Vec::new, |command| command.bytes.to_vec());
+            let command = match decided.next() {
+                Some(LogEntry::Decided(command)) => command.bytes.to_vec(),
+                _ => Vec::new(),
+            };
             self.executed += 1;
             acts.push(Act::Execute { op: self.executed, entry: self.entry(self.executed), command });
         }

@@ -6,6 +6,7 @@ use omnipaxos::ServerConfig;
 use omnipaxos::messages::Message;
 use omnipaxos::messages::sequence_paxos::PaxosMsg;
 use omnipaxos::storage::{NoSnapshot, StopSign, Storage, StorageResult};
+use omnipaxos::util::LogEntry;
 use vopr::Options;
 
 use crate::store::{Command, Op, Shared};
@@ -16,6 +17,11 @@ pub type Library = omnipaxos::OmniPaxos<Command, Shared>;
 /// Takes the messages to send.
 pub fn outgoing(library: &mut Library) -> Vec<Message<Command>> {
     library.outgoing_messages()
+}
+
+/// The decided entries after so many.
+pub fn decided(library: &Library, from: u64) -> Vec<LogEntry<Command>> {
+    library.read_decided_suffix(from).unwrap_or_default()
 }
 
 /// The settings that options choose: none, since no timer ends a batch in these versions.

@@ -6,6 +6,7 @@ use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
 use omnipaxos::messages::sequence_paxos::PaxosMsg;
 use omnipaxos::storage::{NoSnapshot, StopSign, Storage, StorageOp, StorageResult};
+use omnipaxos::util::LogEntry;
 use vopr::Options;
 
 use crate::store::{Command, Op, Shared};
@@ -18,6 +19,11 @@ pub fn outgoing(library: &mut Library) -> Vec<Message<Command>> {
     let mut messages = Vec::new();
     library.take_outgoing_messages(&mut messages);
     messages
+}
+
+/// The decided entries after so many.
+pub fn decided(library: &Library, from: u64) -> Vec<LogEntry<Command>> {
+    library.read_decided_suffix(from as usize).unwrap_or_default()
 }
 
 /// The settings that options choose.

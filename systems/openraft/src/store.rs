@@ -21,7 +21,7 @@ use vopr::{Answer, Cluster, DISKS_MAX, EntryHash, Observation, RejectReason, Rep
 use crate::content::{Content, Record, Taken};
 use crate::members::Members;
 use crate::network::Message;
-use crate::types::{Entry, LeaderId, LogId, StoredMembership, Vote, meta};
+use crate::types::{Entry, LogId, StoredMembership, Vote, candidate, meta, round_of_entry, round_of_vote};
 
 /// The state of a replica.
 pub(crate) struct State {
@@ -94,21 +94,21 @@ impl State {
     }
 
     fn view_of(&self, vote: &Vote) -> u64 {
-        self.view_led_by(vote.leader_id)
+        self.view_in(round_of_vote(vote))
     }
 
-    fn view_led_by(&self, leader: LeaderId) -> u64 {
+    fn view_in(&self, (term, leader): (u64, u64)) -> u64 {
         // The entry that founds the cluster has no leader.
-        if leader.term == 0 {
+        if term == 0 {
             return 0;
         }
-        let (replica, disk) = vopr::host::replica(leader.node_id);
-        (leader.term * u64::from(DISKS_MAX) + u64::from(disk)) * self.replicas + u64::from(replica.0)
+        let (replica, disk) = vopr::host::replica(leader);
+        (term * u64::from(DISKS_MAX) + u64::from(disk)) * self.replicas + u64::from(replica.0)
     }
 
     /// The view of the log's last entry, and its op.
     fn end(&self) -> (u64, u64) {
-        self.content.last().map_or((0, 0), |last| (self.view_led_by(last.leader_id), op(last.index)))
+        self.content.last().map_or((0, 0), |last| (self.view_in(round_of_entry(last)), op(last.index)))
     }
 
     /// The identity of the entry at `index`.
@@ -130,7 +130,7 @@ impl State {
     pub fn append(&mut self, entries: &[Entry]) {
         for entry in entries {
             let parent = self.hashes.last().copied().unwrap_or(self.dropped);
-            let view = self.view_led_by(entry.log_id.leader_id);
+            let view = self.view_in(round_of_entry(entry.log_id));
             let hash = match &entry.payload {
                 EntryPayload::Blank => entry_hash(parent, view, &[]),
                 EntryPayload::Normal(command) => entry_hash(parent, view, command),
@@ -196,7 +196,7 @@ impl State {
 
     /// The replica has this vote durably.
     pub fn saved_vote(&mut self, vote: Vote) {
-        if !vote.committed && vote.leader_id.node_id == self.id {
+        if !vote.committed && candidate(&vote) == self.id {
             self.voted(&vote);
         }
         self.report_normal();
@@ -210,7 +210,7 @@ impl State {
     }
 
     fn voted_for(&self, vote: &Vote) {
-        let (candidate, _) = vopr::host::replica(vote.leader_id.node_id);
+        let (candidate, _) = vopr::host::replica(candidate(vote));
         self.port.observe(Observation::VotedFor { view: self.view_of(vote), candidate });
     }
 
@@ -238,7 +238,7 @@ impl State {
     fn enter(&mut self) {
         let Some(vote) = self.content.vote.filter(|vote| vote.committed && !self.normal) else { return };
         // A leader that was removed does not lead again after a restart.
-        let primary = vote.leader_id.node_id == self.id && self.members.has_me(u64::MAX);
+        let primary = candidate(&vote) == self.id && self.members.has_me(u64::MAX);
         if primary || self.end().0 == self.view {
             (self.normal, self.leads) = (true, primary);
         }
@@ -249,9 +249,10 @@ impl State {
         self.leads
     }
 
-    /// Its view.
+    /// The leader's view for clients, who expect the leader of view v at replica v modulo n.
     pub fn view(&self) -> u64 {
-        self.view
+        let (me, _) = vopr::host::replica(self.id);
+        self.view - self.view % self.replicas + u64::from(me.0)
     }
 
     /// The log up to `last` is committed.

@@ -22,6 +22,14 @@ struct Stamp {
     told: Told,
 }
 
+/// The sender of a message, as it was then.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Sender {
+    pub id: ReplicaId,
+    pub view: u64,
+    pub leads: bool,
+}
+
 /// What one replica has told another.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Told {
@@ -79,8 +87,7 @@ impl Knowledge {
         self.stamps.push_back(self.stamp(from, to, event, cluster_view));
     }
 
-    /// Returns whether the message is from the primary of the receiver's view.
-    pub fn delivered(&mut self, from: ReplicaId, to: ReplicaId, number: u32, event: u64, by: &ClusterView) -> bool {
+    pub fn delivered(&mut self, from: ReplicaId, to: ReplicaId, number: u32, event: u64, by: &ClusterView) -> Sender {
         let kept = number.checked_sub(self.first).and_then(|place| self.stamps.get(place as usize)).copied();
         let stamp = kept.unwrap_or_else(|| Stamp { view: u64::MAX, ..self.stamp(from, to, event, by) });
         let (told, view) = (&mut self.told[to.index()][from.index()], by.replicas[to.index()].view);
@@ -95,7 +102,7 @@ impl Knowledge {
             *accepted = stamp.told.sent.max(*accepted);
         }
         self.confirmed[to.index()] = self.confirmed[to.index()].max(stamp.confirmed);
-        stamp.leads && stamp.view == view
+        Sender { id: from, view: stamp.view, leads: stamp.leads }
     }
 
     /// Brings [`Knowledge::confirmed`] up to date with the answers that a replica has.

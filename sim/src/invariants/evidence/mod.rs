@@ -3,6 +3,7 @@
 //! A wrong step rarely has a consequence, so these rules find in a few runs what takes the others thousands. They judge a system
 //! that names its [`Family`], and are reported under the invariant whose guarantee they protect.
 
+mod backups;
 mod commits;
 mod knowledge;
 mod leaders;
@@ -19,8 +20,9 @@ use crate::config::workload::Reply;
 use crate::invariants::support::{Context, Violation, kinds};
 use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::{MessageKind, Observation, Seen};
-use crate::protocol::profile::Family;
+use crate::protocol::profile::{Family, Profile};
 
+use backups::Backups;
 use commits::Commits;
 use knowledge::Knowledge;
 use leaders::Leaders;
@@ -36,6 +38,7 @@ pub(in crate::invariants) const INTERESTS: u128 = kinds::APPENDED
     | kinds::VOTED_FOR
     | kinds::VIEW_CHANGE_STARTED
     | kinds::VIEW_STARTED
+    | kinds::ABDICATED
     | kinds::LOADING
     | kinds::RECOVERED
     | kinds::DISK_REPLACED
@@ -53,28 +56,32 @@ pub(in crate::invariants) struct Evidence {
     votes: Votes,
     reads: Reads,
     leaders: Leaders,
+    backups: Backups,
 }
 
 impl Evidence {
-    pub fn new(family: Family, config: &Config) -> Self {
-        Evidence {
-            family,
+    /// `None` if the profile names no family.
+    pub fn new(profile: &Profile, config: &Config) -> Option<Self> {
+        Some(Evidence {
+            family: profile.family()?,
             cluster: config.cluster.clone(),
             knowledge: Knowledge::default(),
             commits: Commits::default(),
             votes: Votes::default(),
             reads: Reads::default(),
-            leaders: Leaders::new(config),
-        }
+            leaders: Leaders::new(config, profile),
+            backups: Backups::new(config),
+        })
     }
 
     /// Checks an observation of a replica. Each part sees it, whatever the others find.
-    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 3] {
-        let Evidence { family, cluster, knowledge, commits, votes, reads, leaders } = self;
+    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 4] {
+        let Evidence { family, cluster, knowledge, commits, votes, reads, leaders, backups } = self;
         let found = [
             commits.observe(context, *family, cluster, knowledge),
             votes.observe(context, *family, cluster, knowledge),
             if *family == Family::Raft { leaders.observe(context) } else { None },
+            backups.observe(context),
         ];
         reads.observe(context);
         knowledge.observe(context);
@@ -102,9 +109,8 @@ impl Evidence {
         (at, event): (Time, u64),
         cluster_view: &ClusterView,
     ) {
-        if self.knowledge.delivered(from, to, number, event, cluster_view) {
-            self.leaders.heard(to, kind, at, cluster_view);
-        }
+        let sender = self.knowledge.delivered(from, to, number, event, cluster_view);
+        self.leaders.delivered(sender, to, kind, at, cluster_view);
         self.confirm(to, event, cluster_view);
     }
 

@@ -6,7 +6,7 @@ use crate::config::spec::Config;
 use crate::config::workload::{Answer, Reply};
 use crate::invariants::harness::{Script, entry, get};
 use crate::protocol::observation::{MessageKind, Observation as O};
-use crate::protocol::profile::Profile;
+use crate::protocol::profile::{Feature, Profile};
 
 fn script(profile: &Profile) -> Script {
     let mut config = Config::default();
@@ -213,4 +213,60 @@ fn a_replica_that_hears_its_primary_stays() {
     let leaves = O::ViewChangeStarted { view: 2 };
     heard_until_before(40).caught(1, leaves, "needless_view_change", "left a primary that it hears");
     heard_until_before(200).ok(1, leaves);
+}
+
+#[test]
+fn a_lease_keeps_a_replica_from_voting() {
+    let asked = |profile: Profile, silence| {
+        let mut script = script(&profile);
+        elect(&mut script, 1);
+        vote(&mut script, 2, 2);
+        for _ in 0..5 {
+            script.wait(40 * MILLISECOND);
+            script.message(0, 1, MessageKind::Commit);
+        }
+        script.wait(silence * MILLISECOND);
+        script.message(2, 1, MessageKind::StartViewChange);
+        vote(&mut script, 1, 2);
+        script
+    };
+    let leases = Profile::RAFT.with(&[Feature::Leases]);
+    asked(leases, 40).caught(1, voted_for(2, 2), "needless_view_change", "voted against a primary that it hears");
+    asked(leases, 200).ok(1, voted_for(2, 2));
+    asked(Profile::RAFT, 40).ok(1, voted_for(2, 2));
+}
+
+#[test]
+fn a_primary_that_is_answered_stays() {
+    let answered_until_before = |silence| {
+        let mut script = replicated();
+        for _ in 0..5 {
+            script.wait(40 * MILLISECOND);
+            script.message(1, 0, MessageKind::Pong);
+        }
+        script.wait(silence * MILLISECOND);
+        script
+    };
+    let abdicated = O::Abdicated { view: 1 };
+    answered_until_before(40).caught(0, abdicated, "needless_view_change", "stepped down although a quorum answers");
+    answered_until_before(200).ok(0, abdicated);
+}
+
+#[test]
+fn a_backup_learns_of_commits_with_later_entries() {
+    let later = |learns: bool| {
+        let mut script = replicated();
+        script.message(1, 0, MessageKind::PrepareOk);
+        script.ok(0, committed(1));
+        script.ok(1, acknowledged(1, 1));
+        [0, 1].into_iter().for_each(|replica| append(&mut script, replica, 2, 1));
+        script.ok(1, acknowledged(1, 2));
+        if learns {
+            script.ok(1, committed(1));
+        }
+        script.wait(2 * Config::default().cluster.view_change_timeout);
+        script
+    };
+    later(false).caught(1, acknowledged(1, 2), "liveness", "a backup takes entries and learns of no commit");
+    later(true).ok(1, acknowledged(1, 2));
 }

@@ -42,7 +42,7 @@ const INTERESTS: u128 = kinds::COMMITTED
 
 /// The election timeouts in which a library elects a primary. A failed election takes at most two, and fails again with a
 /// probability far below a half.
-pub const ELECTIONS: Time = 30;
+pub const ELECTIONS: Time = 24;
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::invariants) struct Availability {

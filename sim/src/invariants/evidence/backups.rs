@@ -1,0 +1,69 @@
+//! A backup learns of commits (`liveness`): with each entry, a primary tells it how much is committed.
+//!
+//! So once a backup has acknowledged an entry, it commits within `view_change_timeout` what the primary had committed before it
+//! appended that entry. Owed while the backup has no fault, and if the configured network loses nothing. Source: `leaderCommit` in
+//! Ongaro's thesis, figure 3.1; the decided index in "Omni-Paxos" (2023).
+
+use crate::base::ids::REPLICAS_MAX;
+use crate::base::time::Time;
+use crate::base::words::time;
+use crate::config::spec::Config;
+use crate::invariants::progress::liveness::NAME;
+use crate::invariants::support::{Context, Violation};
+use crate::protocol::observation::Observation;
+
+/// A state of the primary that a backup has to hear of.
+#[derive(Clone, Copy, Debug)]
+struct Goal {
+    view: u64,
+    commit: u64,
+    op: u64,
+    /// When the backup acknowledged a later op.
+    told: Option<Time>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Backups {
+    /// `None` if it is not owed.
+    bound: Option<Time>,
+    goals: [Option<Goal>; REPLICAS_MAX],
+}
+
+impl Backups {
+    pub fn new(config: &Config) -> Self {
+        let bound = config.cluster.view_change_timeout;
+        let owed = config.network.loss == 0 && 8 * config.sync_max() <= bound;
+        Backups { bound: owed.then_some(bound), goals: [None; REPLICAS_MAX] }
+    }
+
+    pub fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+        let Context { id, me, cluster_view, seen, .. } = *context;
+        let (bound, goal) = (self.bound?, &mut self.goals[id.index()]);
+        let (view, op) = match seen.what {
+            Observation::Acknowledged { view, op, .. } if me.sound && !me.primary => (view, op),
+            Observation::Conditions { .. } | Observation::Paused | Observation::Loading => {
+                *goal = None;
+                return None;
+            }
+            _ => return None,
+        };
+        let primary = cluster_view.primary.filter(|_| cluster_view.primary_view == view)?;
+        let Some(open) = goal.as_mut().filter(|goal| goal.view == view && goal.commit > me.commit) else {
+            let leader = &cluster_view.replicas[primary.index()];
+            *goal = (leader.view == view).then(|| Goal { view, commit: leader.commit, op: leader.op(), told: None });
+            return None;
+        };
+        open.told = open.told.or((op > open.op).then_some(seen.at));
+        let waited = seen.at - open.told?;
+        if waited <= bound {
+            return None;
+        }
+        context.violation_with(
+            primary,
+            NAME,
+            "a backup takes entries and learns of no commit",
+            format!("{id} commits op {} within {}, since it has later entries of {primary}", open.commit, time(bound)),
+            format!("{} later it is at commit number {}", time(waited), me.commit),
+        )
+    }
+}
