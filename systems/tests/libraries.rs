@@ -5,7 +5,10 @@ use std::collections::BTreeSet;
 use noraft_system::Noraft;
 use omnipaxos_system::OmniPaxos;
 use openraft_system::OpenRaft;
-use raft_system::Raft;
+use raft_system::adapter::Adapter;
+use raft_system::alpha::Alpha;
+use raft_system::current::Current;
+use raft_system::{Raft, RaftUpgrade};
 use raftbare_system::Raftbare;
 use scenarios::{Scenario, ScenarioType};
 use sim::base::time::MILLISECOND;
@@ -185,4 +188,30 @@ fn wrong_steps_of_the_textbook_are_named_within_a_few_runs() {
         let seed = (0..50).find(|seed| run(&[bug.to_string()], *seed) == rule).expect(bug);
         assert!(["passed", "vacuous"].contains(&run(&[], seed)), "{bug}");
     }
+}
+
+#[test]
+fn two_versions_of_raft_serve_during_a_rolling_upgrade() {
+    assert_eq!(results::<RaftUpgrade>("rolling-upgrade", 20), ["passed"]);
+}
+
+#[test]
+fn an_upgrade_has_the_bug_of_its_old_version() {
+    struct Unsynced;
+    impl host::Versions for Unsynced {
+        const NAME: &'static str = "unsynced";
+        type Old = Adapter<Alpha>;
+        type New = Adapter<Current>;
+    }
+    let results = results::<host::Host<host::Upgrade<Unsynced>>>("rolling-upgrade", 20);
+    assert!(results.contains(&"recovered without an acknowledged entry"), "{results:?}");
+}
+
+#[test]
+fn openraft_stops_at_a_failed_write_and_is_restarted() {
+    assert_eq!(results::<OpenRaft>("writes-fail", 10), ["passed"]);
+    let fail = ActionKind::DiskError { target: Target::Primary, per_mille: 1000, duration: 100 * MILLISECOND };
+    let mut world = World::<OpenRaft>::new();
+    assert_eq!(result(&world.run(&baseline::<OpenRaft>(1, &[(450, fail)]), true)), "passed");
+    assert!(world.trace().recorded().iter().any(|seen| seen.what == Observation::Crashed));
 }

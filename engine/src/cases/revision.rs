@@ -14,17 +14,22 @@ const MOVED: &[(&str, &str, &str)] = &[
     ("a view started without a quorum", "reconfiguration_safety", "view_quorum"),
 ];
 
-/// The rules for a Raft or a Paxos that came with revision 3.
+/// The rules that came with revision 3.
 const ADDED: &[&str] = &[
     "commit_quorum: committed an entry of an earlier view by its copies alone",
     "commit_quorum: committed before the acknowledgements had arrived",
+    "corruption_detection: a copy is missing",
+    "corruption_detection: damage that a start has read is never repaired",
     "linearizability: a new primary answered a read before it had committed its log",
     "linearizability: a read was answered before a quorum had confirmed the primary",
     "liveness: a backup takes entries and learns of no commit",
+    "log_consistency: a primary removed entries of its own view",
     "log_consistency: acknowledges what its primary does not hold",
+    "message_authentication: a spoiled proof is accepted",
     "needless_view_change: left a primary that it hears",
     "needless_view_change: stepped down although a quorum answers",
     "needless_view_change: voted against a primary that it hears",
+    "state_transfer: takes no snapshot",
     "view_quorum: a view started on votes that its primary had not received",
     "view_quorum: voted for two candidates in one view",
     "vsr_recovery_safety: dropped an entry that it had acknowledged in this view",
@@ -35,7 +40,7 @@ const ADDED: &[&str] = &[
     "primary_abdication: leads on without a quorum",
 ];
 
-/// The rules that did not judge a Raft or a Paxos when a file of this revision was written. They may end its run before the
+/// The rules that did not judge a system when a file of this revision was written. They may end its run before the
 /// violation that it shows.
 pub fn added_since(revision: Option<u32>) -> &'static [&'static str] {
     if revision < Some(3) { ADDED } else { &[] }

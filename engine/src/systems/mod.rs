@@ -178,6 +178,8 @@ pub const SYSTEMS: &[SystemEntry] = &[
     #[cfg(feature = "raft")]
     SystemEntry::built_in::<raft_system::RaftAsyncWrites>(raft_system::worlds::async_writes),
     #[cfg(feature = "raft")]
+    SystemEntry::built_in::<raft_system::RaftUpgrade>(raft_system::worlds::upgrade),
+    #[cfg(feature = "raft")]
     SystemEntry::built_in::<raft_system::RaftAlpha>(raft_system::worlds::alpha),
     #[cfg(feature = "omnipaxos")]
     SystemEntry::built_in::<omnipaxos_system::OmniPaxos>(omnipaxos_system::world),

@@ -511,6 +511,11 @@ impl Checkers {
         self.each.message_authentication.handled(id, at, event, observations)
     }
 
+    /// Whether a replica has read all damage to its disk, and has had time since `settled` to repair it.
+    pub(crate) fn knows_its_disk(&self, id: ReplicaId, settled: Time) -> bool {
+        self.each.corruption_detection.excuses.none(id, settled)
+    }
+
     /// Whether the cluster has converged: every request of a live client session is answered, all replicas are up and
     /// normal in one view, and all have committed and executed the same whole log.
     ///

@@ -132,6 +132,8 @@ pub struct Core<S: System> {
     pub(crate) midway: Option<Midway>,
     /// How many effects of the replica that is running still happen before it crashes.
     pub(crate) effects_left: u32,
+    /// For how long the replica that is running will be down, if it ends its process.
+    pub(crate) exit: Option<Time>,
     pub(crate) marks: Marks,
     pub(crate) service: ServiceMeter,
     pub(crate) properties: Properties,
@@ -243,6 +245,7 @@ impl<S: System> Core<S> {
             cluster_view: ClusterView::default(),
             checkers: Checkers::new(S::INVARIANTS, S::WORKLOAD).of(&S::PROFILE),
             midway: None,
+            exit: None,
             effects_left: ALL_EFFECTS,
             marks: Marks::default(),
             service: ServiceMeter::default(),
@@ -314,7 +317,7 @@ impl<S: System> Core<S> {
         (self.violation, self.step, self.wrong_step, self.beyond) = (None, None, None, None);
         (self.healed, self.planless, self.progress, self.settling) = (false, false, false, false);
         (self.running, self.observing, self.replied) = (None, false, ReplicaId(0));
-        (self.midway, self.effects_left, self.split) = (None, ALL_EFFECTS, None);
+        (self.midway, self.effects_left, self.exit, self.split) = (None, ALL_EFFECTS, None, None);
         self.options = Options::DEFAULT;
         self.plan(case);
     }

@@ -16,6 +16,7 @@
 
 mod admin;
 mod applicable;
+mod audit;
 pub mod branch;
 mod call;
 pub mod case;
@@ -120,8 +121,9 @@ impl<S: System> World<S> {
             Ok(Ending::Healed) => {
                 self.core.step = self.core.stall();
                 let Core { now, event, checkers, cluster_view, .. } = &mut self.core;
-                if let Some(violation) = checkers.finish(*now, *event, cluster_view) {
-                    self.core.broken(*violation);
+                match checkers.finish(*now, *event, cluster_view) {
+                    Some(violation) => self.core.broken(*violation),
+                    None => self.audit_disks(),
                 }
             }
             Ok(Ending::Broken) => {}
@@ -286,6 +288,13 @@ impl<S: System> World<S> {
                     let wrong_signature = self.core.marks.wrong_signature(self.core.event);
                     if self.core.message_bytes > S::MESSAGE_BYTES_MAX / 2 || wrong_signature {
                         self.deliver_unacceptable(from, to, message, wrong_signature);
+                    } else if self
+                        .core
+                        .marks
+                        .sole_lie(self.core.event)
+                        .is_some_and(|lie| S::SPOILED_PROOFS.contains(&lie))
+                    {
+                        self.deliver_unproven(from, to, message);
                     } else {
                         self.call(to, Handling::Message(S::kind(&message)), |replica, env| {
                             replica.deliver(env, from, message);
@@ -351,29 +360,11 @@ impl<S: System> World<S> {
             if self.core.midway.is_some() {
                 self.crash_midway(id);
             }
-        }
-    }
-
-    /// Delivers a message that the replica may have to refuse, since its size is near the limit or beyond it, or its signature
-    /// is wrong. Checks whether the replica takes in what it may and nothing else. A replica that does nothing has ignored the
-    /// message.
-    #[cold]
-    fn deliver_unacceptable(&mut self, from: ReplicaId, to: ReplicaId, message: S::Message, wrong_signature: bool) {
-        // An action that this event sets off makes one observation, which is not the replica's.
-        let observed = |core: &Core<S>| core.trace.len() - u64::from(core.actions_done + core.actions_skipped);
-        let before = observed(&self.core);
-        self.call(to, Handling::Message(S::kind(&message)), |replica, env| replica.deliver(env, from, message));
-        let observations = observed(&self.core) - before;
-        let Core { now, event, checkers, liars, message_bytes, .. } = &self.core;
-        // A replica that crashed in the middle may not have come to the refusal.
-        if observations == 0 || liars.has(to) || !self.core.nodes[to.index()].up {
-            return;
-        }
-        let forged = wrong_signature.then(|| checkers.with_wrong_signature(to, *now, *event, observations)).flatten();
-        let large = *message_bytes > S::MESSAGE_BYTES_MAX / 2;
-        let handled = || checkers.handled(to, *now, *event, *message_bytes, S::MESSAGE_BYTES_MAX);
-        if let Some(violation) = forged.or_else(|| large.then(handled).flatten()) {
-            self.core.broken(*violation);
+            if let Some(down) = self.core.exit.take()
+                && self.core.nodes[id.index()].up
+            {
+                self.crash(id, self.core.now.saturating_add(down.max(MILLISECOND)));
+            }
         }
     }
 

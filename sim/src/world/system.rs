@@ -1,5 +1,7 @@
 //! The trait that a system under test implements, and `Env`, the replica's interface to everything else.
 
+use std::ops::Range;
+
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet, TimerId};
 use crate::base::storage::{IoId, IoResult, Zone};
 use crate::base::time::Time;
@@ -129,6 +131,9 @@ pub trait System: Sized + 'static {
     /// scenario's own.
     const LIES: &'static [LieRule] = &[];
 
+    /// The lies that spoil the proof in a message. On such a message, a correct replica starts no view and commits nothing.
+    const SPOILED_PROOFS: &'static [LieRule] = &[];
+
     /// The faults that only some systems know. They are allowed in every scenario in which replicas crash, in addition to the
     /// scenario's own.
     #[doc(hidden)]
@@ -235,6 +240,9 @@ pub trait System: Sized + 'static {
     fn zones(_cluster: &Cluster) -> Vec<Zone> {
         Vec::new()
     }
+    /// Names each part of the [zones](System::zones) that a restart would need now, by the places of all its copies. The world
+    /// checks that none of them stays damaged or differs from the others.
+    fn needs_on_disk(&self, _need: &mut dyn FnMut(&[Range<u64>])) {}
     /// Changes a message according to a lie, and signs it with the liar's own key. Returns the new message and the
     /// class of the lie, or `None` if the lie does not apply to this message.
     fn tamper(_message: &Self::Message, _lie: &Lie, _liar: &mut Liar) -> Option<(Self::Message, LieClass)> {
@@ -347,6 +355,11 @@ impl<S: System> Env<'_, S> {
     /// delay the replica's other reads and its syncs.
     pub fn scrub(&mut self, offset: u64, length: usize) -> IoId {
         self.core.read(self.id, offset, length, true)
+    }
+
+    /// Ends the replica's process after this call, as after an error that it cannot handle. It is started again after `down`.
+    pub fn exit(&mut self, down: Time) {
+        self.core.exit = Some(down);
     }
 
     /// Draws a random number for the replica.

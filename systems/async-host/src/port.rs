@@ -5,6 +5,8 @@
 //! host carries it out when the tasks have come to rest.
 
 use std::collections::BTreeMap;
+use std::future::poll_fn;
+use std::io;
 use std::mem::take;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -12,7 +14,7 @@ use std::task::{Context, Poll, Waker};
 
 use host::Disks;
 use host::machine::{Asked, Said};
-use sim::{Observation, Options, ReplicaId};
+use sim::{Observation, Options, ReplicaId, Time};
 
 /// A message between replicas. The caller counts its calls, and an answer has the number of its call.
 #[derive(Clone, Debug)]
@@ -30,6 +32,7 @@ pub(crate) enum Effect<M> {
     Tell(u64, Asked, Said),
     Send(ReplicaId, Message<M>),
     Write(Record),
+    Exit(Time),
 }
 
 /// A record for the log on the disk.
@@ -55,8 +58,12 @@ struct State<M> {
     written: u64,
     durable: u64,
     awaited: u64,
+    /// The number of the last record that a failed sync has covered.
+    failed: u64,
     /// The tasks that wait for records.
     waiting: Vec<Waker>,
+    /// Those of them that want to hear of a failure.
+    watching: Vec<Waker>,
     /// Whether a planted bug is on: nobody waits for records.
     hasty: bool,
     disks: Disks,
@@ -79,7 +86,9 @@ impl<M> Port<M> {
             written: 0,
             durable: 0,
             awaited: 0,
+            failed: 0,
             waiting: Vec::new(),
+            watching: Vec::new(),
             hasty,
             disks,
             options,
@@ -151,6 +160,11 @@ impl<M> Port<M> {
         Written { port: self.clone(), number: state.written }
     }
 
+    /// Ends the process, as after an error that it cannot handle. It is started again after `down`.
+    pub fn exit(&self, down: Time) {
+        self.push(Effect::Exit(down));
+    }
+
     /// Answers another replica's call.
     pub(crate) fn answer(&self, to: ReplicaId, number: u64, answer: M) {
         self.push(Effect::Send(to, Message::Answer(number, answer)));
@@ -182,7 +196,18 @@ impl<M> Port<M> {
         let waiting = {
             let mut state = self.state();
             state.durable = durable;
+            state.watching.clear();
             take(&mut state.waiting)
+        };
+        waiting.into_iter().for_each(Waker::wake);
+    }
+
+    /// A sync of the records up to this one has failed.
+    pub(crate) fn failed(&self, written: u64) {
+        let waiting = {
+            let mut state = self.state();
+            state.failed = written;
+            take(&mut state.watching)
         };
         waiting.into_iter().for_each(Waker::wake);
     }
@@ -214,10 +239,28 @@ impl<M> Drop for Call<M> {
     }
 }
 
-/// A write in progress. It completes when the record is durable.
+/// A write in progress. It completes when the record is durable: the host repeats a sync that fails.
 pub struct Written<M> {
     port: Port<M>,
     number: u64,
+}
+
+impl<M> Written<M> {
+    /// Ends at the first failure instead, for a library that is to hear of it. The record may become durable all the same.
+    pub async fn or_failure(mut self) -> io::Result<()> {
+        poll_fn(|context| {
+            if Pin::new(&mut self).poll(context).is_ready() {
+                return Poll::Ready(Ok(()));
+            }
+            let mut state = self.port.state();
+            if state.failed >= self.number {
+                return Poll::Ready(Err(io::Error::other("the sync has failed")));
+            }
+            state.watching.push(context.waker().clone());
+            Poll::Pending
+        })
+        .await
+    }
 }
 
 impl<M> Future for Written<M> {

@@ -94,6 +94,7 @@ impl<L: Library> Host<L> {
                 Effect::Tell(view, asked, said) => tell(env, view, asked, said),
                 Effect::Send(to, message) => env.send(to, message),
                 Effect::Write(record) => self.records.push_back(record),
+                Effect::Exit(down) => env.exit(down),
             }
         }
         if !self.disk.is_busy() {
@@ -209,7 +210,8 @@ impl<L: Library> System for Host<L> {
     fn disk_done(&mut self, env: &mut Env<'_, Self>, io: IoId, result: IoResult<'_>) {
         match self.disk.done(env, io, &result) {
             None => return,
-            Some(Progress::Pending) => {}
+            // Once the replica runs, only a sync that has failed leads to another.
+            Some(Progress::Pending) => self.running.iter().for_each(|running| running.port.failed(self.written)),
             Some(Progress::Loaded(records)) => self.start(env, records),
             Some(Progress::Synced) => self.running.iter().for_each(|running| running.port.synced(self.written)),
         }

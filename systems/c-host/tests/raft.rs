@@ -3,7 +3,7 @@
 #![cfg(feature = "raft")]
 
 use c_host::{Raft, Replica};
-use scenarios::ScenarioType;
+use scenarios::{Scenario, ScenarioType};
 use sim::{System, Verdict, World};
 
 /// The wrong steps of findings 1 and 7, which most elections show, and few clients feel.
@@ -44,6 +44,27 @@ fn its_known_faults_are_found() {
     for step in [STEPS[0], STEPS[2]] {
         assert!(rules.iter().any(|rule| step.ends_with(rule)), "{step}: {rules:?}");
     }
+}
+
+/// The rules that so many runs of a scenario file break.
+fn broken_by(file: &str, runs: u64) -> Vec<&'static str> {
+    let scenario = Scenario::from_toml(file).unwrap().of_system::<Replica<Raft>>();
+    let mut world = World::<Replica<Raft>>::new();
+    let verdicts =
+        (0..runs).map(|seed| world.run(&scenario.random_case(Replica::<Raft>::NAME, &[], seed), false).verdict);
+    verdicts.filter_map(|verdict| if let Verdict::Violated(it) = verdict { Some(it.rule) } else { None }).collect()
+}
+
+#[test]
+fn the_leader_hears_of_failed_writes() {
+    let rules = broken_by(include_str!("writes-fail.toml"), 10);
+    assert!(rules.contains(&"a primary removed entries of its own view"), "{rules:?}");
+}
+
+#[test]
+fn an_election_during_an_install_is_named() {
+    let rules = broken_by(include_str!("election-during-install.toml"), 50);
+    assert!(rules.iter().any(|rule| rule.contains("a candidate while it installed a snapshot")), "{rules:?}");
 }
 
 #[test]

@@ -17,12 +17,14 @@ mod host;
 pub mod journal;
 pub mod machine;
 mod nodes;
+mod upgrade;
 
 #[doc(hidden)]
 pub use applicable::{OF_A_HOST, Offers, not_applicable, shows};
 pub use bugs::{BUGS, BUGS_OF_A_LOG, BUGS_OF_THE_HOST, BUGS_WHILE_WRITING, Planted, joined};
 pub use host::Host;
 pub use nodes::{Disks, NodeSet, node, replica};
+pub use upgrade::{Upgrade, Versions};
 
 use sim::config::spec::Cluster;
 use sim::{

@@ -61,6 +61,14 @@ pub struct Adapter<const STRICT: bool = false> {
 
 type Acts = Vec<Act<Packet>>;
 
+/// The ids of the replicas. They have gaps, but are small: the crate's memory grows with the highest.
+const PIDS: [u64; 8] = [2, 3, 5, 9, 10, 14, 17, 23];
+
+/// The replica with this id, if there is one.
+fn replica(pid: u64) -> Option<u64> {
+    PIDS.iter().position(|known| *known == pid).map(|place| place as u64)
+}
+
 fn hash(parent: EntryHash, command: &Command) -> EntryHash {
     entry_hash(parent, command.proposal.into(), &command.bytes)
 }
@@ -68,7 +76,7 @@ fn hash(parent: EntryHash, command: &Command) -> EntryHash {
 impl<const STRICT: bool> Adapter<STRICT> {
     /// A ballot as a view: the order is that of the ballots, and the leader is replica v modulo n.
     fn view(&self, ballot: Ballot) -> u64 {
-        if ballot.pid == 0 { 0 } else { (u64::from(ballot.n) + 1) * self.replicas + ballot.pid - 1 }
+        replica(ballot.pid).map_or(0, |leader| (u64::from(ballot.n) + 1) * self.replicas + leader)
     }
 
     fn last(&self) -> u64 {
@@ -81,7 +89,7 @@ impl<const STRICT: bool> Adapter<STRICT> {
     }
 
     fn leads_now(&self) -> bool {
-        self.normal && self.promised % self.replicas == self.pid - 1
+        self.normal && Some(self.promised % self.replicas) == replica(self.pid)
     }
 
     /// Reports what was stored.
@@ -196,7 +204,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
     fn open_with(start: &Start<'_>, options: Options, records: &[Vec<u8>], acts: &mut Acts) -> Self {
         static TUNED: CustomKind<1> = CustomKind::new("options", ["batch_size"]);
         let cluster = start.cluster;
-        let (replicas, pid) = (u64::from(cluster.replicas), u64::from(start.id.0) + 1);
+        let (replicas, pid) = (u64::from(cluster.replicas), PIDS[start.id.index()]);
         let store = Shared::default();
         let mut found = Vec::new();
         for record in records {
@@ -216,7 +224,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
         let config = OmniPaxosConfig {
             cluster_config: ClusterConfig {
                 configuration_id: 1,
-                nodes: (1..=replicas).collect(),
+                nodes: PIDS[..replicas as usize].to_vec(),
                 flexible_quorum: (sizes != [majority; 2]).then_some(quorum),
             },
             server_config: ServerConfig {
@@ -235,7 +243,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
         let process = FIRST + records.len() as u64;
         let links = Links::new(process);
         // Processes that propose more commands than fit between two numbers would have to repeat one at the same position.
-        let proposal = (pid << 28 | process << 12) as u32;
+        let proposal = ((u64::from(start.id.0) + 1) << 28 | process << 12) as u32;
         let mut adapter = Adapter {
             library,
             proposal,
@@ -278,7 +286,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
 
     fn receive(&mut self, Packet { place, message }: Packet) {
         let from = message.get_sender();
-        match self.links.arrive(from as usize - 1, place) {
+        match self.links.arrive(replica(from).expect("a replica has sent it") as usize, place) {
             Arrival::Old => return,
             Arrival::Reconnected => self.library.reconnected(from),
             Arrival::Next => {}
@@ -320,7 +328,8 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
         for message in std::mem::take(&mut self.waits) {
             self.report_promise(&message, acts);
             // If they know no leader, earlier versions send to pid 0, which does not exist.
-            let Some(to) = (message.get_receiver() as usize).checked_sub(1) else { continue };
+            let pid @ 1.. = message.get_receiver() else { continue };
+            let to = replica(pid).unwrap_or_else(|| panic!("there is no node {pid}")) as usize;
             let place = self.links.send(to);
             acts.push(Act::Send(ReplicaId(to as u8), Packet { place, message }));
         }

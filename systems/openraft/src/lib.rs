@@ -4,7 +4,7 @@
 //! ([`network`]), a storage and a state machine ([`storage`]). `store.rs` reports what the replica does, in the simulator's
 //! terms; [`node`] starts it.
 //!
-//! Left out: errors of connections and disks.
+//! Left out: errors of connections, and of other writes than those of entries.
 #![forbid(unsafe_code)]
 
 // `vopr new` copies the modules, so they name the crate that users depend on.

@@ -78,27 +78,33 @@ fn stopped(why: &Fatal<u64>) -> ! {
     panic!("openraft has stopped: {why}")
 }
 
-/// The answer, or the crate's refusal.
-fn answered<T, E>(answer: Result<T, RaftError<u64, E>>) -> Result<T, E> {
-    match answer {
-        Ok(answer) => Ok(answer),
-        Err(RaftError::APIError(refusal)) => Err(refusal),
-        Err(RaftError::Fatal(why)) => stopped(&why),
-    }
-}
-
 impl Node {
+    /// The answer, or the crate's refusal; `None` if it has stopped at a failed write.
+    fn answered<T, E>(&self, answer: Result<T, RaftError<u64, E>>) -> Option<Result<T, E>> {
+        match answer {
+            Ok(answer) => Some(Ok(answer)),
+            Err(RaftError::APIError(refusal)) => Some(Err(refusal)),
+            Err(RaftError::Fatal(_)) if self.storage.has_failed() => None,
+            Err(RaftError::Fatal(why)) => stopped(&why),
+        }
+    }
+
+    /// The answer, if the crate gives one and it is no refusal.
+    fn granted<T, E>(&self, answer: Result<T, RaftError<u64, E>>) -> Option<T> {
+        self.answered(answer)?.ok()
+    }
+
     /// Leader: gives the cluster these members.
     async fn change(&self, members: NodeSet) {
         let voters = self.storage.state().voters();
         for added in members.without(voters).iter() {
             // New members receive the log first, as learners. One that is down, or has got yet another disk, may never have it.
             let receives = time::timeout(time::sleep(4 * self.interval), self.raft.add_learner(added, (), true)).await;
-            if !receives.is_ok_and(|answer| answered(answer).is_ok()) {
+            if !receives.is_ok_and(|answer| self.granted(answer).is_some()) {
                 return;
             }
         }
-        let _ = answered(self.raft.change_membership(members.iter().collect::<BTreeSet<_>>(), false).await);
+        self.granted(self.raft.change_membership(members.iter().collect::<BTreeSet<_>>(), false).await);
     }
 
     /// Looks now and then whether a member has an empty disk. The leader then replaces its node.
@@ -152,17 +158,17 @@ impl Library for Node {
         let raft =
             Raft::new(vopr::host::node(id, disk), Arc::new(config), network, storage.clone(), storage.clone()).await;
         let raft = raft.unwrap_or_else(|why| stopped(&why));
-        // One member founds the cluster, and the others hear of it. This has no effect on a node with a log. With a new disk,
-        // the same replica would found another cluster.
-        if cluster.initial().iter().next() == Some(id) && (disk == 0 || bugs.has(Planted::FoundedAgain as usize)) {
-            let raft = raft.clone();
-            let members: BTreeSet<u64> = NodeSet::of(cluster.initial(), &port.disks()).iter().collect();
-            spawn(async move { answered(raft.initialize(members).await) });
-        }
         let reads_past_log = cluster.reads_past_log > 0 && cluster.sessions_max == 0;
         let interval = Duration::from_nanos(cluster.view_change_timeout);
         let hasty = bugs.has(Planted::ReadWithoutAsking as usize);
         let node = Node { raft, storage, port, interval, reads_past_log, hasty };
+        // One member founds the cluster, and the others hear of it. This has no effect on a node with a log. With a new disk,
+        // the same replica would found another cluster.
+        if cluster.initial().iter().next() == Some(id) && (disk == 0 || bugs.has(Planted::FoundedAgain as usize)) {
+            let node = node.clone();
+            let members: BTreeSet<u64> = NodeSet::of(cluster.initial(), &node.port.disks()).iter().collect();
+            spawn(async move { node.granted(node.raft.initialize(members).await) });
+        }
         spawn(node.clone().replace_nodes());
         node
     }
@@ -170,23 +176,23 @@ impl Library for Node {
     async fn serve(self, _: ReplicaId, call: Message) -> Option<Message> {
         match call {
             Message::Append(request) => {
-                let answer = answered(self.raft.append_entries((*request).clone()).await);
-                answer.ok().map(|answer| Message::Appended(Arc::new(answer)))
+                let answer = self.granted(self.raft.append_entries((*request).clone()).await)?;
+                Some(Message::Appended(Arc::new(answer)))
             }
             Message::Vote(request) => {
                 let vote = request.vote;
-                let answer = answered(self.raft.vote(request).await).ok()?;
+                let answer = self.granted(self.raft.vote(request).await)?;
                 if answer.vote_granted {
                     self.storage.state().voted(&vote);
                 }
                 Some(Message::Voted(answer))
             }
             Message::Snapshot(request) => {
-                let answer = answered(self.raft.install_snapshot((*request).clone()).await);
+                let answer = self.answered(self.raft.install_snapshot((*request).clone()).await)?;
                 Some(Message::Received(answer.map(|answer| answer.vote)))
             }
             Message::Elect => {
-                self.raft.trigger().elect().await.unwrap_or_else(|why| stopped(&why));
+                self.granted(self.raft.trigger().elect().await.map_err(RaftError::<u64>::Fatal));
                 None
             }
             Message::Appended(_) | Message::Voted(_) | Message::Received(_) => None,
@@ -200,7 +206,7 @@ impl Library for Node {
             let leads = if self.hasty {
                 self.storage.state().leads()
             } else {
-                answered(self.raft.ensure_linearizable().await).is_ok()
+                self.granted(self.raft.ensure_linearizable().await).is_some()
             };
             let state = self.storage.state();
             if leads && let Some(answer) = state.read(&command(&request)) {
@@ -210,7 +216,7 @@ impl Library for Node {
         }
         if self.storage.state().answer(asked).is_none() {
             // A refusal names the leader, which the client asks, too.
-            if answered(self.raft.client_write(command(&request)).await).is_err() {
+            if self.granted(self.raft.client_write(command(&request)).await).is_none() {
                 return;
             }
         }

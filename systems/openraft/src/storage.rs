@@ -1,6 +1,7 @@
 //! The storage and the state machine that `openraft` asks for, as a careful user writes them.
 //!
-//! Votes, entries and the committed index are durable before the crate hears so. The beginning of the log is written,
+//! Votes, entries and the committed index are durable before the crate hears so. It hears if a write of entries fails, and has to stop.
+//! The beginning of the log is written,
 //! and nobody waits for it. The state machine is in memory: a restart begins with the snapshot, and the crate applies the
 //! log up to the committed index again.
 
@@ -8,13 +9,15 @@ use std::borrow::Cow;
 use std::fmt::Debug;
 use std::io::Cursor;
 use std::ops::{Bound, RangeBounds};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 use openraft::storage::{LogFlushed, RaftLogStorage, RaftStateMachine};
 use openraft::{EntryPayload, LogState, OptionalSend, RaftLogReader, RaftSnapshotBuilder, Snapshot, StorageError};
 use tokio::sync::Notify;
 use vopr::BugSet;
-use vopr::async_host::Planted;
+use vopr::async_host::{Planted, spawn, time};
 
 use crate::content::{Record, Taken};
 use crate::runtime::Types;
@@ -29,15 +32,34 @@ pub struct Storage {
     installed: Arc<Notify>,
     /// The bytes of commands in a message, if that is more than one.
     message_bytes_max: u64,
+    /// Whether a write has failed.
+    failed: Arc<AtomicBool>,
     bugs: BugSet,
 }
 
-/// The disk of the host has no errors: it repeats what fails.
+/// How long a process goes on after a failed write, in which the crate must promise nothing, and how long it is down then.
+const RESTART: Duration = Duration::from_millis(30);
+
 type Stored<T> = Result<T, StorageError<u64>>;
 
 impl Storage {
     pub(crate) fn new(state: State, message_bytes_max: u64, bugs: BugSet) -> Self {
-        Storage { state: Arc::new(Mutex::new(state)), installed: Arc::default(), message_bytes_max, bugs }
+        let (installed, failed) = Default::default();
+        Storage { state: Arc::new(Mutex::new(state)), installed, message_bytes_max, failed, bugs }
+    }
+
+    /// Whether a write has failed, so that the process is about to end.
+    pub(crate) fn has_failed(&self) -> bool {
+        self.failed.load(Ordering::Relaxed)
+    }
+
+    fn fail(&self) {
+        self.failed.store(true, Ordering::Relaxed);
+        let port = self.state().port.clone();
+        spawn(async move {
+            time::sleep(RESTART).await;
+            port.exit(RESTART.as_nanos() as u64);
+        });
     }
 
     /// The state, which is not held while a task waits.
@@ -127,9 +149,12 @@ impl RaftLogStorage<Types> for Storage {
             state.append(&entries);
             state.write(Record::Append(Cow::Owned(entries)))
         };
-        written.await;
-        self.state().acknowledge();
-        callback.log_io_completed(Ok(()));
+        let result = written.or_failure().await;
+        match result {
+            Ok(()) => self.state().acknowledge(),
+            Err(_) => self.fail(),
+        }
+        callback.log_io_completed(result);
         Ok(())
     }
 

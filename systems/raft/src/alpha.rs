@@ -14,17 +14,16 @@ use sim::ReplicaId;
 
 use crate::node::{Entry, HardState, Node, Ready, Settings, Snapshot, forward, translate};
 
-// This version requires a log that begins with a snapshot of the membership, at index 1.
-translate!(raft_alpha, 1, EntryConfChange);
+translate!(raft_alpha, EntryConfChange);
 
-/// A node of this version.
-pub struct Alpha {
+/// A node of this version. With `SYNCS`, its user avoids the bug by syncing all entries.
+pub struct Alpha<const SYNCS: bool = false> {
     node: RawNode<MemStorage>,
     /// The `Ready` to advance.
     ready: Option<raft_alpha::Ready>,
 }
 
-impl Node for Alpha {
+impl<const SYNCS: bool> Node for Alpha<SYNCS> {
     type Message = Message;
     const NAME: &'static str = "raft-0.6.0-alpha";
     const VERSION: &'static str = "0.6.0-alpha";
@@ -32,11 +31,12 @@ impl Node for Alpha {
     fn open(settings: &Settings, _: &Snapshot, entries: &[Entry], hard_state: HardState) -> Self {
         let nodes = (0..settings.nodes as u8).map(|replica| host::node(ReplicaId(replica), 0)).collect();
         let members = ConfState { nodes, ..ConfState::default() };
-        let storage = MemStorage::new_with_conf_state(members);
-        let fresh = hard_state == HardState::default();
+        // `new_with_conf_state` would begin the log at index 2, and later versions begin it at 1.
+        let storage = MemStorage::new();
         let (entries, hard_state) = stored(entries, hard_state);
-        if !fresh {
+        {
             let mut storage = storage.wl();
+            storage.set_conf_state(members, None);
             storage.append(&entries).expect("entries without a gap");
             storage.set_hardstate(hard_state);
         }
@@ -62,7 +62,7 @@ impl Node for Alpha {
         let wanted = Ready {
             entries: entries_of(ready.entries()),
             hard_state: ready.hs().map(hard_state_of),
-            must_sync: ready.must_sync(),
+            must_sync: ready.must_sync() || SYNCS && !ready.entries().is_empty(),
             persisted_messages: outgoing(std::mem::take(&mut ready.messages)),
             persisted_committed: entries_of(&ready.committed_entries.take().unwrap_or_default()),
             ..Ready::default()

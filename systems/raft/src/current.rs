@@ -14,7 +14,7 @@ use crate::node::{Change, Entry, HardState, Members, Node, Ready, Settings, Snap
 use crate::store::Store;
 use crate::tuning::Tuning;
 
-translate!(raft, 0, EntryConfChangeV2);
+translate!(raft, EntryConfChangeV2);
 
 /// The names of the systems with this version, and how each stores what the crate requests. For the name that ends in
 /// `+options`, other options are drawn in each case.

@@ -24,6 +24,17 @@ pub type RaftTwoWrites = host::Host<adapter::Adapter<current::Current<2>>>;
 pub type RaftAsyncWrites = host::Host<adapter::Adapter<current::Current<3>>>;
 /// 0.6.0-alpha: `Ready::must_sync` is false for entries alone, and a crash loses what was promised.
 pub type RaftAlpha = host::Host<adapter::Adapter<alpha::Alpha>>;
+/// A rolling upgrade from 0.6.0-alpha, whose user syncs all entries, to the version that is used in production.
+pub type RaftUpgrade = host::Host<host::Upgrade<FromAlpha>>;
+
+/// The versions of [`RaftUpgrade`].
+pub struct FromAlpha;
+
+impl host::Versions for FromAlpha {
+    const NAME: &'static str = "raft+upgrade";
+    type Old = adapter::Adapter<alpha::Alpha<true>>;
+    type New = adapter::Adapter<current::Current>;
+}
 
 /// A logger that passes on what the library says, if the program listens to the crate `log`.
 fn logger() -> slog::Logger {
@@ -78,6 +89,10 @@ pub mod worlds {
     /// Of [`RaftAsyncWrites`](super::RaftAsyncWrites).
     pub fn async_writes() -> Box<dyn Runner> {
         runner::<super::RaftAsyncWrites>()
+    }
+    /// Of [`RaftUpgrade`](super::RaftUpgrade).
+    pub fn upgrade() -> Box<dyn Runner> {
+        runner::<super::RaftUpgrade>()
     }
     /// Of [`RaftAlpha`](super::RaftAlpha).
     pub fn alpha() -> Box<dyn Runner> {

@@ -264,10 +264,9 @@ impl<M> Default for Ready<M> {
     }
 }
 
-/// Translates the types that have the same names in every version. The log of the crate may begin later than at index
-/// 1: `$before` is the last index before it. `$change` is the type of an entry that changes the membership.
+/// Translates the types that have the same names in every version. `$change` is the type of an entry that changes the membership.
 macro_rules! translate {
-    ($library:ident, $before:literal, $change:ident) => {
+    ($library:ident, $change:ident) => {
         fn changes(entry: &$library::eraftpb::Entry) -> bool {
             entry.get_entry_type() != $library::eraftpb::EntryType::EntryNormal
         }
@@ -306,7 +305,7 @@ macro_rules! translate {
                 crate::node::Outgoing {
                     to: message.to,
                     term: message.term,
-                    acknowledges: promises.then_some(message.index.saturating_sub($before)),
+                    acknowledges: promises.then_some(message.index),
                     message,
                 }
             };
@@ -315,7 +314,7 @@ macro_rules! translate {
 
         fn entries_of(entries: &[$library::eraftpb::Entry]) -> Vec<crate::node::Entry> {
             let translate = |entry: &$library::eraftpb::Entry| crate::node::Entry {
-                index: entry.index - $before,
+                index: entry.index,
                 term: entry.term,
                 data: entry.data.to_vec(),
                 change: changes(entry),
@@ -324,7 +323,7 @@ macro_rules! translate {
         }
 
         fn hard_state_of(state: &$library::eraftpb::HardState) -> crate::node::HardState {
-            crate::node::HardState { term: state.term, vote: state.vote, commit: state.commit - $before }
+            crate::node::HardState { term: state.term, vote: state.vote, commit: state.commit }
         }
 
         /// The content of the crate's in-memory storage, from what was found on the disk.
@@ -334,15 +333,14 @@ macro_rules! translate {
         ) -> (Vec<$library::eraftpb::Entry>, $library::eraftpb::HardState) {
             let translate = |entry: &crate::node::Entry| {
                 let mut stored = $library::eraftpb::Entry::default();
-                (stored.index, stored.term, stored.data) =
-                    (entry.index + $before, entry.term, entry.data.clone().into());
+                (stored.index, stored.term, stored.data) = (entry.index, entry.term, entry.data.clone().into());
                 if entry.change {
                     stored.set_entry_type($library::eraftpb::EntryType::$change);
                 }
                 stored
             };
             let mut state = $library::eraftpb::HardState::default();
-            (state.term, state.vote, state.commit) = (hard_state.term, hard_state.vote, hard_state.commit + $before);
+            (state.term, state.vote, state.commit) = (hard_state.term, hard_state.vote, hard_state.commit);
             (entries.iter().map(translate).collect(), state)
         }
 

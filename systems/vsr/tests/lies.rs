@@ -82,3 +82,18 @@ fn a_primary_with_a_twin_gives_different_entries_to_different_replicas() {
     });
     assert!(appended.into_iter().any(|(place, entry)| *first.entry(place).or_insert(entry) != entry));
 }
+
+/// The commit number is true, so no other rule objects to it.
+#[test]
+fn a_certificate_with_a_damaged_signature_proves_nothing() {
+    let lie =
+        Lie { kind: MessageKind::Prepare, field: Field::Commit, how: How::Corrupt, amount: 1, to: None, count: 50 };
+    let mut case = ScenarioType::ByzantineCommitDesync.create_scenario().random_case("vsr", &[], 0);
+    (case.liars, case.marks) = (ReplicaSet(1), Vec::new());
+    case.actions = vec![Action { when: When::At(0), what: ActionKind::Lie(lie) }];
+    let mut world = World::<Vsr>::new();
+    assert_eq!(world.run(&case, false).verdict, Verdict::Passed);
+    case.bugs.push("certificate-unchecked".to_owned());
+    let verdict = world.run(&case, false).verdict;
+    assert!(matches!(&verdict, Verdict::Violated(it) if it.rule == "a spoiled proof is accepted"), "{verdict:?}");
+}

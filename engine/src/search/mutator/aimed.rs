@@ -8,7 +8,7 @@ use scenarios::{Draw, Scenario};
 use sim::base::time::MILLISECOND;
 use sim::plan::{Detail, Target};
 use sim::protocol::observation::Fault;
-use sim::{Action, ReplicaId, Time, Trigger, When};
+use sim::{Action, ActionKind, ReplicaId, Time, Trigger, When};
 
 /// Faults at 1 to 15 moments from the time `begin` on, mostly at few. Many hit `subject`, and the first ones often at once.
 pub fn from(begin: Time, subject: Option<ReplicaId>, scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
@@ -26,6 +26,34 @@ pub fn from(begin: Time, subject: Option<ReplicaId>, scenario: &Scenario, draw: 
         };
         actions.extend(together(When::At(begin + delay), target, scenario, draw));
     }
+    actions
+}
+
+/// A replica comes back after a long time with a slow disk, and faults hit while it catches up. Its writes then last as long as
+/// elections do.
+pub fn straggler(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+    const STEPS: [Trigger; 4] =
+        [Trigger::StateTransferStarted, Trigger::StateTransferStarted, Trigger::StateInstalled, Trigger::Truncated];
+    let config = &scenario.config;
+    let timeout = config.cluster.view_change_timeout;
+    let replica = ReplicaId(draw.below(config.cluster.replicas.into()) as u8);
+    let target = Target::Replica(replica);
+    let after = |watch| When::After { watch, replica: Some(replica), count: 1, delay: 0 };
+    let (begin, down) = (draw.between(timeout, 3 * timeout), draw.between(2 * timeout, 5 * timeout));
+    let slow = ActionKind::DiskSlow { target, extra: draw.magnitude(timeout, 3), duration: 3 * timeout };
+    let mut actions = vec![
+        Action { when: When::At(begin), what: ActionKind::Crash { target, down } },
+        Action { when: When::At(begin + down + draw.between(MILLISECOND, timeout / 8)), what: slow },
+    ];
+    let when = after(draw.pick(&STEPS));
+    let hit = draw.pick(&[target, Target::Primary]);
+    if draw.chance(50) {
+        actions
+            .push(Action { when, what: ActionKind::Isolate { target: hit, duration: draw.magnitude(2 * timeout, 2) } });
+    } else {
+        actions.extend(together(when, hit, scenario, draw));
+    }
+    actions.retain(|action| scenario.palette.allows(&action.what));
     actions
 }
 

@@ -1,4 +1,4 @@
-//! Fresh plans, which have nothing to do with earlier ones. No way to draw them suits all bugs, so there are four.
+//! Fresh plans, which have nothing to do with earlier ones. No way to draw them suits all bugs, so there are several.
 //!
 //! Source of [`repeated`]: Groce et al., "Swarm testing", 2012.
 
@@ -7,7 +7,7 @@ use sim::plan::{RECORD_BYTES, Target, codec};
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Plan, ReplicaId, When};
 
-use super::aimed;
+use super::{aimed, lying};
 
 /// An upper bound on the actions of a fresh plan (exclusive).
 const ACTIONS_MAX: u64 = 16;
@@ -16,20 +16,33 @@ const ADDED_MAX: u64 = 4;
 /// The percentage of plans, where replicas may lie, of which half of the actions are lies. There are many more lies than other
 /// faults.
 const LYING: u64 = 30;
+/// The percentage of plans, where replicas may lie, that make the liar speak.
+const SPEAKING: u64 = 25;
 /// The percentage of plans whose lies are told in several kinds of messages.
 const COHERENT: u64 = 50;
 /// The percentages of the first two ways, among the plans whose faults are not aimed.
 const MIXED: u64 = 40;
 const REPEATED: u64 = 30;
+/// The percentage of aimed plans in which a replica catches up slowly.
+const STRAGGLING: u64 = 20;
 /// The percentage of plans without options that get some.
 const TUNED: u64 = 60;
 
 /// A plan for the scenario, without its number and its seed.
 pub fn plan(scenario: &Scenario, is_aimed: bool, actions_max: usize, draw: &mut Draw) -> Plan {
+    if !scenario.palette.lies.is_empty() && scenario.palette.faults.contains(&Fault::Partition) && draw.chance(SPEAKING)
+    {
+        let mut actions = lying::actions(scenario, draw);
+        actions.truncate(actions_max);
+        return Plan { bare: true, liar: draw.below(256) as u8, actions, ..Plan::default() };
+    }
     let way = draw.below(100);
     let count = draw.below(if way < MIXED + REPEATED { ACTIONS_MAX } else { ADDED_MAX }).min(actions_max as u64);
     let (bare, liar) = (way < MIXED + REPEATED && draw.chance(50), draw.below(256) as u8);
     let actions = match way {
+        ..STRAGGLING if is_aimed && scenario.palette.faults.contains(&Fault::DiskSlow) => {
+            aimed::straggler(scenario, draw)
+        }
         _ if is_aimed => {
             // While logs are empty, each entry is the first one and the last one.
             let begin = if draw.chance(50) { 0 } else { draw.between(0, scenario.config.heal_at / 4) };

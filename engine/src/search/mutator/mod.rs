@@ -35,6 +35,7 @@ mod aimed;
 mod fresh;
 mod frontier;
 mod furthest;
+mod lying;
 mod unusual;
 mod ways;
 

@@ -12,6 +12,8 @@
 //!    each record was rewritten, and the replica has acknowledged an entry after the last loss that it reported.
 //! 7. A replica that starts on a damaged disk takes no view from it that it had never entered; on a new, empty disk it takes none
 //!    that no replica has entered.
+//! 8. Damage that a start has read is repaired (`redundancy.rs`).
+//! 9. All copies of a record are written.
 //!
 //! Source: "Protocol-Aware Recovery for Consensus-Based Storage" (Alagappan et al., 2018), section 3.3: a checksum and
 //! an identifier distinguish a faulty entry from a good one and from one that never existed. The world reports what the
@@ -23,12 +25,14 @@ use educe::Educe;
 
 use crate::base::ids::{REPLICAS_MAX, ReplicaSet};
 use crate::config::spec::Config;
+use crate::invariants::disks::redundancy::{self, Excuses};
 use crate::invariants::support::{Context, Invariant, Violation, kinds, short};
 use crate::protocol::observation::{EntryHash, Observation};
 
 /// The invariant's name.
 pub const NAME: &str = "corruption_detection";
-const INTERESTS: u128 = kinds::APPENDED
+const INTERESTS: u128 = redundancy::INTERESTS
+    | kinds::APPENDED
     | kinds::CRASHED
     | kinds::LOADING
     | kinds::LOADED
@@ -68,6 +72,7 @@ pub(in crate::invariants) struct CorruptionDetection {
     crashed: ReplicaSet,
     /// The highest view that a replica was in before a restart. It may have named it to others, and lost it with its disk.
     view_before_restart: u64,
+    pub excuses: Excuses,
 }
 
 impl Invariant for CorruptionDetection {
@@ -85,6 +90,7 @@ impl Invariant for CorruptionDetection {
         self.starting = [false; REPLICAS_MAX];
         self.crashed = ReplicaSet::default();
         self.view_before_restart = 0;
+        self.excuses = Excuses::default();
         for reading in &mut self.reading {
             reading.event = 0;
         }
@@ -165,7 +171,10 @@ impl Invariant for CorruptionDetection {
                     "it accepted the record as correct".to_owned(),
                 )
             }
-            _ => None,
+            _ => {
+                self.excuses.observe(context);
+                None
+            }
         }
     }
 }

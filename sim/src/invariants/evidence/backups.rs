@@ -41,8 +41,13 @@ impl Backups {
         let (bound, goal) = (self.bound?, &mut self.goals[id.index()]);
         let (view, op) = match seen.what {
             Observation::Acknowledged { view, op, .. } if me.sound && !me.primary => (view, op),
-            Observation::Conditions { .. } | Observation::Paused | Observation::Loading => {
+            Observation::Conditions { .. } | Observation::Paused => {
                 *goal = None;
+                return None;
+            }
+            // A primary that restarts may know of fewer commits.
+            Observation::Loading => {
+                self.goals = [None; REPLICAS_MAX];
                 return None;
             }
             _ => return None,
@@ -50,7 +55,8 @@ impl Backups {
         let primary = cluster_view.primary.filter(|_| cluster_view.primary_view == view)?;
         let Some(open) = goal.as_mut().filter(|goal| goal.view == view && goal.commit > me.commit) else {
             let leader = &cluster_view.replicas[primary.index()];
-            *goal = (leader.view == view).then(|| Goal { view, commit: leader.commit, op: leader.op(), told: None });
+            let leads = leader.up && leader.primary && leader.view == view;
+            *goal = leads.then(|| Goal { view, commit: leader.commit, op: leader.op(), told: None });
             return None;
         };
         open.told = open.told.or((op > open.op).then_some(seen.at));

@@ -4,6 +4,7 @@
 //! 2. A replica keeps what it has acknowledged as long as it stays in that view (`vsr_recovery_safety`).
 //! 3. A primary commits only when a quorum's acknowledgements have reached it (`commit_quorum`).
 //! 4. Raft: an entry of an earlier view is committed only when a quorum has acknowledged an entry of this one (`commit_quorum`).
+//! 5. A primary removes no entry of its view as long as it leads: others may hold it (`log_consistency`).
 //!
 //! Source: Ongaro's thesis, sections 3.5 and 3.6.2. Not checked: rule 1 once that primary has left the view.
 
@@ -92,8 +93,14 @@ impl Commits {
         let known = self.views.get(view)?;
         let lacks = |those| lacking(cluster, &configuration, those, cluster.replication_quorum).is_some();
         let needed = if family == Family::Raft { known.first.unwrap_or(u64::MAX).max(op) } else { op };
-        let holders = those(cluster, |other| known.acknowledged[other.index()] >= needed);
-        if lacks(holders) {
+        let holders = |op| those(cluster, |other| known.acknowledged[other.index()] >= op);
+        let has_told = |other, op| other == id || knowledge.told(id, other).acknowledged >= (view, op);
+        let arrived = |op| holders(op).and(those(cluster, |other| has_told(other, op)));
+        let known_to_hold = |op| if me.primary { arrived(op) } else { holders(op) };
+        if !lacks(known_to_hold(needed)) {
+            return None;
+        }
+        if lacks(holders(needed)) || !lacks(known_to_hold(op)) {
             // Otherwise, this is the first rule of `commit_quorum`.
             let prepared = me.entry(op).map(|held| held.view).filter(|_| needed > op)?;
             return context.violation(
@@ -102,27 +109,29 @@ impl Commits {
                 format!(
                     "op {op} of view {prepared} is committed once a quorum has acknowledged an entry of view {view}"
                 ),
-                format!("{id} committed it when {holders} had acknowledged one"),
+                format!("{id} committed it when {} had acknowledged one", known_to_hold(needed)),
             );
-        }
-        let has_told = |other| other == id || knowledge.told(id, other).acknowledged >= (view, needed);
-        let arrived = holders.and(those(cluster, has_told));
-        if !me.primary || !lacks(arrived) {
-            return None;
         }
         context.violation(
             commit_quorum::NAME,
             "committed before the acknowledgements had arrived",
             format!("{id} commits op {op} in view {view} once it has heard that a quorum holds op {needed}"),
-            format!("it could know that of {arrived} only"),
+            format!("it could know that of {} only", arrived(needed)),
         )
     }
 }
 
 fn truncated(context: &Context<'_>, op: u64, knowledge: &Knowledge) -> Option<Box<Violation>> {
-    let (id, (view, acknowledged)) = (context.id, knowledge.acknowledged(context.id));
-    if view != context.me.view || acknowledged <= op {
-        return None;
+    let Context { id, me, .. } = *context;
+    let (view, acknowledged) = knowledge.acknowledged(id);
+    if view != me.view || acknowledged <= op {
+        me.entry(op + 1).filter(|removed| me.primary && removed.view == me.view)?;
+        return context.violation(
+            log_consistency::NAME,
+            "a primary removed entries of its own view",
+            format!("{id} only appends to its log as long as it leads view {}", me.view),
+            format!("it truncated its log from op {} to op {op}", me.op()),
+        );
     }
     context.violation(
         vsr_recovery_safety::NAME,

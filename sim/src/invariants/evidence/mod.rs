@@ -8,6 +8,7 @@ mod commits;
 mod knowledge;
 mod leaders;
 mod reads;
+mod snapshots;
 #[cfg(test)]
 mod tests;
 mod votes;
@@ -27,6 +28,7 @@ use commits::Commits;
 use knowledge::Knowledge;
 use leaders::Leaders;
 use reads::Reads;
+use snapshots::Snapshots;
 use votes::Votes;
 
 /// The observations of replicas that the rules need.
@@ -57,6 +59,7 @@ pub(in crate::invariants) struct Evidence {
     reads: Reads,
     leaders: Leaders,
     backups: Backups,
+    snapshots: Snapshots,
 }
 
 impl Evidence {
@@ -71,17 +74,19 @@ impl Evidence {
             reads: Reads::default(),
             leaders: Leaders::new(config, profile),
             backups: Backups::new(config),
+            snapshots: Snapshots::new(config),
         })
     }
 
     /// Checks an observation of a replica. Each part sees it, whatever the others find.
-    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 4] {
-        let Evidence { family, cluster, knowledge, commits, votes, reads, leaders, backups } = self;
+    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 5] {
+        let Evidence { family, cluster, knowledge, commits, votes, reads, leaders, backups, snapshots } = self;
         let found = [
             commits.observe(context, *family, cluster, knowledge),
             votes.observe(context, *family, cluster, knowledge),
             if *family == Family::Raft { leaders.observe(context) } else { None },
             backups.observe(context),
+            snapshots.observe(context),
         ];
         reads.observe(context);
         knowledge.observe(context);

@@ -105,6 +105,19 @@ fn an_acknowledgement_is_of_the_log_of_the_primary_and_is_kept() {
 }
 
 #[test]
+fn a_primary_only_appends() {
+    let appended = || {
+        let mut script = replicated();
+        append(&mut script, 0, 2, 1);
+        script
+    };
+    appended().caught(0, O::Truncated { op: 1 }, "log_consistency", "a primary removed entries of its own view");
+    let mut script = appended();
+    script.ok(0, O::Abdicated { view: 1 });
+    script.ok(0, O::Truncated { op: 1 });
+}
+
+#[test]
 fn a_replica_has_one_vote_and_a_restart_knows_it() {
     let voted = || {
         let mut script = script(&Profile::RAFT);
@@ -259,7 +272,9 @@ fn a_backup_learns_of_commits_with_later_entries() {
         script.message(1, 0, MessageKind::PrepareOk);
         script.ok(0, committed(1));
         script.ok(1, acknowledged(1, 1));
-        [0, 1].into_iter().for_each(|replica| append(&mut script, replica, 2, 1));
+        for replica in [0, 1] {
+            append(&mut script, replica, 2, 1);
+        }
         script.ok(1, acknowledged(1, 2));
         if learns {
             script.ok(1, committed(1));
@@ -269,4 +284,31 @@ fn a_backup_learns_of_commits_with_later_entries() {
     };
     later(false).caught(1, acknowledged(1, 2), "liveness", "a backup takes entries and learns of no commit");
     later(true).ok(1, acknowledged(1, 2));
+}
+
+#[test]
+fn a_replica_takes_its_snapshots() {
+    let later = |takes_one: bool| {
+        let mut config = Config::default();
+        config.cluster.checkpoint_interval = 1;
+        let mut script = Script::with_profile(&Profile::RAFT.with(&[Feature::Snapshots]), &config);
+        elect(&mut script, 1);
+        for op in [1, 2] {
+            for replica in [0, 1] {
+                append(&mut script, replica, op, 1);
+                script.ok(replica, acknowledged(1, op));
+            }
+            script.message(1, 0, MessageKind::PrepareOk);
+            script.ok(0, committed(op));
+        }
+        script.cluster_view.replicas[0].executed = 2;
+        script.ok(0, acknowledged(1, 2));
+        if takes_one {
+            script.ok(0, O::Checkpointed { op: 2, state: 7 });
+        }
+        script.wait(5 * config.cluster.view_change_timeout);
+        script
+    };
+    later(false).caught(0, acknowledged(1, 2), "state_transfer", "takes no snapshot");
+    later(true).ok(0, acknowledged(1, 2));
 }

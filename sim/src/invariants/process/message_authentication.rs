@@ -1,17 +1,21 @@
 //! Message authentication: a message with a wrong signature has no effect on a correct replica.
 //!
-//! The replica refuses such a message or ignores it, and does nothing else in that event: it sends and reports
-//! nothing. The world knows which messages a liar has given a wrong signature, so this does not depend on what the replica
-//! checks.
+//! 1. The replica refuses such a message or ignores it, and does nothing else in that event: it sends and reports nothing.
+//! 2. On a message whose proof is spoiled ([`crate::System::SPOILED_PROOFS`]), it starts no view and commits nothing, even if the
+//!    claim is true.
 //!
-//! Source: Castro and Liskov, "Practical Byzantine Fault Tolerance" (1999), section 3: a faulty replica cannot say anything in
-//! the name of a correct one. Not checked: signatures inside a message, such as those of votes (`view_quorum`) and entries
-//! (`kernel_command_validation`); systems whose messages have none.
+//! The world knows which lie a message has, so neither depends on what the replica checks.
+//!
+//! Source: Castro and Liskov, "Practical Byzantine Fault Tolerance" (1999), sections 3 and 4.4: a faulty replica cannot say anything
+//! in the name of a correct one. Not checked: the signatures of votes (`view_quorum`) and entries (`kernel_command_validation`);
+//! messages with several lies; systems whose messages have no signatures.
 
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::config::spec::Config;
 use crate::invariants::support::{Context, Invariant, Violation, kinds, set};
+use crate::observers::cluster_view::ReplicaView;
+use crate::protocol::observation::Status;
 
 /// The invariant's name.
 pub const NAME: &str = "message_authentication";
@@ -53,6 +57,39 @@ impl MessageAuthentication {
             replicas: set([id]),
             expected: format!("{id} refuses a message with a wrong signature, and does nothing else"),
             seen: "it acted on the message".to_owned(),
+        }))
+    }
+}
+
+/// What a replica takes for proven.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Proven {
+    commit: u64,
+    /// The view in which it is normal.
+    started: Option<u64>,
+}
+
+impl Proven {
+    pub fn by(replica: &ReplicaView) -> Self {
+        Proven { commit: replica.commit, started: (replica.status == Status::Normal).then_some(replica.view) }
+    }
+
+    /// Rule 2. `self` is from before the message.
+    pub fn after_spoiled_proof(self, id: ReplicaId, me: &ReplicaView, at: Time, event: u64) -> Option<Box<Violation>> {
+        let after = Proven::by(me);
+        let seen = match after.started {
+            Some(view) if after.started != self.started => format!("it started view {view}"),
+            _ if after.commit > self.commit => format!("it committed op {}", after.commit),
+            _ => return None,
+        };
+        Some(Box::new(Violation {
+            invariant: NAME,
+            rule: "a spoiled proof is accepted",
+            at,
+            event,
+            replicas: set([id]),
+            expected: format!("{id} takes no step on a message whose proof lacks valid signatures"),
+            seen,
         }))
     }
 }

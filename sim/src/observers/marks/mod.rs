@@ -155,8 +155,13 @@ impl Marks {
 
     /// Whether the message that is handled in this event has a wrong signature. A later lie would have signed it again.
     pub fn wrong_signature(&self, event: u64) -> bool {
-        let one = |lie: &LieInTransit| lie.field == Field::Signature && matches!(lie.how, How::Corrupt | How::Zero);
-        matches!(self.lies.handled(event), [lie] if one(lie))
+        matches!(self.sole_lie(event), Some((_, Field::Signature, How::Corrupt | How::Zero)))
+    }
+
+    /// The lie in the message that is handled in this event, if it has exactly one.
+    pub fn sole_lie(&self, event: u64) -> Option<(MessageKind, Field, How)> {
+        let [lie] = self.lies.handled(event) else { return None };
+        Some((lie.kind, lie.field, lie.how))
     }
 
     #[allow(clippy::too_many_lines)]

@@ -446,7 +446,7 @@ bugs! {
         in "scrub" ["scrub_completes_tour", "scrub_rate_limited"];
     CertificateUnchecked "certificate-unchecked":
         "a replica believes a commit number with any certificate, whoever signed it",
-        caught by ["commit_quorum"], from "classic",
+        caught by ["message_authentication", "commit_quorum"], from "classic",
         in "byzantine_dvc" ["byzantine_inflated_commit"];
     OneVoteCountsTwice "one-vote-counts-twice":
         "a replica leaves its view on a list of votes in which the same vote occurs several times",
@@ -572,4 +572,8 @@ bugs! {
         "a replica with a new disk asks the others for their views, and then begins in view 0",
         caught by ["vsr_recovery_safety", "view_monotonic", "vsr_agreement", "vsr_view_change_safety"], from "TigerBeetle pull request 2996",
         in "crash_recovery" ["crash_during_view_change"];
+    ConfigurationInHeaderOnly "configuration-in-header-only":
+        "a restart takes a damaged change of the members from its header, and never writes the entry again",
+        caught by ["corruption_detection"], from "found here by combined",
+        in "combined" [];
 }

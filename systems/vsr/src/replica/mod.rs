@@ -16,10 +16,12 @@ mod validation;
 mod view_change;
 
 use std::collections::VecDeque;
+use std::ops::Range;
 use std::rc::Rc;
 
 use sim::base::ids::REPLICAS_MAX;
 use sim::config::spec::Cluster;
+use sim::protocol::lie::LieRule;
 use sim::protocol::observation::Fault;
 use sim::{
     AdminCommand, Answer, Bug, BugSet, Case, ClusterSpec, Env, IoId, IoResult, Liar, Lie, LieClass, Mark, MessageKind,
@@ -414,6 +416,7 @@ impl<P: Parts> System for Vsr<P> {
     const BUGS: &'static [Bug] = BUGS;
     const MESSAGE_BYTES_MAX: u64 = MESSAGE_BYTES_MAX;
     const FAULTS: &'static [Fault] = &[Fault::Wipe];
+    const SPOILED_PROOFS: &'static [LieRule] = byzantine::SPOILED_PROOFS;
 
     fn not_applicable(case: &Case) -> Option<&'static str> {
         P::not_applicable(case).or_else(|| too_large(&case.config))
@@ -573,6 +576,12 @@ impl<P: Parts> System for Vsr<P> {
 
     fn zones(cluster: &Cluster) -> Vec<Zone> {
         Layout::new(cluster).zones()
+    }
+
+    fn needs_on_disk(&self, need: &mut dyn FnMut(&[Range<u64>])) {
+        if self.loader.is_none() {
+            self.journal.layout().needed(self.journal.superblock(), &self.log, self.journal.durable(), need);
+        }
     }
 
     fn tamper(message: &Message, lie: &Lie, liar: &mut Liar) -> Option<(Message, LieClass)> {

@@ -1,9 +1,11 @@
 //! The layout of a replica's disk, and the superblock. `journal.rs` decides the order in which writes become durable.
 
+use std::ops::Range;
+
 use sim::{EntryHash, Zone, config::spec::Cluster};
 
-use crate::log::Base;
 use crate::log::entry::{Entry, HEADER_BYTES, entry_bytes};
+use crate::log::{Base, Log};
 use crate::messages::disks::Disks;
 use crate::state::checkpoint::{Name, PLACE_BYTES};
 
@@ -80,6 +82,20 @@ impl Layout {
     pub fn encode_entry(&self, entry: &Entry, into: &mut Vec<u8>) {
         entry.encode(into);
         into.resize(self.entry_place as usize, 0);
+    }
+
+    /// Names the bytes that a start would use of a disk with this superblock, which holds `log` up to `durable`.
+    pub fn needed(&self, superblock: &Superblock, log: &Log, durable: u64, need: &mut dyn FnMut(&[Range<u64>])) {
+        let bytes = |start: u64, length: u64| start..start + length;
+        let half = SUPERBLOCK_COPIES / 2;
+        let copy = |first: u64| bytes((first + superblock.sequence % half) * SUPERBLOCK_BYTES, ENCODED_BYTES as u64);
+        need(&[copy(0), copy(half)]);
+        let Name { last, length, place, .. } = superblock.checkpoint;
+        need(&[bytes(self.checkpoint(place), length)]);
+        for entry in log.entries().iter().filter(|entry| (last.op + 1..=durable).contains(&entry.op)) {
+            need(&[bytes(self.header(entry.op).0, HEADER_BYTES as u64)]);
+            need(&[bytes(self.entry(entry.op).0, entry.size())]);
+        }
     }
 
     /// The zones, for the damage budget. Neither superblock zone ever holds both copies of one superblock.

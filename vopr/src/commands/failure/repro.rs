@@ -11,7 +11,7 @@ use anstyle::Style;
 use clap::Args;
 use scenarios::Release;
 use serde_json::json;
-use sim::{Case, Feature, Outcome, Step, Verdict, Violation};
+use sim::{Case, Outcome, Step, Verdict, Violation};
 
 use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
@@ -216,9 +216,9 @@ fn earlier_meaning(arguments: &Arguments, kmb: &KmbFile) -> Result<Option<(Relea
 
 /// The file, whose run goes on past those newer rules that it breaks. So it shows what it was kept for.
 fn past_newer_rules(kmb: &KmbFile, engine: &mut Engine) -> KmbFile {
-    let (mut kmb, profile) = (kmb.clone(), engine.system().profile);
+    let mut kmb = kmb.clone();
     let added = revision::added_since(kmb.revision);
-    if !added.is_empty() && (profile.has(Feature::RaftRules) || profile.has(Feature::PaxosRules)) {
+    if !added.is_empty() {
         let mut case = kmb.case.clone();
         case.ignored.extend(added.iter().map(ToString::to_string));
         let broken = engine.run(&case, false).ignored;

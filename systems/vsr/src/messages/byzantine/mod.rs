@@ -10,6 +10,8 @@ mod proofs;
 #[cfg(test)]
 mod tests;
 
+pub use proofs::SPOILED_PROOFS;
+
 use std::rc::Rc;
 
 use sim::{EntryHash, Field, How, Liar, Lie, LieClass, ReplicaId};

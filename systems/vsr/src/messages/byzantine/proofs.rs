@@ -4,13 +4,43 @@
 
 use std::rc::Rc;
 
-use sim::{How, Liar, Lie, LieClass, ReplicaId};
+use sim::protocol::lie::LieRule;
+use sim::{Field, How, Liar, Lie, LieClass, MessageKind, ReplicaId};
 
 use crate::log::Base;
 use crate::log::signature::{Signature, hash, sign};
 use crate::messages::byzantine::{change_hash, change_length, change_number};
 use crate::messages::message::{
     Body, Certificate, CommitClaim, DoViewChange, Message, StartView, StateChunk, StateProof, Vote,
+};
+
+/// The lies that leave a proof with too few valid signatures. Not among them: fewer reasons of a StartView, which may have more than
+/// it needs, and the votes in a StartViewChange, which is a vote itself.
+pub const SPOILED_PROOFS: &[LieRule] = {
+    use {Field as F, How as H, MessageKind as K};
+    &[
+        (K::Prepare, F::Commit, H::Truncate),
+        (K::Prepare, F::Commit, H::Extend),
+        (K::Prepare, F::Commit, H::Corrupt),
+        (K::Prepare, F::Commit, H::Forge),
+        (K::Commit, F::Commit, H::Truncate),
+        (K::Commit, F::Commit, H::Extend),
+        (K::Commit, F::Commit, H::Corrupt),
+        (K::Commit, F::Commit, H::Forge),
+        (K::StartView, F::Commit, H::Truncate),
+        (K::StartView, F::Commit, H::Extend),
+        (K::StartView, F::Commit, H::Corrupt),
+        (K::StartView, F::Commit, H::Forge),
+        (K::StartView, F::Reasons, H::Zero),
+        (K::StartView, F::Reasons, H::Extend),
+        (K::StartView, F::Reasons, H::Corrupt),
+        (K::StartView, F::Reasons, H::Forge),
+        (K::DoViewChange, F::Reasons, H::Truncate),
+        (K::DoViewChange, F::Reasons, H::Zero),
+        (K::DoViewChange, F::Reasons, H::Extend),
+        (K::DoViewChange, F::Reasons, H::Corrupt),
+        (K::DoViewChange, F::Reasons, H::Forge),
+    ]
 };
 
 /// Changes the commit number or its certificate. A forged certificate says that the `last` entry of the message is
@@ -74,7 +104,7 @@ pub fn change_reasons(body: &mut StartView, lie: Lie, liar: &Liar) -> Option<Lie
             for reason in &mut reasons {
                 *reason = with_log_up_to(kept, reason, liar)?;
             }
-            body.log = body.log[..entries].into();
+            body.log = body.log.get(..entries)?.into();
             (body.op, body.start_op) = (kept, kept);
             if body.commit.op > kept {
                 body.commit = CommitClaim::default();

@@ -54,6 +54,8 @@ pub struct Loader {
     missing: Vec<u64>,
     /// The other copies whose content is not the expected one.
     unlike: Vec<u64>,
+    /// The ops whose entry is missing although its header has all of it, as that of a configuration has.
+    only_header: Vec<u64>,
     /// The encoded headers of the chunk.
     headers: Vec<u8>,
     /// The first op of the chunk.
@@ -97,6 +99,7 @@ impl Loader {
             before: Superblock::default(),
             missing: Vec::new(),
             unlike: Vec::new(),
+            only_header: Vec::new(),
             headers: Vec::new(),
             first: 1,
             log: Log::default(),
@@ -205,8 +208,13 @@ impl<P: Parts> Vsr<P> {
                     .zip(loader.headers.chunks_exact(layout.header(1).1 as usize));
                 let checked = !self.bugs.on(PlantedBug::ChecksumNotChecked);
                 for (op, (entry, header)) in (loader.first..).zip(places) {
-                    match loader.judge(op, Entry::decode_header(header), Entry::read(entry, checked)) {
+                    let entry = Entry::read(entry, checked);
+                    let stored = entry.as_ref().map(|entry| entry.hash);
+                    match loader.judge(op, Entry::decode_header(header), entry) {
                         Found::Entry(entry, has_header) => {
+                            if stored != Some(entry.hash) && !entry.is_hole() {
+                                loader.only_header.push(op);
+                            }
                             if has_header && loader.headers_to + 1 == op {
                                 loader.headers_to = op;
                             }
@@ -260,7 +268,12 @@ impl<P: Parts> Vsr<P> {
         let Superblock { view, last_normal, start_op, .. } = loader.superblock;
         let (layout, last_op) = (self.journal.layout(), loader.log.last_op());
         self.journal = Journal::new(layout, self.bugs, [loader.superblock, loader.before], last_op, loader.headers_to);
-        let redundant = loader.missing.is_empty();
+        let only_header =
+            if self.bugs.on(PlantedBug::ConfigurationInHeaderOnly) { Vec::new() } else { loader.only_header };
+        let redundant = loader.missing.is_empty() && only_header.is_empty();
+        for op in only_header {
+            self.journal.repair(Record::Entry(op));
+        }
         for copy in loader.missing {
             self.journal.repair(Record::Superblock(copy));
         }
