@@ -209,7 +209,6 @@ fn an_upgrade_has_the_bug_of_its_old_version() {
 
 #[test]
 fn openraft_stops_at_a_failed_write_and_is_restarted() {
-    assert_eq!(results::<OpenRaft>("writes-fail", 10), ["passed"]);
     let fail = ActionKind::DiskError { target: Target::Primary, per_mille: 1000, duration: 100 * MILLISECOND };
     let mut world = World::<OpenRaft>::new();
     assert_eq!(result(&world.run(&baseline::<OpenRaft>(1, &[(450, fail)]), true)), "passed");

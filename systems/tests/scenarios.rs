@@ -6,7 +6,7 @@ use engine::entry::check::{check_bugs, check_ignoring};
 use noraft_system::Noraft;
 use omnipaxos_system::OmniPaxos;
 use openraft_system::OpenRaft;
-use raft_system::{Raft, RaftAlpha, RaftAsyncWrites, RaftTwoWrites};
+use raft_system::{Raft, RaftAlpha, RaftAsyncWrites, RaftTwoWrites, RaftUpgrade};
 use scenarios::{Scenario, ScenarioType};
 use sim::base::time::MILLISECOND;
 use sim::plan::Target;
@@ -79,6 +79,7 @@ fn raft_passes_all_applicable_scenarios() {
 fn raft_passes_them_however_its_user_writes() {
     passes_twice_with_the_same_result::<RaftTwoWrites>();
     passes_twice_with_the_same_result::<RaftAsyncWrites>();
+    passes_twice_with_the_same_result::<RaftUpgrade>();
 }
 
 #[test]

@@ -4,7 +4,7 @@
 
 use c_host::{Raft, Replica};
 use scenarios::{Scenario, ScenarioType};
-use sim::{System, Verdict, World};
+use sim::{System, Verdict, Violation, World};
 
 /// The wrong steps of findings 1 and 7, which most elections show, and few clients feel.
 const STEPS: &[&str] = &[
@@ -46,25 +46,25 @@ fn its_known_faults_are_found() {
     }
 }
 
-/// The rules that so many runs of a scenario file break.
-fn broken_by(file: &str, runs: u64) -> Vec<&'static str> {
+/// The violations in so many runs of a scenario file.
+fn broken_by(file: &str, runs: u64) -> Vec<Violation> {
     let scenario = Scenario::from_toml(file).unwrap().of_system::<Replica<Raft>>();
     let mut world = World::<Replica<Raft>>::new();
     let verdicts =
         (0..runs).map(|seed| world.run(&scenario.random_case(Replica::<Raft>::NAME, &[], seed), false).verdict);
-    verdicts.filter_map(|verdict| if let Verdict::Violated(it) = verdict { Some(it.rule) } else { None }).collect()
+    verdicts.filter_map(|verdict| if let Verdict::Violated(it) = verdict { Some(*it) } else { None }).collect()
 }
 
 #[test]
 fn the_leader_hears_of_failed_writes() {
-    let rules = broken_by(include_str!("writes-fail.toml"), 10);
-    assert!(rules.contains(&"a primary removed entries of its own view"), "{rules:?}");
+    let found = broken_by(include_str!("writes-fail.toml"), 10);
+    assert!(found.iter().any(|it| it.rule == "a primary removed entries of its own view"), "{found:?}");
 }
 
 #[test]
 fn an_election_during_an_install_is_named() {
-    let rules = broken_by(include_str!("election-during-install.toml"), 50);
-    assert!(rules.iter().any(|rule| rule.contains("a candidate while it installed a snapshot")), "{rules:?}");
+    let found = broken_by(include_str!("election-during-install.toml"), 50);
+    assert!(found.iter().any(|it| it.seen.contains("a candidate while it installed a snapshot")), "{found:?}");
 }
 
 #[test]
