@@ -23,6 +23,7 @@ const ADDED: &[&str] = &[
     "linearizability: a new primary answered a read before it had committed its log",
     "linearizability: a read was answered before a quorum had confirmed the primary",
     "liveness: a backup takes entries and learns of no commit",
+    "liveness: a new primary waits for a request before it commits its log",
     "log_consistency: a primary removed entries of its own view",
     "log_consistency: acknowledges what its primary does not hold",
     "message_authentication: a spoiled proof is accepted",

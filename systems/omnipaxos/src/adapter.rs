@@ -37,6 +37,8 @@ pub struct Adapter<const STRICT: bool = false> {
     store: Shared,
     links: Links,
     replicas: u64,
+    /// How many different priorities there are.
+    priorities: u64,
     pid: u64,
     /// The view and the hash of each entry of the log.
     log: Vec<(u64, EntryHash)>,
@@ -76,7 +78,8 @@ fn hash(parent: EntryHash, command: &Command) -> EntryHash {
 impl<const STRICT: bool> Adapter<STRICT> {
     /// A ballot as a view: the order is that of the ballots, and the leader is replica v modulo n.
     fn view(&self, ballot: Ballot) -> u64 {
-        replica(ballot.pid).map_or(0, |leader| (u64::from(ballot.n) + 1) * self.replicas + leader)
+        let round = (u64::from(ballot.n) + 1) * self.priorities + u64::from(ballot.priority);
+        replica(ballot.pid).map_or(0, |leader| round * self.replicas + leader)
     }
 
     fn last(&self) -> u64 {
@@ -185,7 +188,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
     const BUGS: &'static [Bug] = vopr::host::BUGS_OF_A_LOG;
     const PROFILE: Profile = Profile::PAXOS
         .with(&[Feature::FlexibleQuorums, Feature::Forwarding, Feature::SettledLogs])
-        .with(&[Feature::Options, Feature::PartialPartitions])
+        .with(&[Feature::Options, Feature::Priorities, Feature::PartialPartitions])
         .in_terms(Terms::PAXOS.roles("leader", "follower").op("index").message(MessageKind::Prepare, "AcceptDecide"));
     const EXEMPT: &'static [(&'static str, &'static str)] = if STRICT { &[] } else { EXEMPT };
 
@@ -229,6 +232,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
             },
             server_config: ServerConfig {
                 pid,
+                leader_priority: (start.id.0 + 1 == cluster.preferred_leader).into(),
                 // A leader is suspected after one timeout, and replaced after another.
                 election_tick_timeout: ticks(cluster.view_change_timeout / 2),
                 resend_message_tick_timeout: ticks(2 * cluster.heartbeat),
@@ -250,6 +254,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
             store,
             links,
             replicas,
+            priorities: if cluster.preferred_leader > 0 { 2 } else { 1 },
             pid,
             log: Vec::new(),
             promised: 0,

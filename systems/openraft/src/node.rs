@@ -107,10 +107,20 @@ impl Node {
         self.granted(self.raft.change_membership(members.iter().collect::<BTreeSet<_>>(), false).await);
     }
 
+    /// Observations come from the storage, so they do not show if the core counts by older members than it has applied.
+    fn check_members(&self) {
+        let applied = *self.storage.state().membership.log_id();
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow();
+        let is_known = metrics.last_applied < applied || *metrics.membership_config.log_id() >= applied;
+        assert!(is_known, "openraft counts by older members than it has applied");
+    }
+
     /// Looks now and then whether a member has an empty disk. The leader then replaces its node.
     async fn replace_nodes(self) {
         loop {
             time::sleep(self.interval).await;
+            self.check_members();
             let members = self.storage.state().replaced();
             if let Some(members) = members {
                 let _ = time::timeout(time::sleep(4 * self.interval), self.change(members)).await;

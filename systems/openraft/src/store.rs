@@ -45,7 +45,12 @@ pub(crate) struct State {
     leads: bool,
     /// The last op that was reported as committed.
     commit: u64,
+    /// The last two snapshots that it has taken as a follower, by their indexes; 0 for none.
+    snapshots: [u64; 2],
 }
+
+/// No settings here keep so many entries before a snapshot.
+const KEPT_MAX: u64 = 32;
 
 /// The op at an index.
 fn op(index: u64) -> u64 {
@@ -77,6 +82,7 @@ impl State {
             normal: false,
             leads: false,
             commit: 0,
+            snapshots: [0; 2],
         };
         if let Some(taken) = &snapshot {
             state.install(taken);
@@ -318,11 +324,16 @@ impl State {
     }
 
     /// The snapshot is durable, which the replica has taken itself. A leader's may have replaced it already.
-    pub fn checkpointed(&self, taken: &Taken) {
+    pub fn checkpointed(&mut self, taken: &Taken) {
         let newest = self.content.snapshot.as_ref().is_some_and(|newest| newest.meta == taken.meta);
         if let Some(last) = taken.meta.last_log_id.filter(|_| newest) {
             let state = state_hash(taken.data.get(24..).unwrap_or_default());
             self.port.observe(Observation::Checkpointed { op: op(last.index), state });
+            // A leader keeps what it is still sending, and a follower drops entries only after this call.
+            let [before, previous] = self.snapshots;
+            self.snapshots = if self.leads { [0; 2] } else { [previous, last.index] };
+            let is_dropped = before == 0 || previous <= self.content.first() + KEPT_MAX;
+            assert!(self.leads || is_dropped, "openraft never drops its log");
         }
     }
 

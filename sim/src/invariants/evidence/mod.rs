@@ -4,6 +4,7 @@
 //! that names its [`Family`], and are reported under the invariant whose guarantee they protect.
 
 mod backups;
+mod beginnings;
 mod commits;
 mod knowledge;
 mod leaders;
@@ -24,6 +25,7 @@ use crate::protocol::observation::{MessageKind, Observation, Seen};
 use crate::protocol::profile::{Family, Profile};
 
 use backups::Backups;
+use beginnings::Beginnings;
 use commits::Commits;
 use knowledge::Knowledge;
 use leaders::Leaders;
@@ -59,6 +61,7 @@ pub(in crate::invariants) struct Evidence {
     reads: Reads,
     leaders: Leaders,
     backups: Backups,
+    beginnings: Beginnings,
     snapshots: Snapshots,
 }
 
@@ -74,18 +77,21 @@ impl Evidence {
             reads: Reads::default(),
             leaders: Leaders::new(config, profile),
             backups: Backups::new(config),
+            beginnings: Beginnings::new(config, profile),
             snapshots: Snapshots::new(config),
         })
     }
 
     /// Checks an observation of a replica. Each part sees it, whatever the others find.
-    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 5] {
-        let Evidence { family, cluster, knowledge, commits, votes, reads, leaders, backups, snapshots } = self;
+    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 6] {
+        let Evidence { family, cluster, knowledge, commits, votes, reads, leaders, backups, beginnings, snapshots } =
+            self;
         let found = [
             commits.observe(context, *family, cluster, knowledge),
             votes.observe(context, *family, cluster, knowledge),
             if *family == Family::Raft { leaders.observe(context) } else { None },
             backups.observe(context),
+            beginnings.observe(context),
             snapshots.observe(context),
         ];
         reads.observe(context);

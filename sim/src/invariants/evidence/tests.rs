@@ -312,3 +312,18 @@ fn a_replica_takes_its_snapshots() {
     later(false).caught(0, acknowledged(1, 2), "state_transfer", "takes no snapshot");
     later(true).ok(0, acknowledged(1, 2));
 }
+
+#[test]
+fn a_new_primary_appends_an_entry_at_once() {
+    let elected_before = |span| {
+        let mut script = script(&Profile::RAFT.with(&[Feature::SettledLogs]));
+        elect(&mut script, 1);
+        append(&mut script, 0, 1, 1);
+        elect(&mut script, 2);
+        script.wait(span * MILLISECOND);
+        script
+    };
+    let own = O::Appended { op: 2, view: 2, entry: entry(2), parent: entry(1) };
+    elected_before(100).caught(0, own, "liveness", "a new primary waits for a request before it commits its log");
+    elected_before(1).ok(0, own);
+}
