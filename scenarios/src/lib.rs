@@ -349,6 +349,11 @@ impl Scenario {
         self.case(system, bugs, seed, plan.liar, actions)
     }
 
+    /// Whether its system is a Raft or a Paxos.
+    pub fn is_of_a_family(&self) -> bool {
+        self.profile.has(Feature::RaftRules) || self.profile.has(Feature::PaxosRules)
+    }
+
     /// The action of a plan if the palette allows it, and otherwise its replacement.
     pub fn allow(&self, action: &Action) -> Option<ActionKind> {
         if self.palette.allows(&action.what) {

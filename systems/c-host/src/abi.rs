@@ -13,7 +13,7 @@ use host::Offers;
 use sim::config::spec::Cluster;
 use sim::{BugSet, ReplicaId, ReplicaSet, Time, TimerId};
 
-use crate::effects::Effects;
+use crate::effects::{Effects, Failed};
 
 /// The functions of a replicated system: `struct vopr_system`.
 #[derive(Clone, Copy, Debug)]
@@ -140,11 +140,6 @@ struct Vopr {
     voted_for: extern "C" fn(*mut Vopr, u64, u32),
     on_failure: extern "C" fn(*mut Vopr, Option<Failed>),
 }
-
-/// The code's function for a failed sync.
-#[derive(Clone, Copy, Debug)]
-#[repr(transparent)]
-pub struct Failed(unsafe extern "C" fn(*mut c_void, *mut Vopr, u64));
 
 /// The time and the random numbers of a call.
 pub struct Clock<'a> {
@@ -372,7 +367,7 @@ impl Instance {
     pub fn failed(&self, effects: &mut Effects, clock: &mut Clock<'_>, token: u64) {
         let Some(Failed(failed)) = effects.on_failure else { return };
         // SAFETY: the state is what `boot` returned.
-        with(effects, clock, |v| unsafe { failed(self.state.as_ptr(), v, token) });
+        with(effects, clock, |v| unsafe { failed(self.state.as_ptr(), v.cast(), token) });
     }
 
     /// A record is durable.

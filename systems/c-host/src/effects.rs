@@ -5,6 +5,7 @@
 //! the middle of a call.
 
 use std::collections::VecDeque;
+use std::ffi::c_void;
 use std::rc::Rc;
 
 use host::machine::{Asked, Machine, Said, asked};
@@ -12,7 +13,10 @@ use host::{entry_hash, state_hash};
 use sim::config::spec::Cluster;
 use sim::{EntryHash, MessageKind, Observation, RejectReason, ReplicaId, ReplicaSet, Time, TimerId};
 
-use crate::abi::Failed;
+/// The code's function for a failed sync. Its second argument is the table of `vopr.h`.
+#[derive(Clone, Copy, Debug)]
+#[repr(transparent)]
+pub struct Failed(pub(crate) unsafe extern "C" fn(*mut c_void, *mut c_void, u64));
 
 /// A message between replicas.
 #[derive(Clone, Debug)]

@@ -47,6 +47,11 @@ impl<const SYNCS: bool> Node for Alpha<SYNCS> {
 
     forward!(raft_alpha);
 
+    fn step(&mut self, message: Message) {
+        // The protocol rejects messages that are late or from unknown nodes.
+        let _ = self.node.step(message);
+    }
+
     fn ready(&mut self) -> Option<Ready<Message>> {
         if !self.node.has_ready() {
             return None;

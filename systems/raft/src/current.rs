@@ -37,6 +37,23 @@ pub struct Current<const VARIANT: usize = 0> {
     unstored: VecDeque<u64>,
     /// Whether the entries of a `Ready` are applied after it is advanced.
     lags: bool,
+    /// How many reads have arrived.
+    reads: u32,
+}
+
+impl<const VARIANT: usize> Current<VARIANT> {
+    /// The context of a read, with a number that no other one has here (docs/findings/raft.md, finding 11).
+    fn numbered(&mut self, context: &[u8]) -> Vec<u8> {
+        self.reads += 1;
+        [context, &self.reads.to_le_bytes()].concat()
+    }
+}
+
+/// The command in the context of a read, which has its length before it and numbers behind it.
+fn command_of(context: &[u8]) -> Vec<u8> {
+    let command =
+        |(length, rest): (&[u8; 4], &[u8])| rest.get(..u32::from_le_bytes(*length) as usize).map(<[u8]>::to_vec);
+    context.split_first_chunk().and_then(command).unwrap_or_default()
 }
 
 impl<const VARIANT: usize> Node for Current<VARIANT> {
@@ -74,7 +91,7 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
             ..configuration(settings)
         };
         let node = RawNode::new(&configuration, store, &logger).expect("a valid configuration");
-        Current { node, ready: None, unstored: VecDeque::new(), lags: tuning.lags() }
+        Current { node, ready: None, unstored: VecDeque::new(), lags: tuning.lags(), reads: 0 }
     }
 
     fn hard_state(&self) -> Option<HardState> {
@@ -133,7 +150,18 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
     }
 
     fn read(&mut self, context: Vec<u8>) {
+        let context = self.numbered(&[&(context.len() as u32).to_le_bytes(), &context[..]].concat());
         self.node.read_index(context);
+    }
+
+    fn step(&mut self, mut message: Message) {
+        if message.get_msg_type() == eraftpb::MessageType::MsgReadIndex
+            && let Some(entry) = message.mut_entries().first_mut()
+        {
+            entry.data = self.numbered(&entry.data).into();
+        }
+        // The protocol rejects messages that are late or from unknown nodes.
+        let _ = self.node.step(message);
     }
 
     forward!(raft);
@@ -162,7 +190,11 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
             hard_state: ready.hs().map(hard_state_of),
             must_sync: ready.must_sync(),
             committed: entries_of(&ready.take_committed_entries()),
-            reads: ready.take_read_states().into_iter().map(|read| (read.index, read.request_ctx)).collect(),
+            reads: ready
+                .take_read_states()
+                .into_iter()
+                .map(|read| (read.index, command_of(&read.request_ctx)))
+                .collect(),
             persisted_messages: outgoing(ready.take_persisted_messages()),
             persisted_committed: Vec::new(),
         };

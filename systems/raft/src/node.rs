@@ -368,11 +368,6 @@ macro_rules! forward {
             self.node.tick();
         }
 
-        fn step(&mut self, message: Self::Message) {
-            // The protocol rejects messages that are late or from unknown nodes.
-            let _ = self.node.step(message);
-        }
-
         fn transfer(&mut self, to: u64) {
             self.node.transfer_leader(to);
         }

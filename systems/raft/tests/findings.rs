@@ -80,6 +80,40 @@ fn a_leader_that_has_removed_itself_stays_in_office_and_panics_at_the_next_answe
     assert!(std::panic::catch_unwind(next).is_err());
 }
 
+/// Finding 11. Node 2 answers one heartbeat, before the read "new" exists, and the network delivers that twice.
+#[test]
+fn an_old_answer_confirms_a_new_read_if_a_context_comes_again() {
+    use raft::eraftpb::{ConfState, Message, MessageType};
+    let members = ConfState { voters: vec![1, 2], ..ConfState::default() };
+    let storage = raft::storage::MemStorage::new_with_conf_state(members);
+    let logger = slog::Logger::root(slog::Discard, slog::o!());
+    let config = raft::Config { id: 1, ..raft::Config::default() };
+    let mut node = raft::RawNode::new(&config, storage, &logger).expect("a valid configuration");
+    let answer = |kind| {
+        let mut message = Message::default();
+        (message.from, message.to, message.term, message.index) = (2, 1, 1, 1);
+        message.context = b"old".to_vec().into();
+        message.set_msg_type(kind);
+        message
+    };
+    node.campaign().expect("it may lead");
+    for kind in [MessageType::MsgRequestVoteResponse, MessageType::MsgAppendResponse] {
+        persist(&mut node);
+        node.step(answer(kind)).expect("an answer");
+    }
+    persist(&mut node);
+    let mut confirmed_of = |contexts: &[&str]| {
+        for context in contexts {
+            node.read_index(context.as_bytes().to_vec());
+        }
+        node.step(answer(MessageType::MsgHeartbeatResponse)).expect("an answer");
+        node.raft.read_states.drain(..).map(|read| String::from_utf8(read.request_ctx).unwrap()).collect::<Vec<_>>()
+    };
+    assert_eq!(confirmed_of(&["old"]), ["old"]);
+    assert!(confirmed_of(&["new"]).is_empty());
+    assert_eq!(confirmed_of(&["old"]), ["new", "old"]);
+}
+
 /// Does what the node asks for. Returns the committed entries.
 fn persist(node: &mut raft::RawNode<raft::storage::MemStorage>) -> Vec<raft::eraftpb::Entry> {
     let mut committed = Vec::new();

@@ -23,7 +23,7 @@ const COHERENT: u64 = 50;
 /// The percentages of the first two ways, among the plans whose faults are not aimed.
 const MIXED: u64 = 40;
 const REPEATED: u64 = 30;
-/// The percentage of aimed plans in which a replica catches up slowly.
+/// The percentage of aimed plans in which a replica of a Raft or a Paxos catches up slowly. For other systems, no gain is measured.
 const STRAGGLING: u64 = 20;
 /// The percentage of plans without options that get some.
 const TUNED: u64 = 60;
@@ -40,7 +40,7 @@ pub fn plan(scenario: &Scenario, is_aimed: bool, actions_max: usize, draw: &mut 
     let count = draw.below(if way < MIXED + REPEATED { ACTIONS_MAX } else { ADDED_MAX }).min(actions_max as u64);
     let (bare, liar) = (way < MIXED + REPEATED && draw.chance(50), draw.below(256) as u8);
     let actions = match way {
-        ..STRAGGLING if is_aimed && scenario.palette.faults.contains(&Fault::DiskSlow) => {
+        ..STRAGGLING if is_aimed && scenario.is_of_a_family() && scenario.palette.faults.contains(&Fault::DiskSlow) => {
             aimed::straggler(scenario, draw)
         }
         _ if is_aimed => {

@@ -25,13 +25,13 @@ use educe::Educe;
 
 use crate::base::ids::{REPLICAS_MAX, ReplicaSet};
 use crate::config::spec::Config;
-use crate::invariants::disks::redundancy::{self, Excuses};
+use crate::invariants::support::disk_excuses::{self, Excuses};
 use crate::invariants::support::{Context, Invariant, Violation, kinds, short};
 use crate::protocol::observation::{EntryHash, Observation};
 
 /// The invariant's name.
 pub const NAME: &str = "corruption_detection";
-const INTERESTS: u128 = redundancy::INTERESTS
+const INTERESTS: u128 = disk_excuses::INTERESTS
     | kinds::APPENDED
     | kinds::CRASHED
     | kinds::LOADING

@@ -8,7 +8,7 @@
 //! `view_change_timeout`, without a gap of more than a quarter. Source: Ongaro's thesis, sections 3.4, 4.2.3 and 6.2. Not owed once
 //! the administrator has asked for another primary, or if the primary is no member any more; 2 and 3 need fixed members.
 
-use crate::base::ids::{REPLICAS_MAX, ReplicaId};
+use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::base::words::time;
 use crate::config::spec::Config;
@@ -28,6 +28,8 @@ pub(super) struct Leaders {
     owed: bool,
     is_fixed: bool,
     has_leases: bool,
+    /// The replicas with a new disk. What reaches them may be meant for the node that they were.
+    replaced: ReplicaSet,
     quorum: usize,
     gap_max: Time,
     /// The highest view that a replica has left for.
@@ -51,6 +53,7 @@ impl Leaders {
             owed: config.clock.drift_max <= 10_000 && 8 * config.sync_max() <= gap_max,
             is_fixed: !cluster.reconfigures(),
             has_leases: profile.has(Feature::Leases) && cluster.check_quorum == 1,
+            replaced: ReplicaSet::default(),
             quorum: cluster.replication_quorum.into(),
             gap_max,
             highest: 0,
@@ -66,7 +69,7 @@ impl Leaders {
         if sender.view > me.view && kind != MessageKind::StartViewChange {
             self.overtaken[id.index()] = Some(at);
         }
-        if sender.view != me.view || !me.sound || me.loading {
+        if sender.view != me.view || !me.sound || me.loading || self.replaced.has(id) {
             return;
         }
         let heard = match kind {
@@ -86,7 +89,10 @@ impl Leaders {
         let me = context.id.index();
         match context.seen.what {
             Observation::Injected { fault: Fault::Transfer } => self.owed = false,
-            Observation::DiskReplaced => self.is_fixed = false,
+            Observation::DiskReplaced => {
+                self.is_fixed = false;
+                self.replaced.insert(context.id);
+            }
             Observation::Conditions { .. } | Observation::Paused | Observation::Loading => {
                 (self.heard[me], self.answered[me], self.left[me]) = (None, [None; REPLICAS_MAX], None);
             }

@@ -5,7 +5,7 @@ use crate::base::time::MILLISECOND;
 use crate::config::spec::Config;
 use crate::config::workload::{Answer, Reply};
 use crate::invariants::harness::{Script, entry, get};
-use crate::protocol::observation::{MessageKind, Observation as O};
+use crate::protocol::observation::{MessageKind, Observation as O, Status};
 use crate::protocol::profile::{Feature, Profile};
 
 fn script(profile: &Profile) -> Script {
@@ -114,6 +114,7 @@ fn a_primary_only_appends() {
     appended().caught(0, O::Truncated { op: 1 }, "log_consistency", "a primary removed entries of its own view");
     let mut script = appended();
     script.ok(0, O::Abdicated { view: 1 });
+    script.ok(0, O::StatusChanged { status: Status::ViewChange, view: 1, primary: false });
     script.ok(0, O::Truncated { op: 1 });
 }
 

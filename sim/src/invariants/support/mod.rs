@@ -3,6 +3,7 @@
 pub(in crate::invariants) mod any_order;
 mod by_view;
 pub(in crate::invariants) mod context;
+pub(in crate::invariants) mod disk_excuses;
 pub(in crate::invariants) mod history;
 mod nearness;
 pub(in crate::invariants) mod scrub_conditions;

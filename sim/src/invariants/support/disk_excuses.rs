@@ -1,0 +1,33 @@
+//! When a replica does not owe an intact disk (`disks/redundancy.rs`).
+
+use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
+use crate::base::time::Time;
+use crate::invariants::support::context::{Context, set};
+use crate::protocol::kinds;
+use crate::protocol::observation::Observation;
+
+pub const INTERESTS: u128 = kinds::INJECTED | kinds::RESTARTED | kinds::DISK_FAILED;
+
+/// What may keep a replica from having repaired its disk.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Excuses {
+    /// The replicas whose disk was damaged after their last start.
+    unread: ReplicaSet,
+    failed_at: [Option<Time>; REPLICAS_MAX],
+}
+
+impl Excuses {
+    pub fn observe(&mut self, context: &Context<'_>) {
+        match context.seen.what {
+            Observation::Injected { fault } if fault.damages() => self.unread.insert(context.id),
+            Observation::Restarted => self.unread = self.unread.without(set([context.id])),
+            Observation::DiskFailed => self.failed_at[context.id.index()] = Some(context.seen.at),
+            _ => {}
+        }
+    }
+
+    /// Whether the replica has none, if failures of its disk before `settled` do not count.
+    pub fn none(&self, id: ReplicaId, settled: Time) -> bool {
+        !self.unread.has(id) && self.failed_at[id.index()] < Some(settled)
+    }
+}
