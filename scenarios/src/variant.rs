@@ -177,6 +177,11 @@ pub(crate) fn tune(actions: &[Action], profile: &Profile, cluster: &mut Cluster)
     if cluster.reads_past_log == 1 && profile.has(Feature::FollowerReads) && Draw::new(draws, "followers").chance(50) {
         cluster.reads_past_log = 3;
     }
+    // No scenario of a library has an even number of members, and only that shows a majority that is rounded wrongly.
+    let sizes = (cluster.replicas, cluster.replication_quorum, cluster.view_change_quorum);
+    if sizes == (3, 2, 2) && !cluster.reconfigures() && Draw::new(draws, "even").chance(20) {
+        (cluster.replicas, cluster.replication_quorum, cluster.view_change_quorum) = (4, 3, 3);
+    }
 }
 
 fn vary_options(seed: u64, cluster: &mut Cluster) {
