@@ -21,7 +21,7 @@ use crate::config::spec::{Cluster, Config};
 use crate::config::workload::Reply;
 use crate::invariants::support::{Context, Violation, kinds};
 use crate::observers::cluster_view::ClusterView;
-use crate::protocol::observation::{MessageKind, Observation, Seen};
+use crate::protocol::observation::{Fault, MessageKind, Observation, Seen};
 use crate::protocol::profile::{Family, Profile};
 
 use backups::Backups;
@@ -63,6 +63,8 @@ pub(in crate::invariants) struct Evidence {
     backups: Backups,
     beginnings: Beginnings,
     snapshots: Snapshots,
+    /// The replicas of which a task was starved. That outlasts the heal phase, so they owe nothing in time.
+    starved: ReplicaSet,
 }
 
 impl Evidence {
@@ -79,20 +81,26 @@ impl Evidence {
             backups: Backups::new(config),
             beginnings: Beginnings::new(config, profile),
             snapshots: Snapshots::new(config),
+            starved: ReplicaSet::default(),
         })
     }
 
     /// Checks an observation of a replica. Each part sees it, whatever the others find.
     pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 6] {
-        let Evidence { family, cluster, knowledge, commits, votes, reads, leaders, backups, beginnings, snapshots } =
-            self;
+        if context.seen.what == (Observation::Injected { fault: Fault::Starvation }) {
+            self.starved.insert(context.id);
+        }
+        let Evidence {
+            family, cluster, knowledge, commits, votes, reads, leaders, backups, beginnings, snapshots, ..
+        } = self;
+        let timed = |found: Option<Box<Violation>>| found.filter(|_| !self.starved.has(context.id));
         let found = [
             commits.observe(context, *family, cluster, knowledge),
             votes.observe(context, *family, cluster, knowledge),
-            if *family == Family::Raft { leaders.observe(context) } else { None },
-            backups.observe(context),
-            beginnings.observe(context),
-            snapshots.observe(context),
+            timed(if *family == Family::Raft { leaders.observe(context) } else { None }),
+            timed(backups.observe(context)),
+            timed(beginnings.observe(context)),
+            timed(snapshots.observe(context)),
         ];
         reads.observe(context);
         knowledge.observe(context);
