@@ -52,7 +52,7 @@ fn broken_by(file: &str, runs: u64) -> Vec<Violation> {
     let mut world = World::<Replica<Raft>>::new();
     let verdicts =
         (0..runs).map(|seed| world.run(&scenario.random_case(Replica::<Raft>::NAME, &[], seed), false).verdict);
-    verdicts.filter_map(|verdict| if let Verdict::Violated(it) = verdict { Some(*it) } else { None }).collect()
+    verdicts.filter_map(|verdict| if let Verdict::Violated(it) = verdict { Some(it) } else { None }).collect()
 }
 
 #[test]
