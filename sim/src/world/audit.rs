@@ -52,13 +52,14 @@ impl<S: System> World<S> {
 
     /// Checks at the end of a run that each disk has all copies of what its replica needs.
     pub(super) fn audit_disks(&mut self) {
-        let Core { now, event, config, checkers, nodes, liars, .. } = &self.core;
+        let Core { now, event, config, checkers, nodes, liars, cluster_view, .. } = &self.core;
         let settled = now.saturating_sub(config.cluster.view_change_timeout);
         let mut found = None;
         for id in ReplicaSet::first(self.core.replicas()).without(*liars).iter() {
-            let disk = &nodes[id.index()].device.disk;
+            let (disk, me) = (&nodes[id.index()].device.disk, &cluster_view.replicas[id.index()]);
             if let Some(replica) = &self.replicas[id.index()]
                 && disk.pending() == 0
+                && me.executed == me.op()
                 && checkers.knows_its_disk(id, settled)
             {
                 replica.needs_on_disk(&mut |copies| {

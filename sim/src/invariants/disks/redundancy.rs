@@ -1,8 +1,8 @@
 //! Rules 8 and 9 of `corruption_detection`: lost redundancy is restored before a second fault shows that it is missing.
 //!
 //! A start reads all that the replica needs ([`crate::System::needs_on_disk`]). So at the end of a run, unless its disk was damaged
-//! after its last start, none of that is damaged, and all copies are equal. Not owed while writes are pending, nor within
-//! `view_change_timeout` of a failure of the disk.
+//! after its last start, none of that is damaged, and all copies are equal. Not owed while writes are pending, within
+//! `view_change_timeout` of a failure of the disk, or by a replica that has not executed its log: it may still lack the content.
 
 use std::ops::Range;
 
