@@ -17,7 +17,7 @@ use omnipaxos::{ClusterConfig, OmniPaxosConfig, ServerConfig};
 use vopr::host::{Act, Start, entry_hash};
 use vopr::{Bug, Case, CustomKind, EntryHash, Feature, MessageKind, Observation, Options, Profile, ReplicaId, Terms};
 
-use crate::library::{self, Library};
+use crate::library::{self, Library, PIDS};
 use crate::links::{Arrival, FIRST, Links, Place};
 use crate::store::{Command, Op, Shared, decode, encode};
 
@@ -62,9 +62,6 @@ pub struct Adapter<const STRICT: bool = false> {
 }
 
 type Acts = Vec<Act<Packet>>;
-
-/// The ids of the replicas. They have gaps, but are small: the crate's memory grows with the highest.
-const PIDS: [u64; 8] = [2, 3, 5, 9, 10, 14, 17, 23];
 
 /// The replica with this id, if there is one.
 fn replica(pid: u64) -> Option<u64> {

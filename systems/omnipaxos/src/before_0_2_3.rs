@@ -11,6 +11,9 @@ use vopr::Options;
 
 use crate::store::{Command, Op, Shared};
 
+/// The ids of the replicas. With gaps, these versions send messages to ids that do not exist.
+pub const PIDS: [u64; 8] = [1, 2, 3, 4, 5, 6, 7, 8];
+
 /// A replica.
 pub type Library = omnipaxos::OmniPaxos<Command, Shared>;
 

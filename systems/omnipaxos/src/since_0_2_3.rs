@@ -11,6 +11,9 @@ use vopr::Options;
 
 use crate::store::{Command, Op, Shared};
 
+/// The ids of the replicas. They have gaps, but are small: the crate's memory grows with the highest.
+pub const PIDS: [u64; 8] = [2, 3, 5, 9, 10, 14, 17, 23];
+
 /// A replica.
 pub type Library = omnipaxos::OmniPaxos<Command, Shared>;
 
