@@ -149,7 +149,7 @@ impl Library for Node {
         match mark {
             // A call that takes longer than the heartbeat interval has failed, and its answer is not read. So less is
             // committed over slow links, and a leader hardly ever commits while the others replace it.
-            Mark::CommittedInTrouble(count) => Some(Mark::CommittedInTrouble(count / 4)),
+            Mark::CommittedInTrouble(count) => Some(Mark::CommittedInTrouble(count / 2)),
             // Nor in a joint configuration, which a change leaves as soon as that is committed.
             Mark::CommittedDuringViewChange | Mark::CommittedIn(Phase::Joint) => None,
             mark => Some(mark),
