@@ -147,6 +147,12 @@ fn options_reach_the_library_and_are_reported() {
 }
 
 #[test]
+fn some_options_make_a_cluster_of_four() {
+    let quorums = |case: Case| (case.config.cluster.replicas, case.config.cluster.replication_quorum);
+    assert_eq!(tuned::<OpenRaft>().map(quorums).collect::<BTreeSet<_>>(), BTreeSet::from([(3, 2), (4, 3)]));
+}
+
+#[test]
 fn followers_of_raft_answer_reads() {
     let mut case = baseline::<Raft>(1, &[]);
     (case.config.cluster.reads_past_log, case.config.workload.reads) = (3, 1_000_000);
@@ -180,6 +186,7 @@ fn wrong_steps_of_the_textbook_are_named_within_a_few_runs() {
             ScenarioType::PrimaryAbdicatePartition,
             "dropped an entry that it had acknowledged in this view",
         ),
+        ("follower-keeps-requests", ScenarioType::ClientSessionViewChangeLockout, "a backup forwards no request"),
         ("longest-log-wins", ScenarioType::ClientSessionViewChangeLockout, "voted for a candidate with an older log"),
     ] {
         let scenario = scenario.create_scenario().of_system::<TextbookRaft>();

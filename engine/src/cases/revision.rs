@@ -22,6 +22,7 @@ const ADDED: &[&str] = &[
     "corruption_detection: damage that a start has read is never repaired",
     "linearizability: a new primary answered a read before it had committed its log",
     "linearizability: a read was answered before a quorum had confirmed the primary",
+    "liveness: a backup forwards no request",
     "liveness: a backup takes entries and learns of no commit",
     "liveness: a new primary waits for a request before it commits its log",
     "log_consistency: a primary removed entries of its own view",

@@ -32,7 +32,7 @@ use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::config::own_workload::{Model, OwnWorkload};
 use crate::config::spec::Config;
-use crate::config::workload::{Answer, Reply};
+use crate::config::workload::{Answer, Reply, Request};
 use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::{Fault, MessageKind, OBSERVATION_KINDS, Observation, Seen, Who};
 use crate::protocol::profile::{Feature, Features, Profile};
@@ -462,9 +462,21 @@ impl Checkers {
         self.each.livelock.sent(event, by_liar)
     }
 
+    /// A client's request reaches a replica of a Raft or a Paxos.
+    pub(crate) fn asked(&mut self, id: ReplicaId, request: &Request, at: Time) {
+        if self.history.is_open(request.client, request.session, request.number) {
+            self.evidence.iter_mut().for_each(|evidence| evidence.asked(id, at));
+        }
+    }
+
     /// A replica of a Raft or a Paxos sends the next message.
-    pub(crate) fn departs(&mut self, link: (ReplicaId, ReplicaId), event: u64, cluster_view: &ClusterView) {
-        self.evidence.iter_mut().for_each(|evidence| evidence.sent(link, event, cluster_view));
+    pub(crate) fn departs(
+        &mut self,
+        message: (ReplicaId, ReplicaId, MessageKind),
+        event: u64,
+        cluster_view: &ClusterView,
+    ) {
+        self.evidence.iter_mut().for_each(|evidence| evidence.sent(message, event, cluster_view));
     }
 
     /// The message with this number reaches a replica of a Raft or a Paxos.

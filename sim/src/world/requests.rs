@@ -105,6 +105,9 @@ impl<S: System> Core<S> {
             return None;
         }
         self.observe(Who::Replica(to), Observation::Delivered { from: to, kind: MessageKind::Request });
+        if const { S::PROFILE.family().is_some() } {
+            self.checkers.asked(to, &request, self.now);
+        }
         Some(request)
     }
 

@@ -144,6 +144,9 @@ histories! {
     LeavingLeaderForgets "leaving-leader-forgets":
         "a leader that restarts while it removes itself asks for no votes if it was added after its snapshot",
         caught by ["liveness", "availability"], from "found here by compacting_members" in [];
+    FollowerKeepsRequests "follower-keeps-requests":
+        "a follower drops the requests of clients that it should forward",
+        caught by ["liveness"], from "a mutant of omnipaxos" in ["client_session_view_change_lockout"];
 }
 
 /// The planted bugs: those that the host plants by itself, and the histories.

@@ -39,7 +39,7 @@ fn bugs_are_caught_in_their_scenarios() {
     let mut world = World::<TextbookRaft>::new();
     let bugs = TextbookRaft::BUGS.iter().filter(|bug| bug.target == "combined" && !bug.scenarios.is_empty());
     let histories: Vec<_> = bugs.filter(|bug| host::BUGS.iter().all(|known| known.name != bug.name)).collect();
-    assert_eq!(histories.len(), 18);
+    assert_eq!(histories.len(), 19);
     for bug in histories {
         for name in bug.scenarios {
             let scenario =

@@ -9,6 +9,7 @@ mod commits;
 mod knowledge;
 mod leaders;
 mod reads;
+mod requests;
 mod snapshots;
 #[cfg(test)]
 mod tests;
@@ -30,6 +31,7 @@ use commits::Commits;
 use knowledge::Knowledge;
 use leaders::Leaders;
 use reads::Reads;
+use requests::Requests;
 use snapshots::Snapshots;
 use votes::Votes;
 
@@ -48,6 +50,7 @@ pub(in crate::invariants) const INTERESTS: u128 = kinds::APPENDED
     | kinds::DISK_REPLACED
     | kinds::CONDITIONS
     | kinds::PAUSED
+    | kinds::SESSION_EVICTED
     | kinds::INJECTED;
 
 /// The state of the rules in a run.
@@ -63,6 +66,7 @@ pub(in crate::invariants) struct Evidence {
     backups: Backups,
     beginnings: Beginnings,
     snapshots: Snapshots,
+    requests: Requests,
     /// The replicas of which a task was starved. That outlasts the heal phase, so they owe nothing in time.
     starved: ReplicaSet,
 }
@@ -81,17 +85,29 @@ impl Evidence {
             backups: Backups::new(config),
             beginnings: Beginnings::new(config, profile),
             snapshots: Snapshots::new(config),
+            requests: Requests::new(config, profile),
             starved: ReplicaSet::default(),
         })
     }
 
     /// Checks an observation of a replica. Each part sees it, whatever the others find.
-    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 6] {
+    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 7] {
         if context.seen.what == (Observation::Injected { fault: Fault::Starvation }) {
             self.starved.insert(context.id);
         }
         let Evidence {
-            family, cluster, knowledge, commits, votes, reads, leaders, backups, beginnings, snapshots, ..
+            family,
+            cluster,
+            knowledge,
+            commits,
+            votes,
+            reads,
+            leaders,
+            backups,
+            beginnings,
+            snapshots,
+            requests,
+            ..
         } = self;
         let timed = |found: Option<Box<Violation>>| found.filter(|_| !self.starved.has(context.id));
         let found = [
@@ -101,6 +117,7 @@ impl Evidence {
             timed(backups.observe(context)),
             timed(beginnings.observe(context)),
             timed(snapshots.observe(context)),
+            timed(requests.observe(context)),
         ];
         reads.observe(context);
         knowledge.observe(context);
@@ -114,8 +131,21 @@ impl Evidence {
         }
     }
 
+    /// A request that is not executed yet reaches a replica.
+    pub fn asked(&mut self, id: ReplicaId, at: Time) {
+        self.requests.asked(id, at);
+    }
+
     /// A replica sends the next message.
-    pub fn sent(&mut self, (from, to): (ReplicaId, ReplicaId), event: u64, cluster_view: &ClusterView) {
+    pub fn sent(
+        &mut self,
+        (from, to, kind): (ReplicaId, ReplicaId, MessageKind),
+        event: u64,
+        cluster_view: &ClusterView,
+    ) {
+        if kind == MessageKind::Request {
+            self.requests.forwarded(from);
+        }
         self.confirm(from, event, cluster_view);
         self.knowledge.sent(from, to, event, cluster_view);
     }

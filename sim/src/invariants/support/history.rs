@@ -111,6 +111,12 @@ impl History {
         (place > 0).then_some(place)
     }
 
+    /// Whether a client waits for this request, which is not executed yet.
+    pub fn is_open(&self, client: ClientId, session: u32, number: u32) -> bool {
+        let asked = self.find(client, session, number).map(|index| &self.asked[index]);
+        asked.is_some_and(|asked| asked.live && !asked.answered && asked.place == 0)
+    }
+
     /// The client crashed, or its session has ended: it no longer waits for a reply.
     pub fn client_gave_up(&mut self, client: ClientId) {
         self.sessions.asks_no_more(client);

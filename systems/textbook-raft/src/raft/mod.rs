@@ -392,7 +392,9 @@ impl Raft {
 
     /// Follower: sends a client's command to the leader.
     pub fn forward(&mut self, leader: ReplicaId, command: Rc<[u8]>) {
-        self.send(leader, Body::Propose(command));
+        if !self.settings.bugs.on(History::FollowerKeepsRequests) {
+            self.send(leader, Body::Propose(command));
+        }
     }
 
     fn push(&mut self, entry: Entry) {
