@@ -58,6 +58,7 @@ impl<S: System> World<S> {
         for id in ReplicaSet::first(self.core.replicas()).without(*liars).iter() {
             let (disk, me) = (&nodes[id.index()].device.disk, &cluster_view.replicas[id.index()]);
             if let Some(replica) = &self.replicas[id.index()]
+                && cluster_view.is_member(id)
                 && disk.pending() == 0
                 && me.executed == me.op()
                 && checkers.knows_its_disk(id, settled)
