@@ -84,8 +84,7 @@ impl Journal {
         let records = self.parse();
         let end = self.end as usize;
         let rest = &mut self.found[self.number as usize % 2][end..];
-        if !is_blank(rest)
-            && let Some(dirty) = rest.iter().rposition(|byte| *byte != 0)
+        if let Some(dirty) = last_written(rest)
             && !matches!(result, IoResult::Synced)
         {
             env.write(self.place() + self.end, &vec![0; dirty + 1]);
@@ -171,7 +170,15 @@ impl Journal {
 
 /// Whether all bytes are 0. Every start reads whole pieces, so this looks at many bytes at once.
 fn is_blank(bytes: &[u8]) -> bool {
-    bytes.chunks(256).all(|chunk| chunk.iter().fold(0, |all, byte| all | byte) == 0)
+    last_written(bytes).is_none()
+}
+
+/// The index of the last byte that is not 0.
+fn last_written(bytes: &[u8]) -> Option<usize> {
+    // A comparison of slices uses the widest instructions of the processor.
+    static ZEROS: [u8; 512] = [0; _];
+    let (number, chunk) = bytes.chunks(ZEROS.len()).enumerate().rfind(|(_, chunk)| **chunk != ZEROS[..chunk.len()])?;
+    Some(number * ZEROS.len() + chunk.iter().rposition(|byte| *byte != 0)?)
 }
 
 /// The first record of these bytes, if it is valid: whether it begins a log, its content and checksum, and what follows.

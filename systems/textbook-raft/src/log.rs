@@ -20,7 +20,7 @@ pub enum Content {
     /// Nothing: the first entry of a leader.
     Nothing,
     /// A command of a client.
-    Command(Rc<[u8]>),
+    Command(#[serde(serialize_with = "at_once")] Rc<[u8]>),
     /// The members from here on.
     Members(ReplicaSet),
 }
@@ -39,7 +39,13 @@ pub struct Snapshot {
     /// How many times they had been changed.
     pub epoch: u64,
     /// The state of the machine.
+    #[serde(serialize_with = "at_once")]
     pub state: Rc<[u8]>,
+}
+
+/// Writes the same as a list of bytes, and not one by one.
+fn at_once<S: serde::Serializer>(bytes: &[u8], to: S) -> Result<S::Ok, S::Error> {
+    to.serialize_bytes(bytes)
 }
 
 /// The log of a replica.
