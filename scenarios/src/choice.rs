@@ -26,6 +26,15 @@ impl Choice {
         Choice::new(target.scenarios.iter().copied().map(applicable).collect(), target.frozen)
     }
 
+    /// The same with one more scenario behind those of the target, if it is applicable.
+    pub fn of_target_and(
+        target: &FuzzTarget,
+        applicable: impl FnMut(ScenarioType) -> Option<Scenario>,
+        last: Option<Scenario>,
+    ) -> Option<Choice> {
+        Choice::new(target.scenarios.iter().copied().map(applicable).chain([last]).collect(), target.frozen)
+    }
+
     /// A single scenario, which every byte selects.
     pub fn only(scenario: Scenario) -> Choice {
         Choice { scenarios: vec![scenario], numbers: vec![0], picks: [0; BYTES] }

@@ -10,7 +10,8 @@ use std::path::PathBuf;
 
 use sim::observers::coverage::Goal;
 use sim::{
-    Action, ActionKind, Case, Config, Feature, Mark, Plan, Profile, ReplicaId, ReplicaSet, When, plan::ACTIONS_MAX,
+    Action, ActionKind, Case, Config, Feature, Mark, MessageKind, Plan, Profile, ReplicaId, ReplicaSet, Trigger, When,
+    plan::ACTIONS_MAX,
 };
 
 mod choice;
@@ -24,6 +25,7 @@ mod phases;
 mod released;
 mod rule;
 mod script;
+pub mod swarm;
 mod system_faults;
 mod targets;
 mod variant;
@@ -219,6 +221,8 @@ struct Own {
     bare: bool,
     /// Whether the script is that of an earlier release, which had one cluster for all seeds.
     is_earlier: bool,
+    /// Whether the seed draws the cluster, see `swarm.rs`.
+    is_swarm: bool,
 }
 
 impl ScenarioType {
@@ -265,7 +269,7 @@ impl Scenario {
             marks: entry.marks.to_vec(),
             toward: None,
             palette: entry.palette,
-            own: Own { script: Some(entry), rules: Vec::new(), bare: false, is_earlier: false },
+            own: Own { script: Some(entry), rules: Vec::new(), bare: false, is_earlier: false, is_swarm: false },
             lacks: |_| None,
             refuses: |_| None,
             reads_past_log: false,
@@ -354,6 +358,30 @@ impl Scenario {
         self.profile.has(Feature::RaftRules) || self.profile.has(Feature::PaxosRules)
     }
 
+    /// Whether its runs can have an observation that this trigger waits for.
+    pub fn can_show(&self, watch: Trigger) -> bool {
+        use MessageKind::{Repair, RequestRepair, RequestStartView, StartView};
+        let (cluster, when) = (&self.config.cluster, When::After { watch, replica: None, count: 1, delay: 0 });
+        let has = |feature| !self.profile.misses(feature);
+        self.profile.when(when) == when
+            && match watch {
+                Trigger::Checkpointed | Trigger::StateTransferStarted | Trigger::StateInstalled => {
+                    cluster.checkpoint_interval > 0
+                }
+                Trigger::ReconfigurationStarted | Trigger::ConfigurationAppended | Trigger::Reconfigured => {
+                    cluster.reconfigures()
+                }
+                Trigger::Sent(RequestRepair | Repair)
+                | Trigger::Delivered(RequestRepair | Repair)
+                | Trigger::RepairRequested => has(Feature::Repair),
+                Trigger::Sent(RequestStartView | StartView) | Trigger::Delivered(RequestStartView | StartView) => {
+                    !self.profile.has(Feature::RaftRules)
+                }
+                Trigger::Rejected => has(Feature::Rejections),
+                _ => true,
+            }
+    }
+
     /// The action of a plan if the palette allows it, and otherwise its replacement.
     pub fn allow(&self, action: &Action) -> Option<ActionKind> {
         if self.palette.allows(&action.what) {
@@ -414,6 +442,9 @@ impl Scenario {
         actions.retain(|action| self.is_before_healing(action));
         for action in &mut actions {
             action.when = self.profile.when(action.when);
+        }
+        if self.kind == Some(ScenarioType::SwizzleClogging) && self.profile.misses(Feature::StepsDown) {
+            phases::phase_0_core::silence_for_long(&mut actions);
         }
         actions
     }

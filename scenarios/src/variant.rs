@@ -91,6 +91,9 @@ impl Scenario {
     /// The scenario in the cluster that it has for this seed and system, if that is another one than usual. A scenario
     /// file that states its own cluster has only that.
     pub(crate) fn variant(&self, seed: u64) -> Option<Scenario> {
+        if self.own.is_swarm {
+            return Some(self.drawn_swarm(seed as u32));
+        }
         let script = self.own.script?;
         let optional = optional(script.name);
         let is_even = EVEN.contains(&script.name);

@@ -58,6 +58,14 @@ fn omnipaxos_shows_what_each_scenario_is_for() {
 }
 
 #[test]
+fn a_cluster_whose_leader_never_steps_down_serves_during_a_long_clog() {
+    let (scenario, mut world) =
+        (ScenarioType::SwizzleClogging.create_scenario().of_system::<Noraft>(), World::<Noraft>::new());
+    let passed = (1..=60).filter(|seed| world.run(&case::<Noraft>(&scenario, *seed), false).verdict == Verdict::Passed);
+    assert!(passed.count() >= 57);
+}
+
+#[test]
 fn openraft_shows_what_each_scenario_is_for_but_for_its_known_faults() {
     check_ignoring::<OpenRaft>("openraft-ignored.toml");
 }

@@ -48,7 +48,7 @@ fn wrong_options_get_the_message_of_clap() {
         "run --scenario baseline --phase 0",
         "fuzz combined --time 0",
         "fuzz combined --time soon",
-        "fuzz",
+        "fuzz --scenario no_such_scenario",
         "repro",
         "run --format yaml",
     ] {

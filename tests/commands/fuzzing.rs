@@ -25,6 +25,21 @@ fn a_campaign_without_a_bug_finds_nothing_and_is_guided_by_states() {
 }
 
 #[test]
+fn without_a_target_the_search_draws_small_clusters_and_finds_a_bug_that_has_no_script() {
+    let here = directory();
+    let fuzz =
+        "fuzz --bug crash-loop-wipes-disk --runs 6000 --stop-on-first --no-minimize --no-seeds --seed 1 --format json";
+    let value = json(&mut vopr(here.path(), fuzz), 1);
+    let finding = &value["findings"][0];
+    assert_eq!((&finding["target"], &finding["scenario"]), (&"swarm".into(), &"swarm".into()), "{value}");
+    let file = finding["file"].as_str().expect("a path");
+    stdout(&mut vopr(here.path(), &format!("repro {file}")), 1);
+    // The failure is an input again.
+    stdout(&mut vopr(here.path(), &format!("corpus import swarm {file} --corpus imported")), 0);
+    assert_eq!(here.path().join("imported").read_dir().expect("a folder").count(), 1);
+}
+
+#[test]
 fn findings_are_saved_and_reproduced_and_the_search_continues() {
     let here = directory();
     let Failing { bug, scenario, .. } = failing();

@@ -103,5 +103,5 @@ fn errors_are_one_line_with_their_position() {
         .code(3)
         .stderr(predicate::str::contains("missing.toml"));
     vopr(here.path(), "scenarios --export nothing").assert().code(2);
-    vopr(here.path(), "fuzz").assert().code(2);
+    vopr(here.path(), "fuzz --scenario-file").assert().code(2);
 }

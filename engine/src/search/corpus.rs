@@ -191,7 +191,7 @@ fn plans(target: &Target, case: &Case) -> Result<Vec<Plan>, String> {
     let index = target.choice.scenarios().iter().position(|scenario| scenario.name == case.scenario);
     let index = index.ok_or_else(|| format!("the target has no scenario {}", case.scenario))?;
     let seed = u32::try_from(case.seed).map_err(|_| "its seed does not fit into an input".to_string())?;
-    let scenario = &target.choice.scenarios()[index];
+    let scenario = target.choice.scenarios()[index].drawn(seed);
     let liar = (0..=u8::MAX).find(|pick| scenario.liars(*pick) == case.liars).unwrap_or(0);
     let byte = target.choice.byte(index);
     let plan = |bare, actions: &[sim::Action]| Plan { scenario: byte, bare, seed, liar, actions: actions.to_vec() };

@@ -2,7 +2,9 @@
 
 use std::path::Path;
 
-use scenarios::{Choice, FileError, FuzzTarget, PHASE_MAX, Release, Scenario, ScenarioFile, TARGETS};
+use scenarios::{
+    Choice, FileError, FuzzTarget, PHASE_MAX, Release, Scenario, ScenarioFile, ScenarioType, TARGETS, swarm,
+};
 use sim::observers::coverage::{Goal, WAYPOINTS};
 use sim::{Case, Plan, plan::codec};
 
@@ -102,8 +104,9 @@ pub struct Target {
 impl Target {
     /// Finds the target with this name for this system, restricted to one scenario if `only` is given.
     pub fn find(system: &'static SystemEntry, name: &str, only: Option<&str>) -> Result<Target, Error> {
-        let target = TARGETS.iter().find(|target| target.name == name);
-        let Some(target) = target else {
+        // `swarm` has the scenarios of `combined`, and one more.
+        let listed = if name == swarm::NAME { ScenarioType::Combined.name() } else { name };
+        let Some(target) = TARGETS.iter().find(|target| target.name == listed) else {
             let scenario = Scenario::find(name).ok_or_else(|| unknown_target(name))?;
             if let Some(only) = only.filter(|only| *only != name) {
                 return Err(Error::usage(format!("`{name}` is a scenario itself; leave out --scenario {only}")));
@@ -113,10 +116,16 @@ impl Target {
         if let Some(only) = only {
             return Target::restricted(system, target, only);
         }
-        let choice = Choice::of_target(target, |kind| {
+        let applicable = |kind: ScenarioType| {
             let scenario = system.scenario(kind.create_scenario());
             system.not_applicable(&scenario).is_none().then_some(scenario)
-        });
+        };
+        let choice = if name == swarm::NAME {
+            let last = applicable(ScenarioType::Combined).map(|_| system.scenario(Scenario::swarm()));
+            Choice::of_target_and(target, applicable, last)
+        } else {
+            Choice::of_target(target, applicable)
+        };
         let choice = choice
             .ok_or_else(|| Error::usage(format!("no scenario of target {name} is applicable to {}", system.name)))?;
         Ok(Target { name: name.to_string(), system, choice, ignored: Vec::new(), toward: None })
@@ -224,7 +233,7 @@ fn unknown_target(name: &str) -> Error {
             "`{name}` reads bytes and runs no cluster, so there are no states to guide by; `cargo fuzz run -s none {name}`"
         ));
     }
-    let targets: Vec<_> = TARGETS.iter().map(|target| target.name).collect();
+    let targets: Vec<_> = TARGETS.iter().map(|target| target.name).chain([swarm::NAME]).collect();
     let names = targets.iter().copied().chain(names());
     let otherwise = format!("the targets are {}, and every scenario is one", targets.join(", "));
     let next = suggestion(name, names, &otherwise);

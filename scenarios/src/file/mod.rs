@@ -174,6 +174,7 @@ impl Scenario {
                 rules,
                 bare: false,
                 is_earlier: earlier.is_some(),
+                is_swarm: false,
             },
             lacks: |_| None,
             refuses: |_| None,

@@ -172,7 +172,7 @@ pub const SCENARIOS: &[Entry] = &[
 ];
 
 /// All faults except reconfiguration.
-const ALL_FAULTS: &[Fault] = &[
+pub(crate) const ALL_FAULTS: &[Fault] = &[
     Fault::Partition,
     Fault::Cut,
     Fault::Clog,
@@ -232,6 +232,14 @@ fn swizzle(setup: &mut Setup<'_>) -> Vec<Action> {
     let (bandwidth, duration) = (setup.draw.between(10_000, 30_000), setup.span(600, 1_000));
     actions.push(at(setup.span(100, 900), ActionKind::Throttle { target: Target::Primary, bandwidth, duration }));
     actions
+}
+
+/// Lets the long clog of [`swizzle`] hold back what the replica sends. A deaf leader that does not step down keeps the others
+/// from serving without it.
+pub(crate) fn silence_for_long(actions: &mut [Action]) {
+    if let Some(Action { what: ActionKind::Clog { outgoing, .. }, .. }) = actions.first_mut() {
+        *outgoing = true;
+    }
 }
 
 /// One replica after the other is slow or absent; the last one for so long that the others have to serve the clients

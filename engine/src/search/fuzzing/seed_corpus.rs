@@ -34,6 +34,8 @@ pub fn packed(target: &str) -> Result<Option<Packed>, Error> {
     if file.is_file() {
         return Packed::read(&file).map(Some);
     }
+    // An input of `combined` means the same in `swarm`.
+    let target = if target == scenarios::swarm::NAME { "combined" } else { target };
     let built_in = BUILT_IN.iter().find(|(name, _)| *name == target && !LEFT_OUT.load(Ordering::Relaxed));
     let decoded = built_in.map(|(_, bytes)| Packed::decode(bytes)).transpose();
     decoded.map_err(|error| Error::Internal(format!("the built-in seeds of {target}: {error}")))

@@ -247,10 +247,12 @@ impl Harness for Worker {
         self.last_input.begin(self.runs, self.violated, self.runs <= self.seeds + 1, input);
         let case = self.target.case(&self.bugs, input);
         let outcome = self.engine.run_with_step(&case, false);
-        counters::publish(self.engine.reached());
         let known = self.known.ends(&outcome).cloned();
         let saw = if self.known.is_met_by(&outcome) { Mutator::saw_known } else { Mutator::saw };
         saw(&mut self.mutator, input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
+        if self.mutator.was_new() {
+            counters::publish(self.engine.reached());
+        }
         for slot in self.engine.reached() {
             if self.runs > self.seeds {
                 if self.states.hit(*slot) {

@@ -6,12 +6,15 @@
 
 use scenarios::{Draw, Scenario};
 use sim::base::time::MILLISECOND;
+use sim::config::spec::Cluster;
 use sim::plan::{Detail, Target};
 use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, ReplicaId, Time, Trigger, When};
+use sim::{Action, ActionKind, MessageKind, ReplicaId, Time, Trigger, When};
+
+use super::stage::Stage;
 
 /// Faults at 1 to 15 moments from the time `begin` on, mostly at few. Many hit `subject`, and the first ones often at once.
-pub fn from(begin: Time, subject: Option<ReplicaId>, scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+pub fn from(begin: Time, subject: Option<ReplicaId>, scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
     let mut actions = Vec::new();
     for moment in 0..draw.magnitude(1, 4) {
         if draw.chance(if moment == 0 { 25 } else { 70 }) {
@@ -31,7 +34,7 @@ pub fn from(begin: Time, subject: Option<ReplicaId>, scenario: &Scenario, draw: 
 
 /// A replica comes back after a long time with a slow disk, and faults hit while it catches up. Its writes then last as long as
 /// elections do.
-pub fn straggler(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+pub fn straggler(scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
     const STEPS: [Trigger; 4] =
         [Trigger::StateTransferStarted, Trigger::StateTransferStarted, Trigger::StateInstalled, Trigger::Truncated];
     let config = &scenario.config;
@@ -57,10 +60,37 @@ pub fn straggler(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
     actions
 }
 
+/// Each replica is hit when it has just begun to lead, so that the entries of several leaders are left uncommitted in different
+/// logs. Figure 8 of the Raft paper is such a history.
+pub fn chase(scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
+    const STEPS: [Trigger; 2] = [Trigger::Sent(MessageKind::Prepare), Trigger::Delivered(MessageKind::PrepareOk)];
+    let Cluster { replicas, view_change_timeout: timeout, .. } = scenario.config.cluster;
+    let target = Target::Subject;
+    let mut actions = Vec::new();
+    for replica in (0..replicas).map(ReplicaId) {
+        for _ in 0..draw.pick(&[0, 1, 1, 1, 2]) {
+            let (watch, count) = (draw.pick(&STEPS), draw.magnitude(1, 4) as u8);
+            let when = When::After { watch, replica: Some(replica), count, delay: 0 };
+            if draw.chance(50) {
+                actions.extend(together(when, target, scenario, draw));
+            }
+            let duration = draw.magnitude(timeout, 2);
+            let what = match draw.below(4) {
+                0 => ActionKind::Crash { target, down: duration },
+                1 => ActionKind::Cut { target, outgoing: draw.chance(50), duration },
+                _ => ActionKind::Isolate { target, duration },
+            };
+            actions.push(Action { when, what });
+        }
+    }
+    actions.extend((0..draw.below(4)).filter_map(|_| scenario.action(draw)));
+    actions
+}
+
 /// Faults that wait for one of the next observations of some kind, often for one of `subject`.
-pub fn reaction(subject: Option<ReplicaId>, scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+pub fn reaction(subject: Option<ReplicaId>, scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
     let when = When::After {
-        watch: draw.pick(&Trigger::ALL),
+        watch: scenario.trigger(draw),
         replica: subject.filter(|_| draw.chance(40)),
         count: draw.pick(&[1, 1, 1, 1, 2, 2, 3, 4]),
         delay: if draw.chance(60) { 0 } else { draw.magnitude(MILLISECOND / 8, 7) },
@@ -70,9 +100,9 @@ pub fn reaction(subject: Option<ReplicaId>, scenario: &Scenario, draw: &mut Draw
 }
 
 /// One to three faults of the scenario's palette, at one moment and one target.
-fn together(when: When, target: Target, scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
-    let Scenario { palette, config, .. } = scenario;
-    let mut faults: Vec<_> = (0..draw.pick(&[1, 1, 2])).filter_map(|_| palette.random_what(draw, config)).collect();
+fn together(when: When, target: Target, scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
+    let Scenario { palette, config, .. } = &**scenario;
+    let mut faults: Vec<_> = (0..draw.pick(&[1, 1, 2])).filter_map(|_| scenario.what(draw)).collect();
     // A replica reads most of its disk only when it restarts. Until then, the damage may be overwritten or repaired.
     if faults.iter().any(|what| what.fault().damages()) && palette.faults.contains(&Fault::Crash) && draw.chance(75) {
         faults.push(palette.random(Fault::Crash, draw, config));
@@ -102,7 +132,9 @@ mod tests {
     /// The actions of 1,000 plans that aim at replica 4 from time 7 on.
     fn plans(faults: &[Fault]) -> Vec<Vec<Action>> {
         let scenario = ScenarioType::CrashDuringViewChange.create_scenario().with_only(faults.to_vec());
-        (0..1_000).map(|seed| from(7, Some(ReplicaId(4)), &scenario, &mut Draw::new(seed, "aimed"))).collect()
+        (0..1_000)
+            .map(|seed| from(7, Some(ReplicaId(4)), &Stage::whole(&scenario), &mut Draw::new(seed, "aimed")))
+            .collect()
     }
 
     #[test]
@@ -114,6 +146,30 @@ mod tests {
         let both = |pair: &[Action]| at_once(&pair[0], Fault::BitFlip) && at_once(&pair[1], Fault::Crash);
         let count = plans(&[Fault::BitFlip, Fault::Crash]).iter().filter(|plan| plan.windows(2).any(both)).count();
         assert!(count > 60, "{count} of 1,000");
+    }
+
+    #[test]
+    fn a_straggler_gets_its_state_while_its_disk_is_slow() {
+        let mut scenario = ScenarioType::RepairSyncTimeout.create_scenario();
+        scenario.palette = ScenarioType::Combined.create_scenario().palette;
+        let mut world = sim::World::<vsr::Vsr>::new();
+        let hits = |seed: &u32| {
+            let actions = straggler(&Stage::whole(&scenario), &mut Draw::new((*seed).into(), "straggler"));
+            let When::At(slow) = actions[1].when else { panic!("{actions:?}") };
+            let slow = slow..slow + actions[1].what.duration().expect("the disk is slow for a time");
+            world.run(
+                &scenario.planned_case(
+                    "vsr",
+                    &[],
+                    &sim::Plan { bare: true, seed: *seed, actions, ..Default::default() },
+                ),
+                true,
+            );
+            let begins = |seen: &sim::Seen| matches!(seen.what, sim::Observation::StateTransferStarted { .. });
+            world.trace().recorded().iter().any(|seen| begins(seen) && slow.contains(&seen.at))
+        };
+        let count = (0..40).filter(hits).count();
+        assert!(count >= 10, "{count} of 40");
     }
 
     #[test]

@@ -7,6 +7,7 @@ use sim::plan::{RECORD_BYTES, Target, codec};
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Plan, ReplicaId, When};
 
+use super::stage::Stage;
 use super::{aimed, lying};
 
 /// An upper bound on the actions of a fresh plan (exclusive).
@@ -25,24 +26,33 @@ const MIXED: u64 = 40;
 const REPEATED: u64 = 30;
 /// The percentage of aimed plans in which a replica of a Raft or a Paxos catches up slowly. For other systems, no gain is measured.
 const STRAGGLING: u64 = 20;
+/// The percentage of plans of `swarm` in which each new leader is hit.
+const CHASING: u64 = 35;
 /// The percentage of plans without options that get some.
 const TUNED: u64 = 60;
 
 /// A plan for the scenario, without its number and its seed.
-pub fn plan(scenario: &Scenario, is_aimed: bool, actions_max: usize, draw: &mut Draw) -> Plan {
+pub fn plan(scenario: &Stage<'_>, is_aimed: bool, actions_max: usize, draw: &mut Draw) -> Plan {
     if !scenario.palette.lies.is_empty() && scenario.palette.faults.contains(&Fault::Partition) && draw.chance(SPEAKING)
     {
         let mut actions = lying::actions(scenario, draw);
         actions.truncate(actions_max);
         return Plan { bare: true, liar: draw.below(256) as u8, actions, ..Plan::default() };
     }
-    let way = draw.below(100);
+    // The last way adds to a script.
+    let way = draw.below(if scenario.is_narrow() { MIXED + REPEATED } else { 100 });
     let count = draw.below(if way < MIXED + REPEATED { ACTIONS_MAX } else { ADDED_MAX }).min(actions_max as u64);
     let (bare, liar) = (way < MIXED + REPEATED && draw.chance(50), draw.below(256) as u8);
+    let straggling = if scenario.is_narrow() { STRAGGLING / 4 } else { STRAGGLING };
     let actions = match way {
-        ..STRAGGLING if is_aimed && scenario.is_of_a_family() && scenario.palette.faults.contains(&Fault::DiskSlow) => {
+        _ if way < straggling
+            && is_aimed
+            && scenario.is_of_a_family()
+            && scenario.palette.faults.contains(&Fault::DiskSlow) =>
+        {
             aimed::straggler(scenario, draw)
         }
+        _ if scenario.is_narrow() && draw.chance(CHASING) => aimed::chase(scenario, draw),
         _ if is_aimed => {
             // While logs are empty, each entry is the first one and the last one.
             let begin = if draw.chance(50) { 0 } else { draw.between(0, scenario.config.heal_at / 4) };
@@ -51,7 +61,7 @@ pub fn plan(scenario: &Scenario, is_aimed: bool, actions_max: usize, draw: &mut 
         0..MIXED => mixed(scenario, count, draw),
         _ if way < MIXED + REPEATED => repeated(scenario, count, draw),
         // What the scenario does by itself, with little else.
-        _ => (0..count).filter_map(|_| scenario.palette.random_action(draw, &scenario.config)).collect(),
+        _ => (0..count).filter_map(|_| scenario.action(draw)).collect(),
     };
     let mut plan = Plan { bare, liar, actions, ..Plan::default() };
     if !scenario.palette.lies.is_empty() && draw.chance(LYING) {
@@ -66,6 +76,13 @@ pub fn plan(scenario: &Scenario, is_aimed: bool, actions_max: usize, draw: &mut 
     }
     plan.actions.truncate(actions_max);
     plan
+}
+
+/// The scenario's own faults and up to four random ones, as in `vopr run`.
+pub fn scripted(scenario: &Stage<'_>, actions_max: usize, draw: &mut Draw) -> Plan {
+    let count = draw.below(ADDED_MAX + 1).min(actions_max as u64);
+    let actions = (0..count).filter_map(|_| scenario.action(draw)).collect();
+    Plan { liar: draw.below(256) as u8, actions, ..Plan::default() }
 }
 
 /// Often lets a plan begin with other options, if the system has any and the plan has none.
@@ -90,10 +107,10 @@ fn tell_elsewhere(scenario: &Scenario, actions: &mut Vec<Action>, draw: &mut Dra
 }
 
 /// Half of the actions are drawn as in random runs, and half are random bytes.
-fn mixed(scenario: &Scenario, count: u64, draw: &mut Draw) -> Vec<Action> {
+fn mixed(scenario: &Stage<'_>, count: u64, draw: &mut Draw) -> Vec<Action> {
     let action = |_| {
-        if draw.chance(50) {
-            return scenario.palette.random_action(draw, &scenario.config);
+        if scenario.is_narrow() || draw.chance(50) {
+            return scenario.action(draw);
         }
         let record = [(); RECORD_BYTES].map(|()| draw.below(256) as u8);
         Some(codec::decode_action(&record))
@@ -103,13 +120,13 @@ fn mixed(scenario: &Scenario, count: u64, draw: &mut Draw) -> Vec<Action> {
 
 /// A few kinds of actions, each several times and often at the same replica. Some bugs need the same fault again and again,
 /// and other faults only get in the way.
-fn repeated(scenario: &Scenario, count: u64, draw: &mut Draw) -> Vec<Action> {
+fn repeated(scenario: &Stage<'_>, count: u64, draw: &mut Draw) -> Vec<Action> {
     let (palette, config) = (&scenario.palette, &scenario.config);
-    let kinds: Vec<Action> = (0..draw.between(1, 4)).filter_map(|_| palette.random_action(draw, config)).collect();
+    let kinds: Vec<Action> = (0..draw.between(1, 4)).filter_map(|_| scenario.action(draw)).collect();
     let replica = Target::Replica(ReplicaId(draw.below(config.cluster.replicas.into()) as u8));
     let same_replica = draw.chance(50);
     let action = |_| {
-        let Action { when, .. } = palette.random_action(draw, config)?;
+        let Action { when, .. } = scenario.action(draw)?;
         let kind = draw.pick(&kinds).what;
         let mut what = if draw.chance(50) { kind } else { palette.random(kind.fault(), draw, config) };
         if let Some(target) = what.target_mut().filter(|_| same_replica) {

@@ -111,11 +111,12 @@ impl Frontier {
     }
 
     /// The same for a run that ended at a known cause. If it went on from a place, the stay there is shorter.
-    pub fn saw_known(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment]) {
-        self.record(input, reached, moments, true);
+    pub fn saw_known(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment]) -> Novelty {
+        let novelty = self.record(input, reached, moments, true);
         if let Some(current) = self.current.as_mut().filter(|current| current.tried) {
             (current.left, current.tried) = (current.left / 2, false);
         }
+        novelty
     }
 
     fn record(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment], doomed: bool) -> Novelty {
@@ -134,7 +135,7 @@ impl Frontier {
                 (slot.faults, slot.doomed) = (moment.faults, doomed);
             }
             // The first few visits count nearly alike, so that one new slot does not outweigh many rare ones.
-            novelty.rarity += 1_000_000 / (u64::from(slot.visits) + 5);
+            novelty.rarity += u64::from(1_000_000 / slot.visits.saturating_add(5));
             slot.visits = slot.visits.saturating_add(1);
         }
         novelty

@@ -10,13 +10,14 @@
 //! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), start from the inputs that got
 //! furthest (`furthest.rs`), change or cross inputs that reached a new state or many rare ones (`unusual.rs`), or are libFuzzer's
 //! own. What led to new states lately is done more often (`ways.rs`).
-//! `vopr bench bugs --without` measures each part, and docs/reference/measurements.md states the results.
+//! In the target `swarm`, fresh plans have a cluster of their own and few kinds of faults (`stage.rs`).
+//! `vopr bench --without` measures each part, and docs/reference/measurements.md states the results.
 //!
 //! The output is a pure function of the bytes, libFuzzer's seed, and the earlier inputs and mutations.
 
 use std::rc::Rc;
 
-use scenarios::{Choice, Draw, Scenario};
+use scenarios::{Choice, Draw, Scenario, swarm};
 use serde::{Deserialize, Serialize};
 use sim::base::time::MILLISECOND;
 use sim::observers::coverage::Moment;
@@ -28,6 +29,7 @@ use crate::cases::action_changes::{retarget, shift, step};
 
 use frontier::{Frontier, Place};
 use furthest::Furthest;
+use stage::Stage;
 use unusual::Unusual;
 use ways::{Way, Ways};
 
@@ -36,6 +38,7 @@ mod fresh;
 mod frontier;
 mod furthest;
 mod lying;
+mod stage;
 mod unusual;
 mod ways;
 
@@ -168,6 +171,8 @@ const FURTHER_MAX: u64 = 4;
 const AGAIN: u64 = 25;
 /// The first time after a rare state, in which half of the new actions with a fixed time happen.
 const SOON: Time = 100 * MILLISECOND;
+/// The percentage of fresh plans of `swarm` that have the cluster and the kinds of faults of a known input.
+const SAME_SWARM: u64 = 30;
 /// The percentage of changed plans that also get another seed.
 const RESEEDED: u64 = 20;
 /// The percentage of changes that are immediately followed by another change.
@@ -176,6 +181,8 @@ const FOLLOWED: u64 = 40;
 /// Mutates inputs of one fuzz target.
 pub struct Mutator {
     choice: Choice,
+    /// The byte that selects `swarm`, if the target has it.
+    swarm: Option<u8>,
     without: Vec<Change>,
     ways: Ways,
     furthest: Furthest,
@@ -183,19 +190,23 @@ pub struct Mutator {
     unusual: Unusual,
     /// The inputs that reached a new state, in the order in which they were found.
     inputs: Vec<Rc<[u8]>>,
+    was_new: bool,
 }
 
 impl Mutator {
     /// Creates a mutator for the target with these scenarios.
     pub fn new(choice: &Choice) -> Self {
+        let swarm = choice.scenarios().iter().position(Scenario::is_swarm).map(|index| choice.byte(index));
         Mutator {
             choice: choice.clone(),
+            swarm,
             without: Vec::new(),
-            ways: Ways::default(),
+            ways: Ways::new(swarm.is_some()),
             furthest: Furthest::default(),
             frontier: Frontier::default(),
             unusual: Unusual::default(),
             inputs: Vec::new(),
+            was_new: false,
         }
     }
 
@@ -211,6 +222,7 @@ impl Mutator {
         let input = Rc::from(input);
         let novelty = self.frontier.saw(&input, reached, moments);
         self.ways.led(novelty.is_new, events);
+        self.was_new = novelty.is_new;
         self.inputs.extend(novelty.is_new.then(|| input.clone()));
         self.unusual.saw(input, novelty.rarity);
     }
@@ -218,8 +230,13 @@ impl Mutator {
     /// The same for a run that ended at a known cause. The search goes on from the states that it reached, but spends its time on
     /// inputs that get past known causes: most changes of this one would end where it did.
     pub fn saw_known(&mut self, input: &[u8], reached: &[u32], moments: &[Moment], events: u64) {
-        self.frontier.saw_known(&Rc::from(input), reached, moments);
+        self.was_new = self.frontier.saw_known(&Rc::from(input), reached, moments).is_new;
         self.ways.led(false, events);
+    }
+
+    /// Whether the last input was the first to reach some slot. libFuzzer need not read the counters of any other.
+    pub(crate) fn was_new(&self) -> bool {
+        self.was_new
     }
 
     /// An unusual input, or one that reached a new state: mostly one of the newest.
@@ -255,6 +272,8 @@ impl Mutator {
         let way = self.ways.pick(is_possible, &mut draw);
         let mut plan = match way {
             Way::Fresh => self.fresh(actions_max, &mut draw),
+            Way::Script => self.scripted(actions_max, &mut draw),
+            Way::Swarm(size) => self.swarmed(size.into(), actions_max, &mut draw),
             Way::Continue if let Some(place) = self.frontier.pick(|count| draw.below(count)) => {
                 self.continued(&place, actions_max, &mut draw)
             }
@@ -304,7 +323,38 @@ impl Mutator {
     fn fresh(&self, actions_max: usize, draw: &mut Draw) -> Plan {
         let scenario = self.any_scenario(draw);
         let is_aimed = self.makes(Change::Aim) && draw.chance(AIMED_FRESH);
-        Plan { scenario, seed: any_seed(draw), ..fresh::plan(self.choice.pick(scenario), is_aimed, actions_max, draw) }
+        let seed = any_seed(draw);
+        let stage = Stage::fresh(self.choice.pick(scenario), seed, draw);
+        Plan { scenario, seed, ..fresh::plan(&stage, is_aimed, actions_max, draw) }
+    }
+
+    /// A case of `vopr run`.
+    fn scripted(&self, actions_max: usize, draw: &mut Draw) -> Plan {
+        // `swarm` is the last scenario, and has no script.
+        let scenario = self.choice.byte(draw.below(self.choice.scenarios().len() as u64 - 1) as usize);
+        let stage = Stage::whole(self.choice.pick(scenario));
+        Plan { scenario, seed: any_seed(draw), ..fresh::scripted(&stage, actions_max, draw) }
+    }
+
+    /// A fresh plan of `swarm`, often with the cluster and the kinds of faults of an input that reached a new state.
+    fn swarmed(&self, size: usize, actions_max: usize, draw: &mut Draw) -> Plan {
+        let scenario = self.swarm.unwrap_or_default();
+        let known = if draw.chance(SAME_SWARM) { self.known(draw).map(codec::decode) } else { None };
+        let known = known.filter(|plan| plan.scenario == scenario);
+        let seed = known.as_ref().map_or(any_seed(draw), |plan| self.reseeded(plan, draw));
+        let seed = swarm::resized(seed, size);
+        let stage = match known {
+            Some(plan) => Stage::of(self.choice.pick(scenario), &Plan { seed, ..plan }, draw),
+            None => Stage::fresh(self.choice.pick(scenario), seed, draw),
+        };
+        let is_aimed = self.makes(Change::Aim) && draw.chance(AIMED_FRESH);
+        Plan { scenario, seed, ..fresh::plan(&stage, is_aimed, actions_max, draw) }
+    }
+
+    /// Another seed for a plan. In `swarm`, it chooses the same cluster.
+    fn reseeded(&self, plan: &Plan, draw: &mut Draw) -> u32 {
+        let kept = if self.choice.pick(plan.scenario).is_swarm() { !swarm::RUN_BITS } else { 0 };
+        plan.seed & kept | any_seed(draw) & !kept
     }
 
     /// The byte that selects a random scenario of the target.
@@ -315,7 +365,7 @@ impl Mutator {
     /// The plan of an input, with other actions and other random decisions from some moment on.
     fn continued(&self, place: &Place, actions_max: usize, draw: &mut Draw) -> Plan {
         let mut plan = open_ended(&place.input);
-        let scenario = self.choice.pick(plan.scenario);
+        let scenario = &Stage::of(self.choice.pick(plan.scenario), &plan, draw);
         // Encoded times are rounded down. A state of the heal phase cannot be gone on from: there, nothing happens any more.
         let heal_at = scenario.config.heal_at;
         let Moment { at, replica, .. } = place.moment;
@@ -363,17 +413,17 @@ impl Mutator {
             }
         }
         if self.makes(Change::Reseed) && draw.chance(RESEEDED) {
-            plan.seed = any_seed(draw);
+            plan.seed = self.reseeded(&plan, draw);
         }
         plan.actions.truncate(actions_max);
         plan
     }
 
     fn change(&self, plan: &mut Plan, draw: &mut Draw) {
-        let scenario = self.choice.pick(plan.scenario);
+        let scenario = &Stage::of(self.choice.pick(plan.scenario), plan, draw);
         let replicas = u64::from(scenario.config.cluster.replicas);
         let at = draw.below(plan.actions.len().max(1) as u64) as usize;
-        let random = |draw: &mut Draw| scenario.palette.random_action(draw, &scenario.config);
+        let random = |draw: &mut Draw| scenario.action(draw);
         match self.pick(plan.actions.is_empty(), draw) {
             Change::Add if self.makes(Change::Aim) && draw.chance(AIMED_ADDED) => {
                 let at = draw.below(plan.actions.len() as u64 + 1) as usize;
@@ -406,6 +456,12 @@ impl Mutator {
                     plan.actions[at].what = other.what;
                 }
             }
+            Change::Scenario if Some(plan.scenario) == self.swarm => {
+                plan.seed = swarm::resized(any_seed(draw), swarm::size(plan.seed));
+            }
+            Change::Header if Some(plan.scenario) == self.swarm => {
+                plan.seed = swarm::resized(plan.seed, draw.below(swarm::SIZES as u64) as usize);
+            }
             Change::Scenario => plan.scenario = self.any_scenario(draw),
             Change::Header if draw.chance(50) => plan.bare = !plan.bare,
             Change::Header => plan.liar = draw.below(replicas) as u8,
@@ -420,7 +476,7 @@ impl Mutator {
             | Change::Bytes
             | Change::Cross
             | Change::Reseed => {
-                plan.seed = any_seed(draw);
+                plan.seed = self.reseeded(plan, draw);
             }
         }
     }
@@ -442,10 +498,10 @@ impl Mutator {
 }
 
 /// A few random actions between the time `begin` and the heal phase.
-fn scattered(begin: Time, scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+fn scattered(begin: Time, scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
     let (count, left) = (draw.below(FURTHER_MAX), scenario.config.heal_at - begin);
     let action = |_| {
-        let mut action = scenario.palette.random_action(draw, &scenario.config)?;
+        let mut action = scenario.action(draw)?;
         if let When::At(at) = &mut action.when {
             // Half of them soon: what is rare may not last.
             let within = if draw.chance(50) { left.min(SOON) } else { left };

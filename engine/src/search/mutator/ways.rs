@@ -26,9 +26,25 @@ pub enum Way {
     Cross,
     /// A change of a known input.
     Change,
+    /// A case of `vopr run`.
+    Script,
+    /// A fresh plan of `swarm`, of this size.
+    Swarm(u8),
 }
 
-const WAYS: [Way; 6] = [Way::Fresh, Way::Continue, Way::Furthest, Way::Bytes, Way::Cross, Way::Change];
+const WAYS: [Way; 11] = [
+    Way::Fresh,
+    Way::Continue,
+    Way::Furthest,
+    Way::Bytes,
+    Way::Cross,
+    Way::Change,
+    Way::Script,
+    Way::Swarm(0),
+    Way::Swarm(1),
+    Way::Swarm(2),
+    Way::Swarm(3),
+];
 
 /// A way begins as if it had made so many plans of average length, of which one led to a new state.
 const PLANS_BEFORE: u64 = 200;
@@ -42,6 +58,10 @@ const SHARE_MIN: u64 = 50;
 pub struct Ways {
     /// The way of the plan that runs next.
     last: Option<Way>,
+    is_swarm: bool,
+    /// The events of the whole search, and of its scripts.
+    all: u64,
+    scripted: u64,
     plans: [u64; WAYS.len()],
     /// The events that the runs of these plans took.
     events: [u64; WAYS.len()],
@@ -56,13 +76,29 @@ impl Way {
             Way::Fresh => 3,
             Way::Continue => 2,
             Way::Furthest | Way::Bytes | Way::Cross | Way::Change => 1,
+            Way::Script | Way::Swarm(_) => 0,
         }
+    }
+
+    /// The same in the target `swarm`. Larger runs get their turn when small ones no longer lead to new states.
+    fn worth_in_swarm(self) -> u64 {
+        match self {
+            Way::Continue => 16,
+            Way::Swarm(size) => [14, 6, 2, 1][usize::from(size)],
+            Way::Cross | Way::Change => 6,
+            Way::Furthest | Way::Script => 2,
+            Way::Fresh | Way::Bytes => 0,
+        }
+    }
+
+    fn index(self) -> usize {
+        WAYS.iter().position(|way| *way == self).unwrap_or(0)
     }
 
     /// The part of the mutator that has to be switched on for it.
     pub fn part(self) -> Option<Change> {
         match self {
-            Way::Fresh => Some(Change::Fresh),
+            Way::Fresh | Way::Script | Way::Swarm(_) => Some(Change::Fresh),
             Way::Continue => Some(Change::Continue),
             Way::Furthest => Some(Change::Furthest),
             Way::Bytes => Some(Change::Bytes),
@@ -73,13 +109,22 @@ impl Way {
 }
 
 impl Ways {
+    /// For a target that is `swarm` or not.
+    pub fn new(is_swarm: bool) -> Self {
+        Ways { is_swarm, ..Ways::default() }
+    }
+
     /// The way to make the next plan, one of the possible ones.
     pub fn pick(&mut self, is_possible: impl Fn(Way) -> bool, draw: &mut Draw) -> Way {
+        if self.is_swarm && self.scripted < scripts_due(self.all) && is_possible(Way::Script) {
+            return *self.last.insert(Way::Script);
+        }
         let events_of_plan = self.events.iter().sum::<u64>() / self.plans.iter().sum::<u64>().max(1) + 1;
+        let worth = if self.is_swarm { Way::worth_in_swarm } else { Way::worth };
         let weight = |way: Way| {
-            let events = self.events[way as usize] + PLANS_BEFORE * events_of_plan;
-            let rate = 1_000_000_000_000 * (self.successes[way as usize] + 1) / events;
-            if is_possible(way) { way.worth() * rate } else { 0 }
+            let events = self.events[way.index()] + PLANS_BEFORE * events_of_plan;
+            let rate = 1_000_000_000_000 * (self.successes[way.index()] + 1) / events;
+            if is_possible(way) { worth(way) * rate } else { 0 }
         };
         let weights = WAYS.map(weight);
         let least = weights.iter().sum::<u64>() / SHARE_MIN;
@@ -98,7 +143,9 @@ impl Ways {
     /// Records whether the plan that was made last led to a new state, and how many events were simulated for it.
     pub fn led(&mut self, to_a_new_state: bool, simulated: u64) {
         let Some(way) = self.last.take() else { return };
-        let way = way as usize;
+        self.all += simulated;
+        self.scripted += if way == Way::Script { simulated } else { 0 };
+        let way = way.index();
         let (plans, events, successes) = (&mut self.plans[way], &mut self.events[way], &mut self.successes[way]);
         *plans += 1;
         *events += simulated;
@@ -109,9 +156,25 @@ impl Ways {
     }
 }
 
+/// The events that the scripts get out of so many, whatever they lead to, so that a search finds what `vopr run` finds: half of
+/// the first few seconds, and an eighth later.
+fn scripts_due(events: u64) -> u64 {
+    (events / 2).min(1_000_000 + events / 8)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn runs_grow_when_small_ones_bring_nothing_and_scripts_keep_their_share() {
+        let (mut ways, mut draw) = (Ways::new(true), Draw::new(4, "ways"));
+        let (small, large) = (Way::Swarm(0).index(), Way::Swarm(3).index());
+        let first = count(&mut ways, &mut draw, |way| (way != Way::Script, 1_000));
+        assert!(first[small] > 5 * first[large], "{first:?}");
+        let [_, later] = [(); 2].map(|()| count(&mut ways, &mut draw, |way| (way == Way::Swarm(3), 1_000)));
+        assert!(later[large] > later[small] && later[Way::Script.index()] >= 50_000 / 8 - 1, "{later:?}");
+    }
 
     /// How often each way was picked in so many plans, if `led` says what each leads to.
     fn count(ways: &mut Ways, draw: &mut Draw, led: impl Fn(Way) -> (bool, u64)) -> [u32; WAYS.len()] {
@@ -120,7 +183,7 @@ mod tests {
             let way = ways.pick(|way| way != Way::Bytes, draw);
             let (to_a_new_state, simulated) = led(way);
             ways.led(to_a_new_state, simulated);
-            counts[way as usize] += 1;
+            counts[way.index()] += 1;
         }
         counts
     }
@@ -130,7 +193,7 @@ mod tests {
         let (mut ways, mut draw) = (Ways::default(), Draw::new(2, "ways"));
         let led = |way| (true, if way == Way::Cross { 1_000 } else { 2_000 });
         let counts = count(&mut ways, &mut draw, led);
-        let (short, long) = (counts[Way::Cross as usize], counts[Way::Change as usize]);
+        let (short, long) = (counts[Way::Cross.index()], counts[Way::Change.index()]);
         assert!((19..22).contains(&(10 * short / long)), "{counts:?}");
     }
 
@@ -139,7 +202,7 @@ mod tests {
         let (mut ways, mut draw) = (Ways::default(), Draw::new(3, "ways"));
         // At first, a way that was tried less counts as less successful.
         let [_, counts] = [(); 2].map(|()| count(&mut ways, &mut draw, |_| (true, 1_000)));
-        assert!((27..34).contains(&(10 * counts[Way::Fresh as usize] / counts[Way::Change as usize])), "{counts:?}");
+        assert!((27..34).contains(&(10 * counts[Way::Fresh.index()] / counts[Way::Change.index()])), "{counts:?}");
     }
 
     #[test]
@@ -148,9 +211,12 @@ mod tests {
         let mut counts = |fruitful: Way| count(&mut ways, &mut draw, |way| (way == fruitful, 1_000));
         for fruitful in [Way::Cross, Way::Change] {
             let counts = counts(fruitful);
-            assert!(counts[fruitful as usize] > 30_000, "{counts:?}");
-            assert_eq!(counts[Way::Bytes as usize], 0, "it is not possible");
-            assert!(WAYS.iter().all(|way| *way == Way::Bytes || counts[*way as usize] > 500), "{counts:?}");
+            assert!(counts[fruitful.index()] > 30_000, "{counts:?}");
+            assert_eq!(counts[Way::Bytes.index()], 0, "it is not possible");
+            assert!(
+                WAYS.iter().all(|way| *way == Way::Bytes || way.worth() == 0 || counts[way.index()] > 500),
+                "{counts:?}"
+            );
         }
     }
 }

@@ -30,11 +30,11 @@ use sim::protocol::terms::{NEUTRAL_NAMES, stored_name};
 #[allow(clippy::struct_excessive_bools, reason = "the flags of a command")]
 #[command(after_help = "\
 Examples:
-  vopr fuzz combined --time 10m
+  vopr fuzz --time 10m
   vopr fuzz byzantine_dvc --jobs 4 --time 8h --output-dir nightly
   vopr fuzz crash_recovery --stop-on-first")]
 pub(crate) struct Arguments {
-    /// A fuzz target, or any scenario
+    /// A fuzz target, or any scenario [default: swarm, which has all scenarios and draws clusters of its own]
     target: Option<String>,
     /// Several targets that take turns, separated by commas; `all` for all that are applicable
     #[arg(long, value_name = "NAMES", value_delimiter = ',', conflicts_with_all = ["target", "scenario", "scenario_file"])]
@@ -127,9 +127,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         (Some(path), _) => vec![Target::of_file(system, path)?],
         (None, false) => Target::several(system, &arguments.targets)?,
         (None, true) => {
-            let names: Vec<_> = scenarios::TARGETS.iter().map(|target| target.name).collect();
-            let none = || format!("name a fuzz target: {}, or any scenario", names.join(", "));
-            let name = arguments.target.ok_or_else(|| Error::usage(none()))?;
+            let name = arguments.target.unwrap_or_else(|| scenarios::swarm::NAME.to_string());
             vec![Target::find(system, &name, arguments.scenario.as_deref())?]
         }
     };
