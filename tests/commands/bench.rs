@@ -1,4 +1,4 @@
-//! `vopr bench bugs`: guided search compared with random search, with results on the disk.
+//! `vopr bench`: guided search compared with other searches, with results on the disk.
 
 use std::fs;
 
@@ -43,6 +43,25 @@ fn a_benchmark_continues_where_it_stopped_and_writes_its_results() {
     assert!(text.contains(bug.as_str()) && text.contains("guided against random"), "{text}");
     let lines = stdout(&mut vopr(here.path(), &format!("{} --format compact", bench(2))), 0);
     assert!(lines.starts_with(&format!("{bug} guided 2 ")), "{lines}");
+}
+
+#[test]
+fn the_blind_benchmark_ends_a_series_of_misses_and_continues_from_its_file() {
+    let here = directory();
+    // No search finds this bug within a second.
+    let bench = "bench --bug older-checkpoint-covers-state --limit 1s --trials 2 --jobs 2";
+    let report = json(&mut vopr(here.path(), &format!("{bench} --format json")), 0);
+    for cell in report["bugs"][0]["searches"].as_array().expect("a list") {
+        assert_eq!((&cell["trials"], &cell["found"]), (&1.into(), &0.into()), "{report}");
+    }
+    let path = here.path().join("bench/blind.jsonl");
+    let found = |trial| {
+        let head = r#""bug":"older-checkpoint-covers-state","search":"fuzz","invariant":"durability""#;
+        format!("{{{head},\"trial\":{trial},\"runs\":9,\"seconds\":0.25,\"states\":1}}\n")
+    };
+    fs::write(&path, fs::read_to_string(&path).expect("a file") + &found(0) + &found(1)).expect("it is written");
+    let text = stdout(&mut vopr(here.path(), bench), 0);
+    assert!(text.contains("fuzz takes 0.25 times the time of run"), "{text}");
 }
 
 #[test]

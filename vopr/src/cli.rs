@@ -65,7 +65,7 @@ enum Command {
     Known(known::Command),
     /// Test which scenario finds which planted bug
     Matrix(search::matrix::Arguments),
-    /// Measure whether guided search finds bugs faster than random search
+    /// Measure the CPU time to bugs that the search is not told about
     Bench(search::bench::Arguments),
     /// Print what the campaigns of a data directory reached and found
     Stats(overview::stats::Arguments),

@@ -5,10 +5,9 @@
 //! each trial is one line in a file, so an interrupted benchmark continues where it stopped.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File};
-use std::io::Write;
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
@@ -16,13 +15,15 @@ use serde::{Deserialize, Serialize};
 use sim::Bug;
 
 use crate::base::error::Error;
-use crate::base::exit;
 use crate::cases::seeds;
 use crate::search::mutator::Change;
 use crate::systems::SystemEntry;
+use journal::{Journal, cannot, result_of};
 use statistics::Time;
 use trial::{Arm, Found};
 
+pub mod blind;
+mod journal;
 pub mod needles;
 pub mod plot;
 pub mod report;
@@ -147,7 +148,9 @@ type Key = (String, Arm, u32);
 impl Benchmark {
     /// Runs the missing trials until all are complete or `stop` is set. Returns all trials in order.
     pub fn run(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Result<Vec<Trial>, Error> {
-        let (mut known, mut file) = self.open(&self.directory.join(TRIALS))?;
+        let (mut file, known) = Journal::open::<_, Trial>(self.directory.join(TRIALS), &self.settings)?;
+        let mut known: BTreeMap<Key, Trial> =
+            known.into_iter().map(|it| ((it.bug.clone(), it.arm, it.number), it)).collect();
         let wanted = self.wanted();
         if wanted.iter().any(|key| key.1 == Arm::Continued && !known.contains_key(key)) {
             let targets: BTreeSet<&String> = self.bugs.iter().map(|(_, target)| target).collect();
@@ -191,11 +194,11 @@ impl Benchmark {
     fn run_trials(
         &self,
         missing: &[(&Key, Budget)],
-        file: &mut File,
+        file: &mut Journal,
         stop: &AtomicBool,
         one_done: &(dyn Fn() + Sync),
     ) -> Result<BTreeMap<Key, Trial>, Error> {
-        let (path, next) = (self.directory.join(TRIALS), AtomicUsize::new(0));
+        let next = AtomicUsize::new(0);
         let state = Mutex::new((BTreeMap::new(), file, None::<Error>));
         std::thread::scope(|scope| {
             for _ in 0..self.jobs.clamp(1, missing.len().max(1)) {
@@ -211,7 +214,7 @@ impl Benchmark {
                         if stop.load(Ordering::Relaxed) || failure.is_some() {
                             return;
                         }
-                        match result.and_then(|trial| append(file, &path, &trial).map(|()| trial)) {
+                        match result.and_then(|trial| file.append(&trial).map(|()| trial)) {
                             Ok(trial) => drop(known.insert((*key).clone(), trial)),
                             Err(error) => {
                                 failure.get_or_insert(error);
@@ -241,38 +244,6 @@ impl Benchmark {
             }
         }
         wanted
-    }
-
-    /// Reads the trials of earlier runs, and opens the file to append to.
-    fn open(&self, path: &Path) -> Result<(BTreeMap<Key, Trial>, File), Error> {
-        let next = "choose another directory with --output-dir";
-        let text = match fs::read_to_string(path) {
-            Ok(text) => text,
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => String::new(),
-            Err(error) => return Err(Error::io("read", path, &error, next)),
-        };
-        let file = File::options().create(true).append(true).open(path);
-        let mut file = file.map_err(|error| Error::io("write", path, &error, next))?;
-        let mut lines = text.lines();
-        match lines.next() {
-            None => append(&mut file, path, &self.settings)?,
-            Some(line) => {
-                let settings: Option<Settings> = serde_json::from_str(line).ok();
-                if settings.as_ref() != Some(&self.settings) {
-                    let path = path.display();
-                    let message =
-                        format!("{path} is of a benchmark with other settings; go on with the same, or {next}");
-                    return Err(Error::usage(message));
-                }
-            }
-        }
-        // A truncated line is not a trial. The first appended line must not continue it.
-        if !text.is_empty() && !text.ends_with('\n') {
-            file.write_all(b"\n").map_err(|error| Error::io("write", path, &error, next))?;
-        }
-        let trials = lines.filter_map(|line| serde_json::from_str(line).ok());
-        let known = trials.map(|trial: Trial| ((trial.bug.clone(), trial.arm, trial.number), trial)).collect();
-        Ok((known, file))
     }
 
     /// The folder with the corpus that a search of the correct system left for this target.
@@ -341,36 +312,7 @@ impl Benchmark {
         for change in &settings.without {
             option("--without", change.name().to_string());
         }
-        // The trial ends when this process does, since its standard input closes then.
-        let child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
-        let mut child = child.map_err(cannot)?;
-        let _stdin = child.stdin.take();
-        let output = child.wait_with_output().map_err(cannot)?;
-        if output.status.code() == Some(exit::IO.into()) {
-            let folder = self.failures();
-            return Err(Error::Io(format!(
-                "cannot write to {}; make room and start the benchmark again",
-                folder.display()
-            )));
-        }
-        let line = String::from_utf8_lossy(&output.stdout);
-        let found = line.lines().next().and_then(|line| serde_json::from_str(line).ok());
-        found.ok_or_else(|| {
-            let (arm, bug) = (arm.name(), bug.unwrap_or("no bug"));
-            Error::Internal(format!("a search for {bug} ({arm}, seed {seed}) died with {}", output.status))
-        })
+        let what = format!("{} ({}, seed {seed})", bug.unwrap_or("no bug"), arm.name());
+        result_of(command, &what, &self.failures())
     }
-}
-
-/// The error of a file or a process while doing this.
-fn cannot(what: &'static str) -> impl Fn(std::io::Error) -> Error + Copy {
-    move |error| Error::Io(format!("cannot {what}: {error}; try again"))
-}
-
-/// Appends a line to the file and syncs it to the disk.
-fn append(file: &mut File, path: &Path, value: &impl Serialize) -> Result<(), Error> {
-    let mut line = serde_json::to_string(value).map_err(|error| Error::Internal(format!("no JSON: {error}")))?;
-    line.push('\n');
-    let written = file.write_all(line.as_bytes()).and_then(|()| file.sync_data());
-    written.map_err(|error| Error::io("write", path, &error, "make room and start the benchmark again"))
 }

@@ -22,6 +22,7 @@ use crate::search::mutator::{Change, MutateBytes, Mutator};
 use crate::search::summary::Slots;
 use crate::search::targets::Target;
 use crate::stored::kmb::{KmbFile, Origin};
+use crate::stored::known::{Entry, Known};
 use crate::systems::{Engine, SystemEntry};
 
 /// An upper bound on the actions of a random input (exclusive). The fresh plans of the guided search have the same
@@ -106,6 +107,10 @@ struct Trial {
     target: Target,
     bugs: Vec<String>,
     caught_by: Vec<&'static str>,
+    /// The cause that is looked for in a system without a planted bug.
+    wanted: Known,
+    /// Whether the last run ended at another cause, which the user would know.
+    met_another: bool,
     runs_max: u64,
     time_max: Duration,
     mutator: Mutator,
@@ -118,7 +123,15 @@ struct Trial {
 
 /// Runs a trial and prints its result as a line of JSON.
 pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
+    run_until(options, None, driver)
+}
+
+/// The same; with a cause, the trial looks for that instead of a planted bug.
+pub fn run_until(options: &Options, wanted: Option<Entry>, driver: Driver) -> Result<u8, Error> {
     let mut trial = Trial::new(options)?;
+    if let Some(wanted) = wanted {
+        trial.wanted.add(wanted);
+    }
     if options.arm.is_guided() {
         let seed = seeds::mix(options.seed, "guided", 0) as u32;
         let mut flags = libfuzzer_flags(seed.max(1));
@@ -165,6 +178,8 @@ impl Trial {
             target,
             caught_by: known.flat_map(|bug| bug.caught_by.iter().copied()).collect(),
             bugs,
+            wanted: Known::default(),
+            met_another: false,
             runs_max: options.runs.unwrap_or(u64::MAX),
             time_max: options.cpu_milliseconds.map_or(Duration::MAX, Duration::from_millis),
             slots: Slots::default(),
@@ -193,12 +208,17 @@ impl Trial {
     }
 
     fn run(&mut self, case: &Case, origin: impl FnOnce(&Target) -> Origin) -> Next {
-        let outcome = self.engine.run(case, false);
+        let outcome = self.engine.run_with_step(case, false);
         self.runs += 1;
         for slot in self.engine.reached() {
             self.slots.insert(*slot);
         }
+        self.met_another = false;
         let invariant = match &outcome.verdict {
+            Verdict::Violated(violation) if !self.wanted.entries().is_empty() => {
+                self.met_another = self.wanted.ends(&outcome).is_none();
+                (!self.met_another).then_some(violation.invariant)
+            }
             Verdict::Violated(violation) => match self.needs_the_bug(case, origin(&self.target)) {
                 Ok(needs_it) => Some(violation.invariant).filter(|name| needs_it && self.caught_by.contains(name)),
                 Err(_) => return Next::Leave(exit::IO.into()),
@@ -226,8 +246,11 @@ impl Trial {
 impl Harness for Trial {
     fn test(&mut self, input: &[u8]) -> Next {
         let next = self.run_input(input);
-        counters::publish(self.engine.reached());
-        self.mutator.saw(input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
+        let saw = if self.met_another { Mutator::saw_known } else { Mutator::saw };
+        saw(&mut self.mutator, input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
+        if self.mutator.was_new() {
+            counters::publish(self.engine.reached());
+        }
         next
     }
 

@@ -9,6 +9,7 @@ use sim::Bug;
 
 use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Format, stop_at_interrupt};
+use crate::commands::search::bench_blind;
 use crate::commands::search::run::parse_jobs;
 use engine::base::error::Error;
 use engine::base::terminal;
@@ -27,16 +28,20 @@ const LIMIT: Duration = Duration::from_mins(1);
 
 /// The arguments of `vopr bench`.
 #[derive(Args)]
+#[command(args_conflicts_with_subcommands = true)]
 pub(crate) struct Arguments {
     #[command(subcommand)]
-    what: ActionKind,
+    what: Option<ActionKind>,
+    #[command(flatten)]
+    blind: bench_blind::Arguments,
 }
 
 #[derive(Subcommand)]
 enum ActionKind {
-    /// Look for planted bugs, guided and at random, and say which is faster
+    /// Look for planted bugs in the targets that are made for them, guided and at random
     Bugs(Bugs),
     /// The same for the bugs that random search hardly ever finds, with a larger budget for it
+    #[command(hide = true)]
     Needles(Bugs),
 }
 
@@ -89,7 +94,8 @@ struct Bugs {
 
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
-    let benchmark = match arguments.what {
+    let Some(what) = arguments.what else { return bench_blind::run(common, arguments.blind) };
+    let benchmark = match what {
         ActionKind::Bugs(bugs) => bugs.benchmark(false)?,
         ActionKind::Needles(mut bugs) => {
             if bugs.names.is_empty() {

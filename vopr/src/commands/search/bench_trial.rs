@@ -1,4 +1,4 @@
-//! `vopr worker-bench` (hidden): one trial of `vopr bench bugs`, which supplies the arguments.
+//! `vopr worker-bench` (hidden): one trial of `vopr bench`, which supplies the arguments.
 
 use std::path::PathBuf;
 
@@ -7,6 +7,7 @@ use engine::base::error::Error;
 use engine::measure::bench::trial::{self, Arm, Options};
 use engine::process::subprocess;
 use engine::search::mutator::Change;
+use engine::stored::known::Entry;
 
 use crate::arguments::SystemArguments;
 use crate::libfuzzer;
@@ -39,13 +40,19 @@ pub(crate) struct Arguments {
     /// Changes that the mutator is not to make
     #[arg(long)]
     without: Vec<Change>,
+    /// The rule to look for, instead of a planted bug
+    #[arg(long)]
+    rule: Option<String>,
+    /// The step at which it is broken
+    #[arg(long, requires = "rule")]
+    step: Option<String>,
 }
 
 /// Runs the command.
 pub(crate) fn run(arguments: Arguments) -> Result<u8, Error> {
     subprocess::end_with_parent();
     let (system, bugs) = arguments.system.resolve()?;
-    let Arguments { target, arm, seed, cpu_milliseconds, runs, corpus, failures, without, .. } = arguments;
+    let Arguments { target, arm, seed, cpu_milliseconds, runs, corpus, failures, without, rule, step, .. } = arguments;
     let options = Options { target, arm, system, bugs, seed, cpu_milliseconds, runs, corpus, failures, without };
-    trial::run(&options, libfuzzer::drive)
+    trial::run_until(&options, rule.map(|rule| Entry { rule, step, reason: String::new() }), libfuzzer::drive)
 }

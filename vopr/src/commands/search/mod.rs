@@ -1,6 +1,7 @@
 //! Commands that search for failures: random exploration, guided fuzzing, the kill matrix, and their helpers.
 
 pub(crate) mod bench;
+mod bench_blind;
 pub(crate) mod bench_trial;
 pub(crate) mod corpus;
 pub(crate) mod digests;

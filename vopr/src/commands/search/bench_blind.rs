@@ -1,0 +1,109 @@
+//! `vopr bench` without a subcommand: the blind benchmark.
+
+use std::path::PathBuf;
+use std::sync::Mutex;
+use std::time::Duration;
+
+use clap::Args;
+use engine::base::error::{Error, suggestion};
+use engine::base::terminal::{self, Progress};
+use engine::base::{exit, files};
+use engine::measure::bench::blind::{Blind, HIDDEN, Hidden, Report, Search, Settings};
+use engine::search::mutator::Change;
+use engine::systems::SystemEntry;
+
+use crate::arguments::limits::parse_duration;
+use crate::arguments::{Common, Format, stop_at_interrupt};
+use crate::commands::search::run::parse_jobs;
+
+/// The version of the file of trials.
+const VERSION: u32 = 1;
+
+#[derive(Args)]
+#[group(skip)]
+pub(super) struct Arguments {
+    /// Only this bug (repeatable) [default: all of the systems that this build has]
+    #[arg(long = "bug", value_name = "NAME")]
+    names: Vec<String>,
+    /// Only this command (repeatable) [default: fuzz, run, and earlier if there is one]
+    #[arg(long = "search", value_enum, value_name = "COMMAND", requires_if("earlier", "earlier"))]
+    searches: Vec<Search>,
+    /// Another build of vopr with the same systems, whose `fuzz combined` is measured, too
+    #[arg(long, value_name = "PROGRAM")]
+    earlier: Option<PathBuf>,
+    /// The number of searches for each bug and command; no more are made once half of them have missed
+    #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=10_000))]
+    trials: u32,
+    /// The CPU time of a search: 90, 60s, 5m
+    #[arg(long, value_parser = parse_duration, value_name = "TIME", default_value = "60s")]
+    limit: Duration,
+    /// Switch off one kind of mutation (repeatable), to measure its effect
+    #[arg(long, value_enum, value_name = "CHANGE", hide_possible_values = true)]
+    without: Vec<Change>,
+    /// The seed from which the seeds of all searches are derived
+    #[arg(long, env = "VOPR_SEED", value_name = "S", default_value_t = 1)]
+    seed: u64,
+    /// The number of parallel searches, one core each
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = parse_jobs)]
+    jobs: usize,
+    /// The folder for the results; an interrupted benchmark continues from them
+    #[arg(long, value_name = "DIR", default_value = "./bench/")]
+    output_dir: PathBuf,
+}
+
+/// Runs the command.
+pub(super) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
+    let Arguments { names, mut searches, earlier, trials, limit, without, seed, jobs, output_dir } = arguments;
+    if searches.is_empty() {
+        searches =
+            [Search::Fuzz, Search::Run].into_iter().chain(earlier.is_some().then_some(Search::Earlier)).collect();
+    }
+    searches.sort_unstable();
+    searches.dedup();
+    let settings = Settings { version: VERSION, seed, cpu_milliseconds: limit.as_millis() as u64, without };
+    let blind = Blind { bugs: bugs(&names)?, searches, earlier, trials, settings, directory: output_dir, jobs };
+    let next = "choose another with --output-dir";
+    files::prepare(&blind.directory, next)?;
+    let stop = stop_at_interrupt()?;
+    let trials = {
+        let progress = Mutex::new(Progress::new(0));
+        blind.run(&stop, &|done, of| {
+            if let Ok(mut progress) = progress.lock() {
+                progress.set(done as u64, || format!("{done} of {of} medians"));
+            }
+        })?
+    };
+    let report = Report::new(&blind, &trials);
+    match common.format {
+        Format::Human => terminal::print(&report.human())?,
+        Format::Json => terminal::print_json(&report.json())?,
+        Format::Compact => terminal::print(&report.compact())?,
+    }
+    Ok(exit::CLEAN)
+}
+
+/// The bugs with these names. Without names: all that this build has.
+fn bugs(names: &[String]) -> Result<Vec<&'static Hidden>, Error> {
+    if names.is_empty() {
+        let (here, absent): (Vec<&Hidden>, Vec<&Hidden>) =
+            HIDDEN.iter().partition(|bug| SystemEntry::find(bug.system).is_ok());
+        let mut systems: Vec<_> = absent.iter().map(|bug| bug.system).collect();
+        systems.dedup();
+        if !systems.is_empty() {
+            terminal::tell(&format!(
+                "{} bugs are left out, since this build lacks {}",
+                absent.len(),
+                systems.join(", ")
+            ));
+        }
+        return Ok(here);
+    }
+    for name in names {
+        let bug = HIDDEN.iter().find(|bug| bug.name == name).ok_or_else(|| {
+            let next = suggestion(name, HIDDEN.iter().map(|bug| bug.name), "`vopr bench bugs` takes any planted bug");
+            Error::usage(format!("`{}` is not in the blind benchmark; {next}", name.escape_debug()))
+        })?;
+        SystemEntry::find(bug.system)?;
+    }
+    Ok(HIDDEN.iter().filter(|bug| names.iter().any(|name| name == bug.name)).collect())
+}
