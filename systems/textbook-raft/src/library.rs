@@ -237,6 +237,8 @@ impl Library for Replica {
             self.raft.timeout =
                 self.raft.settings.election + (random() % u64::from(self.raft.settings.election)) as u32;
         }
+        // A leader that steps down has nothing to store or send, and the host reports nothing without work.
+        let abdicates = self.raft.seen.iter().any(|seen| matches!(seen, Observation::Abdicated { .. }));
         self.report_seen(acts);
         let unsaved = self.raft.unsaved;
         let writes = unsaved.vote || unsaved.snapshot || unsaved.entries.is_some();
@@ -256,7 +258,7 @@ impl Library for Replica {
         }
         let done =
             !writes && self.waits.is_empty() && self.executed >= self.raft.commit && self.raft.confirmed.is_empty();
-        (!done).then_some(writes)
+        (!done || abdicates).then_some(writes)
     }
 
     fn durable(&mut self, acts: &mut Acts) {

@@ -74,8 +74,8 @@ impl Requests {
                     format!("it has forwarded none of {} within {}", open.requests, time(waited)),
                 )
             }
-            // A backup knows that the requests of this session are refused.
-            Observation::SessionEvicted { .. } => {
+            // A backup may know that a request would be refused, or that the primary is a node of the past.
+            Observation::SessionEvicted { .. } | Observation::DiskReplaced => {
                 self.bound = None;
                 None
             }
