@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use serde::{Deserialize, Serialize};
 
 use crate::base::error::Error;
+use crate::base::terminal;
 use crate::cases::seeds;
 use crate::measure::bench::journal::{Journal, cannot, result_of};
 use crate::measure::bench::trial::{Arm, Found};
@@ -117,6 +118,11 @@ impl Blind {
                             let trial = self.trial(bug, *search, number);
                             // Ctrl-C reaches the trial's process, too.
                             if stop.load(Ordering::Relaxed) {
+                                break;
+                            }
+                            // An earlier build may lack the bug or its system.
+                            if let (Err(Error::Usage(why)), Search::Earlier) = (&trial, search) {
+                                terminal::tell(&format!("left out: {why}"));
                                 break;
                             }
                             let trial = trial.inspect_err(|_| next.store(pairs.len(), Ordering::Relaxed))?;
