@@ -142,7 +142,7 @@ fn several_targets_take_turns_and_share_the_budget() {
     assert!(error.contains("unknown fuzz target `nonsense`"), "{error}");
     let error = vopr(here.path(), "fuzz message_codec").assert().code(2);
     let error = String::from_utf8_lossy(&error.get_output().stderr).to_string();
-    assert!(error.contains("`cargo fuzz run -s none message_codec`"), "{error}");
+    assert!(error.contains("`cargo fuzz run message_codec`"), "{error}");
 }
 
 /// A campaign that continues in a directory reports known findings with their old files and does not save them again.

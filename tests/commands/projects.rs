@@ -115,6 +115,30 @@ fn init_adds_an_example_to_a_workspace_and_replaces_nothing() {
     assert_eq!(contents(here.path()), after);
 }
 
+#[cfg(unix)]
+#[test]
+fn a_project_gets_the_compilers_wrapper_and_keeps_its_configuration() {
+    let here = directory();
+    let config = |folder: &str| -> toml::Table {
+        fs::read_to_string(here.path().join(folder).join(".cargo/config.toml")).expect("text").parse().expect("TOML")
+    };
+    vopr(here.path(), "new mine --kind async").assert().code(0);
+    assert!(config("mine").contains_key("include") && config("mine")["build"].get("rustflags").is_some());
+    command(&here.path().join("mine/.cargo/edges"), here.path(), "true").assert().code(0);
+
+    // The wrapper stays away from fuzz targets that are not vopr's.
+    write(here.path(), "theirs/Cargo.toml", "");
+    write(here.path(), "theirs/fuzz/Cargo.toml", "");
+    vopr(here.path(), "init theirs").assert().code(0).stdout(contains("cd vopr && cargo fuzz run combined"));
+    assert!(config("theirs/vopr").contains_key("include") && !here.path().join("theirs/.cargo").exists());
+
+    write(here.path(), "configured/Cargo.toml", "");
+    write(here.path(), "configured/.cargo/config.toml", "");
+    let advice = stdout(&mut vopr(here.path(), "init configured"), 0);
+    assert!(advice.contains("run -s none combined") && advice.contains("config.toml with: include = ["), "{advice}");
+    assert!(config("configured").is_empty());
+}
+
 #[test]
 fn init_gives_an_adapter_what_it_lacks() {
     let here = directory();

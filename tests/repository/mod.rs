@@ -6,3 +6,5 @@ mod fuzzing_page;
 mod layers;
 mod pages;
 pub(crate) mod tidy;
+#[cfg(unix)]
+mod wrapper;

@@ -207,6 +207,8 @@ fn parse(mut command: clap::Command, line: Vec<OsString>) -> Result<Arguments, c
 }
 
 fn run(arguments: Arguments) -> Result<u8, Error> {
+    #[cfg(vopr_edges)]
+    systems::edges::check()?;
     let common = &arguments.common;
     match arguments.command {
         Command::Run(arguments) => search::run::run(common, arguments),

@@ -230,7 +230,7 @@ impl Target {
 fn unknown_target(name: &str) -> Error {
     if formats::is_format(name) {
         return Error::usage(format!(
-            "`{name}` reads bytes and runs no cluster, so there are no states to guide by; `cargo fuzz run -s none {name}`"
+            "`{name}` reads bytes and runs no cluster, so there are no states to guide by; `cargo fuzz run {name}`"
         ));
     }
     let targets: Vec<_> = TARGETS.iter().map(|target| target.name).chain([swarm::NAME]).collect();

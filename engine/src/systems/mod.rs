@@ -1,5 +1,7 @@
 //! The engine: runs a case of any system that is built in. Every command goes through it.
 
+#[cfg(vopr_edges)]
+pub mod edges;
 mod isolation;
 mod wording;
 
@@ -329,6 +331,8 @@ impl Engine {
         if record && printed::is_recorded() {
             self.runner.record_output(printed::take);
         }
+        #[cfg(vopr_edges)]
+        let _turn = edges::turn();
         let outcome = self.runner.run(case, branch, record);
         self.simulated = outcome.events.saturating_sub(self.runner.resumed());
         ENDED.fetch_add(1, Ordering::Relaxed);

@@ -209,6 +209,8 @@ impl<S: System> World<S> {
                 }
                 self.snapshots.kept.push(Snapshot { case, actions: branch, bytes, core, replicas, left });
             }
+            #[cfg(vopr_edges)]
+            self.core.coverage.forget_edges();
         }
         self.next_part(branch);
     }

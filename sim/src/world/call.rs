@@ -25,6 +25,8 @@ impl<S: System> Core<S> {
         simulation::listen();
         let result = code(self);
         self.take_output();
+        #[cfg(vopr_edges)]
+        self.coverage.edges_taken(id, self.now);
         self.running = None;
         if simulation::end() {
             self.judge_properties(id);

@@ -117,6 +117,8 @@ impl<S: System> World<S> {
             self.reset(case, record);
             self.begin();
         }
+        #[cfg(vopr_edges)]
+        self.core.coverage.forget_edges();
         match panics::caught(|| self.live(branch)) {
             Ok(Ending::Healed) => {
                 self.core.step = self.core.stall();

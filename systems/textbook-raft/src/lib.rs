@@ -19,6 +19,8 @@ pub mod raft;
 pub type TextbookRaft = host::Host<library::Replica>;
 
 /// A world of [`TextbookRaft`]. The simulator is compiled for it here.
+// Inlined, it is compiled in the caller, and its edges are not taken for those of this crate.
+#[cfg_attr(vopr_edges, inline)]
 pub fn world() -> Box<dyn sim::Runner> {
     sim::runner::<TextbookRaft>()
 }

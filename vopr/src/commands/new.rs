@@ -116,9 +116,8 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     fs::create_dir_all(folder.parent().unwrap_or(Path::new(".")))
         .and_then(|()| fs::create_dir(&folder))
         .map_err(|error| Error::io("create", &folder, &error, "choose a new folder"))?;
-    let (mut files, scaffold) = example(".", name, arguments.kind, "fuzz");
-    files.extend(scaffold.files());
-    scaffold::write(&folder, files)?;
+    let (files, scaffold) = example(".", name, arguments.kind, "fuzz");
+    scaffold::write(&folder, scaffold.files(files))?;
     complete_lock_file(&folder);
     let example = arguments.kind.example();
     let replica = example.replica;

@@ -1,5 +1,5 @@
-//! What `vopr new` and `vopr init` both write: `vopr.toml`, the targets for cargo-fuzz, the files of ClusterFuzzLite and a
-//! workflow. Paths are relative to the root of the project, with `/` between their parts.
+//! What `vopr new` and `vopr init` both write: `vopr.toml`, the targets for cargo-fuzz, the compiler's wrapper, the files of
+//! ClusterFuzzLite and a workflow. Paths are relative to the root of the project, with `/` between their parts.
 
 use std::fmt::Write;
 use std::fs;
@@ -14,6 +14,9 @@ pub(crate) const RELEASE_PROFILE: &str = include_str!("../../templates/profile.t
 /// A list of known causes that has none yet.
 pub(crate) const NO_KNOWN: &str =
     "# Known causes: a run ends at one, and is no failure. The command `known add FILE.kmb --reason TEXT` adds them.\n";
+
+/// What switches the compiler's wrapper on, at the top of Cargo's configuration.
+pub(crate) const INCLUDE: &str = include_str!("../../templates/project/cargo/config.toml");
 
 /// Files with their contents.
 pub(crate) type Files = Vec<(String, String)>;
@@ -38,8 +41,8 @@ pub(crate) struct Scaffold {
 }
 
 impl Scaffold {
-    /// The files.
-    pub fn files(&self) -> Files {
+    /// The files, after those of the program.
+    pub fn files(&self, mut files: Files) -> Files {
         let Scaffold { command, known, fuzz, setup, .. } = self;
         let system = self.system.as_ref().map_or(String::new(), |system| format!("system = {}\n", string(system)));
         let filled = |text: &str| text.replace("@COMMAND@", command).replace("@KNOWN@", known).replace("@FUZZ@", fuzz);
@@ -64,7 +67,7 @@ pub fn setup() -> FuzzSetup {{
 ",
             root_from(fuzz)
         );
-        let mut files = vec![
+        files.extend([
             ("vopr.toml".into(), project),
             (format!("{fuzz}/Cargo.toml"), self.manifest()),
             (format!("{fuzz}/.gitignore"), "/target/\n/corpus/\n/artifacts/\n/coverage/\n".into()),
@@ -73,7 +76,7 @@ pub fn setup() -> FuzzSetup {{
             (".clusterfuzzlite/Dockerfile".into(), include_str!("../../templates/project/Dockerfile").into()),
             (".clusterfuzzlite/build.sh".into(), filled(include_str!("../../templates/project/build.sh"))),
             (".github/workflows/vopr.yml".into(), filled(include_str!("../../templates/project/workflow.yml"))),
-        ];
+        ]);
         files.extend(self.targets.iter().map(|target| {
             let source = format!(
                 "//! The name of any target or scenario of vopr can take the place of this one.\n#![no_main]\n\n\
@@ -81,7 +84,29 @@ pub fn setup() -> FuzzSetup {{
             );
             (format!("{fuzz}/fuzz_targets/{target}.rs"), source)
         }));
+        self.add_wrapper(&mut files);
         files
+    }
+
+    /// The file of Cargo's configuration. It is beside the folder of the targets, so that no other targets get the wrapper.
+    pub fn cargo_config(&self) -> String {
+        format!("{}.cargo/config.toml", self.fuzz.trim_end_matches("fuzz"))
+    }
+
+    fn add_wrapper(&self, files: &mut Files) {
+        // Elsewhere, the script cannot be made executable.
+        if cfg!(not(unix)) {
+            return;
+        }
+        let config = self.cargo_config();
+        let others = files.iter().position(|(name, _)| *name == config).map(|place| files.remove(place).1);
+        let wrapper = [
+            ("edges", include_str!("../../templates/project/cargo/edges")),
+            ("edges-on.toml", include_str!("../../templates/project/cargo/edges-on.toml")),
+            ("edges-off.toml", include_str!("../../templates/project/cargo/edges-off.toml")),
+        ];
+        files.extend(wrapper.map(|(name, text)| (config.replace("config.toml", name), text.to_string())));
+        files.push((config, others.map_or(INCLUDE.to_string(), |others| format!("{INCLUDE}\n{others}"))));
     }
 
     fn manifest(&self) -> String {
@@ -131,6 +156,11 @@ pub(crate) fn write(root: &Path, all: Files) -> Result<(Vec<String>, Vec<String>
         let is_new = fs::create_dir_all(path.parent().unwrap_or(root))
             .and_then(|()| files::write_absent(&path, content.as_bytes()))
             .map_err(|error| Error::io("write", &path, &error, "make room for it"))?;
+        #[cfg(unix)]
+        if is_new && content.starts_with("#!") {
+            let allowed = fs::set_permissions(&path, std::os::unix::fs::PermissionsExt::from_mode(0o755));
+            allowed.map_err(|error| Error::io("write", &path, &error, "make it executable"))?;
+        }
         if is_new { written.push(name) } else { kept.push(name) }
     }
     Ok((written, kept))

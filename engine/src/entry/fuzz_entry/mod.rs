@@ -7,6 +7,8 @@
 //! If the system kills the process or hangs, this code cannot save anything. The fuzzer keeps the input, and
 //! `vopr repro --target NAME` converts it to a `.kmb` file.
 
+pub mod hooks;
+mod opening;
 mod setup;
 mod shrinking;
 
@@ -27,6 +29,7 @@ use crate::search::{counters, formats};
 use crate::stored::description;
 use crate::stored::kmb::{KmbFile, Origin, read_bounded};
 use crate::systems::{Engine, SystemEntry};
+use opening::Opening;
 use setup::Settings;
 pub use setup::Setup;
 
@@ -38,27 +41,24 @@ macro_rules! fuzz_target {
         $crate::fuzz_target!($target, $crate::entry::fuzz_entry::Setup::default());
     };
     ($target:literal, $setup:expr) => {
-        /// `cargo fuzz fmt` prints an input by the `Debug` of its type.
-        struct Input<'a>(&'a [u8]);
+        const _: () = {
+            use ::std::ffi::{c_char, c_int};
 
-        impl<'a> ::libfuzzer_sys::arbitrary::Arbitrary<'a> for Input<'a> {
-            fn arbitrary(
-                bytes: &mut ::libfuzzer_sys::arbitrary::Unstructured<'a>,
-            ) -> ::libfuzzer_sys::arbitrary::Result<Self> {
-                bytes.bytes(bytes.len()).map(Input)
+            #[unsafe(no_mangle)]
+            unsafe extern "C" fn LLVMFuzzerInitialize(count: *mut c_int, arguments: *mut *mut *const c_char) -> c_int {
+                let setup = $setup;
+                // SAFETY: libFuzzer passes the arguments of `main`, to be changed.
+                unsafe { $crate::entry::fuzz_entry::hooks::initialize($target, setup, count, arguments) };
+                0
             }
-        }
 
-        impl ::std::fmt::Debug for Input<'_> {
-            fn fmt(&self, to: &mut ::std::fmt::Formatter<'_>) -> ::std::fmt::Result {
-                $crate::entry::fuzz_entry::describe($target, self.0, to)
+            /// libfuzzer-sys calls this for each input.
+            #[unsafe(no_mangle)]
+            #[allow(improper_ctypes_definitions)]
+            extern "C" fn rust_fuzzer_test_input(input: &[u8]) -> i32 {
+                $crate::entry::fuzz_entry::hooks::test_input($target, input)
             }
-        }
-
-        ::libfuzzer_sys::fuzz_target!(
-            init: $crate::entry::fuzz_entry::start($target, $setup),
-            |input: Input<'_>| $crate::entry::fuzz_entry::run($target, input.0)
-        );
+        };
 
         ::libfuzzer_sys::fuzz_mutator!(|data: &mut [u8], size: usize, max_size: usize, seed: u32| {
             $crate::entry::fuzz_entry::mutate($target, data, size, max_size, seed, ::libfuzzer_sys::fuzzer_mutate)
@@ -71,6 +71,7 @@ struct Entry {
     target: Target,
     settings: Settings,
     mutator: Mutator,
+    opening: Opening,
     /// The input that libFuzzer minimizes, and its cause. No other cause is a crash then.
     minimized: Option<(Vec<u8>, Option<Cause>)>,
 }
@@ -87,7 +88,8 @@ thread_local! {
 pub fn run(target: &str, input: &[u8]) {
     let ran = with_entry(target, |entry| {
         let is_known = entry.run(input, counters::publish);
-        let Entry { engine, mutator, .. } = entry;
+        let Entry { engine, mutator, opening, .. } = entry;
+        opening.ran(input);
         let saw = if is_known { Mutator::saw_known } else { Mutator::saw };
         saw(mutator, input, engine.reached(), engine.moments(), engine.simulated());
     });
@@ -148,7 +150,11 @@ fn with_entry<T>(target: &str, body: impl FnOnce(&mut Entry) -> T) -> Result<T, 
 pub fn mutate(target: &str, data: &mut [u8], size: usize, max_size: usize, seed: u32, bytes: MutateBytes) -> usize {
     let mutated = with_entry(target, |entry| match &entry.minimized {
         Some((input, _)) => shrinking::shorter(input, data, max_size, seed),
-        None => entry.mutator.mutate(data, size, max_size, seed, Some(bytes)),
+        None => {
+            let max_size = entry.opening.limit(max_size);
+            let next = entry.opening.next(&mut data[..max_size]);
+            next.unwrap_or_else(|| entry.mutator.mutate(data, size.min(max_size), max_size, seed, Some(bytes)))
+        }
     });
     mutated.unwrap_or_else(|error| panic!("{error}"))
 }
@@ -198,7 +204,7 @@ impl Entry {
     fn new(target: &str, settings: Settings) -> Result<Self, Error> {
         let target = Target::find(settings.system, target, None)?;
         let (engine, mutator) = (Engine::for_search(settings.system), Mutator::new(&target.choice));
-        Ok(Entry { engine, target, settings, mutator, minimized: None })
+        Ok(Entry { engine, target, settings, mutator, opening: Opening::default(), minimized: None })
     }
 
     /// What is tested, in a sentence.

@@ -16,7 +16,8 @@
 //!    its custom observations;
 //! 10. how the replicas' logs are related to each other (see `logs.rs`);
 //! 11. messages that arrive late: after a newer one, or although the sender or the receiver has changed its view since;
-//! 12. steps: what a replica did within one event, and which writes were unsynced then or in a crash (see `steps.rs`).
+//! 12. steps: what a replica did within one event, and which writes were unsynced then or in a crash (see `steps.rs`);
+//! 13. edges of the system's code, in a build that asks for them (see `edges.rs`).
 //!
 //! The cost of an observation is constant: a few nanoseconds for a message, about twenty for a change of a replica. All
 //! replicas' words are recomputed only when the committed log or the highest view grows.
@@ -38,9 +39,12 @@ use words::{DOWN, GROUPS, acting, coarse, fine, groups, phase};
 
 pub(crate) use goal::GoalProgress;
 pub use goal::{Goal, MET};
+pub use regions::EDGES;
 pub use regions::{GOAL, MAP_SIZE, REGIONS, Region, STEPS, WAYPOINT_SLOTS, WAYPOINTS_MAX, slot_of_waypoint, waypoint};
 pub use waypoints::{WAYPOINTS, Waypoint};
 
+#[cfg(vopr_edges)]
+pub mod edges;
 mod goal;
 mod logs;
 mod regions;

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::arguments::{Common, Printed};
 use crate::commands::new::{self, Kind};
-use crate::commands::scaffold::{self, Files, NO_KNOWN, Scaffold};
+use crate::commands::scaffold::{self, Files, INCLUDE, NO_KNOWN, Scaffold};
 use engine::base::error::Error;
 use engine::base::{exit, files, terminal, text};
 
@@ -61,7 +61,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let fuzz = if is_ours || !root.join("fuzz").exists() { "fuzz" } else { "vopr/fuzz" };
     let mut done = Done::default();
     let mut longer_manifest = None;
-    let (mut all, scaffold) = if kimberlite::is_checkout(root) {
+    let (all, scaffold) = if kimberlite::is_checkout(root) {
         no_kind(arguments, "vopr has the adapter of Kimberlite")?;
         longer_manifest = kimberlite::with_launcher(&files::read_toml(&manifest, "a manifest")?, &manifest)?;
         done.subject = "The crates of this checkout of Kimberlite are tested.".to_string();
@@ -79,8 +79,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             format!("{FOLDER}/src/lib.rs is a working example, to be replaced by the adapter of your system.");
         new::example(FOLDER, &name_of(root), arguments.kind.unwrap_or(Kind::StateMachine), fuzz)
     };
-    all.extend(scaffold.files());
-    done.write(root, all)?;
+    done.write(root, scaffold.files(all))?;
     if let Some(text) = longer_manifest {
         let written = fs::write(&manifest, text);
         written.map_err(|error| Error::io("write", &manifest, &error, "make it writable, and run this again"))?;
@@ -147,17 +146,23 @@ impl Done {
         Ok(())
     }
 
-    fn advise(&mut self, root: &Path, Scaffold { command, fuzz, targets, .. }: &Scaffold) {
+    fn advise(&mut self, root: &Path, scaffold: &Scaffold) {
+        let (Scaffold { command, fuzz, targets, .. }, config) = (scaffold, scaffold.cargo_config());
+        let has_wrapper = fs::read_to_string(root.join(&config)).is_ok_and(|text| text.contains("edges-on.toml"));
+        if !has_wrapper && cfg!(unix) {
+            let line = INCLUDE.lines().last().unwrap_or_default();
+            self.notes.push(format!("for a faster cargo-fuzz and for --vopr-edges, begin {config} with: {line}"));
+        }
         let has_toolchain = ["rust-toolchain", "rust-toolchain.toml"].iter().any(|file| root.join(file).exists());
         let cargo = if has_toolchain { "cargo +stable" } else { "cargo" };
-        let run = format!("fuzz run -s none {}", targets[0]);
+        let run = format!("fuzz run {}{}", if has_wrapper { "" } else { "-s none " }, targets[0]);
         self.next = vec![
             format!("{command} run --scenario all --iterations 100"),
             format!("{command} fuzz combined --time 60s"),
             match *fuzz {
                 "fuzz" => format!("{cargo} {run}"),
                 _ if kimberlite::is_checkout(root) => format!("cd {FOLDER} && cargo {run}"),
-                _ => format!("{cargo} {run} --fuzz-dir {fuzz}"),
+                _ => format!("cd {FOLDER} && {cargo} {run} --fuzz-dir fuzz"),
             },
         ];
         if let Some(checkout) = crate::commands::origin::checkout() {

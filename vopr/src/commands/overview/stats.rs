@@ -6,7 +6,7 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 use sim::invariants::NAMES;
-use sim::observers::coverage::{REGIONS, WAYPOINTS};
+use sim::observers::coverage::{EDGES, REGIONS, WAYPOINTS};
 
 use crate::arguments::{Common, DataDirectory, Format};
 use crate::commands::overview::compare;
@@ -145,7 +145,9 @@ fn coverage(data: &Directory, text: &mut String) {
             if let Some(runs) = reached.runs_to_a_new_one(*runs) {
                 let _ = writeln!(text, "    a new one is to be expected every {} runs (Good-Turing)", grouped(runs));
             }
-            for region in &REGIONS {
+            // The campaign may be that of a build with edges.
+            let has_edges = !REGIONS.contains(&EDGES) && reached.of_region(&EDGES) > 0;
+            for region in REGIONS.iter().chain(has_edges.then_some(&EDGES)) {
                 let reached = reached.of_region(region);
                 let percent = reached as f64 * 100.0 / f64::from(region.size);
                 let _ = writeln!(text, "    {:<20} {reached:>6} of {:>6} {percent:>5.1} %", region.name, region.size);

@@ -1,0 +1,62 @@
+//! What libFuzzer calls in a target of cargo-fuzz. `libfuzzer_sys::fuzz_target!` has the same, but cannot add a flag.
+#![allow(unsafe_code)]
+
+use std::ffi::{CStr, c_char, c_int};
+use std::path::PathBuf;
+use std::sync::LazyLock;
+
+use super::{Setup, opening::Opening, run, start, with_entry};
+use crate::base::error::Error;
+use crate::base::terminal;
+
+/// They come before those of the user, and of two flags the later one counts.
+const FLAGS: [&CStr; 1] = [
+    // The mutator chooses the inputs to change. Counting how rare their features are would take most of the time.
+    c"-entropic=0",
+];
+
+/// The file into which `cargo fuzz fmt` wants an input printed instead of run.
+static PRINT_TO: LazyLock<Option<PathBuf>> =
+    LazyLock::new(|| std::env::var_os("RUST_LIBFUZZER_DEBUG_PATH").map(PathBuf::from));
+
+/// `LLVMFuzzerInitialize`: prepares the target and its seeds, and adds vopr's flags. At an error, it ends the process.
+///
+/// # Safety
+/// The pointers are to the arguments of a C `main`, and may be written.
+pub unsafe fn initialize(target: &str, setup: Setup, count: *mut c_int, arguments: *mut *mut *const c_char) {
+    // libFuzzer tells crashes apart by their stacks, so a panic must not unwind. Those of replicas do not get here.
+    let print = std::panic::take_hook();
+    std::panic::set_hook(Box::new(move |panic| {
+        print(panic);
+        std::process::abort();
+    }));
+    start(target, setup);
+    let opening = Opening::of(target, std::env::args_os());
+    or_exit(opening.and_then(|opening| with_entry(target, |entry| entry.opening = opening)));
+    // SAFETY: the caller's promise: there are so many pointers, the program's name first, and then a null pointer.
+    unsafe {
+        let mut all = std::slice::from_raw_parts(*arguments, *count as usize + 1).to_vec();
+        all.splice(1..1, FLAGS.map(CStr::as_ptr));
+        *count += FLAGS.len() as c_int;
+        // libFuzzer keeps the pointer on its stack, where the leak sanitizer finds it.
+        *arguments = all.leak().as_mut_ptr();
+    }
+}
+
+/// Runs an input, or prints it. Returns what `LLVMFuzzerTestOneInput` does: -1 keeps an input out of the corpus.
+pub fn test_input(target: &str, input: &[u8]) -> i32 {
+    let Some(file) = &*PRINT_TO else {
+        run(target, input);
+        return 0;
+    };
+    let plan = or_exit(with_entry(target, |entry| entry.plan(input)));
+    or_exit(std::fs::write(file, plan + "\n").map_err(|error| Error::io("write", file, &error, "make room for it")));
+    -1
+}
+
+fn or_exit<T>(result: Result<T, Error>) -> T {
+    result.unwrap_or_else(|error| {
+        terminal::tell_error(&error);
+        std::process::exit(error.exit_code().into())
+    })
+}

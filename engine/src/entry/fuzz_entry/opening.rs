@@ -1,0 +1,75 @@
+//! How a target of cargo-fuzz begins: its first mutations are the seeds of `vopr fuzz`, and libFuzzer keeps those that add to its
+//! corpus. So no file is needed, and whatever mutates nothing, such as a replay or a merge, gets no seeds.
+
+use std::collections::BTreeSet;
+use std::ffi::OsString;
+
+use crate::base::error::Error;
+use crate::search::fuzzing::{INPUT_BYTES_MAX, seed_corpus};
+
+/// The seeds that have not run yet, and the length of inputs.
+#[derive(Default)]
+pub(super) struct Opening {
+    seeds: BTreeSet<Vec<u8>>,
+    /// The limit of new inputs, if the user sets none. As a flag, it would also cut the inputs that are replayed or merged.
+    bytes_max: Option<usize>,
+}
+
+impl Opening {
+    /// That of a target with these arguments.
+    pub fn of(target: &str, mut arguments: impl Iterator<Item = OsString>) -> Result<Self, Error> {
+        let seeds = seed_corpus::packed(target)?.into_iter().flat_map(|packed| packed.inputs.into_values());
+        let has_limit = arguments.any(|argument| argument.as_encoded_bytes().starts_with(b"-max_len="));
+        // libFuzzer accepts no empty mutation.
+        let seeds = seeds.filter(|seed| !seed.is_empty()).collect();
+        Ok(Opening { seeds, bytes_max: (!has_limit).then_some(INPUT_BYTES_MAX) })
+    }
+
+    /// An input has run, so it is not needed as a seed.
+    pub fn ran(&mut self, input: &[u8]) {
+        self.seeds.remove(input);
+    }
+
+    /// The longest that a new input may be, if libFuzzer has room for so many bytes.
+    pub fn limit(&self, max_size: usize) -> usize {
+        max_size.min(self.bytes_max.unwrap_or(max_size))
+    }
+
+    /// Writes the next seed to `data`, as far as it fits, and returns its length.
+    pub fn next(&mut self, data: &mut [u8]) -> Option<usize> {
+        let seed = self.seeds.pop_first()?;
+        let length = seed.len().min(data.len());
+        data[..length].copy_from_slice(&seed[..length]);
+        Some(length)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn opening(target: &str, line: &str) -> Opening {
+        Opening::of(target, line.split(' ').map(OsString::from)).unwrap()
+    }
+
+    #[test]
+    fn each_seed_comes_once_unless_the_corpus_has_it() {
+        let (mut opening, mut data) = (opening("clock", ""), [0; 4096]);
+        let mut seeds: BTreeSet<_> = seed_corpus::packed("clock").unwrap().unwrap().inputs.into_values().collect();
+        opening.ran(&seeds.pop_last().unwrap());
+        let given: Vec<_> = std::iter::from_fn(|| opening.next(&mut data).map(|size| data[..size].to_vec())).collect();
+        assert_eq!(given, Vec::from_iter(seeds));
+    }
+
+    #[test]
+    fn a_scenario_has_no_seeds_and_a_seed_is_cut_to_the_limit() {
+        assert_eq!(opening("baseline", "").next(&mut [0; 8]), None);
+        assert_eq!(opening("clock", "").next(&mut [0; 8]), Some(8));
+    }
+
+    #[test]
+    fn the_limit_of_the_user_counts() {
+        assert_eq!(opening("clock", "clock corpus").limit(4096), INPUT_BYTES_MAX);
+        assert_eq!(opening("clock", "clock -max_len=4096 corpus").limit(4096), 4096);
+    }
+}

@@ -1,0 +1,45 @@
+//! Edges of the system's code, in a build with `--vopr-edges`. Other builds have none of this.
+//!
+//! The world asks for the new edges after each call of a replica, so an edge has a moment like any other slot, and a snapshot has
+//! the edges before it.
+//!
+//! Left out: how often an edge was taken. Generic code of the simulator that is compiled in a chosen crate counts as that crate's.
+
+use std::sync::OnceLock;
+
+use crate::base::ids::ReplicaId;
+use crate::base::time::Time;
+use crate::observers::coverage::{Coverage, EDGES};
+
+/// What reads the compiler's flags, which takes unsafe code.
+pub trait Edges: Sync {
+    /// Calls `taken` with the number of each edge that was first taken since the last call.
+    fn new_ones(&self, taken: &mut dyn FnMut(u32));
+    /// From now on, every edge is new again.
+    fn forget(&self);
+}
+
+static SOURCE: OnceLock<&dyn Edges> = OnceLock::new();
+
+/// All worlds of this process count these edges. Only one of them may run at a time.
+pub fn count(edges: &'static dyn Edges) {
+    SOURCE.get_or_init(|| edges);
+}
+
+impl Coverage {
+    /// Counts the edges that this replica has just taken.
+    #[inline(never)]
+    pub(crate) fn edges_taken(&mut self, id: ReplicaId, at: Time) {
+        if let Some(edges) = SOURCE.get().filter(|_| self.counted) {
+            (self.now.at, self.now.replica) = (at, Some(id));
+            edges.new_ones(&mut |edge| self.mark(EDGES.start + edge % EDGES.size));
+        }
+    }
+
+    /// Leaves out the edges since the last call of a replica: dropping and copying replicas is no part of a run.
+    pub(crate) fn forget_edges(&self) {
+        if let Some(edges) = SOURCE.get().filter(|_| self.counted) {
+            edges.forget();
+        }
+    }
+}
