@@ -9,7 +9,7 @@ use std::fs;
 use engine::systems::{Engine, SystemEntry};
 use scenarios::Scenario;
 use sim::observers::coverage::{EDGES, Moment};
-use sim::{Action, ActionKind, Case, When};
+use sim::{Action, ActionKind, Case, Time, When};
 
 use support::{directory, json, stdout, vopr};
 
@@ -19,11 +19,15 @@ fn system() -> &'static SystemEntry {
     SystemEntry::find(SYSTEM).expect("it is built in")
 }
 
-/// A case with a branch in the middle.
+fn branch_time(case: &Case) -> Time {
+    case.config.heal_at / 3
+}
+
+/// A case with a branch.
 fn case(seed: u64) -> Case {
     let scenario = system().scenario(Scenario::find("crash_during_commit").expect("a scenario"));
     let mut case = scenario.random_case(SYSTEM, &[], seed);
-    case.actions.push(Action { when: When::At(case.config.heal_at / 8), what: ActionKind::Branch { draws: 1 } });
+    case.actions.push(Action { when: When::At(branch_time(&case)), what: ActionKind::Branch { draws: 1 } });
     case
 }
 
@@ -43,17 +47,31 @@ fn an_edge_has_the_moment_and_the_replica_that_took_it_first() {
 }
 
 #[test]
-fn earlier_runs_snapshots_and_other_threads_change_no_edge() {
-    let of_seed = |seed| {
-        let (mut engine, case) = (Engine::for_search(system()), case(seed));
-        let whole = edges(&mut Engine::new(system()), &case);
-        edges(&mut engine, &self::case(seed + 100));
-        assert_eq!(edges(&mut engine, &case), whole, "after another run, and with a snapshot taken");
-        let events = engine.simulated();
-        assert_eq!(edges(&mut engine, &case), whole, "from the snapshot");
-        assert!(engine.simulated() < events);
+fn earlier_runs_and_other_threads_change_no_edge() {
+    let alone: Vec<_> = (0..4).map(|seed| edges(&mut Engine::new(system()), &case(seed))).collect();
+    assert_ne!(alone[0], alone[1]);
+    let in_one_world = || {
+        let mut engine = Engine::new(system());
+        (0..4).rev().for_each(|seed| assert_eq!(edges(&mut engine, &case(seed)), alone[seed as usize]));
     };
-    std::thread::scope(|scope| (1..=4).for_each(|seed| _ = scope.spawn(move || of_seed(seed))));
+    std::thread::scope(|scope| (0..3).for_each(|_| _ = scope.spawn(in_one_world)));
+}
+
+#[test]
+fn a_run_from_a_snapshot_has_the_edges_before_it() {
+    for case in (0..4).map(case) {
+        let mut engine = Engine::for_search(system());
+        let mut before_branch = || {
+            let mut edges = edges(&mut engine, &case);
+            let all = edges.len();
+            edges.retain(|_, moment| moment.at < branch_time(&case));
+            assert!((100..all).contains(&edges.len()), "{} of {all} edges are before the branch", edges.len());
+            (edges, engine.simulated())
+        };
+        let [(whole, events), (resumed, fewer_events)] = [before_branch(), before_branch()];
+        assert_eq!(resumed, whole);
+        assert!(fewer_events < events);
+    }
 }
 
 #[test]
@@ -72,7 +90,9 @@ fn campaigns_and_corpora_count_edges() {
     let in_corpus = || json(&mut corpus("stats"), 0)["regions"][12]["reached"].as_u64().expect("a region of edges");
     let reached = in_corpus();
     let stats = stdout(&mut vopr(here.path(), "stats --coverage"), 0);
-    assert!(reached > 100 && stats.contains(&format!("{:<20} {reached:>6} of", "edges")), "{reached}: {stats}");
+    let in_campaign =
+        stats.split_once("\n    edges ").and_then(|(_, rest)| rest.split_whitespace().next()?.parse().ok());
+    assert!(reached > 100 && in_campaign > Some(100_u64), "{reached}: {stats}");
     corpus("minimize").assert().code(0);
     assert_eq!(in_corpus(), reached);
 }

@@ -6,6 +6,7 @@ use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 use sim::observers::coverage::edges::{self, Edges};
 
+use super::Engine;
 use crate::base::error::Error;
 
 /// So many flags are compared at once. Most calls of a replica set none.
@@ -33,8 +34,8 @@ extern "C" fn __sanitizer_cov_bool_flag_init(start: *mut u8, stop: *mut u8) {
 impl Edges for Flags {
     fn new_ones(&self, taken: &mut dyn FnMut(u32)) {
         let mut known = lock(&self.known);
-        // SAFETY: there are so many flags, and no other run sets one during this turn. A thread that drops its replicas
-        // still may, since the compiler's code takes no lock; at worst, that counts as an edge of this run.
+        // SAFETY: there are so many flags, and no other run sets one during this turn. A thread that calls a chosen crate
+        // outside of a run still may; at worst, that counts as an edge of this run.
         let flags = unsafe { std::slice::from_raw_parts(self.start, known.len()) };
         if *flags == **known {
             return;
@@ -56,10 +57,20 @@ impl Edges for Flags {
     }
 }
 
-/// Waits until no other run of this process goes on, and keeps them waiting.
-pub(super) fn turn() -> MutexGuard<'static, ()> {
+/// Keeps the runs of other threads waiting.
+pub(super) type Turn = MutexGuard<'static, ()>;
+
+/// Waits until no other run of this process goes on.
+pub(super) fn turn() -> Turn {
     static TURN: Mutex<()> = Mutex::new(());
     lock(&TURN)
+}
+
+/// Dropping the replicas of the last run takes edges, too.
+impl Drop for Engine {
+    fn drop(&mut self) {
+        self.last_turn = Some(turn());
+    }
 }
 
 /// A panic in a run leaves nothing behind that the next one relies on.

@@ -265,6 +265,9 @@ pub struct Engine {
     runner: Box<dyn Runner>,
     /// How many events the last run simulated.
     simulated: u64,
+    /// Held while the fields before it are dropped.
+    #[cfg(vopr_edges)]
+    last_turn: Option<edges::Turn>,
 }
 
 impl Engine {
@@ -272,7 +275,13 @@ impl Engine {
     pub fn new(system: &'static SystemEntry) -> Self {
         // Here, since everything that could install a hook of its own (libFuzzer does) has done so by now.
         sim::base::panics::silence();
-        Engine { system, runner: (system.create)(), simulated: 0 }
+        Engine {
+            system,
+            runner: (system.create)(),
+            simulated: 0,
+            #[cfg(vopr_edges)]
+            last_turn: None,
+        }
     }
 
     /// An engine whose runs are faster, because nobody will ask for their coverage.

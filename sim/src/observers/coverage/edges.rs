@@ -4,6 +4,7 @@
 //! the edges before it.
 //!
 //! Left out: how often an edge was taken. Generic code of the simulator that is compiled in a chosen crate counts as that crate's.
+//! A copy of a replica has other capacities and reference counts, so a few edges behind a snapshot differ from those of a whole run.
 
 use std::sync::OnceLock;
 
