@@ -143,7 +143,7 @@ fn with_entry<T>(target: &str, body: impl FnOnce(&mut Entry) -> T) -> Result<T, 
     })
 }
 
-/// Mutates an input of a target, for `fuzz_mutator!`. Some of the calls use `bytes`, libFuzzer's own mutations.
+/// Gives the next seed, or mutates an input of a target, for `fuzz_mutator!`. Some of the calls use `bytes`, libFuzzer's own mutations.
 ///
 /// # Panics
 /// If the target or an environment variable has an unknown name.
