@@ -10,9 +10,12 @@ use crate::base::error::Error;
 use crate::base::terminal;
 
 /// They come before those of the user, and of two flags the later one counts.
-const FLAGS: [&CStr; 1] = [
+const FLAGS: [&CStr; 2] = [
     // The mutator chooses the inputs to change. Counting how rare their features are would take most of the time.
     c"-entropic=0",
+    // The search keeps memory, so libFuzzer would look for a leak after most inputs. The sanitizer still does at the exit. OSS-Fuzz
+    // and ClusterFuzzLite, whose builds have this variable, need the input that leaks.
+    if option_env!("FUZZING_ENGINE").is_some() { c"-detect_leaks=1" } else { c"-detect_leaks=0" },
 ];
 
 /// The file into which `cargo fuzz fmt` wants an input printed instead of run.

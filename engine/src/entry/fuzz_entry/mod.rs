@@ -148,13 +148,13 @@ fn with_entry<T>(target: &str, body: impl FnOnce(&mut Entry) -> T) -> Result<T, 
 /// # Panics
 /// If the target or an environment variable has an unknown name.
 pub fn mutate(target: &str, data: &mut [u8], size: usize, max_size: usize, seed: u32, bytes: MutateBytes) -> usize {
-    let mutated = with_entry(target, |entry| match &entry.minimized {
-        Some((input, _)) => shrinking::shorter(input, data, max_size, seed),
-        None => {
-            let max_size = entry.opening.limit(max_size);
-            let next = entry.opening.next(&mut data[..max_size]);
-            next.unwrap_or_else(|| entry.mutator.mutate(data, size.min(max_size), max_size, seed, Some(bytes)))
+    let mutated = with_entry(target, |entry| {
+        if let Some((input, _)) = &entry.minimized {
+            return shrinking::shorter(input, data, max_size, seed);
         }
+        let max_size = entry.opening.limit(max_size);
+        let next = entry.opening.next(&mut data[..max_size]);
+        next.unwrap_or_else(|| entry.mutator.mutate(data, size.min(max_size), max_size, seed, Some(bytes)))
     });
     mutated.unwrap_or_else(|error| panic!("{error}"))
 }

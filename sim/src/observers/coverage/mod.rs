@@ -155,6 +155,7 @@ pub struct Coverage {
 }
 
 impl Default for Coverage {
+    #[cfg_attr(vopr_edges, allow(clippy::large_stack_arrays))]
     fn default() -> Self {
         Coverage {
             counted: true,
