@@ -6,9 +6,9 @@ FROM docker.io/library/rust:1-slim-bookworm AS build
 RUN apt-get update && apt-get install --yes --no-install-recommends g++ && rm -rf /var/lib/apt/lists/*
 COPY . /vopr
 WORKDIR /vopr
-RUN cargo build --release --locked --features kimberlite --bin vopr
+RUN cargo build --release --locked --features cloud,kimberlite --bin vopr
 
 FROM docker.io/library/debian:bookworm-slim
-RUN apt-get update && apt-get install --yes --no-install-recommends libstdc++6 && rm -rf /var/lib/apt/lists/*
+RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates libstdc++6 && rm -rf /var/lib/apt/lists/*
 COPY --from=build /vopr/target/release/vopr /usr/local/bin/vopr
 ENTRYPOINT ["vopr"]

@@ -18,6 +18,7 @@ mod released_files;
 mod reports;
 mod running;
 mod scenario_files;
+mod sharing;
 mod stored;
 mod timeline;
 mod verdicts;

@@ -23,9 +23,15 @@ impl Dashboard {
 
     /// Starts the dashboard of another program.
     pub fn by(program: &Path, data: &Path) -> Dashboard {
+        Dashboard::with(program, data, &[])
+    }
+
+    /// The same with more arguments.
+    pub fn with(program: &Path, data: &Path, arguments: &[&str]) -> Dashboard {
         let mut child = Command::new(program)
             .args(["dashboard", "--port", "0", "--data-dir"])
             .arg(data)
+            .args(arguments)
             .stdout(Stdio::piped())
             .stderr(Stdio::null())
             .spawn()

@@ -1,6 +1,6 @@
 //! Tests of runs: determinism, and processes that die.
 
-mod deaths;
+pub mod deaths;
 mod determinism;
 mod hostile;
 mod limits;

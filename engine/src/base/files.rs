@@ -76,6 +76,15 @@ pub fn stream_named(path: &Path, content: impl FnOnce(&mut dyn Write) -> io::Res
     if path.metadata().is_ok_and(|metadata| !metadata.is_file()) {
         return buffered(File::options().write(true).open(path)?, content);
     }
+    replace_with(path, content)
+}
+
+/// Writes a regular file in the place of whatever has its name, and never to a link or a pipe.
+pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    replace_with(path, |to| to.write_all(bytes))
+}
+
+fn replace_with(path: &Path, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
     let directory = match path.parent() {
         Some(parent) if !parent.as_os_str().is_empty() => parent,
         _ => Path::new("."),

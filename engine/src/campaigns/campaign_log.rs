@@ -8,6 +8,7 @@
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
+use std::sync::mpsc::Sender;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use serde::de::DeserializeOwned;
@@ -47,6 +48,17 @@ pub(crate) struct Counted {
     /// Only lines of progress have it, and not those of older logs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub known: Option<u64>,
+    /// The seconds between two rounds. Only the first line of a log in a shared store has it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub every: Option<u64>,
+}
+
+impl Counted {
+    /// Adds the line to the text of a log.
+    pub fn append_to(&self, log: &mut Vec<u8>) {
+        log.extend(serde_json::to_vec(self).expect("a line is plain data"));
+        log.push(b'\n');
+    }
 }
 
 /// The line of [`Record::Found`], with the step in its finding.
@@ -145,6 +157,7 @@ pub struct Log {
     file: File,
     path: PathBuf,
     campaign: String,
+    copy: Option<Sender<Vec<u8>>>,
 }
 
 /// A name for a campaign that nobody has named.
@@ -178,7 +191,12 @@ impl Log {
         if last != *b"\n" {
             file.write_all(b"\n")?;
         }
-        Ok(Log { file, path, campaign: campaign.to_string() })
+        Ok(Log { file, path, campaign: campaign.to_string(), copy: None })
+    }
+
+    /// Sends a copy of each further line.
+    pub(crate) fn copy_to(&mut self, lines: Sender<Vec<u8>>) {
+        self.copy = Some(lines);
     }
 
     /// Where it is.
@@ -193,7 +211,7 @@ impl Log {
 
     /// Adds a line of progress, with the number of runs that ended at a known cause.
     pub fn write_progress(&mut self, progress: Progress, known: u64) -> io::Result<()> {
-        self.append(&Counted { line: self.line(Record::Progress(progress)), known: Some(known) })
+        self.append(&Counted { line: self.line(Record::Progress(progress)), known: Some(known), every: None })
     }
 
     /// Adds the line of a finding, with the step that broke its rule.
@@ -210,11 +228,13 @@ impl Log {
     fn append(&mut self, line: &impl Serialize) -> io::Result<()> {
         let mut bytes = serde_json::to_vec(line)?;
         bytes.push(b'\n');
+        self.copy.iter().for_each(|copy| drop(copy.send(bytes.clone())));
         self.file.write_all(&bytes)
     }
 }
 
-fn now() -> u64 {
+/// The current time, in seconds since 1970.
+pub fn now() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |span| span.as_secs())
 }
 

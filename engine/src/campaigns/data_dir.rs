@@ -19,6 +19,8 @@ use crate::stored::kmb::{Kmb, KmbFile, Origin, ReadError};
 
 /// Files after these are not looked at.
 pub const FILES_MAX: usize = 10_000;
+/// The seconds without a line after which a campaign no longer counts as running. It writes one every ten seconds.
+const SILENT_AFTER: u64 = 45;
 /// What the smaller case beside a finding ends with.
 const MINIMIZED: &str = ".min.kmb";
 
@@ -178,6 +180,19 @@ pub struct Directory {
     pub known_runs: u64,
     /// The cause of each failure file, by its name.
     causes: BTreeMap<String, cause::Cause>,
+    /// The seconds between the rounds of each campaign whose log came through a shared store.
+    rounds: BTreeMap<Option<String>, u64>,
+}
+
+/// The campaigns that are running.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize)]
+pub struct Active {
+    /// Their number.
+    pub campaigns: usize,
+    /// Their workers.
+    pub jobs: usize,
+    /// The sum of their average speeds.
+    pub runs_per_second: u64,
 }
 
 impl Deref for Directory {
@@ -233,8 +248,31 @@ impl Directory {
         data.failures.sort_by(|a, b| a.file.cmp(&b.file));
         let mut known = KnownRuns::default();
         let lines = campaign_log::read_as(directory).map_err(cannot)?;
-        data.campaigns = campaigns(lines.map(|line| known.count(line)));
-        Ok(Directory { data, known_runs: known.total, causes })
+        let mut rounds = BTreeMap::new();
+        data.campaigns = campaigns(lines.map(|line: Counted| {
+            rounds.extend(line.every.map(|every| (line.line.campaign.clone(), every)));
+            known.count(line)
+        }));
+        Ok(Directory { data, known_runs: known.total, causes, rounds })
+    }
+
+    /// Whether a campaign has not ended, and was heard of lately. `now` is in seconds since 1970.
+    pub fn is_running(&self, past: &Past, now: u64) -> bool {
+        // A round may come late, and so may the copy of the store.
+        let delay = self.rounds.get(&past.name).map_or(0, |every| every.saturating_mul(2).saturating_add(SILENT_AFTER));
+        !past.ended && now.saturating_sub(past.last) <= SILENT_AFTER.saturating_add(delay)
+    }
+
+    /// The campaigns that are running.
+    pub fn active(&self, now: u64) -> Active {
+        self.campaigns.iter().filter(|past| self.is_running(past, now)).fold(Active::default(), |active, past| {
+            let Sums { runs, elapsed, .. } = Sums::of(past.latest());
+            Active {
+                campaigns: active.campaigns + 1,
+                jobs: active.jobs.saturating_add(past.started.jobs),
+                runs_per_second: active.runs_per_second.saturating_add(crate::base::terminal::rate(runs, elapsed)),
+            }
+        })
     }
 
     /// The invariant of a cause, and its rule and step, in the words of its system.
@@ -302,7 +340,7 @@ struct KnownRuns {
 }
 
 impl KnownRuns {
-    fn count(&mut self, Counted { line, known }: Counted) -> Line {
+    fn count(&mut self, Counted { line, known, .. }: Counted) -> Line {
         match (&line.record, known, self.latest.get_mut(&line.campaign)) {
             (Record::Started(_), ..) => drop(self.latest.insert(line.campaign.clone(), Counts::new())),
             (Record::Progress(progress), Some(known), Some(latest)) => {

@@ -9,6 +9,7 @@ pub mod fuzzing;
 pub mod idle;
 pub mod mutator;
 pub mod regress;
+pub mod sharing;
 pub mod summary;
 pub mod targets;
 pub mod tolerance;

@@ -13,6 +13,7 @@ use tokio::sync::watch::Sender;
 
 use crate::dashboard::Dashboard;
 use crate::dashboard::pages::overview;
+use engine::campaigns::campaign_log;
 
 /// The interval at which the directory is checked while a page is open.
 const EVERY: Duration = Duration::from_secs(1);
@@ -35,7 +36,7 @@ pub async fn watch(dashboard: Arc<Dashboard>) {
         let shared = dashboard.clone();
         let text = tokio::task::spawn_blocking(move || {
             let data = shared.store.read().ok()?;
-            Some(overview::changing(&data, overview::now()).into_string())
+            Some(overview::changing(&data, campaign_log::now()).into_string())
         });
         // If the directory cannot be read, no update is sent. The page shows the error when it is loaded again.
         if let Ok(Some(text)) = text.await {

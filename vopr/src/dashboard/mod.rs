@@ -33,7 +33,7 @@ const BLOCKING_THREADS: usize = 8;
 
 /// The state that all requests share.
 struct Dashboard {
-    /// `None` if others than this machine can reach the dashboard.
+    /// `None` if others than this machine can reach the dashboard, or if it shows the copy of a store.
     campaigns: Option<Campaigns>,
     store: Store,
     replays: Replays,
@@ -41,10 +41,12 @@ struct Dashboard {
 }
 
 /// Serves requests on this socket until it is told to end. `at_interrupt` receives the function that ends it.
+/// `is_copy`: the directory is the copy of a store, in which no campaign may run.
 pub fn serve(
     listener: TcpListener,
     host: &str,
     directory: PathBuf,
+    is_copy: bool,
     at_interrupt: impl FnOnce(Box<dyn Fn() + Send>) -> Result<(), Error>,
 ) -> Result<(), Error> {
     let failed = |error: std::io::Error| Error::Io(format!("cannot serve the dashboard: {error}; try again"));
@@ -63,7 +65,7 @@ pub fn serve(
     let served = runtime.block_on(async {
         let listener = Connections(tokio::net::TcpListener::from_std(listener)?);
         let dashboard = Arc::new(Dashboard {
-            campaigns: hosts.are_local().then(|| Campaigns::new(directory.clone())),
+            campaigns: (hosts.are_local() && !is_copy).then(|| Campaigns::new(directory.clone())),
             replays: Replays::new(directory.clone()),
             store: Store::new(directory),
             live: Live::default(),

@@ -23,6 +23,7 @@ use crate::cases::violation::BrokenRule;
 use crate::search::fuzzing::last_input::Hashes;
 use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
+use crate::search::sharing::Sharing;
 use crate::search::targets::Target;
 use crate::search::tolerance::Tolerance;
 use crate::stored::kmb::Kmb;
@@ -211,6 +212,7 @@ pub struct Running<'a> {
     /// The results so far.
     pub summary: Summary,
     pub(super) tolerance: &'a Tolerance,
+    pub(super) sharing: Option<&'a Sharing>,
     pub(super) log: Option<Log>,
     /// A folder for the files that the campaign shares with its workers.
     pub(super) scratch: TempDir,

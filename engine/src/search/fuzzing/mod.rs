@@ -14,6 +14,7 @@ use crate::campaigns::counts::Counts;
 use crate::campaigns::finding::Finding;
 use crate::cases::violation::BrokenRule;
 use crate::search::mutator::MutateBytes;
+use crate::search::sharing::inbox::News;
 
 pub mod campaign;
 mod deaths;
@@ -105,11 +106,13 @@ struct Said {
     step: Option<String>,
     /// With a finding that was made before: the name of a file that still shows it.
     earlier: Option<PathBuf>,
+    /// With a status of a campaign that shares a store: which inputs reached which states.
+    news: Option<News>,
 }
 
 impl From<Message> for Said {
     fn from(message: Message) -> Self {
-        Said { message, known: Counts::new(), step: None, earlier: None }
+        Said { message, known: Counts::new(), step: None, earlier: None, news: None }
     }
 }
 

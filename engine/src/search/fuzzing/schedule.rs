@@ -14,6 +14,7 @@ use crate::search::fuzzing::campaign::{Campaign, Running, Share, Summary};
 use crate::search::fuzzing::last_input::Hashes;
 use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::turn::Turn;
+use crate::search::sharing::Sharing;
 use crate::search::tolerance::Tolerance;
 
 const OTHER: &str = "choose another with --output-dir";
@@ -29,6 +30,16 @@ const TURNS_EACH: u32 = 4;
 impl Campaign {
     /// Runs the campaign until its time is over, its inputs are used up, or `stop` is set.
     pub fn run_under(&self, tolerance: &Tolerance, stop: &AtomicBool) -> Result<Summary, Error> {
+        self.run_sharing(tolerance, None, stop)
+    }
+
+    /// The same, together with the campaigns that share a store.
+    pub fn run_sharing(
+        &self,
+        tolerance: &Tolerance,
+        sharing: Option<&Sharing>,
+        stop: &AtomicBool,
+    ) -> Result<Summary, Error> {
         let directory = &self.output_directory;
         let temporary = std::env::temp_dir();
         files::clear_leftovers(&temporary);
@@ -38,14 +49,16 @@ impl Campaign {
         let seeds =
             self.targets.iter().map(|target| SeedCorpus::find(&target.name, &self.corpus(target), scratch.path()));
         let seeds = seeds.collect::<Result<Vec<_>, _>>()?;
-        let opened = Log::open(directory, &self.name)
+        let mut opened = Log::open(directory, &self.name)
             .map_err(|error| Error::io("write the log in", directory, &error, OTHER))?;
+        sharing.iter().for_each(|sharing| opened.copy_to(sharing.lines()));
         let mut running = Running {
             campaign: self,
             known: self.known(),
             seeds,
             summary: Summary::default(),
             tolerance,
+            sharing,
             log: Some(opened),
             scratch,
             shut_out: Hashes::new(),
@@ -98,6 +111,9 @@ impl Running<'_> {
                 (count, None) => (Some(turn_time(campaign.time, left, count)), None),
             };
             let before = (self.summary.shares[index].states.count(), self.summary.shares[index].elapsed);
+            if let Some(sharing) = self.sharing {
+                sharing.begin_turn(index, self.summary.shares[index].turns == 0);
+            }
             Turn { number, index, time, runs }.run(self, stop)?;
             let share = &mut self.summary.shares[index];
             share.turns += 1;

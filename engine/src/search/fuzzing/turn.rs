@@ -180,6 +180,13 @@ impl Workers<'_, '_> {
         }
         option("causes", causes.as_ref());
         option("megabytes", self.running.tolerance.limits.megabytes.to_string().as_ref());
+        if let Some(sharing) = self.running.sharing {
+            // One worker runs what arrives, and the others get what it keeps in the corpus.
+            if number == 0 {
+                option("inbox", sharing.inbox(self.turn.index).as_ref());
+            }
+            arguments.push("--fleet".into());
+        }
         if campaign.jobs > 1 {
             arguments.push("--shared".into());
         }
@@ -215,6 +222,7 @@ impl Workers<'_, '_> {
             if self.leaving.is_some_and(|asked| asked.elapsed() > PATIENCE) {
                 self.slots.iter_mut().filter_map(|worker| worker.process.as_mut()).for_each(Process::kill);
             }
+            self.running.sharing.iter().flat_map(|sharing| sharing.take_lines()).for_each(|line| progress.tell(&line));
             self.add_up(COUNT_EVERY);
             self.check_corpus_is_writable(&progress);
             if self.noted.is_none_or(|noted| noted.elapsed() >= NOTE_EVERY) {
@@ -228,7 +236,10 @@ impl Workers<'_, '_> {
     }
 
     fn handle_message(&mut self, number: usize, said: Said, progress: &Progress) {
-        let Said { message, known, step, earlier } = said;
+        let Said { message, known, step, earlier, news } = said;
+        if let Some((sharing, news)) = self.running.sharing.zip(news) {
+            sharing.hear(self.turn.index, news);
+        }
         let worker = &mut self.slots[number];
         match message {
             Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties } => {
@@ -286,7 +297,8 @@ impl Workers<'_, '_> {
                     self.running.summary.again.iter().any(|known| self.running.summary.cause_again(known) == cause);
                 let file = self.running.campaign.output_directory.join(earlier.unwrap_or_default());
                 // A finding of this campaign is not news.
-                if !told && self.running.known.iter().any(|known| known.file == file) {
+                let is_received = self.running.sharing.is_some_and(|sharing| sharing.has_received(&file));
+                if !told && (is_received || self.running.known.iter().any(|known| known.file == file)) {
                     let shown = self.target.system.wording().cause(&cause);
                     progress.tell(&format!("{} {shown}: {}", styled(BAD, "again"), text::path(&file)));
                     self.note_step(&file, cause.step);

@@ -24,6 +24,7 @@ use crate::search::fuzzing::last_input::{Hashes, LastInput, hash, read_hashes};
 use crate::search::fuzzing::opening;
 use crate::search::fuzzing::{Driver, Harness, INPUT_BYTES_MAX, Message, Next, SAVED_OF_A_RULE, Said};
 use crate::search::mutator::{MutateBytes, Mutator};
+use crate::search::sharing::inbox::Inbox;
 use crate::search::targets::Target;
 use crate::stored::kmb::{KmbFile, Origin};
 use crate::stored::known::{Entry, Known};
@@ -118,10 +119,17 @@ struct Worker {
     /// The known causes that it has met, and how many runs ended at each since the last status.
     met: Counts,
     told: Instant,
+    /// Its part in sharing, if the campaign shares a store.
+    inbox: Option<Inbox>,
 }
 
 /// Runs a worker.
 pub fn work(options: &Options, judging: Judging, driver: Driver) -> Result<u8, Error> {
+    work_sharing(options, judging, None, driver)
+}
+
+/// Runs a worker of a campaign that may share a store.
+pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, driver: Driver) -> Result<u8, Error> {
     // Many workers may die, and each would leave a large file.
     #[cfg(unix)]
     let _ = rustix::process::setrlimit(
@@ -170,6 +178,7 @@ pub fn work(options: &Options, judging: Judging, driver: Driver) -> Result<u8, E
         met: Counts::new(),
         seen: BTreeMap::new(),
         told: Instant::now(),
+        inbox,
     };
     let (arguments, harness) = (libfuzzer_arguments(options, judging.megabytes), Box::new(worker));
     let code = match seeds {
@@ -235,7 +244,8 @@ impl Harness for Worker {
     }
 
     fn mutate(&mut self, data: &mut [u8], size: usize, max: usize, seed: u32, bytes: Option<MutateBytes>) -> usize {
-        self.mutator.mutate(data, size, max, seed, bytes)
+        let arrived = self.inbox.as_mut().and_then(|inbox| inbox.next(&mut data[..max]));
+        arrived.unwrap_or_else(|| self.mutator.mutate(data, size, max, seed, bytes))
     }
 
     fn test(&mut self, input: &[u8]) -> Next {
@@ -243,10 +253,12 @@ impl Harness for Worker {
             return Next::Continue;
         }
         self.runs += 1;
-        // libFuzzer runs an empty input before the corpus.
-        self.last_input.begin(self.runs, self.violated, self.runs <= self.seeds + 1, input);
+        // libFuzzer runs an empty input before the corpus. The next worker would run an input that arrived again, too.
+        let is_repeated = self.runs <= self.seeds + 1 || self.inbox.as_ref().is_some_and(|it| it.has_handed(input));
+        self.last_input.begin(self.runs, self.violated, is_repeated, input);
         let case = self.target.case(&self.bugs, input);
         let outcome = self.engine.run_with_step(&case, false);
+        self.inbox.iter_mut().for_each(|inbox| inbox.saw(input, self.engine.reached()));
         let known = self.known.ends(&outcome).cloned();
         let saw = if self.known.is_met_by(&outcome) { Mutator::saw_known } else { Mutator::saw };
         saw(&mut self.mutator, input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
@@ -284,7 +296,7 @@ impl Harness for Worker {
         let over = self.runs >= self.runs_max
             || self.stop.load(Ordering::Relaxed)
             || self.deadline.is_some_and(|deadline| Instant::now() >= deadline);
-        if over || self.told.elapsed() >= STATUS_EVERY {
+        if over || self.told.elapsed() >= STATUS_EVERY || self.inbox.as_ref().is_some_and(Inbox::is_urgent) {
             self.told = Instant::now();
             let slots = std::mem::take(&mut self.slots_new);
             let slots_of_corpus = std::mem::take(&mut self.slots_of_corpus);
@@ -293,7 +305,7 @@ impl Harness for Worker {
             let (runs, violated) = (self.runs, self.violated);
             let known = self.met.iter_mut().map(|(name, runs)| (name.clone(), std::mem::take(runs))).collect();
             let status = Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties };
-            send(Said { known, ..status.into() });
+            send(Said { known, news: self.inbox.as_mut().map(Inbox::take_news), ..status.into() });
         }
         if over {
             send(Message::Done);
@@ -356,7 +368,13 @@ impl Worker {
                 && Engine::for_case(&kmb.case)
                     .is_ok_and(|mut engine| Cause::of(&engine.run_with_step(&kmb.case, false)).as_ref() == Some(cause))
         };
-        self.found.iter().find(|file| KmbFile::read_stored(file).is_ok_and(shows))?.file_name().map(PathBuf::from)
+        let received = self.inbox.as_ref().map(|inbox| self.output_directory.join(inbox.finding(&cause.id())));
+        self.found
+            .iter()
+            .chain(&received)
+            .find(|file| KmbFile::read_stored(file).is_ok_and(shows))?
+            .file_name()
+            .map(PathBuf::from)
     }
 
     /// Writes a violation to the disk before it tests whether the violation is reproducible.

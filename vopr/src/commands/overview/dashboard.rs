@@ -2,12 +2,14 @@
 //! replays a failure for it.
 
 use std::net::TcpListener;
+use std::time::Duration;
 
 use clap::Args;
 use serde_json::json;
 
-use crate::arguments::{Common, DataDirectory, Format, at_interrupt};
+use crate::arguments::{Common, Format, at_interrupt};
 use crate::commands::failure::guard::handed_over;
+use crate::commands::overview::source::Source;
 use crate::dashboard;
 use crate::dashboard::sources::replay::Replay;
 use engine::base::error::Error;
@@ -15,12 +17,16 @@ use engine::base::terminal::{DOUBTFUL, styled, tell};
 use engine::base::{exit, terminal};
 use engine::campaigns::data_dir::Directory;
 use engine::process::subprocess;
+use engine::search::sharing::fleet::Fleet;
+
+/// The interval at which the copy of a store is brought up to date.
+const REFRESH_EVERY: Duration = Duration::from_secs(15);
 
 /// The arguments of `vopr dashboard`.
 #[derive(Args)]
 pub(crate) struct Arguments {
     #[command(flatten)]
-    data: DataDirectory,
+    source: Source,
     /// The port; 0 for any free one
     #[arg(long, value_name = "N", default_value_t = 8080)]
     port: u16,
@@ -31,8 +37,9 @@ pub(crate) struct Arguments {
 
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
+    let (directory, fleet) = arguments.source.open()?;
     // Reports an unreadable directory before a page is opened.
-    Directory::read(&arguments.data.path)?;
+    Directory::read(&directory)?;
     let host = arguments.host.trim_start_matches('[').trim_end_matches(']');
     let port = arguments.port;
     let cannot = |error: std::io::Error| {
@@ -51,8 +58,24 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         let warning = "everybody who can reach this address can read the pages";
         tell(&format!("{} {warning}", styled(DOUBTFUL, "open to others:")));
     }
-    dashboard::serve(listener, host, arguments.data.path.clone(), at_interrupt)?;
+    let is_copy = fleet.map(|fleet| std::thread::spawn(|| follow(fleet))).is_some();
+    dashboard::serve(listener, host, directory, is_copy, at_interrupt)?;
     Ok(exit::CLEAN)
+}
+
+/// Keeps the copy of a store up to date, and says once when it cannot.
+fn follow(mut fleet: Fleet) {
+    let mut is_away = false;
+    loop {
+        std::thread::sleep(REFRESH_EVERY);
+        let refreshed = fleet.refresh();
+        match &refreshed {
+            Ok(warnings) => warnings.iter().for_each(|warning| tell(warning)),
+            Err(_) if is_away => {}
+            Err(error) => tell(&format!("{} the pages show an old copy: {error}", styled(DOUBTFUL, "warning:"))),
+        }
+        is_away = refreshed.is_err();
+    }
 }
 
 /// Runs a failure again, for the dashboard.

@@ -5,6 +5,7 @@ mod compare;
 #[cfg(feature = "dashboard")]
 pub(crate) mod dashboard;
 pub(crate) mod scenarios;
+mod source;
 pub(crate) mod stats;
 #[cfg(feature = "tui")]
 pub(crate) mod tui;

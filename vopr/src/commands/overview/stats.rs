@@ -1,6 +1,7 @@
 //! `vopr stats`: reports what the campaigns of a data directory have reached and found.
 
 use std::fmt::Write;
+use std::path::Path;
 use std::time::Duration;
 
 use clap::Args;
@@ -8,22 +9,23 @@ use serde_json::json;
 use sim::invariants::NAMES;
 use sim::observers::coverage::{EDGES, REGIONS, WAYPOINTS};
 
-use crate::arguments::{Common, DataDirectory, Format};
+use crate::arguments::{Common, Format};
 use crate::commands::overview::compare;
+use crate::commands::overview::source::Source;
 use crate::reports::notes;
 use engine::base::error::Error;
 use engine::base::table::Table;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, count, grouped, rate, span, styled};
-use engine::campaigns::campaign_log::Progress;
-use engine::campaigns::data_dir::{Directory, Past, Sums, date};
+use engine::campaigns::campaign_log::{Progress, now};
+use engine::campaigns::data_dir::{Active, Directory, Past, Sums, date};
 use engine::cases::cause::Cause;
 
 /// The arguments of `vopr stats`.
 #[derive(Args)]
 pub(crate) struct Arguments {
     #[command(flatten)]
-    data: DataDirectory,
+    source: Source,
     /// List every campaign and every target of it
     #[arg(long)]
     detailed: bool,
@@ -40,7 +42,8 @@ pub(crate) struct Arguments {
 
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
-    let data = Directory::read(&arguments.data.path)?;
+    let (directory, fleet) = arguments.source.open()?;
+    let (data, copy) = (Directory::read(&directory)?, fleet.map(|_| directory.as_path()));
     if !arguments.compare.is_empty() {
         let compared = compare::compare(&data, &arguments.compare)?;
         match common.format {
@@ -52,14 +55,15 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         return Ok(engine::base::exit::CLEAN);
     }
     match common.format {
-        Format::Human => terminal::print(&human(arguments, &data))?,
-        Format::Json => terminal::print_json(&as_json(&data))?,
+        Format::Human => terminal::print(&human(arguments, &data, copy))?,
+        Format::Json => terminal::print_json(&as_json(&data, copy))?,
         Format::Compact => terminal::print(&compact(&data))?,
     }
     Ok(engine::base::exit::CLEAN)
 }
 
-fn human(arguments: &Arguments, data: &Directory) -> String {
+/// `copy` is the directory, if it is the copy of a store.
+fn human(arguments: &Arguments, data: &Directory, copy: Option<&Path>) -> String {
     let mut text = String::new();
     let Sums { runs, violated, elapsed } = Sums::of(data.latest());
     let _ = writeln!(
@@ -71,6 +75,12 @@ fn human(arguments: &Arguments, data: &Directory) -> String {
         grouped(rate(runs, elapsed)),
         grouped(violated)
     );
+    if let Some(copy) = copy {
+        let Active { campaigns, jobs, runs_per_second } = data.active(now());
+        let (jobs, speed) = (count(jobs, "worker", "workers"), grouped(runs_per_second));
+        let _ = writeln!(text, "{campaigns} running, with {jobs} and {speed} runs/s together");
+        let _ = writeln!(text, "their files are copied to {}", engine::base::text::path(copy));
+    }
     let known = data.known_runs;
     if known > 0 {
         let _ = writeln!(text, "{} ended at a known cause", count(known as usize, "run", "runs"));
@@ -232,7 +242,7 @@ fn compact(data: &Directory) -> String {
     data.latest().map(line).collect()
 }
 
-fn as_json(data: &Directory) -> serde_json::Value {
+fn as_json(data: &Directory, copy: Option<&Path>) -> serde_json::Value {
     let campaigns = data.campaigns.iter().map(|past| {
         let targets = past.progress.values().filter_map(|series| {
             let (_, latest) = series.last()?;
@@ -263,13 +273,17 @@ fn as_json(data: &Directory) -> serde_json::Value {
         json!({ "name": name, "checks": checked, "failures": data.failures_of(name).count() })
     });
     let Sums { runs, violated, elapsed } = Sums::of(data.latest());
-    json!({
+    let mut value = json!({
         "version": terminal::JSON_VERSION, "command": "stats", "runs": runs, "violated": violated,
         "seconds": elapsed.as_secs_f64(), "campaigns": campaigns.collect::<Vec<_>>(),
         "causes": causes.collect::<Vec<_>>(), "invariants": invariants.collect::<Vec<_>>(),
         "properties": data.properties(),
         "unreadable": data.unreadable.iter().map(|(file, why)| json!({ "file": file, "why": why })).collect::<Vec<_>>(),
-    })
+    });
+    if let Some(copy) = copy {
+        value["fleet"] = json!({ "directory": copy.to_string_lossy(), "running": data.active(now()) });
+    }
+    value
 }
 
 #[cfg(test)]

@@ -20,6 +20,7 @@ use engine::cases::seeds;
 use engine::process::subprocess::Limits;
 use engine::search::fuzzing::campaign::{Campaign, create_corpora};
 use engine::search::fuzzing::worker::MEMORY_MEGABYTES_MAX;
+use engine::search::sharing::{Member, Sharing};
 use engine::search::targets::{self, Target};
 use engine::search::tolerance::Tolerance;
 use sim::observers::coverage::Goal;
@@ -80,6 +81,13 @@ pub(crate) struct Arguments {
     /// The name of the campaign in the log of the output directory; generated if not given
     #[arg(long, value_name = "NAME", value_parser = campaign_log::parse_name)]
     campaign: Option<String>,
+    /// Exchange inputs, findings and logs with campaigns on other machines through this store: a folder, or with the feature
+    /// `cloud` s3://BUCKET/PREFIX, gs://... or az://...
+    #[arg(long, value_name = "URL")]
+    share: Option<String>,
+    /// The average time between two exchanges
+    #[arg(long, value_name = "TIME", value_parser = parse_duration, default_value = "60s", requires = "share")]
+    share_every: Duration,
     #[command(flatten)]
     reports: ReportArguments,
     /// End, as at Ctrl-C, when the standard input does: for a parent that may go away
@@ -114,6 +122,17 @@ fn invariants() -> impl Iterator<Item = clap::builder::PossibleValue> {
 
 fn parse_goal(text: &str) -> Result<Goal, Error> {
     scenarios::read_goal(text).map_err(|message| Error::usage(format!("--toward: {}", targets::with_nearest(&message))))
+}
+
+fn member(campaign: &Campaign) -> Member<'_> {
+    Member {
+        name: &campaign.name,
+        system: campaign.system.name,
+        bugs: &campaign.bugs,
+        targets: &campaign.targets,
+        scenario_file: campaign.scenario_file.as_deref(),
+        directory: &campaign.output_directory,
+    }
 }
 
 /// Runs the command.
@@ -161,6 +180,8 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let tolerance =
         Tolerance { known, limits: Limits { time: Some(arguments.time_limit), megabytes: arguments.memory_limit } };
     create_corpora(&campaign)?;
+    let sharing =
+        arguments.share.map(|url| Sharing::join(&url, arguments.share_every, &member(&campaign))).transpose()?;
     let stop = stop_at_interrupt()?;
     if arguments.stop_at_eof {
         let stop = stop.clone();
@@ -169,7 +190,9 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
             stop.store(true, Ordering::Relaxed);
         });
     }
-    let mut summary = campaign.run_under(&tolerance, &stop)?;
+    let mut summary = campaign.run_sharing(&tolerance, sharing.as_ref(), &stop)?;
+    // Before minimizing, which may take longer than the machine has.
+    let sharing = sharing.filter(Sharing::last_round);
     // After Ctrl-C, the user does not want to wait.
     if !arguments.no_minimize && !summary.interrupted && summary.failed.is_none() {
         // Each cause gets its turn before any gets a second one.
@@ -187,6 +210,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         }
         causes::add_shapes(&mut summary.findings);
     }
+    sharing.into_iter().for_each(Sharing::leave);
     let failed = summary.failed.take();
     let results = Results::of_campaign(&campaign, &tolerance.known, &summary);
     arguments.reports.conclude(common.format, &results, failed)

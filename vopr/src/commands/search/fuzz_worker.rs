@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use engine::base::error::Error;
 use engine::search::fuzzing::worker::{self, Judging, Options};
+use engine::search::sharing::inbox::Inbox;
 use sim::observers::coverage::Goal;
 
 use crate::arguments::SystemArguments;
@@ -53,6 +54,12 @@ pub(crate) struct Arguments {
     /// Whether others add to the corpus at the same time
     #[arg(long)]
     shared: bool,
+    /// Whether the campaign shares a store
+    #[arg(long)]
+    fleet: bool,
+    /// Where the store's inputs arrive
+    #[arg(long)]
+    inbox: Option<PathBuf>,
     /// The files of what was found before and need not be saved again
     #[arg(long)]
     found: Vec<PathBuf>,
@@ -71,6 +78,7 @@ pub(crate) fn run(arguments: Arguments) -> Result<u8, Error> {
     let Arguments { seed, runs, milliseconds, shared, found, megabytes, ignore: ignored, toward, .. } = arguments;
     let known = std::fs::read(&arguments.causes).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
     let known = known.ok_or_else(|| Error::usage("`vopr fuzz` starts this command"))?;
+    let inbox = arguments.fleet.then(|| Inbox::new(system.name, &bugs, arguments.inbox));
     let options = Options {
         target,
         scenario_file,
@@ -89,5 +97,5 @@ pub(crate) fn run(arguments: Arguments) -> Result<u8, Error> {
         shared,
         known: Vec::new(),
     };
-    worker::work(&options, Judging { found, known, megabytes }, libfuzzer::drive)
+    worker::work_sharing(&options, Judging { found, known, megabytes }, inbox, libfuzzer::drive)
 }

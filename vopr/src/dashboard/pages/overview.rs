@@ -1,7 +1,7 @@
 //! The first page: the progress of the campaigns, and their findings.
 
 use std::path::Path;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use maud::{Markup, html};
 use scenarios::TARGETS;
@@ -12,19 +12,11 @@ use crate::dashboard::parts::frame;
 use crate::dashboard::sources::campaign::{Campaigns, MINUTES_MAX};
 use engine::base::format;
 use engine::base::terminal::{count, grouped, rate, span};
-use engine::campaigns::campaign_log::Progress;
+use engine::campaigns::campaign_log::{Progress, now};
 use engine::campaigns::data_dir::{Directory, Past, Sums, date};
 
-/// The number of seconds without a log record after which a campaign no longer counts as running. A campaign writes one
-/// every ten seconds.
-const SILENT_AFTER: u64 = 45;
 /// The number of campaigns shown. `vopr stats --detailed` lists all.
 const CAMPAIGNS_SHOWN: usize = 12;
-
-/// The current time, in seconds since 1970.
-pub fn now() -> u64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |span| span.as_secs())
-}
 
 /// The page. `campaigns`: what starts campaigns from here, if anything does.
 pub fn page(data: &Directory, directory: &Path, campaigns: Option<&Campaigns>) -> Markup {
@@ -55,8 +47,15 @@ pub fn changing(data: &Directory, now: u64) -> Markup {
     let causes = data.causes().len();
     let died = data.campaigns.iter().map(Past::deaths).sum::<u64>() as usize;
     let most = data.latest().max_by_key(|progress| progress.reached.states);
+    let active = data.active(now);
+    // Those that run come first: in a fleet, the newest may have come and gone.
+    let mut shown: Vec<_> = data.campaigns.iter().rev().collect();
+    shown.sort_by_key(|past| !data.is_running(past, now));
     html! {
         div.tiles {
+            @if active.campaigns > 1 {
+                (frame::tile(&grouped(active.campaigns as u64), "campaigns running", &format!("{} workers, {} runs/s", grouped(active.jobs as u64), grouped(active.runs_per_second))))
+            }
             (frame::tile(&grouped(runs), "runs", &format!("{}/s in {}", grouped(rate(runs, elapsed)), span(elapsed))))
             (frame::tile(&grouped(violated), "runs with a violation", ""))
             (frame::tile(&grouped(data.failures.len() as u64), "failures", &format!("of {}", count(causes, "cause", "causes"))))
@@ -72,7 +71,7 @@ pub fn changing(data: &Directory, now: u64) -> Markup {
         @if data.campaigns.is_empty() {
             p { "None has been here yet. " code { (format::program()) " fuzz combined --time 60s" } " begins one." }
         }
-        @for past in data.campaigns.iter().rev().take(CAMPAIGNS_SHOWN) { (campaign(past, now)) }
+        @for past in shown.iter().take(CAMPAIGNS_SHOWN) { (campaign(data, past, now)) }
         @if data.campaigns.len() > CAMPAIGNS_SHOWN {
             p.muted { "Older ones are left out; " code { (format::program()) " stats --detailed" } " lists all " (data.campaigns.len()) "." }
         }
@@ -80,8 +79,8 @@ pub fn changing(data: &Directory, now: u64) -> Markup {
 }
 
 /// The state of a campaign: a word, its style, and the time.
-fn state(past: &Past, now: u64) -> (&'static str, &'static str, String) {
-    match (past.ended, now.saturating_sub(past.last) <= SILENT_AFTER) {
+fn state(data: &Directory, past: &Past, now: u64) -> (&'static str, &'static str, String) {
+    match (past.ended, data.is_running(past, now)) {
         (true, _) => ("ended", "muted", frame::ago(past.last, now)),
         (false, true) => ("running", "good", format!("heard of {}", frame::ago(past.last, now))),
         (false, false) => {
@@ -90,8 +89,8 @@ fn state(past: &Past, now: u64) -> (&'static str, &'static str, String) {
     }
 }
 
-fn campaign(past: &Past, now: u64) -> Markup {
-    let (state, class, when) = state(past, now);
+fn campaign(data: &Directory, past: &Past, now: u64) -> Markup {
+    let (state, class, when) = state(data, past, now);
     let started = &past.started;
     let mut targets: Vec<_> = past.progress.values().filter(|series| !series.is_empty()).collect();
     targets.sort_by_key(|series| std::cmp::Reverse(series.last().map(|(_, latest)| latest.reached.states)));
@@ -167,6 +166,7 @@ mod tests {
 
     #[test]
     fn a_campaign_without_recent_records_is_not_shown_as_running() {
+        let data = Directory::default();
         let started = Started { jobs: 1, ..Started::default() };
         let mut past = Past {
             name: None,
@@ -178,15 +178,15 @@ mod tests {
             found: 0,
             died: 0,
         };
-        assert_eq!(state(&past, 1_010).0, "running");
-        assert_eq!(state(&past, 2_000).0, "silent");
+        assert_eq!(state(&data, &past, 1_010).0, "running");
+        assert_eq!(state(&data, &past, 2_000).0, "silent");
         past.ended = true;
-        assert_eq!(state(&past, 1_010).0, "ended");
-        assert!(campaign(&past, 1_010).into_string().contains("It has not reported its progress"));
+        assert_eq!(state(&data, &past, 1_010).0, "ended");
+        assert!(campaign(&data, &past, 1_010).into_string().contains("It has not reported its progress"));
         // The name of the campaign, if the log has it.
-        assert!(!campaign(&past, 1_010).into_string().contains("Campaign"));
+        assert!(!campaign(&data, &past, 1_010).into_string().contains("Campaign"));
         past.name = Some("<b>nightly\u{1b}".to_string());
-        let named = campaign(&past, 1_010).into_string();
+        let named = campaign(&data, &past, 1_010).into_string();
         assert!(named.contains("Campaign <strong>&lt;b&gt;nightly\u{FFFD}</strong>"), "{named}");
     }
 }
