@@ -114,8 +114,13 @@ fn a_deadly_input_of_the_store_kills_one_worker_and_the_search_goes_on() {
     assert_eq!(files(&here.path().join("store/vopr-1/findings")).len(), 1, "a death is a finding");
     let deadly = first["deaths"][0]["input"].as_str().expect("a path");
     dying(here.path(), &format!("corpus pack {deadly} --output deadly.corpus")).assert().code(0);
-    let pack = inputs(&here.path().join("store")).join("0000000001.corpus");
-    fs::rename(here.path().join("deadly.corpus"), pack).expect("renamed");
+    // The names as docs/reference/formats.md has them.
+    let name = |name: &str, more: &str| {
+        format!("{name}-{}", &blake3::hash(format!("{name}\n{more}").as_bytes()).to_hex()[..12])
+    };
+    let folder = here.path().join("store/vopr-1/inputs").join(name("dying", "exit")).join(name("baseline", ""));
+    fs::create_dir_all(&folder).expect("a folder");
+    fs::rename(here.path().join("deadly.corpus"), folder.join("0000000001.corpus")).expect("renamed");
     let second = json(&mut dying(here.path(), &format!("{fuzz} --runs 2 --output-dir b")), 1);
     assert_eq!((&second["runs"], &second["deaths"][0]["count"]), (&2.into(), &1.into()), "{second}");
     let read = |value: &Value| fs::read(here.path().join(value["deaths"][0]["input"].as_str().expect("a path")));

@@ -91,6 +91,9 @@ impl Findings {
     /// Receives what is new in the store, and sends what it lacks.
     pub fn exchange(&mut self, store: &Store, skipped: &mut Skipped) -> io::Result<()> {
         let mut listed = store.list(FINDINGS, FILES_MAX)?;
+        if listed.len() == FILES_MAX {
+            skipped.add(FINDINGS, "*", &format!("all after the first {FILES_MAX}"));
+        }
         listed.retain(|object| object.name.starts_with(&self.group));
         let is_read = |object: &Listed| self.read.get(&object.name).is_some_and(|(read, _)| read == object);
         let new = listed.iter().filter(|object| !is_read(object) && !object.name.ends_with(MINIMIZED));

@@ -115,7 +115,9 @@ fn campaigns_that_send_at_the_same_time_lose_nothing() {
         for number in 0..4 {
             let mut machine = Machine::new(&root);
             scope.spawn(move || {
-                (0..5).for_each(|slot| drop(machine.finds(&[5 * number + slot]).round().exchange.unsent()));
+                for slot in 0..5 {
+                    machine.finds(&[5 * number + slot]).round();
+                }
                 while machine.round().exchange.unsent() > 0 {}
             });
         }
