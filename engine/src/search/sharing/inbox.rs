@@ -27,6 +27,8 @@ pub struct Reach {
 /// What a worker has learned since its last status.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct News {
+    /// The number of its runs, if it is the worker that runs what arrives.
+    pub runs: usize,
     /// Its own inputs that reached new states.
     pub own: Vec<Reach>,
     /// The inputs of the store that reached states which were new in their batch.
@@ -108,6 +110,7 @@ impl Inbox {
             let slots: Vec<u32> = reached.iter().copied().filter(|slot| slots.insert(*slot)).collect();
             (!slots.is_empty()).then(|| Reach { input: input.to_vec(), slots })
         };
+        self.news.runs += usize::from(self.folder.is_some());
         let (own, has_arrived) = (added(&mut self.slots), self.has_handed(input));
         match &mut self.batch {
             Some(batch) if has_arrived => self.news.arrived.extend(added(&mut batch.slots)),

@@ -3,6 +3,9 @@
 //! A campaign runs the packs that it has not read before it sends one, and sends only inputs that add a state. So the
 //! sequence grows with the states of the target, and not with the number of campaigns or with time. Every
 //! [`BASE_EVERY`] packs are folded into a base, and older objects are deleted, so a listing stays short.
+//!
+//! Every campaign runs every input of the store, and early in a search a quarter of all runs adds a state. So the sequence may
+//! grow by one input in [`RUNS_OF_AN_INPUT`] runs of a worker, however many send. The best inputs go first, and the others wait.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -21,6 +24,10 @@ use crate::stored::packed::Packed;
 
 /// The number of packs from one base to the next.
 pub const BASE_EVERY: u64 = 64;
+/// The runs of a worker for each input that is sent or received.
+pub const RUNS_OF_AN_INPUT: usize = 10;
+/// While inputs have to wait, no smaller pack is sent: each costs every campaign a request.
+const PACK_INPUTS_MIN: usize = 16;
 /// A campaign may send while this many packs have come since it read. More would let the same states be sent more often.
 const AHEAD_MAX: usize = 8;
 /// The number of batches in a round. A campaign that is still behind after them sends in a later round.
@@ -85,6 +92,8 @@ pub struct Exchange {
     batches_of_round: u32,
     /// Whether the worker has at some time run all that the store had.
     has_caught_up: bool,
+    /// The runs that no input was sent or received for.
+    credit: usize,
     bad_bases: BTreeSet<u64>,
     /// What was exchanged so far.
     pub tally: Tally,
@@ -102,6 +111,7 @@ impl Exchange {
             batch: 0,
             batches_of_round: 0,
             has_caught_up: false,
+            credit: 0,
             bad_bases: BTreeSet::new(),
             tally: Tally::default(),
         }
@@ -109,6 +119,7 @@ impl Exchange {
 
     /// Takes in what a worker has learned. Returns true if it has run the batch, so that the round can go on.
     pub fn hear(&mut self, news: News) -> bool {
+        self.credit += news.runs;
         news.arrived.into_iter().for_each(|reach| self.ledger.store(reach));
         news.own.into_iter().for_each(|reach| self.ledger.offer(reach));
         let Some((_, time)) = news.merged.filter(|(batch, _)| *batch == self.batch) else { return false };
@@ -144,7 +155,10 @@ impl Exchange {
             let ahead_max = if self.batches_of_round > 0 && self.read.is_last { AHEAD_MAX } else { 0 };
             if unread <= ahead_max && self.base_to_read(&listing).is_none() {
                 self.has_caught_up = true;
-                self.send(store, skipped, listing.last())?;
+                let allowed = self.credit / RUNS_OF_AN_INPUT;
+                if allowed >= self.unsent().min(PACK_INPUTS_MIN) {
+                    self.send(store, skipped, listing.last(), allowed)?;
+                }
                 return self.fold(store, &listing);
             }
             if self.batches_of_round == BATCHES_MAX {
@@ -161,13 +175,14 @@ impl Exchange {
         Ok(())
     }
 
-    /// Sends what is due without a worker. It would be most of the corpus if the worker has never caught up, so that stays.
+    /// Sends all that is due, without a worker. A campaign that is far behind keeps it, since the store probably has those states.
     pub fn last_round(&mut self, store: &Store, skipped: &mut Skipped) -> io::Result<()> {
         if self.unsent() == 0 {
             return Ok(());
         }
         let last = self.list(store, skipped)?.last();
-        if self.has_caught_up || last == self.read.pack { self.send(store, skipped, last) } else { Ok(()) }
+        let is_near = last - self.read.pack <= if self.has_caught_up { BASE_EVERY } else { 0 };
+        if is_near { self.send(store, skipped, last, usize::MAX) } else { Ok(()) }
     }
 
     /// The number of inputs that are due.
@@ -259,18 +274,21 @@ impl Exchange {
             .map_err(|error| io::Error::other(format!("cannot write {}: {error}", file.display())))?;
         (self.batch, self.pending) = (self.batch + 1, Some(place));
         self.tally.received += batch.inputs.len();
+        self.credit = self.credit.saturating_sub(batch.inputs.len() * RUNS_OF_AN_INPUT);
         Ok(())
     }
 
-    /// Appends what is due after the object `last`. If others keep taking the next number, it stays due.
-    fn send(&mut self, store: &Store, skipped: &mut Skipped, mut last: u64) -> io::Result<()> {
+    /// Appends up to `allowed` inputs that are due after the object `last`. If others keep taking the next number, they stay due.
+    fn send(&mut self, store: &Store, skipped: &mut Skipped, mut last: u64, mut allowed: usize) -> io::Result<()> {
         let mut tries = 0;
-        while self.unsent() > 0 && tries < TRIES_MAX {
-            let due = self.ledger.due().iter().take(PACK_INPUTS_MAX);
+        while self.unsent().min(allowed) > 0 && tries < TRIES_MAX {
+            let due = self.ledger.due().iter().take(allowed.min(PACK_INPUTS_MAX));
             let count = due.len();
             let pack = Packed { inputs: due.map(|reach| (hash_name(&reach.input), reach.input.clone())).collect() };
             if store.create(&self.key(Inputs::Pack(last + 1)), &pack.encode().map_err(io::Error::other)?)? {
                 self.ledger.sent(count);
+                allowed -= count;
+                self.credit = self.credit.saturating_sub(count * RUNS_OF_AN_INPUT);
                 self.tally.sent += pack.inputs.len();
                 self.read.pack += u64::from(self.read.pack == last);
                 last += 1;

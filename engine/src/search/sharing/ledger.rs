@@ -47,9 +47,11 @@ impl Ledger {
         self.kept.contains_key(hash)
     }
 
-    /// The own inputs that reach a state which the store lacks.
+    /// The own inputs that reach a state which the store lacks, those with most such states first.
     pub fn due(&mut self) -> &[Reach] {
-        self.own.retain(|reach| reach.slots.iter().any(|slot| !self.stored.has(*slot)));
+        let missing = |reach: &Reach| reach.slots.iter().filter(|slot| !self.stored.has(**slot)).count();
+        self.own.retain(|reach| missing(reach) > 0);
+        self.own.sort_by_cached_key(|reach| std::cmp::Reverse(missing(reach)));
         &self.own
     }
 

@@ -9,8 +9,8 @@ use tempfile::{TempDir, tempdir};
 
 use super::findings::Findings;
 use super::fleet::Fleet;
-use super::inbox::Inbox;
-use super::inputs::{BASE_EVERY, Exchange};
+use super::inbox::{Inbox, News};
+use super::inputs::{BASE_EVERY, Exchange, RUNS_OF_AN_INPUT};
 use super::layout::{self, FINDINGS, Inputs, LOGS, ROOT};
 use super::short_log::ShortLog;
 use super::skipped::Skipped;
@@ -63,6 +63,11 @@ impl Machine {
     }
 
     fn round(&mut self) -> &mut Self {
+        self.round_after(100_000)
+    }
+
+    fn round_after(&mut self, runs: usize) -> &mut Self {
+        self.exchange.hear(News { runs, ..News::default() });
         self.exchange.begin_round();
         loop {
             self.exchange.go_on(&self.store, &mut self.skipped, |_| ()).unwrap();
@@ -87,6 +92,21 @@ fn only_inputs_that_add_a_state_to_the_store_are_sent() {
     assert_eq!(first.round().slots, [1, 2, 3, 4].into());
     assert_eq!((first.exchange.tally.received, first.exchange.tally.sent), (1, 2));
     assert_eq!(names(&root.path().join(FOLDER)), ["0000000001.corpus", "0000000002.corpus"]);
+}
+
+#[test]
+fn the_store_grows_by_a_share_of_the_runs_and_by_the_best_inputs_first() {
+    let root = tempdir().unwrap();
+    let (mut first, mut second) = (Machine::new(&root), Machine::new(&root));
+    for slot in 0..50 {
+        first.finds(&[slot]);
+        second.finds(&[50 + slot]);
+    }
+    first.finds(&[200, 201]).round_after(20 * RUNS_OF_AN_INPUT);
+    assert!(second.round_after(20 * RUNS_OF_AN_INPUT).slots.contains(&201));
+    assert_eq!((first.exchange.tally.sent, second.exchange.tally.sent), (20, 0));
+    first.exchange.last_round(&first.store, &mut first.skipped).unwrap();
+    assert_eq!(first.exchange.unsent(), 0);
 }
 
 #[test]
