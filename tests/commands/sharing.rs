@@ -28,8 +28,8 @@ fn inputs_reach_the_campaigns_of_the_same_system_bugs_and_target() {
     let fuzz = |arguments: &str| vopr(here.path(), &format!("fuzz {arguments} --share store --no-minimize"));
     fuzz("combined --runs 40 --seed 1 --output-dir a").assert().code(0);
     fuzz("combined --runs 100 --seed 2 --output-dir b").assert().code(0);
-    let stats = "corpus stats combined --corpus b/corpus/combined --format json";
-    let states = || json(&mut vopr(here.path(), stats), 0)["states"].as_u64().expect("a number");
+    let count = "corpus stats combined --corpus b/corpus/combined --format json";
+    let states = || json(&mut vopr(here.path(), count), 0)["states"].as_u64().expect("a number");
     let before = states();
     vopr(here.path(), "corpus import combined a/corpus/combined --corpus b/corpus/combined").assert().code(0);
     assert_eq!(states(), before, "the second has every state of the first");

@@ -51,7 +51,9 @@ impl Campaign {
         let seeds = seeds.collect::<Result<Vec<_>, _>>()?;
         let mut opened = Log::open(directory, &self.name)
             .map_err(|error| Error::io("write the log in", directory, &error, OTHER))?;
-        sharing.iter().for_each(|sharing| opened.copy_to(sharing.lines()));
+        if let Some(sharing) = sharing {
+            opened.copy_to(sharing.lines());
+        }
         let mut running = Running {
             campaign: self,
             known: self.known(),

@@ -12,7 +12,7 @@ use crate::base::files;
 use crate::base::terminal::{DOUBTFUL, grouped, styled};
 use crate::campaigns::campaign_log::{self, Counted, Record};
 use crate::campaigns::data_dir::FILES_MAX;
-use crate::search::sharing::layout::{self, FINDINGS, LOGS, ROOT};
+use crate::search::sharing::layout::{self, FINDINGS, LOGS, MINIMIZED, ROOT};
 use crate::search::sharing::skipped::Skipped;
 use crate::search::sharing::store::{Got, Listed, Store};
 use crate::search::sharing::{findings, rounds, short_log};
@@ -80,8 +80,13 @@ impl Fleet {
                 self.findings.insert(object.name.clone(), object.clone());
             }
         }
+        // What the store no longer has goes, but not what `vopr minimize` wrote beside a file that stays.
+        let is_gone = |name: &str| {
+            let original = name.replace(MINIMIZED, ".kmb");
+            layout::is_finding(name) && !self.findings.contains_key(name) && !self.findings.contains_key(&original)
+        };
         for entry in directory.read_dir().map_err(no_room)?.map_while(Result::ok) {
-            if entry.file_name().to_str().is_some_and(|it| layout::is_finding(it) && !self.findings.contains_key(it)) {
+            if entry.file_name().to_str().is_some_and(is_gone) {
                 std::fs::remove_file(entry.path()).map_err(no_room)?;
             }
         }
@@ -98,7 +103,9 @@ impl Fleet {
     fn newest(&mut self, folder: &str, fits: fn(&str) -> bool, warnings: &mut Vec<String>) -> io::Result<Vec<Listed>> {
         let (mut listed, foreign): (Vec<_>, Vec<_>) =
             self.store.list(folder, LISTED_MAX)?.into_iter().partition(|object| fits(&object.name));
-        foreign.iter().for_each(|object| self.skipped.add_foreign(folder, &object.name));
+        for object in foreign {
+            self.skipped.add_foreign(folder, &object.name);
+        }
         listed.sort_by_key(|object| std::cmp::Reverse(object.modified));
         let (all, mut bytes) = (listed.len(), 0);
         listed.truncate(FILES_MAX);

@@ -58,7 +58,9 @@ impl Ledger {
     /// Notes that the first `count` of those that are due were sent.
     pub fn sent(&mut self, count: usize) {
         let rest = self.own.split_off(count);
-        std::mem::replace(&mut self.own, rest).into_iter().for_each(|reach| self.store(reach));
+        for reach in std::mem::replace(&mut self.own, rest) {
+            self.store(reach);
+        }
     }
 
     /// Inputs that reach all states of the store.

@@ -62,7 +62,9 @@ impl Rounds {
     /// Works until the campaign leaves. `directory` is its data directory.
     pub fn run(mut self, directory: &Path, events: &Receiver<Event>) {
         for line in campaign_log::read(directory).into_iter().flatten() {
-            file_of(&line.record).into_iter().for_each(|file| self.findings.add(file, false));
+            if let Some(file) = file_of(&line.record) {
+                self.findings.add(file, false);
+            }
         }
         let (mut target, mut next) = (None, Instant::now());
         loop {

@@ -82,7 +82,7 @@ pub(crate) struct Arguments {
     #[arg(long, value_name = "NAME", value_parser = campaign_log::parse_name)]
     campaign: Option<String>,
     /// Exchange inputs, findings and logs with campaigns on other machines through this store: a folder, or with the feature
-    /// `cloud` s3://BUCKET/PREFIX, gs://... or az://...
+    /// `cloud` a bucket, as in `s3://BUCKET/PREFIX`, `gs://...` or `az://...`
     #[arg(long, value_name = "URL")]
     share: Option<String>,
     /// The average time between two exchanges
