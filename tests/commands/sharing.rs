@@ -107,10 +107,10 @@ fn a_cause_is_saved_once_and_a_machine_that_does_not_fuzz_sees_it() {
 }
 
 #[test]
-fn a_deadly_input_of_the_store_kills_one_worker_and_the_search_goes_on() {
+fn a_deadly_input_of_the_store_is_saved_and_the_search_goes_on() {
     let here = directory();
-    let fuzz = "fuzz baseline --system dying --bug exit --seed 1 --share store --format json";
-    let first = json(&mut dying(here.path(), &format!("{fuzz} --runs 400 --stop-on-first --output-dir a")), 1);
+    let fuzz = "fuzz baseline --system dying --bug exit --share store --format json";
+    let first = json(&mut dying(here.path(), &format!("{fuzz} --seed 1 --runs 400 --stop-on-first --output-dir a")), 1);
     assert_eq!(files(&here.path().join("store/vopr-1/findings")).len(), 1, "a death is a finding");
     let deadly = first["deaths"][0]["input"].as_str().expect("a path");
     dying(here.path(), &format!("corpus pack {deadly} --output deadly.corpus")).assert().code(0);
@@ -121,8 +121,9 @@ fn a_deadly_input_of_the_store_kills_one_worker_and_the_search_goes_on() {
     let folder = here.path().join("store/vopr-1/inputs").join(name("dying", "exit")).join(name("baseline", ""));
     fs::create_dir_all(&folder).expect("a folder");
     fs::rename(here.path().join("deadly.corpus"), folder.join("0000000001.corpus")).expect("renamed");
-    let second = json(&mut dying(here.path(), &format!("{fuzz} --runs 2 --output-dir b")), 1);
-    assert_eq!((&second["runs"], &second["deaths"][0]["count"]), (&2.into(), &1.into()), "{second}");
+    let second = json(&mut dying(here.path(), &format!("{fuzz} --seed 2 --runs 20 --output-dir b")), 1);
+    // Some of its own inputs are deadly, too. But if each new worker ran that one again, no run would end.
+    assert!(second["runs"] == 20 && second["states"].as_u64() > Some(0), "{second}");
     let read = |value: &Value| fs::read(here.path().join(value["deaths"][0]["input"].as_str().expect("a path")));
     assert_eq!(read(&second).expect("a file"), read(&first).expect("a file"));
 }
