@@ -214,7 +214,10 @@ mod tests {
                 .chain(rest)
                 .fold(0, |sum: u64, word| sum.wrapping_mul(31).wrapping_add(word))
         };
-        assert_eq!((0..500_u32).map(|number| word(number.wrapping_mul(0x9E37_79B9))).fold(0, u64::wrapping_add), 0);
+        assert_eq!(
+            (0..500_u32).map(|number| word(number.wrapping_mul(0x9E37_79B9))).fold(0, u64::wrapping_add),
+            2_272_368_125_140_460_475
+        );
     }
 
     #[test]

@@ -106,7 +106,8 @@ fn different_settings_are_rejected() {
         "bench bugs --target no_such_target",
         "bench bugs --trials 0",
         "bench bugs --arm random --ratio 5",
-        "bench",
+        "bench --bug no-such-bug",
+        "bench --search earlier",
     ] {
         vopr(here.path(), wrong).assert().code(2);
     }

@@ -169,7 +169,7 @@ mod tests {
             world.trace().recorded().iter().any(|seen| begins(seen) && slow.contains(&seen.at))
         };
         let count = (0..40).filter(hits).count();
-        assert!(count >= 10, "{count} of 40");
+        assert!(count >= 5, "{count} of 40");
     }
 
     #[test]

@@ -172,7 +172,7 @@ mod tests {
         let (small, large) = (Way::Swarm(0).index(), Way::Swarm(3).index());
         let first = count(&mut ways, &mut draw, |way| (way != Way::Script, 1_000));
         assert!(first[small] > 5 * first[large], "{first:?}");
-        let [_, later] = [(); 2].map(|()| count(&mut ways, &mut draw, |way| (way == Way::Swarm(3), 1_000)));
+        let later = count(&mut Ways::new(true), &mut draw, |way| (way == Way::Swarm(3), 1_000));
         assert!(later[large] > later[small] && later[Way::Script.index()] >= 50_000 / 8 - 1, "{later:?}");
     }
 

@@ -46,12 +46,7 @@ pub const HIDDEN: &[Hidden] = &[
     planted("vsr", "rest-of-lost-log-kept", false),
     planted("vsr", "skipped-request-keeps-marks", true),
     planted("vsr", "state-durable-before-view", false),
-    finding(
-        "c-raft",
-        "c-raft-8",
-        "no_panic: panicked at c-host/src/replica.rs: raft has become a candidate while it installed a snapshot",
-        false,
-    ),
+    finding("noraft", "noraft-6", "liveness: requests are not answered", false),
     finding("omnipaxos", "omnipaxos-5", "liveness: replicas differ in their logs", true),
     finding("omnipaxos", "omnipaxos-6", "liveness: replicas are in different views", false),
     finding(

@@ -2,7 +2,6 @@
 //! where to look for it.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 use std::sync::Mutex;
@@ -15,7 +14,6 @@ use crate::base::terminal;
 use crate::cases::seeds;
 use crate::measure::bench::journal::{Journal, cannot, result_of};
 use crate::measure::bench::trial::{Arm, Found};
-use crate::search::fuzzing::seed_corpus;
 use crate::search::mutator::Change;
 
 pub use hidden::{HIDDEN, Hidden};
@@ -29,11 +27,11 @@ mod report;
 #[cfg_attr(feature = "clap", derive(clap::ValueEnum))]
 #[serde(rename_all = "kebab-case")]
 pub enum Search {
-    /// `vopr fuzz`, without a target.
+    /// `vopr fuzz --no-seeds`, without a target.
     Fuzz,
     /// `vopr run --scenario all`, with the scenarios in a random order.
     Run,
-    /// `vopr fuzz combined` of another build.
+    /// `vopr fuzz combined --no-seeds` of another build.
     Earlier,
 }
 
@@ -149,18 +147,15 @@ impl Blind {
         self.directory.join("failures")
     }
 
-    /// Runs a trial in a separate process. A guided one begins with the seeds that a campaign has.
+    /// Runs a trial in a separate process. A guided one gets no seeds: those that are built in show many of the bugs.
     fn trial(&self, bug: &Hidden, search: Search, trial: u32) -> Result<Trial, Error> {
         let cannot = cannot("run a trial");
         let corpus = tempfile::tempdir().map_err(cannot)?;
         let (target, arm) = match search {
-            Search::Fuzz => (scenarios::swarm::NAME, Arm::Continued),
+            Search::Fuzz => (scenarios::swarm::NAME, Arm::Guided),
             Search::Run => ("combined", Arm::Baselines),
-            Search::Earlier => ("combined", Arm::Continued),
+            Search::Earlier => ("combined", Arm::Guided),
         };
-        for (name, input) in seed_corpus::packed(target)?.into_iter().flat_map(|packed| packed.inputs) {
-            fs::write(corpus.path().join(name), input).map_err(cannot)?;
-        }
         let program = self.earlier.clone().filter(|_| search == Search::Earlier);
         let mut command = Command::new(program.map_or_else(std::env::current_exe, Ok).map_err(cannot)?);
         command.args(["worker-bench", target, "--system", bug.system, "--arm", arm.name()]);
