@@ -56,14 +56,19 @@ fn a_bug_that_another_revision_misses_is_not_called_fixed() {
 #[test]
 fn a_bug_that_another_revision_misses_is_found_under_another_seed_and_renewed() {
     let here = directory();
-    let mut kmb = KmbFile::read(&failing().files[0]).unwrap();
+    // The order of the files depends on the clock.
+    let mut files: Vec<_> = failing().files.iter().map(|file| KmbFile::read(file).unwrap()).collect();
+    files.sort_by_key(|kmb| kmb.case.seed);
     let mut engine = Engine::without_coverage(&SYSTEMS[0]);
     // As after a change of the simulator: the plan misses the bug under its own seed.
-    let misses = (0..200).any(|seed| {
-        kmb.case.seed = seed;
-        !matches!(engine.run(&kmb.case, false).verdict, sim::Verdict::Violated(_))
-    });
-    assert!(misses);
+    let missing = |mut kmb: KmbFile| {
+        let misses = (0..200).any(|seed| {
+            kmb.case.seed = seed;
+            !matches!(engine.run(&kmb.case, false).verdict, sim::Verdict::Violated(_))
+        });
+        misses.then_some(kmb)
+    };
+    let mut kmb = files.into_iter().find_map(missing).expect("some plan needs luck");
     kmb.revision = None;
     fs::write(here.path().join("old.kmb"), kmb.encode().unwrap()).unwrap();
     let text = stdout(&mut vopr(here.path(), "repro old.kmb --renew"), 1);

@@ -4,7 +4,7 @@ use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::invariants::support::context::{Context, set};
 use crate::protocol::kinds;
-use crate::protocol::observation::Observation;
+use crate::protocol::observation::{Fault, Observation};
 
 pub const INTERESTS: u128 = kinds::INJECTED | kinds::RESTARTED | kinds::DISK_FAILED;
 
@@ -13,12 +13,15 @@ pub const INTERESTS: u128 = kinds::INJECTED | kinds::RESTARTED | kinds::DISK_FAI
 pub struct Excuses {
     /// The replicas whose disk was damaged after their last start.
     unread: ReplicaSet,
+    /// The replicas that have had stale reads, which may hide damage from a start.
+    misled: ReplicaSet,
     failed_at: [Option<Time>; REPLICAS_MAX],
 }
 
 impl Excuses {
     pub fn observe(&mut self, context: &Context<'_>) {
         match context.seen.what {
+            Observation::Injected { fault: Fault::StaleRead } => self.misled.insert(context.id),
             Observation::Injected { fault } if fault.damages() => self.unread.insert(context.id),
             Observation::Restarted => self.unread = self.unread.without(set([context.id])),
             Observation::DiskFailed => self.failed_at[context.id.index()] = Some(context.seen.at),
@@ -28,6 +31,6 @@ impl Excuses {
 
     /// Whether the replica has none, if failures of its disk before `settled` do not count.
     pub fn none(&self, id: ReplicaId, settled: Time) -> bool {
-        !self.unread.has(id) && self.failed_at[id.index()] < Some(settled)
+        !self.unread.has(id) && !self.misled.has(id) && self.failed_at[id.index()] < Some(settled)
     }
 }
