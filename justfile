@@ -106,7 +106,7 @@ attack seconds="600" seed="1":
     cargo build --quiet -p vopr --example dying --example mutants
     scripts/attack target/release/vopr target/debug/examples {{ seconds }} {{ seed }}
 
-# Whether guided search beats random search, for every planted bug: docs/reference/measurements.md.
+# Whether guided search beats random search, for every planted bug in the target that is made for it.
 bench-bugs *arguments:
     {{ vopr }} bench bugs {{ arguments }}
 

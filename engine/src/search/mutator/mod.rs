@@ -11,7 +11,7 @@
 //! furthest (`furthest.rs`), change or cross inputs that reached a new state or many rare ones (`unusual.rs`), or are libFuzzer's
 //! own. What led to new states lately is done more often (`ways.rs`).
 //! In the target `swarm`, fresh plans have a cluster of their own and few kinds of faults (`stage.rs`).
-//! `vopr bench --without` measures each part, and docs/reference/measurements.md states the results.
+//! `vopr bench --without` measures what a part gains.
 //!
 //! The output is a pure function of the bytes, libFuzzer's seed, and the earlier inputs and mutations.
 
