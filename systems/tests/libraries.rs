@@ -186,6 +186,11 @@ fn wrong_steps_of_the_textbook_are_named_within_a_few_runs() {
             ScenarioType::PrimaryAbdicatePartition,
             "dropped an entry that it had acknowledged in this view",
         ),
+        (
+            "changes-before-commit",
+            ScenarioType::ReconfigDuringPartition,
+            "changed the members before it had committed in its view",
+        ),
         ("follower-keeps-requests", ScenarioType::ClientSessionViewChangeLockout, "a backup forwards no request"),
         ("longest-log-wins", ScenarioType::ClientSessionViewChangeLockout, "voted for a candidate with an older log"),
     ] {

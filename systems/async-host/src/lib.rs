@@ -16,16 +16,20 @@
 #![forbid(unsafe_code)]
 
 mod bugs;
+mod exchange;
 mod executor;
 mod port;
 mod replica;
 pub mod time;
 mod tokio_runtime;
+mod upgrade;
 
 pub use bugs::{BUGS, Planted};
+pub use exchange::Message;
 pub use executor::{JoinHandle, random, spawn};
-pub use port::{Call, Message, Port, Written};
+pub use port::{Call, Encoded, Port, Written};
 pub use replica::Host;
+pub use upgrade::{Upgrade, Versions};
 
 use ::host::Offers;
 use sim::config::spec::Cluster;
@@ -99,5 +103,11 @@ pub trait Library: Clone + 'static {
     /// Its approximate size in bytes. Without it, messages take no time on a link with a bandwidth.
     fn size(_message: &Self::Message) -> u64 {
         0
+    }
+    /// Appends the bytes of a message, for an [`Upgrade`].
+    fn encode(_message: &Self::Message, _into: &mut Vec<u8>) {}
+    /// The message with these bytes, if there is one.
+    fn decode(_bytes: &[u8]) -> Option<Self::Message> {
+        None
     }
 }

@@ -15,9 +15,9 @@ use sim::{
 };
 
 use crate::bugs::{BUGS, Planted};
+use crate::exchange::{Effect, Exchange, Message, Record};
 use crate::executor::Executor;
-use crate::port::{Effect, Message, Port, Record};
-use crate::{Library, Start};
+use crate::{Library, Port, Start};
 
 /// The timer for the next task that waits for the time to pass.
 const ALARM: TimerId = TimerId(0);
@@ -40,9 +40,9 @@ pub struct Host<L: Library> {
 
 /// A replica that has read its disk.
 struct Running<L: Library> {
-    /// Before the port: the tasks are dropped first.
+    /// Before the exchange: the tasks are dropped first.
     executor: Executor,
-    port: Port<L::Message>,
+    exchange: Exchange<L::Message>,
     /// Empty until the library has started. Until then nobody listens.
     library: Rc<OnceCell<L>>,
 }
@@ -52,43 +52,43 @@ impl<L: Library> Host<L> {
         let mut executor = Executor::new(env.random(), L::TOKIO);
         let hasty = self.spec.bugs.has(Planted::AnsweredBeforeDurable as usize);
         // Calls are numbered from a random start, so replies to calls made before a crash are dropped.
-        let port = Port::new(env.random(), hasty, self.disks, env.options());
+        let exchange = Exchange::new(env.random(), hasty, self.disks, env.options());
         let library = Rc::new(OnceCell::new());
         let start = Start {
             id: self.id,
             cluster: self.spec.cluster.clone(),
             bugs: self.spec.bugs,
             records,
-            port: port.clone(),
+            port: Port::new(exchange.clone()),
         };
         let started = library.clone();
         executor.spawn(async move {
             let library = L::start(start).await;
             assert!(started.set(library).is_ok(), "a replica starts once");
         });
-        self.running = Some(Running { executor, port, library });
+        self.running = Some(Running { executor, exchange, library });
     }
 
     /// Starts a task of the library, if that has started.
-    fn spawn<F: Future<Output = ()> + 'static>(&mut self, task: impl FnOnce(L, &Port<L::Message>) -> F) {
-        if let Some(Running { executor, port, library }) = &mut self.running
+    fn spawn<F: Future<Output = ()> + 'static>(&mut self, task: impl FnOnce(L, &Exchange<L::Message>) -> F) {
+        if let Some(Running { executor, exchange, library }) = &mut self.running
             && let Some(library) = library.get()
         {
-            executor.spawn(task(library.clone(), port));
+            executor.spawn(task(library.clone(), exchange));
         }
     }
 
     /// Runs the tasks that can continue, and carries out what they request.
     fn run(&mut self, env: &mut Env<'_, Self>) {
-        let Some(Running { executor, port, .. }) = &mut self.running else { return };
+        let Some(Running { executor, exchange, .. }) = &mut self.running else { return };
         let now = BEGINNING + env.monotonic();
         let disks = disks(env);
         if self.disks != disks {
             self.disks = disks;
-            port.replaced(disks);
+            exchange.replaced(disks);
         }
         executor.run(now, || env.random());
-        for effect in port.effects() {
+        for effect in exchange.effects() {
             match effect {
                 Effect::Observe(what) => env.observe(what),
                 Effect::Tell(view, asked, said) => tell(env, view, asked, said),
@@ -112,7 +112,7 @@ impl<L: Library> Host<L> {
                     }
                 }
             }
-            if port.waits_for_disk() || !self.records.is_empty() {
+            if exchange.waits_for_disk() || !self.records.is_empty() {
                 self.disk.sync(env);
             }
         }
@@ -173,17 +173,17 @@ impl<L: Library> System for Host<L> {
         match message {
             // The replica may have been another node when the call was sent.
             Message::Call(to, ..) if to != host::node(self.id, self.disks[self.id.index()]) => {}
-            Message::Call(_, number, call) => self.spawn(|library, port| {
-                let port = port.clone();
+            Message::Call(_, number, call) => self.spawn(|library, exchange| {
+                let exchange = exchange.clone();
                 async move {
                     if let Some(answer) = library.serve(from, call).await {
-                        port.answer(from, number, answer);
+                        exchange.answer(from, number, answer);
                     }
                 }
             }),
             Message::Answer(number, answer) => {
                 if let Some(running) = &self.running {
-                    running.port.answered(number, answer);
+                    running.exchange.answered(number, answer);
                 }
             }
         }
@@ -211,9 +211,9 @@ impl<L: Library> System for Host<L> {
         match self.disk.done(env, io, &result) {
             None => return,
             // Once the replica runs, only a sync that has failed leads to another.
-            Some(Progress::Pending) => self.running.iter().for_each(|running| running.port.failed(self.written)),
+            Some(Progress::Pending) => self.running.iter().for_each(|running| running.exchange.failed(self.written)),
             Some(Progress::Loaded(records)) => self.start(env, records),
-            Some(Progress::Synced) => self.running.iter().for_each(|running| running.port.synced(self.written)),
+            Some(Progress::Synced) => self.running.iter().for_each(|running| running.exchange.synced(self.written)),
         }
         self.run(env);
     }

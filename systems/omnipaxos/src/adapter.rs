@@ -28,6 +28,22 @@ pub struct Packet {
     message: Message<Command>,
 }
 
+/// How the user of the crate keeps the log short.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Compaction {
+    /// Not at all.
+    Never,
+    /// The leader tells all to drop what all have accepted.
+    Trim,
+    /// Each replica takes its own snapshots.
+    Snapshot,
+    /// Each replica tells the others to take one, too.
+    SnapshotEverywhere,
+}
+
+/// The number of decided entries after which the log is compacted.
+const COMPACTS_AFTER: u64 = 8;
+
 /// `omnipaxos` as a [`vopr::host::Library`]. With `STRICT`, every single replica has to catch up as well.
 #[allow(clippy::struct_excessive_bools, reason = "independent facts about a replica")]
 pub struct Adapter<const STRICT: bool = false> {
@@ -35,6 +51,7 @@ pub struct Adapter<const STRICT: bool = false> {
     /// The number of the next command that this process proposes.
     proposal: u32,
     store: Shared,
+    compaction: Compaction,
     links: Links,
     replicas: u64,
     /// How many different priorities there are.
@@ -107,6 +124,7 @@ impl<const STRICT: bool> Adapter<STRICT> {
                 self.starts |= !self.normal && self.accepted == self.promised;
             }
             Op::Decided(index) => self.decided = *index,
+            Op::Trim(_) | Op::Compacted(_) | Op::Snapshot => {}
             Op::Append(entries) => self.append(entries, acts),
             Op::Replace(from, entries) => {
                 // Entries that are already there stay. The first that differs and everything after it is discarded.
@@ -202,7 +220,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
     }
 
     fn open_with(start: &Start<'_>, options: Options, records: &[Vec<u8>], acts: &mut Acts) -> Self {
-        static TUNED: CustomKind<1> = CustomKind::new("options", ["batch_size"]);
+        static TUNED: CustomKind<2> = CustomKind::new("options", ["batch_size", "compaction"]);
         let cluster = start.cluster;
         let (replicas, pid) = (u64::from(cluster.replicas), PIDS[start.id.index()]);
         let store = Shared::default();
@@ -236,8 +254,12 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
                 ..library::settings(options)
             },
         };
+        let ways = [Compaction::Never, Compaction::Trim, Compaction::Snapshot, Compaction::SnapshotEverywhere];
+        let compaction = options.pick("compaction", &ways);
+        store.0.borrow_mut().snapshots |= matches!(compaction, Compaction::Snapshot | Compaction::SnapshotEverywhere);
         if options != Options::DEFAULT {
-            acts.push(Act::Observe(Observation::Custom { what: TUNED.with([config.server_config.batch_size as u64]) }));
+            let what = TUNED.with([config.server_config.batch_size as u64, compaction as u64]);
+            acts.push(Act::Observe(Observation::Custom { what }));
         }
         let library = config.build(store.clone()).expect("a valid configuration");
         // Each process writes at least one record, so a later one has a higher number.
@@ -249,6 +271,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
             library,
             proposal,
             store,
+            compaction,
             links,
             replicas,
             priorities: if cluster.preferred_leader > 0 { 2 } else { 1 },
@@ -283,10 +306,15 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
     }
 
     fn tick(&mut self) {
+        library::use_snapshots(self.store.0.borrow().snapshots);
         self.library.tick();
+        if self.executed >= self.store.0.borrow().compacted + COMPACTS_AFTER {
+            library::compact(&mut self.library, self.compaction);
+        }
     }
 
     fn receive(&mut self, Packet { place, message }: Packet) {
+        library::use_snapshots(self.store.0.borrow().snapshots);
         let from = message.get_sender();
         match self.links.arrive(replica(from).expect("a replica has sent it") as usize, place) {
             Arrival::Old => return,
@@ -303,6 +331,10 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
     }
 
     fn work(&mut self, acts: &mut Acts, _: &mut dyn FnMut() -> u64) -> Option<bool> {
+        // A property is reported only when the event ends, and is to come before its consequences.
+        if self.store.0.borrow().has_objected {
+            return None;
+        }
         let written = std::mem::take(&mut self.store.0.borrow_mut().written);
         for op in written.iter().flatten() {
             self.report(op, acts);
@@ -335,12 +367,16 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
             let place = self.links.send(to);
             acts.push(Act::Send(ReplicaId(to as u8), Packet { place, message }));
         }
-        let unread = (self.executed < self.commit).then(|| library::decided(&self.library, self.executed));
-        let mut decided = unread.into_iter().flatten();
+        let store = self.store.0.borrow();
+        let first = self.executed.max(store.compacted);
+        let mut decided = (first < self.commit).then(|| library::decided(&self.library, first)).into_iter().flatten();
         while self.executed < self.commit {
-            let command = match decided.next() {
-                Some(LogEntry::Decided(command)) => command.bytes.to_vec(),
-                _ => Vec::new(),
+            let command = if self.executed < first {
+                store.log.get(self.executed as usize).map(|command| command.bytes.to_vec()).unwrap_or_default()
+            } else if let Some(LogEntry::Decided(command)) = decided.next() {
+                command.bytes.to_vec()
+            } else {
+                Vec::new()
             };
             self.executed += 1;
             acts.push(Act::Execute { op: self.executed, entry: self.entry(self.executed), command });

@@ -5,10 +5,11 @@ use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::ServerConfig;
 use omnipaxos::messages::Message;
 use omnipaxos::messages::sequence_paxos::PaxosMsg;
-use omnipaxos::storage::{NoSnapshot, StopSign, Storage, StorageResult};
+use omnipaxos::storage::{Entry, NoSnapshot, StopSign, Storage, StorageResult};
 use omnipaxos::util::LogEntry;
 use vopr::Options;
 
+use crate::adapter::Compaction;
 use crate::store::{Command, Op, Shared};
 
 /// The ids of the replicas. With gaps, these versions send messages to ids that do not exist.
@@ -16,6 +17,16 @@ pub const PIDS: [u64; 8] = [1, 2, 3, 4, 5, 6, 7, 8];
 
 /// A replica.
 pub type Library = omnipaxos::OmniPaxos<Command, Shared>;
+
+impl Entry for Command {
+    type Snapshot = NoSnapshot;
+}
+
+/// These versions run without snapshots.
+pub fn use_snapshots(_: bool) {}
+
+/// Nor is their log trimmed.
+pub fn compact(_: &mut Library, _: Compaction) {}
 
 /// Takes the messages to send.
 pub fn outgoing(library: &mut Library) -> Vec<Message<Command>> {

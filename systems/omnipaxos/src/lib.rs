@@ -7,7 +7,7 @@
 //! Cargo allows only one of several compatible versions, so earlier versions are built in workspaces of their own,
 //! in `compat/`, from the same files with `before_0_2_3` instead.
 //!
-//! Left out: snapshots and trimming, the change to a next configuration (stop signs), priorities of leaders.
+//! Left out: the change to a next configuration (stop signs).
 #![forbid(unsafe_code)]
 
 // `vopr new` copies the modules, so they name the crate that users depend on.

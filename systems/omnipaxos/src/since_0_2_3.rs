@@ -1,14 +1,18 @@
 //! The part of the crate's interface that changed, for version 0.2.3 and later: indexes are `usize`, and a log is
 //! synchronized with `write_atomically`.
 
+use std::cell::Cell;
+
 use omnipaxos::ServerConfig;
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
 use omnipaxos::messages::sequence_paxos::PaxosMsg;
-use omnipaxos::storage::{NoSnapshot, StopSign, Storage, StorageOp, StorageResult};
+use omnipaxos::storage::{Entry, Snapshot, StopSign, Storage, StorageOp, StorageResult};
 use omnipaxos::util::LogEntry;
 use vopr::Options;
+use vopr::properties::always_or_unreachable;
 
+use crate::adapter::Compaction;
 use crate::store::{Command, Op, Shared};
 
 /// The ids of the replicas. They have gaps, but are small: the crate's memory grows with the highest.
@@ -16,6 +20,45 @@ pub const PIDS: [u64; 8] = [2, 3, 5, 9, 10, 14, 17, 23];
 
 /// A replica.
 pub type Library = omnipaxos::OmniPaxos<Command, Shared>;
+
+/// A snapshot: all of its commands, so that any difference from the log shows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct History(pub Vec<Command>);
+
+thread_local! {
+    static USES_SNAPSHOTS: Cell<bool> = const { Cell::new(false) };
+}
+
+impl Entry for Command {
+    type Snapshot = History;
+}
+
+impl Snapshot<Command> for History {
+    fn create(entries: &[Command]) -> Self {
+        History(entries.to_vec())
+    }
+    fn merge(&mut self, delta: Self) {
+        self.0.extend(delta.0);
+    }
+    fn use_snapshots() -> bool {
+        USES_SNAPSHOTS.get()
+    }
+}
+
+/// Whether the next calls synchronize logs by snapshots. The crate asks a type for that, and here it is an option.
+pub fn use_snapshots(uses: bool) {
+    USES_SNAPSHOTS.set(uses);
+}
+
+/// Drops as much of the log as the crate allows. It refuses what is too early.
+pub fn compact(library: &mut Library, how: Compaction) {
+    let _ = match how {
+        Compaction::Never => Ok(()),
+        Compaction::Trim => library.trim(None),
+        Compaction::Snapshot => library.snapshot(None, true),
+        Compaction::SnapshotEverywhere => library.snapshot(Some(library.get_decided_idx()), false),
+    };
+}
 
 /// Takes the messages to send.
 pub fn outgoing(library: &mut Library) -> Vec<Message<Command>> {
@@ -33,7 +76,8 @@ pub fn decided(library: &Library, from: u64) -> Vec<LogEntry<Command>> {
 pub fn settings(options: Options) -> ServerConfig {
     ServerConfig {
         batch_size: options.pick("batch_size", &[1, 2, 5]),
-        flush_batch_tick_timeout: 2,
+        flush_batch_tick_timeout: options.pick("flush_batch_tick_timeout", &[2, 1, 4]),
+        buffer_size: options.pick("buffer_size", &[ServerConfig::default().buffer_size, 1]),
         ..ServerConfig::default()
     }
 }
@@ -49,20 +93,36 @@ pub fn suffix(message: &PaxosMsg<Command>) -> &[Command] {
 
 impl Storage<Command> for Shared {
     fn write_atomically(&mut self, ops: Vec<StorageOp<Command>>) -> StorageResult<()> {
-        let translate = |op| match op {
-            StorageOp::AppendEntry(entry) => Some(Op::Append(vec![entry])),
-            StorageOp::AppendEntries(entries) => Some(Op::Append(entries)),
-            StorageOp::AppendOnPrefix(from, entries) => Some(Op::Replace(from as u64, entries)),
-            StorageOp::SetPromise(ballot) => Some(Op::Promise(ballot)),
-            StorageOp::SetDecidedIndex(index) => Some(Op::Decided(index as u64)),
-            StorageOp::SetAcceptedRound(ballot) => Some(Op::Accepted(ballot)),
-            // Snapshots, trimming and other configurations are not used.
-            StorageOp::SetCompactedIdx(_)
-            | StorageOp::Trim(_)
-            | StorageOp::SetStopsign(_)
-            | StorageOp::SetSnapshot(_) => None,
-        };
-        self.write(ops.into_iter().filter_map(translate).collect());
+        let mut translated = Vec::new();
+        for op in ops {
+            let op = match op {
+                StorageOp::AppendEntry(entry) => Op::Append(vec![entry]),
+                StorageOp::AppendEntries(entries) => Op::Append(entries),
+                StorageOp::AppendOnPrefix(from, entries) => Op::Replace(from as u64, entries),
+                StorageOp::SetPromise(ballot) => Op::Promise(ballot),
+                StorageOp::SetDecidedIndex(index) => Op::Decided(index as u64),
+                StorageOp::SetAcceptedRound(ballot) => Op::Accepted(ballot),
+                StorageOp::Trim(index) => Op::Trim(index as u64),
+                StorageOp::SetCompactedIdx(index) => Op::Compacted(index as u64),
+                StorageOp::SetSnapshot(Some(History(commands))) => {
+                    let covers = translated.contains(&Op::Compacted(commands.len() as u64));
+                    always_or_unreachable!(covers, "a snapshot has as many entries as it replaces");
+                    let store = &mut *self.0.borrow_mut();
+                    store.has_objected |= !covers;
+                    let held = commands.iter().zip(&store.log).take_while(|(new, old)| new == old).count();
+                    if held < commands.len() {
+                        translated.push(Op::Replace(held as u64, commands[held..].to_vec()));
+                    }
+                    // Another replica may have been started with snapshots.
+                    use_snapshots(true);
+                    Op::Snapshot
+                }
+                // There is only one configuration.
+                StorageOp::SetStopsign(_) | StorageOp::SetSnapshot(None) => continue,
+            };
+            translated.push(op);
+        }
+        self.write(translated);
         Ok(())
     }
     fn append_entry(&mut self, entry: Command) -> StorageResult<()> {
@@ -100,7 +160,8 @@ impl Storage<Command> for Shared {
         Ok(self.0.borrow().entries(from as u64, to as u64))
     }
     fn get_log_len(&self) -> StorageResult<usize> {
-        Ok(self.0.borrow().log.len())
+        let store = self.0.borrow();
+        Ok(store.log.len() - store.trimmed as usize)
     }
     fn get_suffix(&self, from: usize) -> StorageResult<Vec<Command>> {
         let store = self.0.borrow();
@@ -115,19 +176,22 @@ impl Storage<Command> for Shared {
     fn get_stopsign(&self) -> StorageResult<Option<StopSign>> {
         Ok(None)
     }
-    fn trim(&mut self, _: usize) -> StorageResult<()> {
-        Ok(())
+    fn trim(&mut self, index: usize) -> StorageResult<()> {
+        self.write_atomically(vec![StorageOp::Trim(index)])
     }
-    fn set_compacted_idx(&mut self, _: usize) -> StorageResult<()> {
-        Ok(())
+    fn set_compacted_idx(&mut self, index: usize) -> StorageResult<()> {
+        self.write_atomically(vec![StorageOp::SetCompactedIdx(index)])
     }
     fn get_compacted_idx(&self) -> StorageResult<usize> {
-        Ok(0)
+        Ok(self.0.borrow().compacted as usize)
     }
-    fn set_snapshot(&mut self, _: Option<NoSnapshot>) -> StorageResult<()> {
-        Ok(())
+    fn set_snapshot(&mut self, snapshot: Option<History>) -> StorageResult<()> {
+        let index = self.get_compacted_idx()?;
+        self.write_atomically(vec![StorageOp::SetCompactedIdx(index), StorageOp::SetSnapshot(snapshot)])
     }
-    fn get_snapshot(&self) -> StorageResult<Option<NoSnapshot>> {
-        Ok(None)
+    fn get_snapshot(&self) -> StorageResult<Option<History>> {
+        let store = self.0.borrow();
+        Ok((store.snapshots && store.compacted > 0)
+            .then(|| History(store.log.iter().take(store.compacted as usize).cloned().collect())))
     }
 }

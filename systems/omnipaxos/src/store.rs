@@ -9,7 +9,6 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use omnipaxos::ballot_leader_election::Ballot;
-use omnipaxos::storage::{Entry, NoSnapshot};
 
 /// An entry of the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,10 +17,6 @@ pub struct Command {
     pub proposal: u32,
     /// What the host decodes.
     pub bytes: Rc<[u8]>,
-}
-
-impl Entry for Command {
-    type Snapshot = NoSnapshot;
 }
 
 /// An operation on the storage.
@@ -37,6 +32,12 @@ pub enum Op {
     Append(Vec<Command>),
     /// Entries that replace everything from this index on.
     Replace(u64, Vec<Command>),
+    /// The crate reads no entry before this index any more.
+    Trim(u64),
+    /// The index that it remembers for that.
+    Compacted(u64),
+    /// A snapshot stands for the entries before it.
+    Snapshot,
 }
 
 /// The content, and the transactions written since they were last taken.
@@ -48,10 +49,18 @@ pub struct Store {
     pub accepted: Option<Ballot>,
     /// How much of the log is decided.
     pub decided: u64,
-    /// The log.
+    /// The log, from its beginning: the trimmed entries stand for the state machine's own snapshot.
     pub log: Vec<Command>,
+    /// The number of entries that the crate has trimmed.
+    pub trimmed: u64,
+    /// The number that it has stored for that.
+    pub compacted: u64,
+    /// Whether a snapshot stands for them.
+    pub snapshots: bool,
     /// The transactions that are not on the disk yet.
     pub written: Vec<Vec<Op>>,
+    /// Whether one of them has broken a property. The replica then does nothing more.
+    pub has_objected: bool,
 }
 
 /// The storage, shared by the crate and the adapter.
@@ -83,11 +92,15 @@ impl Store {
                 self.log.truncate(usize::try_from(*from).unwrap_or(usize::MAX));
                 self.log.extend_from_slice(entries);
             }
+            Op::Trim(index) => self.trimmed = *index,
+            Op::Compacted(index) => self.compacted = *index,
+            Op::Snapshot => self.snapshots = true,
         }
     }
 
     /// The entries between two indexes; empty unless all of them exist.
     pub fn entries(&self, from: u64, to: u64) -> Vec<Command> {
+        assert!(from >= self.trimmed, "omnipaxos reads entries that it has trimmed");
         self.log.get(from as usize..to as usize).map(<[Command]>::to_vec).unwrap_or_default()
     }
 }
@@ -100,18 +113,21 @@ pub fn encode(ops: &[Op]) -> Vec<u8> {
         record.extend([ballot.config_id, ballot.n, ballot.priority].into_iter().flat_map(u32::to_le_bytes));
         record.extend(ballot.pid.to_le_bytes());
     };
+    let number = |record: &mut Vec<u8>, tag: u8, number: u64| {
+        record.push(tag);
+        record.extend(number.to_le_bytes());
+    };
     for op in ops {
         match op {
             Op::Promise(promised) => ballot(&mut record, 1, promised),
             Op::Accepted(accepted) => ballot(&mut record, 2, accepted),
-            Op::Decided(index) => {
-                record.push(3);
-                record.extend(index.to_le_bytes());
-            }
+            Op::Decided(index) => number(&mut record, 3, *index),
+            Op::Trim(index) => number(&mut record, 5, *index),
+            Op::Compacted(index) => number(&mut record, 6, *index),
+            Op::Snapshot => record.push(7),
             Op::Append(entries) | Op::Replace(_, entries) => {
                 let from = if let Op::Replace(from, _) = op { *from } else { u64::MAX };
-                record.push(4);
-                record.extend(from.to_le_bytes());
+                number(&mut record, 4, from);
                 record.extend((entries.len() as u64).to_le_bytes());
                 for Command { proposal, bytes } in entries {
                     record.extend(proposal.to_le_bytes());
@@ -137,6 +153,9 @@ pub fn decode(mut record: &[u8]) -> Vec<Op> {
                 if *tag == 1 { Op::Promise(ballot) } else { Op::Accepted(ballot) }
             }
             3 => Op::Decided(word(&mut record)),
+            5 => Op::Trim(word(&mut record)),
+            6 => Op::Compacted(word(&mut record)),
+            7 => Op::Snapshot,
             _ => {
                 let (from, count) = (word(&mut record), word(&mut record));
                 let entry = |_| {
@@ -170,6 +189,9 @@ mod tests {
             Op::Decided(9),
             Op::Append(vec![command(10), command(11)]),
             Op::Replace(1, vec![command(12)]),
+            Op::Trim(13),
+            Op::Compacted(14),
+            Op::Snapshot,
         ];
         assert_eq!(decode(&encode(&ops)), ops);
     }

@@ -10,6 +10,7 @@ use std::collections::VecDeque;
 
 use omnipaxos::messages::Message;
 use omnipaxos::messages::sequence_paxos::PaxosMsg;
+use omnipaxos::util::LogEntry;
 use omnipaxos::{ClusterConfig, OmniPaxosConfig, ServerConfig};
 use omnipaxos_system::{library, store};
 
@@ -226,4 +227,21 @@ fn an_acceptsync_may_begin_below_what_is_decided_and_does_no_harm() {
     late.arrives(1, |message| matches!(message, PaxosMsg::Prepare(_)));
     late.arrives(1, |message| matches!(message, PaxosMsg::AcceptSync(sync) if sync.log_sync.sync_idx == 1));
     assert_eq!((late.cluster.log(1), late.cluster.decided(1)), (b"ab".to_vec(), 2));
+}
+
+#[test]
+fn a_follower_that_gets_a_delta_snapshot_loses_the_entries_that_it_had_decided() {
+    library::use_snapshots(true);
+    let mut cluster = Cluster::led_by(1);
+    cluster.append(1, b"ab");
+    cluster.tick(5, all);
+    cluster.append(1, b"cd");
+    cluster.deliver(without(3));
+    assert_eq!((cluster.decided(1), cluster.decided(3)), (4, 2));
+    cluster.replicas.get_mut(&3).unwrap().reconnected(1);
+    cluster.deliver(all);
+    let read = cluster.replicas[&3].read_decided_suffix(0).unwrap();
+    let [LogEntry::Snapshotted(snapshot)] = &read[..] else { panic!("{read:?}") };
+    let commands: Vec<u8> = snapshot.snapshot.0.iter().map(|command| command.bytes[0]).collect();
+    assert_eq!((snapshot.trimmed_idx, &commands[..]), (4, &b"cd"[..]));
 }

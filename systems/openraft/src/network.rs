@@ -11,6 +11,7 @@ use openraft::raft::{
     VoteResponse,
 };
 use openraft::{EntryPayload, RaftNetwork, RaftNetworkFactory, Vote};
+use serde::{Deserialize, Serialize};
 use vopr::MessageKind;
 use vopr::async_host::Port;
 
@@ -18,7 +19,7 @@ use crate::runtime::Types;
 use crate::types::Entry;
 
 /// A request of `openraft`, or the answer to one.
-#[derive(Clone)]
+#[derive(Clone, Serialize, Deserialize)]
 pub enum Message {
     /// Entries of the log, or none.
     Append(Arc<AppendEntriesRequest<Types>>),

@@ -55,22 +55,29 @@ fn settings(cluster: &Cluster, options: Options) -> Config {
         max_in_snapshot_log_to_keep: options.pick("max_in_snapshot_log_to_keep", &[0, 2, 20]),
         purge_batch_size: options.pick("purge_batch_size", &[1, 5]),
         // How far behind a learner may be when it becomes a member.
-        replication_lag_threshold: 0,
+        replication_lag_threshold: options
+            .pick("replication_lag_threshold", &[0, 3, DEFAULTS.replication_lag_threshold]),
+        install_snapshot_timeout: options
+            .pick("install_snapshot_timeout", &[DEFAULTS.install_snapshot_timeout, 2 * heartbeat_interval]),
         ..DEFAULTS.clone()
     };
     config.validate().expect("valid settings")
 }
 
-/// The report of the settings that were drawn.
-fn report(config: &Config) -> Observation {
-    static TUNED: CustomKind<4> = CustomKind::new(
+/// The reports of the settings that were drawn.
+fn report(config: &Config, triggers: bool) -> [Observation; 2] {
+    static SIZES: CustomKind<4> = CustomKind::new(
         "options",
         ["max_payload_entries", "snapshot_max_chunk_size", "max_in_snapshot_log_to_keep", "purge_batch_size"],
     );
+    static OTHERS: CustomKind<3> =
+        CustomKind::new("more options", ["replication_lag_threshold", "install_snapshot_timeout", "triggers"]);
     let Config { max_payload_entries: entries, snapshot_max_chunk_size: chunk, .. } = *config;
-    Observation::Custom {
-        what: TUNED.with([entries, chunk, config.max_in_snapshot_log_to_keep, config.purge_batch_size]),
-    }
+    [
+        SIZES.with([entries, chunk, config.max_in_snapshot_log_to_keep, config.purge_batch_size]),
+        OTHERS.with([config.replication_lag_threshold, config.install_snapshot_timeout, triggers.into()]),
+    ]
+    .map(|what| Observation::Custom { what })
 }
 
 /// The core of the crate has ended by itself. Its user would restart the process.
@@ -114,6 +121,20 @@ impl Node {
         let metrics = metrics.borrow();
         let is_known = metrics.last_applied < applied || *metrics.membership_config.log_id() >= applied;
         assert!(is_known, "openraft counts by older members than it has applied");
+    }
+
+    /// Asks for a heartbeat, a snapshot and a shorter log at moments of its own, as the crate's user may.
+    async fn trigger(self, snapshots: bool) {
+        loop {
+            time::sleep(self.interval / 3).await;
+            let trigger = self.raft.trigger();
+            let done = match vopr::async_host::random() % 3 {
+                0 if snapshots => trigger.snapshot().await,
+                1 if snapshots => trigger.purge_log(u64::MAX - 1).await,
+                _ => trigger.heartbeat().await,
+            };
+            self.granted(done.map_err(RaftError::<u64>::Fatal));
+        }
     }
 
     /// Looks now and then whether a member has an empty disk. The leader then replaces its node.
@@ -162,8 +183,11 @@ impl Library for Node {
         let storage =
             Storage::new(State::open(port.clone(), id, &cluster, &records), cluster.message_bytes_max.into(), bugs);
         let (network, config) = (Network(port.clone()), settings(&cluster, port.options()));
+        let triggers = port.options().pick("triggers", &[false, false, true]);
         if port.options() != Options::DEFAULT {
-            port.observe(report(&config));
+            for report in report(&config, triggers) {
+                port.observe(report);
+            }
         }
         let raft =
             Raft::new(vopr::host::node(id, disk), Arc::new(config), network, storage.clone(), storage.clone()).await;
@@ -180,6 +204,9 @@ impl Library for Node {
             spawn(async move { node.granted(node.raft.initialize(members).await) });
         }
         spawn(node.clone().replace_nodes());
+        if triggers {
+            spawn(node.clone().trigger(cluster.checkpoint_interval > 0));
+        }
         node
     }
 
@@ -256,5 +283,13 @@ impl Library for Node {
 
     fn size(message: &Message) -> u64 {
         message.size()
+    }
+
+    fn encode(message: &Message, into: &mut Vec<u8>) {
+        into.extend(postcard::to_allocvec(message).expect("a message has a length"));
+    }
+
+    fn decode(bytes: &[u8]) -> Option<Message> {
+        postcard::from_bytes(bytes).ok()
     }
 }

@@ -329,11 +329,14 @@ impl<N: Node> Library for Adapter<N> {
 
     fn open_with(start: &Start<'_>, options: Options, records: &[Vec<u8>], acts: &mut Vec<Act<N::Message>>) -> Self {
         let mut tuning = Tuning::of(options);
+        tuning.narrow_timeouts &= N::COMPLETE;
         if N::STORING == Storing::Meanwhile {
             // Entries wait for the disk there, and are reported by a rule of their own.
             (tuning.apply_lag, tuning.max_committed_size_per_ready) = (0, 0);
         }
-        acts.extend((options != Options::DEFAULT).then(|| Act::Observe(tuning.report())));
+        if options != Options::DEFAULT {
+            acts.extend(tuning.report().map(Act::Observe));
+        }
         let cluster = start.cluster;
         let members = Members { voters: NodeSet::of(cluster.initial(), &Disks::default()), ..Members::default() };
         let mut snapshot = Snapshot { members, ..Snapshot::default() };
@@ -411,6 +414,7 @@ impl<N: Node> Library for Adapter<N> {
         }
         self.sent.retain(|sent| sent.1 > 0);
         self.node.tick();
+        self.node.practice(self.tuning.habit, self.ticks);
         self.advance_change();
     }
 
@@ -450,7 +454,8 @@ impl<N: Node> Library for Adapter<N> {
         let role = self.node.role();
         if self.drawn_for != Some(role) {
             self.drawn_for = Some(role);
-            self.timeout = self.settings.election_tick + (random() % self.settings.election_tick as u64) as usize;
+            let timeouts = self.tuning.timeouts(self.settings.election_tick);
+            self.timeout = timeouts.start + (random() % timeouts.len() as u64) as usize;
         }
         self.node.set_election_timeout(self.timeout);
         let Some(mut ready) = self.node.ready() else { return self.apply_due(acts).then_some(false) };

@@ -12,7 +12,7 @@ use sim::Options;
 
 use crate::node::{Change, Entry, HardState, Members, Node, Ready, Settings, Snapshot, Storing, forward, translate};
 use crate::store::Store;
-use crate::tuning::Tuning;
+use crate::tuning::{Habit, LAG_ENDS, Tuning};
 
 translate!(raft, EntryConfChangeV2);
 
@@ -80,11 +80,14 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
         let mut store = Store::new(to_crate(snapshot));
         store.append(&entries);
         (store.hard_state, store.sends_outdated) = (hard_state, settings.sends_outdated);
-        let logger = crate::logger();
+        store.is_slow = tuning.habit == Habit::Fetches;
+        let (logger, timeouts) = (crate::logger(), tuning.timeouts(settings.election_tick));
         let configuration = raft::Config {
             applied: snapshot.index,
             priority: settings.preferred.into(),
             read_only_option: if settings.lease_reads { ReadOnlyOption::LeaseBased } else { ReadOnlyOption::Safe },
+            min_election_tick: timeouts.start,
+            max_election_tick: timeouts.end,
             skip_bcast_commit: tuning.skip_bcast_commit,
             max_uncommitted_size: limit(tuning.max_uncommitted_size).max(settings.message_bytes_max),
             max_committed_size_per_ready: limit(tuning.max_committed_size_per_ready),
@@ -152,6 +155,40 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
     fn read(&mut self, context: Vec<u8>) {
         let context = self.numbered(&[&(context.len() as u32).to_le_bytes(), &context[..]].concat());
         self.node.read_index(context);
+    }
+
+    fn practice(&mut self, habit: Habit, tick: u64) {
+        let nodes = |node: &RawNode<Store>| {
+            let mut nodes: Vec<u64> = node.raft.prs().iter().map(|(id, _)| *id).collect();
+            nodes.sort_unstable();
+            nodes
+        };
+        // One node after the other, at every fifth tick.
+        let turn = |node: &RawNode<Store>| {
+            let nodes = tick.is_multiple_of(5).then(|| nodes(node))?;
+            nodes.get((tick / 5) as usize % nodes.len().max(1)).copied().filter(|id| *id != node.raft.id)
+        };
+        match habit {
+            Habit::None => {}
+            Habit::Pings => self.node.ping(),
+            Habit::Reports => turn(&self.node).into_iter().for_each(|id| self.node.report_unreachable(id)),
+            Habit::Fetches => {
+                self.node.mut_store().is_slow = false;
+                self.node.store().fetched().into_iter().for_each(|context| self.node.on_entries_fetched(context));
+                self.node.mut_store().is_slow = tick < LAG_ENDS;
+            }
+            Habit::Groups => {
+                let groups: Vec<(u64, u64)> = nodes(&self.node).into_iter().map(|id| (id, id)).collect();
+                self.node.raft.enable_group_commit(true);
+                self.node.raft.assign_commit_groups(&groups);
+            }
+            Habit::Adjusts => {
+                if let Some(id) = turn(&self.node) {
+                    self.node.raft.adjust_max_inflight_msgs(id, [1, 16, 2, 5, 3, 64, 4][(tick / 5 % 7) as usize]);
+                    self.node.raft.maybe_free_inflight_buffers();
+                }
+            }
+        }
     }
 
     fn step(&mut self, mut message: Message) {
@@ -270,4 +307,41 @@ fn to_crate(snapshot: &Snapshot) -> eraftpb::Snapshot {
     (metadata.index, metadata.term) = (snapshot.index, snapshot.term);
     metadata.set_conf_state(members);
     translated
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn equal_reads_have_different_contexts_and_their_own_command() {
+        let settings = Settings {
+            id: 1,
+            nodes: 1,
+            election_tick: 3,
+            heartbeat_tick: 1,
+            preferred: false,
+            pre_vote: false,
+            check_quorum: false,
+            inflight_max: 1,
+            message_bytes_max: 0,
+            batching: false,
+            lease_reads: false,
+            sends_outdated: false,
+        };
+        let members = Members { voters: [1].into_iter().collect(), ..Members::default() };
+        let snapshot = Snapshot { members, ..Snapshot::default() };
+        let mut node = Current::<0>::open(&settings, &snapshot, &[], HardState::default());
+        for _ in 0..10 {
+            node.tick();
+            while node.ready().is_some() {
+                node.advance();
+            }
+        }
+        node.read(b"get".to_vec());
+        node.read(b"get".to_vec());
+        let states = &node.node.raft.read_states;
+        assert_ne!(states[0].request_ctx, states[1].request_ctx);
+        assert_eq!(node.ready().expect("two reads").reads, [(1, b"get".to_vec()), (1, b"get".to_vec())]);
+    }
 }

@@ -3,7 +3,7 @@
 use host::NodeSet;
 use sim::MessageKind;
 
-use crate::tuning::Tuning;
+use crate::tuning::{Habit, Tuning};
 
 /// An entry of the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -220,6 +220,8 @@ pub trait Node: Sized + 'static {
     fn step_down(&mut self) {}
     /// Handles a tick.
     fn tick(&mut self);
+    /// Makes the calls of a habit at this tick of the process.
+    fn practice(&mut self, _: Habit, _tick: u64) {}
     /// Handles a message.
     fn step(&mut self, message: Self::Message);
     /// Proposes a command.

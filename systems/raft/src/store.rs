@@ -3,7 +3,8 @@
 //! The crate's own `MemStorage` is for tests: it forgets the term of the last dropped entry, and its snapshots have no
 //! content. This one is a copy in memory of what the adapter writes to the disk.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
 
 use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use raft::{Error, GetEntriesContext, RaftState, Result, Storage, StorageError};
@@ -24,6 +25,10 @@ pub struct Store {
     outdated: Cell<bool>,
     /// For a planted bug: such a node gets the old one.
     pub sends_outdated: bool,
+    /// Whether entries are not at hand where the crate can wait for them.
+    pub is_slow: bool,
+    /// What it waits for.
+    fetching: Rc<RefCell<Vec<GetEntriesContext>>>,
 }
 
 impl Store {
@@ -58,6 +63,11 @@ impl Store {
         self.outdated.take()
     }
 
+    /// Takes the reads of entries that the crate waits for.
+    pub fn fetched(&self) -> Vec<GetEntriesContext> {
+        self.fetching.take()
+    }
+
     /// A new membership, applied at `index`.
     pub fn changed(&mut self, index: u64, members: ConfState) {
         self.members.push((index, members));
@@ -87,10 +97,14 @@ impl Storage for Store {
         Ok(RaftState::new(self.hard_state.clone(), self.members[0].1.clone()))
     }
 
-    fn entries(&self, low: u64, high: u64, max: impl Into<Option<u64>>, _: GetEntriesContext) -> Result<Vec<Entry>> {
+    fn entries(&self, low: u64, high: u64, max: impl Into<Option<u64>>, why: GetEntriesContext) -> Result<Vec<Entry>> {
         let before = self.dropped.0 + 1;
         if low < before {
             return Err(Error::Store(StorageError::Compacted));
+        }
+        if self.is_slow && why.can_async() {
+            self.fetching.borrow_mut().push(why);
+            return Err(Error::Store(StorageError::LogTemporarilyUnavailable));
         }
         let mut entries = self.entries[(low - before) as usize..(high - before) as usize].to_vec();
         raft::util::limit_size(&mut entries, max.into());

@@ -1,8 +1,11 @@
 //! The options of `raft` and of its user that no setting of the cluster names.
 
+use std::ops::Range;
+
 use sim::{CustomKind, Observation, Options};
 
-/// From this tick of a process on, applying does not lag. Otherwise, clients would evict each other for ever.
+/// From this tick of a process on, neither applying nor reading lags. Otherwise, clients would evict each other for ever, or
+/// repeat their requests faster than those are served.
 pub const LAG_ENDS: u64 = 150;
 
 /// How a node is tuned.
@@ -16,6 +19,27 @@ pub struct Tuning {
     pub max_committed_size_per_ready: u64,
     /// For how many ticks the user leaves a committed entry unapplied.
     pub apply_lag: u64,
+    /// Whether `min_election_tick` and `max_election_tick` allow only the middle half of the usual timeouts.
+    pub narrow_timeouts: bool,
+    /// What else the user does with the crate.
+    pub habit: Habit,
+}
+
+/// Calls that a user of the crate may make at any time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Habit {
+    /// None.
+    None,
+    /// `ping` at each tick.
+    Pings,
+    /// `report_unreachable` now and then, as after an error of a connection.
+    Reports,
+    /// Entries for followers are read from the disk, which takes until the next tick (`on_entries_fetched`).
+    Fetches,
+    /// Group commit, with a group for each node.
+    Groups,
+    /// `adjust_max_inflight_msgs` and `maybe_free_inflight_buffers` now and then.
+    Adjusts,
 }
 
 impl Tuning {
@@ -27,6 +51,11 @@ impl Tuning {
             max_committed_size_per_ready: options.pick("max_committed_size_per_ready", &[0, 1, 200]),
             // The last one is longer than an election.
             apply_lag: options.pick("apply_lag", &[0, 0, 1, 3, 15]),
+            narrow_timeouts: options.pick("narrow_timeouts", &[false, false, true]),
+            habit: options.pick(
+                "habit",
+                &[Habit::None, Habit::Pings, Habit::Reports, Habit::Fetches, Habit::Groups, Habit::Adjusts],
+            ),
         }
     }
 
@@ -35,15 +64,24 @@ impl Tuning {
         self.apply_lag > 0 || self.max_committed_size_per_ready > 0
     }
 
-    /// The report of the values.
-    pub fn report(self) -> Observation {
-        static TUNED: CustomKind<4> = CustomKind::new(
+    /// The election timeouts in ticks, if the usual ones begin with `least`.
+    pub fn timeouts(self, least: usize) -> Range<usize> {
+        let margin = if self.narrow_timeouts { least / 4 } else { 0 };
+        least + margin..2 * least - margin
+    }
+
+    /// The reports of the values.
+    pub fn report(self) -> [Observation; 2] {
+        static OF_THE_CRATE: CustomKind<4> = CustomKind::new(
             "options",
-            ["skip_bcast_commit", "max_uncommitted_size", "max_committed_size_per_ready", "apply_lag"],
+            ["skip_bcast_commit", "max_uncommitted_size", "max_committed_size_per_ready", "narrow_timeouts"],
         );
-        let Tuning { skip_bcast_commit, max_uncommitted_size, max_committed_size_per_ready, apply_lag } = self;
-        let what =
-            TUNED.with([skip_bcast_commit.into(), max_uncommitted_size, max_committed_size_per_ready, apply_lag]);
-        Observation::Custom { what }
+        static OF_THE_USER: CustomKind<2> = CustomKind::new("user", ["apply_lag", "habit"]);
+        let sizes = (self.max_uncommitted_size, self.max_committed_size_per_ready);
+        [
+            OF_THE_CRATE.with([self.skip_bcast_commit.into(), sizes.0, sizes.1, self.narrow_timeouts.into()]),
+            OF_THE_USER.with([self.apply_lag, self.habit as u64]),
+        ]
+        .map(|what| Observation::Custom { what })
     }
 }

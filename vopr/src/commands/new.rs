@@ -88,7 +88,7 @@ impl Kind {
                 profiles: "# One of its debug assertions fails, and its users run it without.\n\
                            [profile.dev.package.omnipaxos]\ndebug-assertions = false\n",
                 campaign: "crash_recovery --bug sync-left-out",
-                known: None,
+                known: Some(include_str!("../../templates/library/known.toml")),
             },
             Kind::Async => Example {
                 replica: "OpenRaft",
@@ -96,7 +96,7 @@ impl Kind {
                 dependencies: "openraft = { version = \"=0.9.25\", features = [\"serde\", \"storage-v2\"] }\n\
                                postcard = { version = \"1.1.3\", default-features = false, features = [\"alloc\"] }\n\
                                rand = { version = \"0.8.5\", default-features = false }\n\
-                               serde = { version = \"1.0.229\", features = [\"derive\"] }\n\
+                               serde = { version = \"1.0.229\", features = [\"derive\", \"rc\"] }\n\
                                tokio = { version = \"1.54.1\", default-features = false, features = [\"sync\"] }\n",
                 profiles: "[profile.dev.package.openraft]\nopt-level = 1\n\
                            [profile.dev.package.vopr-host]\nopt-level = 1\n\

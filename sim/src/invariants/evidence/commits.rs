@@ -5,13 +5,15 @@
 //! 3. A primary commits only when a quorum's acknowledgements have reached it (`commit_quorum`).
 //! 4. Raft: an entry of an earlier view is committed only when a quorum has acknowledged an entry of this one (`commit_quorum`).
 //! 5. A primary removes no entry of its view as long as it leads: others may hold it (`log_consistency`).
+//! 6. Raft: a primary changes the members in one step only after it has committed an entry of its view. Until then, a change of an
+//!    earlier primary may come into force, whose quorums miss its own (`reconfiguration_safety`).
 //!
-//! Source: Ongaro's thesis, sections 3.5 and 3.6.2. Not checked: rule 1 once that primary has left the view.
+//! Source: Ongaro's thesis, sections 3.5 and 3.6.2, and his correction of chapter 4 (raft-dev, 2015). Not checked: rule 1 once that primary has left the view.
 
 use crate::base::ids::{REPLICAS_MAX, ReplicaId};
-use crate::config::membership::lacking;
+use crate::config::membership::{Configuration, lacking};
 use crate::config::spec::Cluster;
-use crate::invariants::replication::{commit_quorum, log_consistency, vsr_recovery_safety};
+use crate::invariants::replication::{commit_quorum, log_consistency, reconfiguration_safety, vsr_recovery_safety};
 use crate::invariants::support::{ByView, Context, Violation, short};
 use crate::protocol::observation::{EntryHash, Observation};
 use crate::protocol::profile::Family;
@@ -52,9 +54,28 @@ impl Commits {
             Observation::Committed { op, .. } if op == context.cluster_view.committed.len() as u64 + 1 => {
                 return self.committed(context, op, family, cluster, knowledge);
             }
+            Observation::ConfigurationAppended { op, old, new } if family == Family::Raft => {
+                return self.changed(context, Configuration { op, old, new });
+            }
             _ => {}
         }
         None
+    }
+
+    fn changed(&self, context: &Context<'_>, next: Configuration) -> Option<Box<Violation>> {
+        let Context { id, me, cluster_view, .. } = *context;
+        let (last, first) = (cluster_view.configuration(me), self.views.get(me.view)?.first?);
+        let is_one_step = !last.is_joint() && !next.is_joint() && last.new != next.new;
+        // A change that is in force only once it is applied has been committed by then.
+        if !is_one_step || !me.primary || me.loading || next.op < first || me.commit >= first {
+            return None;
+        }
+        context.violation(
+            reconfiguration_safety::NAME,
+            "changed the members before it had committed in its view",
+            format!("{id} commits an entry of view {} before it changes the members in one step", me.view),
+            format!("it appended {next} with commit number {}, and the view begins at op {first}", me.commit),
+        )
     }
 
     fn acknowledged(&mut self, context: &Context<'_>, view: u64, op: u64, entry: EntryHash) -> Option<Box<Violation>> {

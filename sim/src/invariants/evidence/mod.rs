@@ -40,6 +40,7 @@ pub(in crate::invariants) const INTERESTS: u128 = kinds::APPENDED
     | kinds::TRUNCATED
     | kinds::ACKNOWLEDGED
     | kinds::COMMITTED
+    | kinds::CONFIGURATION_APPENDED
     | kinds::VOTED
     | kinds::VOTED_FOR
     | kinds::VIEW_CHANGE_STARTED

@@ -4,7 +4,8 @@
 //! primary, and has committed what the primary had committed when both became so. The bound is the time for a heartbeat, and
 //! for a few attempts to get what is missing; where there are checkpoints, also the time after which a replica asks for a
 //! whole state, and for that state. A replica that lacks more entries than it may ask for at a time has `repair_expiry` more
-//! for each further round of requests.
+//! for each further round of requests. For each entry that it holds and the primary does not, it has a round trip more: Raft looks
+//! for the last common entry one by one (Ongaro's thesis, section 3.5).
 //!
 //! This is what `liveness` requires of all replicas after the faults. Source: "Viewstamped Replication Revisited", sections 4.1
 //! and 5.2: a replica that learns of a later view, or that lacks entries, gets them from the others. Owed if the
@@ -38,6 +39,7 @@ pub(in crate::invariants) struct KeepingUp {
     bound: Time,
     /// The most entries that the requests of one round ask for, and how long these may take.
     round: (u64, Time),
+    round_trip: Time,
     /// The primary that the goals are about.
     primary: Option<ReplicaId>,
     /// The goal of each replica; `None` if it, or the primary, had a fault since the last commit.
@@ -64,7 +66,8 @@ impl Invariant for KeepingUp {
         let state = if cluster.checkpoint_interval > 0 { 4 * cluster.sync_timeout } else { 0 };
         let bound = cluster.heartbeat + 2 * cluster.view_change_timeout + state;
         let entries = u64::from(cluster.repair_credits) * u64::from(cluster.repair_entries);
-        *self = KeepingUp { bound, round: (entries.max(1), cluster.repair_expiry), ..KeepingUp::default() };
+        let (round, round_trip) = ((entries.max(1), cluster.repair_expiry), 2 * config.network.delay_max);
+        *self = KeepingUp { bound, round, round_trip, ..KeepingUp::default() };
     }
 
     fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
@@ -95,7 +98,10 @@ impl Invariant for KeepingUp {
             if other == id || cluster_view.liars.has(other) {
                 continue;
             }
-            let within = self.bound + op.saturating_sub(state.commit) / self.round.0 * self.round.1;
+            let differs = |op: &u64| state.entry(*op).map(|it| it.entry) != me.entry(*op).map(|it| it.entry);
+            let stray = (state.commit + 1..=state.op()).rev().take_while(differs).count() as u64;
+            let within =
+                self.bound + op.saturating_sub(state.commit) / self.round.0 * self.round.1 + stray * self.round_trip;
             let next = Goal { since: now, view: me.view, commit: op, within };
             let Some(Goal { since, view, commit, within }) = self.goals[other.index()] else {
                 let able = self.well(other, state, now) && cluster_view.linked(id, other);
@@ -182,6 +188,35 @@ mod tests {
             NAME,
             "a replica without faults does not follow",
         );
+    }
+
+    #[test]
+    fn who_holds_many_other_entries_has_more_time() {
+        let (mut script, round_trip) =
+            (Script::with_config(&Config::default()), 2 * Config::default().network.delay_max);
+        (0..3).for_each(|id| script.ok(id, O::StatusChanged { status: Status::Normal, view: 1, primary: id == 0 }));
+        for op in 1..=3 {
+            script.ok(0, Script::appended(op, 1));
+            script.ok(1, Script::appended(op, 1));
+        }
+        for op in 1..=10 {
+            script.ok(
+                2,
+                O::Appended {
+                    op,
+                    view: 0,
+                    entry: (1_000 + op).into(),
+                    parent: if op > 1 { (999 + op).into() } else { crate::invariants::harness::entry(0) },
+                },
+            );
+        }
+        script.commit(0, 1..=1);
+        script.commit(1, 1..=1);
+        script.wait(bound() + 5 * round_trip);
+        script.commit(0, 2..=2);
+        script.wait(6 * round_trip);
+        let rule = "a replica without faults does not follow";
+        script.caught(0, O::Committed { op: 3, entry: crate::invariants::harness::entry(3) }, NAME, rule);
     }
 
     #[test]
