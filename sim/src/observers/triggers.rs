@@ -158,7 +158,7 @@ mod tests {
         let (here, there) = (seen(2, Observation::Truncated { op: 1 }), seen(1, Observation::Truncated { op: 1 }));
         assert_eq!(fired(&mut triggers, &there), [2]);
         assert_eq!(fired(&mut triggers, &here), [1]);
-        assert_eq!(fired(&mut triggers, &there), []);
+        assert_eq!(fired(&mut triggers, &there), [0_u16; 0]);
         assert_eq!(fired(&mut triggers, &here), [0]);
         assert!(!triggers.care(&here.what), "nobody waits any more");
     }
@@ -170,7 +170,7 @@ mod tests {
         let sent = |kind| seen(0, Observation::Sent { to: ReplicaId(1), kind });
         let delivered = seen(0, Observation::Delivered { from: ReplicaId(1), kind: MessageKind::Prepare });
         assert!(!triggers.care(&sent(MessageKind::Commit).what));
-        assert_eq!(fired(&mut triggers, &delivered), []);
+        assert_eq!(fired(&mut triggers, &delivered), [0_u16; 0]);
         assert_eq!(fired(&mut triggers, &sent(MessageKind::Prepare)), [0]);
     }
 }

@@ -6,8 +6,9 @@ use super::*;
 use crate::base::ids::TimerId;
 use crate::base::storage::{IoId, Zone};
 use crate::base::time::SECOND;
+use crate::config::own_workload::{OwnWorkload, Workload};
 use crate::config::spec::Cluster;
-use crate::config::workload::{Answer, Reply, Request};
+use crate::config::workload::{Answer, Code, OperationKind, Reply, Request};
 use crate::observers::outcomes::ActionOutcome;
 use crate::plan::{Action, ActionKind, Target, Trigger, When};
 use crate::protocol::lie::{Field, How, Liar, Lie, LieClass};
@@ -482,6 +483,55 @@ fn clients_get_their_answers() {
     let arrived = place(|what| matches!(what, Observation::Delivered { kind: MessageKind::Request, .. }));
     let answered = place(|what| matches!(what, Observation::Answered { .. }));
     assert!(invoked < arrived && arrived < answered);
+}
+
+/// A register that is only written. As a system, it answers each write at once.
+#[derive(Clone, Debug, Default)]
+struct Register(u64);
+
+impl Workload for Register {
+    fn operation(client: crate::ClientId, _: &mut dyn FnMut(u64) -> u64) -> OperationKind {
+        OperationKind::Own { code: Code(*b"writ"), key: 0, value: client.0.into() }
+    }
+    fn execute(&mut self, operation: &OperationKind) -> u64 {
+        if let OperationKind::Own { value, .. } = *operation {
+            self.0 = value;
+        }
+        0
+    }
+}
+
+impl System for Register {
+    type Message = ();
+    type Durable = ();
+    const NAME: &'static str = Toy::NAME;
+    const VERSION: &'static str = "1";
+    const PROFILE: crate::Profile = crate::Profile::BLACK_BOX;
+    const WORKLOAD: Option<OwnWorkload> = Some(OwnWorkload::of::<Self>());
+
+    fn boot(_: &mut Env<'_, Self>, _: ReplicaId, _: &ClusterSpec, (): ()) -> Self {
+        Self::default()
+    }
+    fn crash(self) {}
+    fn deliver(&mut self, _: &mut Env<'_, Self>, _: ReplicaId, (): ()) {}
+    fn request(&mut self, env: &mut Env<'_, Self>, request: Request) {
+        env.answer(&request, 0);
+    }
+    fn timer(&mut self, _: &mut Env<'_, Self>, _: TimerId) {}
+}
+
+#[test]
+fn a_history_with_too_many_orders_is_no_pass() {
+    let verdict = |clients: u16| {
+        let mut case = case(&[]);
+        let workload = &mut case.config.workload;
+        (workload.clients, workload.requests) = (clients, 2 * u32::from(clients));
+        (workload.think_min, workload.think_max) = (0, 0);
+        World::<Register>::new().run(&case, false).verdict
+    };
+    assert_eq!(verdict(3), Verdict::Passed);
+    let crowded = verdict(40);
+    assert!(matches!(&crowded, Verdict::Vacuous(missed) if missed.contains(&Mark::OrderDecided)), "{crowded:?}");
 }
 
 #[test]

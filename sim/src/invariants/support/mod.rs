@@ -7,6 +7,8 @@ pub(in crate::invariants) mod disk_excuses;
 pub(in crate::invariants) mod history;
 mod nearness;
 pub(in crate::invariants) mod scrub_conditions;
+#[cfg(test)]
+mod second_opinion;
 pub(in crate::invariants) mod session_history;
 pub(in crate::invariants) mod violation;
 pub(in crate::invariants) mod witness;

@@ -215,9 +215,9 @@ fn a_message_is_late_after_a_newer_one_or_a_change_of_view() {
         }
         coverage.reached().iter().copied().filter(|slot| within(LATE, &[*slot]) == 1).collect::<Vec<_>>()
     };
-    assert_eq!(late(None, &[0, 1, 1]), [], "in order, and one twice");
-    assert_eq!(late(Some(2), &[0, 1]), [], "the change is that of another replica");
-    assert_eq!(late(Some(0), &[2]), [], "sent after the change");
+    assert_eq!(late(None, &[0, 1, 1]), [0_u32; 0], "in order, and one twice");
+    assert_eq!(late(Some(2), &[0, 1]), [0_u32; 0], "the change is that of another replica");
+    assert_eq!(late(Some(0), &[2]), [0_u32; 0], "sent after the change");
     let kinds = [late(None, &[1, 0]), late(Some(0), &[0]), late(Some(1), &[0])];
     assert!(kinds.iter().all(|slots| slots.len() == 1), "{kinds:?}");
     assert!(kinds[0] != kinds[1] && kinds[1] != kinds[2] && kinds[2] != kinds[0], "{kinds:?}");
