@@ -120,7 +120,12 @@ fn part(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: 
 
 /// Says why a scenario is not applicable, how its process died, which runs are not deterministic, and why the runs prove
 /// nothing.
-fn remarks(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: &ScenarioReport) -> String {
+pub(super) fn remarks(
+    exploration: &Exploration,
+    limits: Limits,
+    scenario: &Scenario,
+    report: &ScenarioReport,
+) -> String {
     let name = report.name;
     let mut text = report.reason.unwrap_or_default().to_string();
     if let Some(DeathReport { how, seed, file }) = &report.death {
@@ -145,6 +150,11 @@ fn remarks(exploration: &Exploration, limits: Limits, scenario: &Scenario, repor
     for setting in &report.settings_without_effect {
         let (words, system) = (styled(DOUBTFUL, "changed none of the first runs"), exploration.system.name);
         let _ = writeln!(text, "{file}: {setting} {words}; {system} may ignore it");
+    }
+    // Also if they are too few to fail the scenario: a wrong answer may be among them.
+    if let Some(runs) = report.missing_marks.get(&format!("{:?}", sim::Mark::OrderDecided)) {
+        let why = "too many operations were open at once to check linearizability";
+        let _ = writeln!(text, "{name}: {}: {runs} of {} runs; {why}", styled(DOUBTFUL, "undecided"), report.runs);
     }
     if report.verdict.proves_nothing() {
         let why = if report.committed == 0 {

@@ -93,6 +93,23 @@ fn a_scenario_passes_if_nearly_all_runs_show_what_it_is_for() {
     assert_eq!(verdict(1000, 900, Some(Vec::new())), ScenarioVerdict::Passed, "most faults were left out");
 }
 
+#[test]
+fn a_single_undecided_history_is_named() {
+    let remarks = |missed: sim::Mark| {
+        let mut tally = Tally::default();
+        (tally.runs, tally.passed, tally.vacuous) = (100, 99, 1);
+        tally.missing.insert(format!("{missed:?}"), 1);
+        let exploration = Exploration::new(&engine::systems::SYSTEMS[0], 7);
+        let scenario = scenarios::ScenarioType::ALL[0].create_scenario();
+        let report = ScenarioReport::new(&scenario, tally, Duration::ZERO, &exploration, Vec::new());
+        assert_eq!(report.verdict, ScenarioVerdict::Passed);
+        run::remarks(&exploration, engine::process::subprocess::Limits::OF_A_RUN, &scenario, &report)
+    };
+    let text = remarks(sim::Mark::OrderDecided);
+    assert!(text.contains("undecided") && text.contains("1 of 100 runs"), "{text}");
+    assert_eq!(remarks(sim::Mark::Retried), "");
+}
+
 /// Other programs read these names, and some read them in this order.
 #[test]
 fn the_json_of_a_run_is_pinned() {
