@@ -134,6 +134,11 @@ struct vopr {
     /* From now on this function hears of each failed sync of a record with a token. vopr writes the record again in any case,
      * and `written` follows. Code that gives it up takes it back with a later record. */
     void (*on_failure)(struct vopr *v, void (*failed)(void *replica, struct vopr *v, uint64_t token));
+
+    /* In the place of `configured`, if a change is in force only once it is applied: the replica has applied the entry at `op`,
+     * and its voters are others now. `old` differs from `members` while decisions need a quorum of both. Call it after `committed`
+     * for all entries that the voters before have decided on. */
+    void (*reconfigured)(struct vopr *v, uint64_t op, uint32_t old, uint32_t members);
 };
 
 /* A replicated system. */

@@ -139,6 +139,7 @@ struct Vopr {
     panic: extern "C" fn(*mut Vopr, *const c_char),
     voted_for: extern "C" fn(*mut Vopr, u64, u32),
     on_failure: extern "C" fn(*mut Vopr, Option<Failed>),
+    reconfigured: extern "C" fn(*mut Vopr, u64, u32, u32),
 }
 
 /// The time and the random numbers of a call.
@@ -246,6 +247,9 @@ extern "C" fn change_refused(v: *mut Vopr, members: u32) {
 extern "C" fn configured(v: *mut Vopr, op: u64, members: u32) {
     call(v).effects.configured(op, members);
 }
+extern "C" fn reconfigured(v: *mut Vopr, op: u64, old: u32, members: u32) {
+    call(v).effects.reconfigured(op, old, members);
+}
 extern "C" fn panic(v: *mut Vopr, message: *const c_char) {
     // SAFETY: the code passes a string (a rule of `vopr.h`).
     call(v).effects.panic(unsafe { CStr::from_ptr(message) }.to_string_lossy());
@@ -279,6 +283,7 @@ const VOPR: Vopr = Vopr {
     panic,
     voted_for,
     on_failure,
+    reconfigured,
 };
 
 /// Passes the table to a function of the code.

@@ -188,13 +188,28 @@ impl Effects {
             && changed == op
         {
             self.changes.pop_front();
-            self.epoch += 1;
-            let (epoch, before) = (self.epoch, std::mem::replace(&mut self.members, members));
-            self.observe(Observation::Reconfigured { epoch, members });
-            let me = ReplicaId(self.id as u8);
-            if before.has(me) && !members.has(me) {
-                self.observe(Observation::Retired { epoch });
-            }
+            self.end_change(members);
+        }
+    }
+
+    fn end_change(&mut self, members: ReplicaSet) {
+        self.epoch += 1;
+        let (epoch, before) = (self.epoch, std::mem::replace(&mut self.members, members));
+        self.observe(Observation::Reconfigured { epoch, members });
+        let me = ReplicaId(self.id as u8);
+        if before.has(me) && !members.has(me) {
+            self.observe(Observation::Retired { epoch });
+        }
+    }
+
+    pub fn reconfigured(&mut self, op: u64, old: u32, members: u32) {
+        if op > self.committed {
+            return self.panic(format!("vopr.h: the change at op {op} was applied before it was committed"));
+        }
+        let (old, new) = (ReplicaSet(old as u8), ReplicaSet(members as u8));
+        self.observe(Observation::ConfigurationAppended { op, old, new });
+        if old == new {
+            self.end_change(new);
         }
     }
 
@@ -310,6 +325,28 @@ mod tests {
         assert!(broken(|effects| effects.send(0, 20, b"of an unknown kind")));
         assert!(broken(|effects| effects.set_timer(16, 1)));
         assert!(broken(|effects| effects.write(b"", false, 1)));
+        assert!(broken(|effects| effects.reconfigured(1, 0b11, 0b11)));
+    }
+
+    #[test]
+    fn a_change_that_is_applied_ends_when_it_is_not_joint_any_more() {
+        let mut effects = effects(0);
+        for op in 1..=2 {
+            effects.appended(op, 1, &[op as u8]);
+            effects.committed(op, b"");
+        }
+        effects.acts.clear();
+        effects.reconfigured(1, 0b111, 0b110);
+        effects.reconfigured(2, 0b110, 0b110);
+        let seen = effects.acts.iter().map(|act| if let Act::Observe(what) = act { Some(what) } else { None });
+        let (old, new) = (ReplicaSet(0b111), ReplicaSet(0b110));
+        let expected = [
+            Observation::ConfigurationAppended { op: 1, old, new },
+            Observation::ConfigurationAppended { op: 2, old: new, new },
+            Observation::Reconfigured { epoch: 1, members: new },
+            Observation::Retired { epoch: 1 },
+        ];
+        assert!(seen.eq(expected.iter().map(Some)), "{:?}", effects.acts);
     }
 
     #[test]
