@@ -1,0 +1,17 @@
+// Other users of the library, of which `build` chooses one. `--bug` knows none for code that is loaded.
+
+package main
+
+// Set by the linker; empty for the careful user.
+var variant string
+
+const (
+	// Mistakes, which prove that the reports catch them.
+	voteNotSynced            = "vote-not-synced"
+	entriesNotSynced         = "entries-not-synced"
+	snapshotWithoutHardState = "snapshot-without-hard-state"
+
+	// What the library allows, and docs/findings/etcd-raft.md warns of.
+	autoLeave           = "auto-leave"
+	leaderRemovesItself = "leader-removes-itself"
+)
