@@ -29,7 +29,7 @@ func (r *replica) drawConfig() raft.Config {
 	if electionTicks <= heartbeatTicks {
 		electionTicks = heartbeatTicks + 1
 	}
-	return raft.Config{
+	config := raft.Config{
 		ID:            r.id,
 		ElectionTick:  electionTicks,
 		HeartbeatTick: heartbeatTicks,
@@ -37,7 +37,7 @@ func (r *replica) drawConfig() raft.Config {
 		Logger:        logger{},
 		// vopr.h expects that a leader without a quorum steps down.
 		CheckQuorum: true,
-		// All that is committed comes in one Ready, as `apply` needs it.
+		// All that is committed comes in one Ready, as `handle` needs it.
 		MaxCommittedSizePerReady: math.MaxUint64,
 
 		PreVote:                   pick(r.host, r.preVote, true),
@@ -46,4 +46,9 @@ func (r *replica) drawConfig() raft.Config {
 		MaxUncommittedEntriesSize: pick[uint64](r.host, 0, 0, 2000),
 		DisableProposalForwarding: pick(r.host, false, false, true),
 	}
+	// With one entry for each round trip, clients that ask again would fill the log faster than it is committed.
+	if config.MaxSizePerMsg == 0 && config.MaxInflightMsgs == 1 {
+		config.MaxSizePerMsg = 4096
+	}
+	return config
 }

@@ -21,8 +21,8 @@ func copied(data unsafe.Pointer, length C.size_t) []byte {
 	return C.GoBytes(data, C.int(length))
 }
 
-// handle passes an event to a replica, and does all that follows from it.
-func handle(number C.uintptr_t, v *C.struct_vopr, event func(*replica)) {
+// deliver passes an event to a replica, and does all that follows from it.
+func deliver(number C.uintptr_t, v *C.struct_vopr, event func(*replica)) {
 	r := cgo.Handle(number).Value().(*replica)
 	r.host = host{v}
 	// Otherwise a panic would end the process.
@@ -50,7 +50,7 @@ func onBoot(v *C.struct_vopr, s *C.struct_vopr_start) C.uintptr_t {
 		records = append(records, copied(record.data, record.length))
 	}
 	number := C.uintptr_t(cgo.NewHandle(&replica{settings: settings}))
-	handle(number, v, func(r *replica) { r.boot(records) })
+	deliver(number, v, func(r *replica) { r.boot(records) })
 	return number
 }
 
@@ -61,26 +61,26 @@ func onCrash(number C.uintptr_t) {
 
 //export onMessage
 func onMessage(number C.uintptr_t, v *C.struct_vopr, bytes unsafe.Pointer, length C.size_t) {
-	handle(number, v, func(r *replica) { r.receive(copied(bytes, length)) })
+	deliver(number, v, func(r *replica) { r.receive(copied(bytes, length)) })
 }
 
 //export onRequest
 func onRequest(number C.uintptr_t, v *C.struct_vopr, command unsafe.Pointer, length C.size_t) {
 	// The client asks again if the library drops the command.
-	handle(number, v, func(r *replica) { _ = r.node.Propose(copied(command, length)) })
+	deliver(number, v, func(r *replica) { _ = r.node.Propose(copied(command, length)) })
 }
 
 //export onTick
 func onTick(number C.uintptr_t, v *C.struct_vopr) {
-	handle(number, v, (*replica).tick)
+	deliver(number, v, (*replica).tick)
 }
 
 //export onReconfigure
 func onReconfigure(number C.uintptr_t, v *C.struct_vopr, members C.uint32_t) {
-	handle(number, v, func(r *replica) { r.wish(set(members)) })
+	deliver(number, v, func(r *replica) { r.wish(set(members)) })
 }
 
 //export onTransfer
 func onTransfer(number C.uintptr_t, v *C.struct_vopr, to C.uint32_t) {
-	handle(number, v, func(r *replica) { r.node.TransferLeader(uint64(to) + 1) })
+	deliver(number, v, func(r *replica) { r.node.TransferLeader(uint64(to) + 1) })
 }

@@ -95,9 +95,10 @@ func (r *replica) advanceChange() {
 			change.Transition = pb.ConfChangeTransitionJointExplicit
 		}
 	}
-	removesLeader := joint && now.new&setOf(r.id) == 0 || len(change.Changes) == 1 && now.new&^r.wanted == setOf(r.id) && added == 0
+	self := setOf(r.id)
+	removesLeader := joint && now.new&self == 0 || !joint && now.new^r.wanted == self
 	if removesLeader && variant != leaderRemovesItself {
-		r.handOver(now.new &^ setOf(r.id))
+		r.handOver(now.new &^ self)
 		return
 	}
 	// The next tick tries again if the library drops it.

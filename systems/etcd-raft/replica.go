@@ -1,4 +1,4 @@
-// The user of a RawNode: it passes events in, and handles one Ready after the other in the order of the library's documentation.
+// The user of a RawNode: it passes events in, and handles one Ready after the other.
 
 package main
 
@@ -71,22 +71,7 @@ func (r *replica) tick() {
 func (r *replica) work() {
 	for r.node.HasReady() {
 		ready := r.node.Ready()
-		r.reportRole()
-		// A leader may send entries while it writes them, but nothing before its hard state is stored.
-		early := r.reported.leads && raft.IsEmptyHardState(ready.HardState)
-		if !raft.IsEmptySnap(ready.Snapshot) {
-			r.install(&ready)
-		}
-		r.reportEntries(ready.Entries)
-		if early {
-			r.send(ready.Messages)
-		}
-		r.store(&ready)
-		r.reportDurable(&ready)
-		if !early {
-			r.send(ready.Messages)
-		}
-		r.apply(ready.CommittedEntries)
+		r.handle(&ready)
 		r.node.Advance(ready)
 		r.stepDownIfRemoved()
 		r.checkpointIfDue()
@@ -94,14 +79,46 @@ func (r *replica) work() {
 	r.timeout.follow(r.node.BasicStatus(), r.host, r.config.ElectionTick)
 }
 
-func (r *replica) store(ready *raft.Ready) {
-	if len(ready.Entries) == 0 && raft.IsEmptyHardState(ready.HardState) {
-		return
+func (r *replica) handle(ready *raft.Ready) {
+	r.reportRole()
+	if !raft.IsEmptySnap(ready.Snapshot) {
+		r.install(ready)
 	}
-	r.host.write(r.storage.append(ready.HardState, ready.Entries))
-	forgotten := variant == voteNotSynced && len(ready.Entries) == 0 || variant == entriesNotSynced && len(ready.Entries) > 0
-	if ready.MustSync && !forgotten {
+	r.reportEntries(ready.Entries)
+	// A leader may send entries while it writes them, but nothing before a new hard state is stored.
+	early := r.reported.leads && raft.IsEmptyHardState(ready.HardState)
+	if early {
+		r.send(ready.Messages)
+	}
+	// A leader stores a commit index after it has reported it. Otherwise a crash in between would leave a commit that nobody was
+	// seen to decide on.
+	first := ready.HardState
+	if r.node.BasicStatus().RaftState == raft.StateLeader && !raft.IsEmptyHardState(first) {
+		first.Commit = r.storage.hardState.Commit
+	}
+	r.store(first, ready.Entries)
+	if ready.MustSync && !forgetsSync(ready) {
 		r.host.sync()
+	}
+	r.reportDurable(ready)
+	r.execute(ready.CommittedEntries)
+	r.store(ready.HardState, nil)
+	if !early {
+		r.send(ready.Messages)
+	}
+	// Only now: the voters before a change have decided on all entries that come with it.
+	for i := range ready.CommittedEntries {
+		if entry := &ready.CommittedEntries[i]; entry.Type != pb.EntryNormal {
+			r.applyChange(entry)
+		}
+	}
+}
+
+func (r *replica) store(hardState pb.HardState, entries []pb.Entry) {
+	stored := &r.storage.hardState
+	same := hardState.Term == stored.Term && hardState.Vote == stored.Vote && hardState.Commit == stored.Commit
+	if len(entries) > 0 || !same && !raft.IsEmptyHardState(hardState) {
+		r.host.write(r.storage.append(hardState, entries))
 	}
 }
 
@@ -116,8 +133,7 @@ func (r *replica) send(messages []pb.Message) {
 	}
 }
 
-func (r *replica) apply(entries []pb.Entry) {
-	// All commits are reported before a change among them: the voters before it have decided on them.
+func (r *replica) execute(entries []pb.Entry) {
 	for _, entry := range entries {
 		if entry.Type == pb.EntryNormal {
 			r.host.committed(entry.Index, entry.Data)
@@ -125,11 +141,6 @@ func (r *replica) apply(entries []pb.Entry) {
 			r.host.committed(entry.Index, nil)
 		}
 		r.applied = entry.Index
-	}
-	for i := range entries {
-		if entries[i].Type != pb.EntryNormal {
-			r.applyChange(&entries[i])
-		}
 	}
 }
 

@@ -2,7 +2,10 @@
 
 package main
 
-import "go.etcd.io/etcd/raft"
+import (
+	"go.etcd.io/etcd/raft"
+	pb "go.etcd.io/etcd/raft/raftpb"
+)
 
 func (r *replica) install(ready *raft.Ready) {
 	r.host.transferStarted()
@@ -15,8 +18,7 @@ func (r *replica) install(ready *raft.Ready) {
 func (r *replica) checkpointIfDue() {
 	last, err := r.storage.Snapshot()
 	must(err)
-	// A node refuses a snapshot from before it joined.
-	outdated := !raft.IsEmptySnap(last) && nodesOf(&r.storage.members)&^nodesOf(&last.Metadata.ConfState) != 0
+	outdated := !raft.IsEmptySnap(last) && accepting(&r.storage.members)&^accepting(&last.Metadata.ConfState) != 0
 	if r.checkpointInterval == 0 || r.applied < last.Metadata.Index+r.checkpointInterval && !outdated {
 		return
 	}
@@ -25,4 +27,12 @@ func (r *replica) checkpointIfDue() {
 	r.host.replace(record)
 	r.host.sync()
 	r.host.checkpointed(&snapshot, dropped)
+}
+
+// accepting returns the nodes that accept a snapshot with these members. Voters that are on their way out do not.
+func accepting(members *pb.ConfState) set {
+	if variant == keepsJointSnapshot {
+		return nodesOf(members)
+	}
+	return setOf(members.Voters...) | setOf(members.Learners...)
 }

@@ -2,6 +2,8 @@
 
 package main
 
+import "go.etcd.io/etcd/raft"
+
 // Set by the linker; empty for the careful user.
 var variant string
 
@@ -14,4 +16,12 @@ const (
 	// What the library allows, and docs/findings/etcd-raft.md warns of.
 	autoLeave           = "auto-leave"
 	leaderRemovesItself = "leader-removes-itself"
+	keepsJointSnapshot  = "keeps-joint-snapshot"
 )
+
+func forgetsSync(ready *raft.Ready) bool {
+	if len(ready.Entries) == 0 {
+		return variant == voteNotSynced
+	}
+	return variant == entriesNotSynced
+}

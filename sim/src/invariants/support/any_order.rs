@@ -4,7 +4,7 @@
 //! wait. When an answer arrives, the pasts remain in which its operation has taken effect by now, with this result. There
 //! are at most as many as orders of the operations that are open at once, and equal ones count once. Beyond a bound the search
 //! ends, and nothing is decided. Independent keys are searched one by one. Source: Wing and Gong, "Testing and Verifying Concurrent Objects" (1993); Lowe, "Testing for
-//! Linearizability" (2017), section 4.
+//! Linearizability" (2017), section 4. `second_opinion.rs` compares it with another checker.
 
 use std::collections::{BTreeMap, BTreeSet};
 
