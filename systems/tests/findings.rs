@@ -39,7 +39,11 @@ fn run<S: System>(kmb: &Kmb) -> Verdict {
 
 /// Asserts that each run in the folder breaks its rule in `Found`, and none in `Fixed`.
 fn show<Found: System, Fixed: System>(folder: &str) {
-    for (name, kmb) in files(folder) {
+    show_files::<Found, Fixed>(files(folder));
+}
+
+fn show_files<Found: System, Fixed: System>(files: Vec<(String, Kmb)>) {
+    for (name, kmb) in files {
         assert_eq!(kmb.case.system, Found::NAME, "{name}");
         let expected = kmb.expected.as_ref().expect("a violation");
         match run::<Found>(&kmb) {
@@ -133,7 +137,20 @@ fn a_leader_of_openraft_that_restarts_reads_nothing_from_the_past() {
 
 #[test]
 fn the_runs_of_omnipaxos_leave_a_replica_behind_and_clients_served() {
-    show::<OmniPaxosStrict, OmniPaxos>("omnipaxos-0.2.4");
+    let (strict, others): (Vec<_>, Vec<_>) =
+        files("omnipaxos-0.2.4").into_iter().partition(|(_, kmb)| kmb.case.system == OmniPaxosStrict::NAME);
+    assert_eq!((strict.len(), others.len()), (2, 1));
+    show_files::<OmniPaxosStrict, OmniPaxos>(strict);
+}
+
+#[test]
+fn omnipaxos_loses_entries_only_with_snapshots() {
+    let mut files = files("omnipaxos-0.2.4").into_iter();
+    let (_, mut kmb) = files.find(|(name, _)| name.ends_with("delta-snapshot-loses-entries.kmb")).unwrap();
+    let expected = kmb.expected.as_ref().expect("a violation");
+    assert!(matches!(run::<OmniPaxos>(&kmb), Verdict::Violated(violation) if expected.matches(&violation)));
+    kmb.case.actions.retain(|action| !matches!(action.what, sim::ActionKind::Tune { .. }));
+    assert!(!matches!(run::<OmniPaxos>(&kmb), Verdict::Violated(_)));
 }
 
 #[test]

@@ -139,7 +139,7 @@ fn options_reach_the_library_and_are_reported() {
         options.len()
     }
     assert!(reported::<Raft>() > 20 && reported::<OpenRaft>() > 20);
-    assert_eq!(reported::<OmniPaxos>(), 3);
+    assert_eq!(reported::<OmniPaxos>(), 11);
     let untuned = baseline::<Raft>(1, &[]).config.cluster;
     assert_eq!((untuned.inflight_max, untuned.preferred_leader), (256, 0), "a stored input keeps its meaning");
     let reads: BTreeSet<_> = tuned::<Raft>().map(|case| case.config.cluster.reads_past_log).collect();
@@ -186,11 +186,6 @@ fn wrong_steps_of_the_textbook_are_named_within_a_few_runs() {
             ScenarioType::PrimaryAbdicatePartition,
             "dropped an entry that it had acknowledged in this view",
         ),
-        (
-            "changes-before-commit",
-            ScenarioType::ReconfigDuringPartition,
-            "changed the members before it had committed in its view",
-        ),
         ("follower-keeps-requests", ScenarioType::ClientSessionViewChangeLockout, "a backup forwards no request"),
         ("longest-log-wins", ScenarioType::ClientSessionViewChangeLockout, "voted for a candidate with an older log"),
     ] {
@@ -200,6 +195,19 @@ fn wrong_steps_of_the_textbook_are_named_within_a_few_runs() {
         let seed = (0..50).find(|seed| run(&[bug.to_string()], *seed) == rule).expect(bug);
         assert!(["passed", "vacuous"].contains(&run(&[], seed)), "{bug}");
     }
+}
+
+/// The administrator has to ask just after an election.
+#[test]
+fn a_change_of_the_members_before_a_commit_is_named() {
+    let scenario = ScenarioType::ReconfigDuringPartition.create_scenario().of_system::<TextbookRaft>();
+    let mut world = World::<TextbookRaft>::new();
+    let mut run =
+        |bugs: &[String], seed| result(&world.run(&scenario.random_case(TextbookRaft::NAME, bugs, seed), false));
+    let (bugs, rule) =
+        (["changes-before-commit".to_string()], "changed the members before it had committed in its view");
+    let seed = (0..500).find(|seed| run(&bugs, *seed) == rule).expect("about one run in forty shows it");
+    assert!(["passed", "vacuous"].contains(&run(&[], seed)));
 }
 
 #[test]

@@ -80,7 +80,6 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
         let mut store = Store::new(to_crate(snapshot));
         store.append(&entries);
         (store.hard_state, store.sends_outdated) = (hard_state, settings.sends_outdated);
-        store.is_slow = tuning.habit == Habit::Fetches;
         let (logger, timeouts) = (crate::logger(), tuning.timeouts(settings.election_tick));
         let configuration = raft::Config {
             applied: snapshot.index,
@@ -175,7 +174,7 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
             Habit::Fetches => {
                 self.node.mut_store().is_slow = false;
                 self.node.store().fetched().into_iter().for_each(|context| self.node.on_entries_fetched(context));
-                self.node.mut_store().is_slow = tick < LAG_ENDS;
+                self.node.mut_store().is_slow = tick < LAG_ENDS && tick.is_multiple_of(4);
             }
             Habit::Groups => {
                 let groups: Vec<(u64, u64)> = nodes(&self.node).into_iter().map(|id| (id, id)).collect();

@@ -34,7 +34,7 @@ pub enum Habit {
     Pings,
     /// `report_unreachable` now and then, as after an error of a connection.
     Reports,
-    /// Entries for followers are read from the disk, which takes until the next tick (`on_entries_fetched`).
+    /// Now and then, entries for followers are read from the disk, which takes until the next tick (`on_entries_fetched`).
     Fetches,
     /// Group commit, with a group for each node.
     Groups,

@@ -77,7 +77,7 @@ fn fuzz(campaign: &Campaign, summary: &Summary) -> Value {
             "seconds": share.elapsed.as_secs_f64(), "runs_per_second": rate(share.runs, share.elapsed),
             "states": reached.states, "states_estimated": reached.estimated(), "regions": REGIONS.map(|region| reached.of_region(&region)),
             "collisions_estimated": reached.collisions(), "new_in_last_turn": share.last_turn.0,
-            "saturated": share.saturated(), "ignored": share.ignored, "properties": share.properties, "corpus": share.corpus, "corpus_directory": campaign.corpus(target).to_string_lossy(),
+            "saturated": share.saturated(), "ignored": share.ignored, "undecided": share.undecided, "properties": share.properties, "corpus": share.corpus, "corpus_directory": campaign.corpus(target).to_string_lossy(),
         })
     });
     let again = summary.again.iter().map(|finding| WithStep { finding, step: summary.step(&finding.file) });

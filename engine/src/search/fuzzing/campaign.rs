@@ -80,6 +80,8 @@ pub struct Share {
     pub ignored: Counts,
     /// How many runs ended at each known cause.
     pub known: Counts,
+    /// In how many linearizability was not decided.
+    pub undecided: u64,
     /// How many runs reached each property of the system.
     pub properties: Counts,
     /// The file of a run that met the goal.

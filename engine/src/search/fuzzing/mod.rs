@@ -102,6 +102,8 @@ struct Said {
     message: Message,
     /// With a status: how many runs since the last one ended at each known cause.
     known: Counts,
+    /// And in how many linearizability was not decided.
+    undecided: u64,
     /// With a finding, old or new: the step that broke its rule.
     step: Option<String>,
     /// With a finding that was made before: the name of a file that still shows it.
@@ -112,7 +114,7 @@ struct Said {
 
 impl From<Message> for Said {
     fn from(message: Message) -> Self {
-        Said { message, known: Counts::new(), step: None, earlier: None, news: None }
+        Said { message, known: Counts::new(), undecided: 0, step: None, earlier: None, news: None }
     }
 }
 

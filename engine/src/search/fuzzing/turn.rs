@@ -236,7 +236,7 @@ impl Workers<'_, '_> {
     }
 
     fn handle_message(&mut self, number: usize, said: Said, progress: &Progress) {
-        let Said { message, known, step, earlier, news } = said;
+        let Said { message, known, undecided, step, earlier, news } = said;
         if let Some((sharing, news)) = self.running.sharing.zip(news) {
             sharing.hear(self.turn.index, news);
         }
@@ -259,6 +259,7 @@ impl Workers<'_, '_> {
                 }
                 counts::add(&mut share.ignored, &ignored);
                 counts::add(&mut share.known, &known);
+                share.undecided += undecided;
                 counts::add(&mut share.properties, &properties);
                 share.checks.resize(sim::invariants::NAMES.len(), 0);
                 for (sum, checks) in share.checks.iter_mut().zip(checks) {

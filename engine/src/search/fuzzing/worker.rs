@@ -108,6 +108,7 @@ struct Worker {
     checks: Vec<u64>,
     ignored: Counts,
     properties: Counts,
+    undecided: u64,
     /// Whether the search tries to reach a goal that no run of this worker has met.
     goal_open: bool,
     /// The files of earlier findings.
@@ -171,6 +172,7 @@ pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, d
         checks: vec![0; sim::invariants::NAMES.len()],
         ignored: options.ignored.iter().map(|entry| (entry.clone(), 0)).collect(),
         properties: counts::of_properties(system.properties()),
+        undecided: 0,
         goal_open: options.toward.is_some(),
         found: judging.found,
         not_saved: options.known.clone(),
@@ -279,6 +281,9 @@ impl Harness for Worker {
             *sum += checks;
         }
         counts::add_one_each(&mut self.ignored, &outcome.ignored);
+        self.undecided += u64::from(
+            matches!(&outcome.verdict, Verdict::Vacuous(missed) if missed.contains(&sim::Mark::OrderDecided)),
+        );
         counts::add_properties(&mut self.properties, self.engine.properties());
         if self.goal_open && self.engine.reached().contains(&slot_of_waypoint(GOAL, MET)) {
             self.goal_open = false;
@@ -305,7 +310,8 @@ impl Harness for Worker {
             let (runs, violated) = (self.runs, self.violated);
             let known = self.met.iter_mut().map(|(name, runs)| (name.clone(), std::mem::take(runs))).collect();
             let status = Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties };
-            send(Said { known, news: self.inbox.as_mut().map(Inbox::take_news), ..status.into() });
+            let undecided = std::mem::take(&mut self.undecided);
+            send(Said { known, undecided, news: self.inbox.as_mut().map(Inbox::take_news), ..status.into() });
         }
         if over {
             send(Message::Done);

@@ -9,7 +9,7 @@ use sim::base::time::MILLISECOND;
 use sim::config::spec::Cluster;
 use sim::plan::{Detail, Target};
 use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, MessageKind, ReplicaId, Time, Trigger, When};
+use sim::{Action, ActionKind, MessageKind, ReplicaId, ReplicaSet, Time, Trigger, When};
 
 use super::stage::Stage;
 
@@ -84,6 +84,36 @@ pub fn chase(scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
         }
     }
     actions.extend((0..draw.below(4)).filter_map(|_| scenario.action(draw)));
+    actions
+}
+
+/// The messages of one replica are held while the others go through several leaders, so they arrive at a leader for whose earlier
+/// term they were meant. At first, the replica is in a minority, which may have entries that the others replace.
+pub fn echo(scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
+    let (Cluster { replicas, view_change_timeout: timeout, .. }, end) =
+        (&scenario.config.cluster, scenario.config.heal_at);
+    let (held, mut side) = (ReplicaId(draw.below((*replicas).into()) as u8), ReplicaSet::default());
+    side.insert(held);
+    while side.len() < u32::from(*replicas) / 2 {
+        side.insert(ReplicaId(draw.below((*replicas).into()) as u8));
+    }
+    let mut at = draw.between(*timeout, 2 * timeout + end / 8);
+    let clog = ActionKind::Clog {
+        target: Target::Replica(held),
+        outgoing: draw.chance(75),
+        duration: draw.between(4 * timeout, 4 * timeout + end),
+    };
+    let duration = draw.between(timeout * 3 / 2, 3 * timeout);
+    let mut actions =
+        [clog, ActionKind::Partition { side, duration }].map(|what| Action { when: When::At(at), what }).to_vec();
+    at += duration;
+    for _ in 0..draw.between(1, 4) {
+        at += draw.between(timeout / 4, *timeout);
+        let (target, duration) = (Target::Primary, draw.between(*timeout, 2 * timeout));
+        let what = draw.pick(&[ActionKind::Crash { target, down: duration }, ActionKind::Isolate { target, duration }]);
+        actions.extend((at < end).then_some(Action { when: When::At(at), what }));
+        at += duration;
+    }
     actions
 }
 
@@ -170,6 +200,26 @@ mod tests {
         };
         let count = (0..40).filter(hits).count();
         assert!(count >= 5, "{count} of 40");
+    }
+
+    #[test]
+    fn an_echo_often_reaches_a_replica_that_leads_again() {
+        let swarm = Scenario::swarm();
+        let mut world = sim::World::<vsr::Vsr>::new();
+        let leads_again = |number: &u32| {
+            let (seed, mut draw) = (scenarios::swarm::resized(number << 16, 3), Draw::new((*number).into(), "echo"));
+            let actions = echo(&Stage::fresh(&swarm, seed, &mut draw), &mut draw);
+            let When::At(begin) = actions[0].when else { panic!("{actions:?}") };
+            let held = begin..begin + actions[0].what.duration().expect("messages are held for a time");
+            world.run(&swarm.planned_case("vsr", &[], &sim::Plan { seed, actions, ..Default::default() }), true);
+            let leads = |seen: &&sim::Seen| matches!(seen.what, sim::Observation::ViewStarted { primary: true, .. });
+            let leaders = || world.trace().recorded().iter().filter(leads);
+            let first = sim::Who::Replica(ReplicaId(0));
+            leaders().any(|seen| held.contains(&seen.at) && seen.who != first)
+                && leaders().any(|seen| held.contains(&seen.at) && seen.who == first)
+        };
+        let count = (0..100).filter(leads_again).count();
+        assert!(count >= 3, "{count} of 100");
     }
 
     #[test]

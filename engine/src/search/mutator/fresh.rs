@@ -28,6 +28,8 @@ const REPEATED: u64 = 30;
 const STRAGGLING: u64 = 20;
 /// The percentage of plans of `swarm` in which each new leader is hit.
 const CHASING: u64 = 35;
+/// The same for those in which messages are held over several changes of the leader.
+const ECHOING: u64 = 15;
 /// The percentage of plans without options that get some.
 const TUNED: u64 = 60;
 
@@ -52,6 +54,7 @@ pub fn plan(scenario: &Stage<'_>, is_aimed: bool, actions_max: usize, draw: &mut
         {
             aimed::straggler(scenario, draw)
         }
+        _ if scenario.is_narrow() && draw.chance(ECHOING) => aimed::echo(scenario, draw),
         _ if scenario.is_narrow() && draw.chance(CHASING) => aimed::chase(scenario, draw),
         _ if is_aimed => {
             // While logs are empty, each entry is the first one and the last one.

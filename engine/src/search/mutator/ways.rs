@@ -50,6 +50,8 @@ const WAYS: [Way; 11] = [
 const PLANS_BEFORE: u64 = 200;
 /// After so many plans of a way, older ones count half.
 const PLANS_MAX: u64 = 10_000;
+/// The same in `swarm`, where it decides how soon runs grow.
+const PLANS_MAX_IN_SWARM: u64 = 2_000;
 /// No way has a share of less than one in so many.
 const SHARE_MIN: u64 = 50;
 
@@ -150,7 +152,7 @@ impl Ways {
         *plans += 1;
         *events += simulated;
         *successes += u64::from(to_a_new_state);
-        if *plans >= PLANS_MAX {
+        if *plans >= if self.is_swarm { PLANS_MAX_IN_SWARM } else { PLANS_MAX } {
             (*plans, *events, *successes) = (*plans / 2, *events / 2, *successes / 2);
         }
     }
@@ -172,7 +174,7 @@ mod tests {
         let (small, large) = (Way::Swarm(0).index(), Way::Swarm(3).index());
         let first = count(&mut ways, &mut draw, |way| (way != Way::Script, 1_000));
         assert!(first[small] > 5 * first[large], "{first:?}");
-        let later = count(&mut Ways::new(true), &mut draw, |way| (way == Way::Swarm(3), 1_000));
+        let later = count(&mut ways, &mut draw, |way| (way == Way::Swarm(3), 1_000));
         assert!(later[large] > later[small] && later[Way::Script.index()] >= 50_000 / 8 - 1, "{later:?}");
     }
 

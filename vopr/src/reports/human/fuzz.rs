@@ -32,6 +32,10 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary) ->
     }
     text.push_str(&notes::ignored(&ignored, summary.findings.iter().map(|finding| &finding.rule)));
     text.push_str(&notes::properties(&reached));
+    if let undecided @ 1.. = summary.shares.iter().map(|share| share.undecided).sum() {
+        let why = "too many operations were open at once to check linearizability";
+        let _ = writeln!(text, "{}: {}; {why}", styled(DOUBTFUL, "undecided"), runs(undecided));
+    }
     text.push_str(&known::text(&results.known));
     let groups = summary.groups();
     for group in &groups {
