@@ -315,7 +315,7 @@ mod tests {
     #[test]
     fn equal_reads_have_different_contexts_and_their_own_command() {
         let settings = Settings {
-            id: 1,
+            id: host::node(sim::ReplicaId(0), 0),
             nodes: 1,
             election_tick: 3,
             heartbeat_tick: 1,
@@ -328,7 +328,7 @@ mod tests {
             lease_reads: false,
             sends_outdated: false,
         };
-        let members = Members { voters: [1].into_iter().collect(), ..Members::default() };
+        let members = Members { voters: [settings.id].into_iter().collect(), ..Members::default() };
         let snapshot = Snapshot { members, ..Snapshot::default() };
         let mut node = Current::<0>::open(&settings, &snapshot, &[], HardState::default());
         for _ in 0..10 {
