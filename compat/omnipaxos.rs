@@ -9,12 +9,12 @@ pub mod cluster;
 #[cfg(test)]
 #[path = "kept.rs"]
 mod kept;
-#[path = "../systems/omnipaxos/src/before_0_2_3.rs"]
-pub mod library;
 #[path = "../systems/omnipaxos/src/links.rs"]
 pub mod links;
-#[path = "../systems/omnipaxos/src/store.rs"]
-pub mod store;
+#[path = "../systems/omnipaxos/src/storage.rs"]
+pub mod storage;
+#[path = "../systems/omnipaxos/src/before_0_2_3.rs"]
+pub mod version;
 
 use std::process::ExitCode;
 

@@ -113,3 +113,17 @@ named! {
         Superblock }
     vsr::storage::scrub_tour { Durable, Piece, ScrubOrder, Tour }
 }
+
+#[test]
+fn the_storage_of_omnipaxos_keeps_its_shape() {
+    use omnipaxos_system::store::{Command, Op, Store, decode, encode};
+    let log = vec![Command { proposal: 1, bytes: [7].as_slice().into() }];
+    let mut store = Store { promise: None, accepted: None, decided: 0, log: Vec::new(), written: Vec::new() };
+    for op in decode(&encode(&[Op::Append(log.clone()), Op::Decided(1)])) {
+        match op {
+            Op::Promise(_) | Op::Accepted(_) | Op::Replace(..) => panic!("it was not written"),
+            Op::Append(_) | Op::Decided(_) => store.apply(&op),
+        }
+    }
+    assert_eq!((store.log, store.decided), (log, 1));
+}

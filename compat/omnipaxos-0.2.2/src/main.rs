@@ -21,7 +21,7 @@ fn main() -> std::process::ExitCode {
 mod tests {
     use crate::cluster::{Cluster, all, without};
     use crate::earlier::finds;
-    use crate::store::{Op, Store};
+    use crate::storage::{Op, Store};
 
     /// With the crate alone: docs/findings/omnipaxos.md, finding 2.
     #[test]

@@ -89,6 +89,10 @@ pub enum Feature {
     Leases,
     /// It can prefer one replica as the leader.
     Priorities,
+    /// In a cluster without faults, a transfer to a follower that has the whole log begins an election.
+    SureTransfers,
+    /// A follower that hears its leader votes for nobody else, whatever the settings.
+    LoyalVoters,
 }
 
 /// The protocols whose safety arguments the invariants know.

@@ -15,11 +15,12 @@ use omnipaxos::util::{FlexibleQuorum, LogEntry};
 use omnipaxos::{ClusterConfig, OmniPaxosConfig, ServerConfig};
 
 use vopr::host::{Act, Start, entry_hash};
+use vopr::properties::always_or_unreachable;
 use vopr::{Bug, Case, CustomKind, EntryHash, Feature, MessageKind, Observation, Options, Profile, ReplicaId, Terms};
 
-use crate::library::{self, Library, PIDS};
+use crate::version::{self, Library, PIDS};
 use crate::links::{Arrival, FIRST, Links, Place};
-use crate::store::{Command, Op, Shared, decode, encode};
+use crate::storage::{Command, Op, Shared, decode, encode};
 
 /// A message with its position on its link.
 #[derive(Clone, Debug)]
@@ -251,7 +252,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
                 // A leader is suspected after one timeout, and replaced after another.
                 election_tick_timeout: ticks(cluster.view_change_timeout / 2),
                 resend_message_tick_timeout: ticks(2 * cluster.heartbeat),
-                ..library::settings(options)
+                ..version::settings(options)
             },
         };
         let ways = [Compaction::Never, Compaction::Trim, Compaction::Snapshot, Compaction::SnapshotEverywhere];
@@ -306,15 +307,15 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
     }
 
     fn tick(&mut self) {
-        library::use_snapshots(self.store.0.borrow().snapshots);
+        version::use_snapshots(self.store.0.borrow().snapshots);
         self.library.tick();
         if self.executed >= self.store.0.borrow().compacted + COMPACTS_AFTER {
-            library::compact(&mut self.library, self.compaction);
+            version::compact(&mut self.library, self.compaction);
         }
     }
 
     fn receive(&mut self, Packet { place, message }: Packet) {
-        library::use_snapshots(self.store.0.borrow().snapshots);
+        version::use_snapshots(self.store.0.borrow().snapshots);
         let from = message.get_sender();
         match self.links.arrive(replica(from).expect("a replica has sent it") as usize, place) {
             Arrival::Old => return,
@@ -346,7 +347,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
         acts.extend((self.commit + 1..=decided).map(|op| Act::Commit(op, self.entry(op))));
         self.commit = self.commit.max(decided);
         acts.extend(written.iter().map(|ops| Act::Write(encode(ops))));
-        self.waits = library::outgoing(&mut self.library);
+        self.waits = version::outgoing(&mut self.library);
         (!written.is_empty() || !self.waits.is_empty() || self.executed < self.commit).then_some(!written.is_empty())
     }
 
@@ -368,8 +369,12 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
             acts.push(Act::Send(ReplicaId(to as u8), Packet { place, message }));
         }
         let store = self.store.0.borrow();
+        if self.executed < self.commit && self.commit < self.last() {
+            let is_open = !matches!(version::read(&self.library, self.commit), Some(LogEntry::Decided(_)));
+            always_or_unreachable!(is_open, "the entry after the decided ones is not read as decided");
+        }
         let first = self.executed.max(store.compacted);
-        let mut decided = (first < self.commit).then(|| library::decided(&self.library, first)).into_iter().flatten();
+        let mut decided = (first < self.commit).then(|| version::decided(&self.library, first)).into_iter().flatten();
         while self.executed < self.commit {
             let command = if self.executed < first {
                 store.log.get(self.executed as usize).map(|command| command.bytes.to_vec()).unwrap_or_default()
@@ -388,7 +393,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
         let entries = match &message.msg {
             PaxosMsg::AcceptDecide(accept) => &accept.entries,
             PaxosMsg::ProposalForward(entries) => entries,
-            other => library::suffix(other),
+            other => version::suffix(other),
         };
         48 + entries.iter().map(|command| 4 + command.bytes.len() as u64).sum::<u64>()
     }

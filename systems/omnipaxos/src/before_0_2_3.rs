@@ -10,7 +10,7 @@ use omnipaxos::util::LogEntry;
 use vopr::Options;
 
 use crate::adapter::Compaction;
-use crate::store::{Command, Op, Shared};
+use crate::storage::{Command, Op, Shared};
 
 /// The ids of the replicas. With gaps, these versions send messages to ids that do not exist.
 pub const PIDS: [u64; 8] = [1, 2, 3, 4, 5, 6, 7, 8];
@@ -36,6 +36,11 @@ pub fn outgoing(library: &mut Library) -> Vec<Message<Command>> {
 /// The decided entries after so many.
 pub fn decided(library: &Library, from: u64) -> Vec<LogEntry<Command>> {
     library.read_decided_suffix(from).unwrap_or_default()
+}
+
+/// The entry after so many.
+pub fn read(library: &Library, index: u64) -> Option<LogEntry<Command>> {
+    library.read(index)
 }
 
 /// The settings that options choose: none, since no timer ends a batch in these versions.

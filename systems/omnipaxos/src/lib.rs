@@ -1,6 +1,6 @@
 //! `omnipaxos` as a system under test, unmodified: the newest 0.2.
 //!
-//! [`adapter`] translates it into the simulator's vocabulary. [`store`] is its in-memory storage, with the transactions
+//! [`adapter`] translates it into the simulator's vocabulary. [`storage`] is its in-memory storage, with the transactions
 //! that are written to the disk. `since_0_2_3` implements the crate's storage trait for it. A ballot is a view, a
 //! position in the log an op.
 //!
@@ -14,10 +14,14 @@
 extern crate api as vopr;
 
 pub mod adapter;
-#[path = "since_0_2_3.rs"]
-pub mod library;
 mod links;
-pub mod store;
+mod released;
+pub mod storage;
+#[path = "since_0_2_3.rs"]
+pub mod version;
+
+#[doc(hidden)]
+pub use released::{library, store};
 
 /// The system's name.
 const NAME: &str = "omnipaxos";

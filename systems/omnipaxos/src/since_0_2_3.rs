@@ -13,7 +13,7 @@ use vopr::Options;
 use vopr::properties::always_or_unreachable;
 
 use crate::adapter::Compaction;
-use crate::store::{Command, Op, Shared};
+use crate::storage::{Command, Op, Shared};
 
 /// The ids of the replicas. They have gaps, but are small: the crate's memory grows with the highest.
 pub const PIDS: [u64; 8] = [2, 3, 5, 9, 10, 14, 17, 23];
@@ -70,6 +70,11 @@ pub fn outgoing(library: &mut Library) -> Vec<Message<Command>> {
 /// The decided entries after so many.
 pub fn decided(library: &Library, from: u64) -> Vec<LogEntry<Command>> {
     library.read_decided_suffix(from as usize).unwrap_or_default()
+}
+
+/// The entry after so many.
+pub fn read(library: &Library, index: u64) -> Option<LogEntry<Command>> {
+    library.read(index as usize)
 }
 
 /// The settings that options choose.

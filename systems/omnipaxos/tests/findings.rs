@@ -12,10 +12,10 @@ use omnipaxos::messages::Message;
 use omnipaxos::messages::sequence_paxos::PaxosMsg;
 use omnipaxos::util::LogEntry;
 use omnipaxos::{ClusterConfig, OmniPaxosConfig, ServerConfig};
-use omnipaxos_system::{library, store};
+use omnipaxos_system::{storage, version};
 
 use crate::cluster::{Cluster, all, without};
-use crate::store::Command;
+use crate::storage::Command;
 
 #[test]
 fn the_highest_id_decides_how_much_memory_a_replica_takes() {
@@ -23,7 +23,7 @@ fn the_highest_id_decides_how_much_memory_a_replica_takes() {
         cluster_config: ClusterConfig { configuration_id: 1, nodes: vec![1, 1 << 60], ..ClusterConfig::default() },
         server_config: ServerConfig { pid: 1, ..ServerConfig::default() },
     };
-    let build = std::panic::AssertUnwindSafe(|| config.build(store::Shared::default()).is_ok());
+    let build = std::panic::AssertUnwindSafe(|| config.build(storage::Shared::default()).is_ok());
     assert!(std::panic::catch_unwind(build).is_err());
 }
 
@@ -73,7 +73,7 @@ fn an_acceptsync_is_one_transaction() {
     cluster.tick(20, all);
     cluster.assert_leads(1);
     let written = cluster.stop(3).written;
-    let sync = written[before..].iter().find(|ops| ops.iter().any(|op| matches!(op, store::Op::Replace(..))));
+    let sync = written[before..].iter().find(|ops| ops.iter().any(|op| matches!(op, storage::Op::Replace(..))));
     assert_eq!(sync.map(Vec::len), Some(3), "round, decided index and log: {sync:?}");
 }
 
@@ -88,7 +88,7 @@ fn a_replica_that_crashes_with_a_promise_to_itself_takes_no_part_until_there_is_
     let second = cluster.stop(2);
     let mut promised = false;
     for _ in 0..100 {
-        cluster.replicas.values_mut().for_each(library::Library::tick);
+        cluster.replicas.values_mut().for_each(version::Library::tick);
         promised = cluster.store(3).promise.is_some_and(|promise| promise.pid == 3);
         if promised {
             break;
@@ -231,7 +231,7 @@ fn an_acceptsync_may_begin_below_what_is_decided_and_does_no_harm() {
 
 #[test]
 fn a_follower_that_gets_a_delta_snapshot_loses_the_entries_that_it_had_decided() {
-    library::use_snapshots(true);
+    version::use_snapshots(true);
     let mut cluster = Cluster::led_by(1);
     cluster.append(1, b"ab");
     cluster.tick(5, all);

@@ -163,7 +163,7 @@ impl Library for Node {
     const PROFILE: Profile = Profile::RAFT
         .with(&[Feature::Snapshots, Feature::Membership, Feature::JointConsensus, Feature::Reads])
         .with(&[Feature::Transfer, Feature::NewDisks, Feature::SettledLogs, Feature::KeepsUp])
-        .with(&[Feature::Options, Feature::PartialPartitions])
+        .with(&[Feature::Options, Feature::PartialPartitions, Feature::SureTransfers, Feature::LoyalVoters])
         .in_terms(Terms::RAFT.view("round"));
 
     fn shows(mark: Mark) -> Option<Mark> {

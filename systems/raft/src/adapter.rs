@@ -13,6 +13,7 @@
 
 use std::collections::VecDeque;
 
+use properties::always_or_unreachable;
 use sim::{Bug, BugSet, EntryHash, Feature, MessageKind, Observation, Options, Profile, ReplicaId, ReplicaSet};
 
 use crate::membership::Membership;
@@ -53,6 +54,8 @@ pub struct Adapter<N: Node> {
     known: u64,
     ticks: u64,
     unapplied: VecDeque<(u64, Entry)>,
+    /// The last tick at which the node was asked for a `Ready`.
+    asked_at: u64,
     /// The role for which the election timeout was drawn.
     drawn_for: Option<Role>,
     timeout: usize,
@@ -150,6 +153,16 @@ impl<N: Node> Adapter<N> {
             self.normal = true;
             let (op, commit) = (self.last(), self.commit);
             acts.push(Act::Observe(Observation::ViewStarted { view: term, op, commit, primary: false }));
+        }
+    }
+
+    /// A change of the members is in force once it is applied, so a candidate that has not applied one may count by a majority
+    /// that has nothing in common with the present one.
+    fn check_candidate(&self, role: Role) {
+        let stands = |state: HardState| role.term > self.role.term && state.vote == self.settings.id;
+        if self.node.hard_state().is_some_and(stands) {
+            let is_applied = self.unapplied.iter().all(|(_, entry)| !entry.change);
+            always_or_unreachable!(is_applied, "a candidate has applied each committed change of the members");
         }
     }
 
@@ -314,7 +327,7 @@ impl<N: Node> Library for Adapter<N> {
     const PROFILE: Profile = Profile::RAFT
         .with(&[Feature::StepsDown, Feature::Transfer, Feature::Forwarding, Feature::SettledLogs])
         .with_if(N::COMPLETE, &[Feature::Snapshots, Feature::Membership, Feature::JointConsensus])
-        .with_if(N::COMPLETE, &[Feature::Reads, Feature::FollowerReads, Feature::NewDisks])
+        .with_if(N::COMPLETE, &[Feature::Reads, Feature::FollowerReads, Feature::NewDisks, Feature::SureTransfers])
         .with_if(N::COMPLETE, &[Feature::Options, Feature::Leases, Feature::Priorities, Feature::PartialPartitions])
         .with_if(matches!(N::STORING, Storing::Meanwhile), &[Feature::AsyncWrites]);
     const BUGS: &'static [Bug] = match (N::COMPLETE, N::STORING) {
@@ -383,6 +396,7 @@ impl<N: Node> Library for Adapter<N> {
             known: 0,
             ticks: 0,
             unapplied: VecDeque::new(),
+            asked_at: 0,
             drawn_for: None,
             timeout: 0,
             waits: VecDeque::new(),
@@ -453,11 +467,18 @@ impl<N: Node> Library for Adapter<N> {
         }
         let role = self.node.role();
         if self.drawn_for != Some(role) {
+            self.check_candidate(role);
             self.drawn_for = Some(role);
             let timeouts = self.tuning.timeouts(self.settings.election_tick);
             self.timeout = timeouts.start + (random() % timeouts.len() as u64) as usize;
         }
         self.node.set_election_timeout(self.timeout);
+        // What has to be reported at its step is not put off.
+        let is_calm = role == self.role && self.node.hard_state() == Some(self.hard_state);
+        if self.tuning.gathers && is_calm && self.asked_at == self.ticks && !random().is_multiple_of(3) {
+            return None;
+        }
+        self.asked_at = self.ticks;
         let Some(mut ready) = self.node.ready() else { return self.apply_due(acts).then_some(false) };
         let Ready { snapshot, messages, entries, hard_state, must_sync, .. } = &mut ready;
         let mut second = None;

@@ -37,6 +37,8 @@ pub struct Current<const VARIANT: usize = 0> {
     unstored: VecDeque<u64>,
     /// Whether the entries of a `Ready` are applied after it is advanced.
     lags: bool,
+    /// The leader and the role that the last `Ready` with a soft state has named.
+    shown: (u64, StateRole),
     /// How many reads have arrived.
     reads: u32,
 }
@@ -93,7 +95,8 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
             ..configuration(settings)
         };
         let node = RawNode::new(&configuration, store, &logger).expect("a valid configuration");
-        Current { node, ready: None, unstored: VecDeque::new(), lags: tuning.lags(), reads: 0 }
+        let shown = (node.raft.leader_id, node.raft.state);
+        Current { node, ready: None, unstored: VecDeque::new(), lags: tuning.lags(), shown, reads: 0 }
     }
 
     fn hard_state(&self) -> Option<HardState> {
@@ -210,6 +213,9 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
             self.check_progress();
         }
         let mut ready = self.node.ready();
+        self.shown = ready.ss().map_or(self.shown, |state| (state.leader_id, state.raft_state));
+        let is_shown = self.shown == (self.node.raft.leader_id, self.node.raft.state);
+        always_or_unreachable!(is_shown, "a Ready names each new role and leader");
         let store = self.node.mut_store();
         let snapshot = (!ready.snapshot().is_empty()).then(|| ready.snapshot().clone());
         if let Some(snapshot) = &snapshot {

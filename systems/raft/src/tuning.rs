@@ -21,6 +21,8 @@ pub struct Tuning {
     pub apply_lag: u64,
     /// Whether `min_election_tick` and `max_election_tick` allow only the middle half of the usual timeouts.
     pub narrow_timeouts: bool,
+    /// Whether the user often handles several events before it asks for a `Ready`, so that entries stay unstable for a while.
+    pub gathers: bool,
     /// What else the user does with the crate.
     pub habit: Habit,
 }
@@ -52,6 +54,7 @@ impl Tuning {
             // The last one is longer than an election.
             apply_lag: options.pick("apply_lag", &[0, 0, 1, 3, 15]),
             narrow_timeouts: options.pick("narrow_timeouts", &[false, false, true]),
+            gathers: options.pick("gathers", &[false, false, true]),
             habit: options.pick(
                 "habit",
                 &[Habit::None, Habit::Pings, Habit::Reports, Habit::Fetches, Habit::Groups, Habit::Adjusts],
@@ -76,11 +79,11 @@ impl Tuning {
             "options",
             ["skip_bcast_commit", "max_uncommitted_size", "max_committed_size_per_ready", "narrow_timeouts"],
         );
-        static OF_THE_USER: CustomKind<2> = CustomKind::new("user", ["apply_lag", "habit"]);
+        static OF_THE_USER: CustomKind<3> = CustomKind::new("user", ["apply_lag", "gathers", "habit"]);
         let sizes = (self.max_uncommitted_size, self.max_committed_size_per_ready);
         [
             OF_THE_CRATE.with([self.skip_bcast_commit.into(), sizes.0, sizes.1, self.narrow_timeouts.into()]),
-            OF_THE_USER.with([self.apply_lag, self.habit as u64]),
+            OF_THE_USER.with([self.apply_lag, self.gathers.into(), self.habit as u64]),
         ]
         .map(|what| Observation::Custom { what })
     }

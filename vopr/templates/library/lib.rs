@@ -1,13 +1,13 @@
 //! `omnipaxos` as a system under test, an example of a library that leaves disk, network and state machine to its user.
 //!
 //! [`adapter`] implements `host::Library`: it translates the library's states into observations, and what it asks for into
-//! acts of the host. [`store`] and [`library`] are the storage that this library wants, `links` the connections.
+//! acts of the host. [`storage`] and [`version`] are the storage that this library wants, `links` the connections.
 #![forbid(unsafe_code)]
 
 pub mod adapter;
-pub mod library;
 mod links;
-pub mod store;
+pub mod storage;
+pub mod version;
 
 /// The system's name.
 const NAME: &str = env!("CARGO_PKG_NAME");

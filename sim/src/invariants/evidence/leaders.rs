@@ -1,7 +1,7 @@
 //! Raft: a primary that is in touch with its backups stays (`needless_view_change`).
 //!
 //! 1. A replica that hears its primary begins no election.
-//! 2. With `Feature::Leases` and `check_quorum`, it does not vote for another replica either.
+//! 2. With `Feature::LoyalVoters`, or `Feature::Leases` and `check_quorum`, it does not vote for another replica either.
 //! 3. A primary that hears the answers of a quorum does not step down, unless a replica has left for a later view.
 //!
 //! A replica hears another if it has had no fault, and has received its messages in this view for half of
@@ -52,7 +52,7 @@ impl Leaders {
             // A replica that is busy with its disk reads messages long after they have arrived.
             owed: config.clock.drift_max <= 10_000 && 8 * config.sync_max() <= gap_max,
             is_fixed: !cluster.reconfigures(),
-            has_leases: profile.has(Feature::Leases) && cluster.check_quorum == 1,
+            has_leases: profile.has(Feature::LoyalVoters) || profile.has(Feature::Leases) && cluster.check_quorum == 1,
             replaced: ReplicaSet::default(),
             quorum: cluster.replication_quorum.into(),
             gap_max,

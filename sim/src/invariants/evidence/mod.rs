@@ -13,6 +13,7 @@ mod requests;
 mod snapshots;
 #[cfg(test)]
 mod tests;
+mod transfers;
 mod votes;
 
 use crate::base::ids::{ReplicaId, ReplicaSet};
@@ -33,6 +34,7 @@ use leaders::Leaders;
 use reads::Reads;
 use requests::Requests;
 use snapshots::Snapshots;
+use transfers::Transfers;
 use votes::Votes;
 
 /// The observations of replicas that the rules need.
@@ -68,6 +70,7 @@ pub(in crate::invariants) struct Evidence {
     beginnings: Beginnings,
     snapshots: Snapshots,
     requests: Requests,
+    transfers: Transfers,
     /// The replicas of which a task was starved. That outlasts the heal phase, so they owe nothing in time.
     starved: ReplicaSet,
 }
@@ -87,12 +90,13 @@ impl Evidence {
             beginnings: Beginnings::new(config, profile),
             snapshots: Snapshots::new(config),
             requests: Requests::new(config, profile),
+            transfers: Transfers::new(config, profile),
             starved: ReplicaSet::default(),
         })
     }
 
     /// Checks an observation of a replica. Each part sees it, whatever the others find.
-    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 7] {
+    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 8] {
         if context.seen.what == (Observation::Injected { fault: Fault::Starvation }) {
             self.starved.insert(context.id);
         }
@@ -108,6 +112,7 @@ impl Evidence {
             beginnings,
             snapshots,
             requests,
+            transfers,
             ..
         } = self;
         let timed = |found: Option<Box<Violation>>| found.filter(|_| !self.starved.has(context.id));
@@ -119,6 +124,7 @@ impl Evidence {
             timed(beginnings.observe(context)),
             timed(snapshots.observe(context)),
             timed(requests.observe(context)),
+            timed(transfers.observe(context)),
         ];
         reads.observe(context);
         knowledge.observe(context);

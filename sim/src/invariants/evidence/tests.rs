@@ -5,7 +5,7 @@ use crate::base::time::MILLISECOND;
 use crate::config::spec::Config;
 use crate::config::workload::{Answer, Reply};
 use crate::invariants::harness::{Script, entry, get};
-use crate::protocol::observation::{MessageKind, Observation as O, Status};
+use crate::protocol::observation::{Fault, MessageKind, Observation as O, Status};
 use crate::protocol::profile::{Feature, Profile};
 
 fn script(profile: &Profile) -> Script {
@@ -248,6 +248,32 @@ fn a_lease_keeps_a_replica_from_voting() {
     asked(leases, 40).caught(1, voted_for(2, 2), "needless_view_change", "voted against a primary that it hears");
     asked(leases, 200).ok(1, voted_for(2, 2));
     asked(Profile::RAFT, 40).ok(1, voted_for(2, 2));
+    let loyal = Profile::RAFT.with(&[Feature::LoyalVoters]);
+    asked(loyal, 40).caught(1, voted_for(2, 2), "needless_view_change", "voted against a primary that it hears");
+}
+
+#[test]
+fn a_transfer_in_a_calm_cluster_begins_an_election() {
+    let later = |faults: &[Fault], stands: bool| {
+        let mut script = script(&Profile::RAFT.with(&[Feature::SureTransfers]));
+        elect(&mut script, 1);
+        for replica in [0, 1] {
+            append(&mut script, replica, 1, 1);
+            script.ok(replica, acknowledged(1, 1));
+        }
+        script.message(1, 0, MessageKind::PrepareOk);
+        for fault in faults {
+            script.ok(1, O::Injected { fault: *fault });
+        }
+        if stands {
+            script.ok(1, O::ViewChangeStarted { view: 2 });
+        }
+        script.wait(3 * Config::default().cluster.view_change_timeout);
+        script
+    };
+    later(&[Fault::Transfer], false).caught(0, committed(1), "liveness", "a transfer has no effect");
+    later(&[Fault::Transfer], true).ok(0, committed(1));
+    later(&[Fault::Transfer, Fault::Partition], false).ok(0, committed(1));
 }
 
 #[test]

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, VecDeque};
 use omnipaxos::messages::Message;
 use omnipaxos::{ClusterConfig, OmniPaxosConfig, ServerConfig};
 
-use crate::library::{self, Library};
-use crate::store::{Command, Shared, Store};
+use crate::version::{self, Library};
+use crate::storage::{Command, Shared, Store};
 
 const SIZE: u64 = 3;
 
@@ -87,7 +87,7 @@ impl Cluster {
 
     /// Takes the messages that a replica sends.
     pub fn outgoing(&mut self, pid: u64) -> Vec<Message<Command>> {
-        library::outgoing(self.replicas.get_mut(&pid).expect("it is up"))
+        version::outgoing(self.replicas.get_mut(&pid).expect("it is up"))
     }
 
     /// Delivers all messages, and those that result from them, where the link is up.

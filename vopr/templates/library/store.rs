@@ -1,1 +1,0 @@
-../../../systems/omnipaxos/src/store.rs
