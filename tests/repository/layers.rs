@@ -18,6 +18,8 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
     ("vopr-properties", &[]),
     ("vopr-sim", &["vopr-properties"]),
     ("vopr-hermetic", &[]),
+    ("vopr-door", &["vopr-sim"]),
+    ("vopr-door-preload", &[]),
     ("vopr-vsr", &["vopr-sim"]),
     ("vopr-api", &["vopr-async-host", "vopr-host", "vopr-properties", "vopr-sim"]),
     ("vopr-primary-backup", &["vopr-api"]),
@@ -37,6 +39,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
         "vopr-engine",
         &[
             "vopr-c-host",
+            "vopr-door",
             "vopr-hermetic",
             "vopr-kimberlite",
             "vopr-noraft",

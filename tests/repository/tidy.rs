@@ -9,6 +9,8 @@ pub(crate) const CRATES: &[&str] = &[
     "sim",
     "hermetic",
     "api",
+    "door",
+    "door/preload",
     "systems/vsr",
     "systems/primary-backup",
     "systems/textbook-raft",

@@ -151,7 +151,7 @@ fn start(is_own: bool) -> ExitCode {
     #[cfg(unix)]
     let _ = signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default());
     let (command, line) = spellings::accept(Arguments::command(), std::env::args_os().collect());
-    let command = match defaults::apply(command, &line, is_own) {
+    let command = match crate::servers::take_file(&line).and_then(|()| defaults::apply(command, &line, is_own)) {
         Ok(command) => command,
         Err(error) => {
             terminal::tell_error(&error);

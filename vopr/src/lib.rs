@@ -79,6 +79,8 @@ mod libfuzzer;
 #[cfg(not(fuzzing))]
 mod reports;
 #[cfg(not(fuzzing))]
+mod servers;
+#[cfg(not(fuzzing))]
 mod spellings;
 #[cfg(all(feature = "tui", not(fuzzing)))]
 mod tui;

@@ -3,6 +3,7 @@
 #[cfg(vopr_edges)]
 pub mod edges;
 mod isolation;
+pub mod servers;
 mod wording;
 
 pub use wording::Wording;
@@ -100,6 +101,7 @@ impl SystemEntry {
             // A variant has the name of its system, a `+`, and its own.
             let base = name.split('+').next().unwrap_or(name);
             let next = match FEATURES.iter().find(|feature| **feature == base && !names.contains(feature)) {
+                _ if name == servers::NAME => "it takes Linux on x86-64, and a build with the feature `servers`".into(),
                 Some(feature) => format!("this build lacks it; `cargo build --release --features {feature}` has it"),
                 None => suggestion(name, names.iter().copied(), &format!("there is {}", names.join(", "))),
             };
@@ -192,6 +194,8 @@ pub const SYSTEMS: &[SystemEntry] = &[
         supported: || <c_host::Library as c_host::Code>::functions().map(|_| ()),
         ..SystemEntry::built_in::<c_host::Replica<c_host::Library>>(c_host::library_world)
     },
+    #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+    SystemEntry { supported: servers::load, ..SystemEntry::built_in::<door::Servers>(|| door::world(servers::warn)) },
     #[cfg(feature = "c-raft")]
     SystemEntry::built_in::<c_host::Replica<c_host::Raft>>(c_host::raft_world),
     #[cfg(feature = "openraft")]
@@ -225,6 +229,9 @@ pub fn default_system() -> &'static SystemEntry {
 
 /// The option that names a system other than the default, with a space before it.
 pub fn system_option(name: &str) -> String {
+    if let Some(file) = servers::file().filter(|_| name == servers::NAME) {
+        return format!(" --system {}", format::path(&file));
+    }
     let is_implied = name == default_system().name && project::named_system().is_none_or(|named| named == name);
     if is_implied { String::new() } else { format!(" --system {}", format::printable(name)) }
 }

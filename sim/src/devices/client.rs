@@ -316,6 +316,18 @@ impl Clients {
         client.begin_anew(self.register);
     }
 
+    /// If the client waits for this request, it becomes the first one of a new session. Returns it as such.
+    pub(crate) fn ask_anew(&mut self, now: Time, request: &Request) -> Option<Request> {
+        let client = self.all.get_mut(request.client.index())?;
+        if self.register || (client.session, client.number) != (request.session, request.number) {
+            return None;
+        }
+        client.waiting.as_mut()?.deadline = now + self.workload.timeout;
+        client.begin_anew(false);
+        client.number = 1;
+        self.waiting(request.client)
+    }
+
     /// Stops new requests; the clients still wait for the replies to earlier ones.
     pub fn stop(&mut self) {
         for client in &mut self.all {

@@ -6,7 +6,7 @@
 //! `Retried`.
 
 use crate::base::ids::{ClientId, ReplicaId};
-use crate::config::workload::{Reply, Request};
+use crate::config::workload::{Operation, Reply, Request};
 use crate::devices::client::{self, Accepted, Deadline};
 use crate::devices::network::Arrivals;
 use crate::protocol::observation::{MessageKind, Observation, Who};
@@ -38,6 +38,16 @@ impl<S: System> Core<S> {
         let primary = self.clients.primary(id);
         self.request(primary, request);
         self.arm(id);
+    }
+
+    /// A client gives this request up, if it waits for it, and sends the same operation to a replica in a new session.
+    pub(crate) fn ask_anew(&mut self, to: ReplicaId, request: &Request) {
+        let Some(operation) = Operation::decode(&request.payload) else { return };
+        let Some(request) = self.clients.ask_anew(self.now, request) else { return };
+        let Request { client, session, number, .. } = request;
+        self.observe(Who::Client(client), Observation::ClientCrashed { client });
+        self.observe(Who::Client(client), Observation::Invoked { client, session, number, operation });
+        self.request(to, request);
     }
 
     /// The deadline of a client's request may have passed.

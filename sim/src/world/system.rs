@@ -325,6 +325,27 @@ impl<S: System> Env<'_, S> {
         self.core.session_over(self.id, client, session);
     }
 
+    /// Tells a client that nobody will learn whether its request took effect. It stays open in the history, and the client sends
+    /// the same operation as a new request. For a system that would execute a repeated request twice.
+    #[doc(hidden)]
+    pub fn outcome_unknown(&mut self, request: &Request) {
+        self.core.ask_anew(self.id, request);
+    }
+
+    /// Counts a word as coverage. It is no observation, and not part of the digest.
+    #[doc(hidden)]
+    pub fn cover(&mut self, word: u64) {
+        self.core.coverage.own_word(word);
+    }
+
+    /// Adds lines to the record of the run, as if the replica had printed them.
+    #[doc(hidden)]
+    pub fn print(&mut self, text: &str) {
+        if self.core.printed.is_some() {
+            self.core.trace.note((self.core.now, self.core.event), self.id, text);
+        }
+    }
+
     /// Sets `timer` to expire after `span` of the replica's monotonic clock; replaces an earlier deadline.
     pub fn set_timer(&mut self, timer: TimerId, span: Time) {
         self.core.set_timer(self.id, timer, span);

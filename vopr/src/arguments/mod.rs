@@ -133,7 +133,7 @@ impl ScenarioArguments {
 /// Which system is tested, and what is wrong with it.
 #[derive(Args, Clone)]
 pub(crate) struct SystemArguments {
-    /// The system under test; VOPR_SYSTEM and vopr.toml set the default
+    /// The system under test, or the .toml file of a cluster of servers; VOPR_SYSTEM and vopr.toml set the default
     #[arg(long, value_name = "NAME", default_value = default_system().name)]
     pub system: String,
     /// Switch a planted bug on (repeatable; `vopr bugs` lists them)
@@ -150,6 +150,7 @@ impl SystemArguments {
     /// Looks up the system and the bugs. An unknown name is an error.
     pub fn resolve(&self) -> Result<(&'static SystemEntry, Vec<String>), Error> {
         let system = SystemEntry::find(&self.system)?;
+        engine::systems::servers::try_out(system.name)?;
         Ok((system, system.normalized_bugs(&self.bugs)?))
     }
 }

@@ -320,6 +320,13 @@ impl Coverage {
         }
     }
 
+    /// Counts a word of a system that reports no log, in the slots that it leaves unused.
+    pub(crate) fn own_word(&mut self, word: u64) {
+        if self.counted {
+            self.hashed(LOGS, word);
+        }
+    }
+
     /// A replica receives the message with this number.
     #[inline]
     pub(crate) fn arrives(&mut self, from: ReplicaId, to: ReplicaId, number: u32, kind: MessageKind, by: &ClusterView) {

@@ -1,0 +1,20 @@
+//! Unmodified servers as a system under test: one real process a node, whose system calls a model of Linux answers.
+//!
+//! | folder | contents |
+//! |---|---|
+//! | `process` | a real process under the preloaded library (`preload/`); all unsafe code is in its `raw.rs` |
+//! | `model` | files, TCP and ports, without processes |
+//! | `kernel` | a machine: its threads, and their system calls |
+//! | `system` | machines as the replicas of a world; the file that describes a cluster; clients |
+//!
+//! The crate is empty except on Linux for x86-64. Its items are internal to vopr.
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+mod kernel;
+mod model;
+mod process;
+mod system;
+
+pub use kernel::{Effect, Machine, prepare};
+pub use process::{Launch, Program};
+pub use system::{Cluster, Servers, choose, world};

@@ -1,0 +1,45 @@
+//! Servers as a [`System`](sim::System): each replica of the world is a machine, with a node and with clients.
+
+mod cluster;
+mod ledger;
+mod register;
+mod replica;
+mod runner;
+
+use std::cell::RefCell;
+use std::sync::OnceLock;
+
+pub use cluster::Cluster;
+pub use replica::Servers;
+pub use runner::world;
+
+static CHOSEN: OnceLock<Cluster> = OnceLock::new();
+
+/// Makes this the cluster that [`Servers`] stands for, for the rest of the program. Only the first call counts.
+pub fn choose(cluster: Cluster) {
+    let _ = CHOSEN.set(cluster);
+}
+
+fn chosen() -> &'static Cluster {
+    CHOSEN.get().expect("a cluster is chosen before its first run")
+}
+
+/// What the machines of a run share.
+#[derive(Default)]
+struct Run {
+    ledger: ledger::Ledger,
+    /// How many bytes were printed.
+    printed: usize,
+    /// Why the run cannot go on, although nobody is at fault.
+    refusal: Option<String>,
+}
+
+thread_local! {
+    static RUN: RefCell<Run> = RefCell::default();
+}
+
+/// Ends the run without a finding.
+fn refuse(why: String) -> ! {
+    RUN.with_borrow_mut(|run| run.refusal = Some(why.clone()));
+    std::panic::resume_unwind(Box::new(why))
+}

@@ -1,0 +1,279 @@
+//! A machine as a replica: the world's events go into it, and its effects come out.
+//!
+//! Its packets are the world's messages, and each of its syncs is a sync of the world's disk, so their delays and faults apply.
+//! A crash is a loss of power. A node that ends by itself is a finding, unless a sync has failed since it started.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+use sim::base::random::prf;
+use sim::base::time::{MILLISECOND, SECOND};
+use sim::protocol::observation::Fault;
+use sim::{
+    Case, ClientId, ClusterSpec, CustomKind, Env, Feature, IoId, IoResult, Mark, Observation, OperationKind,
+    OwnWorkload, Profile, ReplicaId, Request, System, Time, TimerId,
+};
+
+use super::ledger::Step;
+use super::register::{self, Outcome, Registers};
+use super::{CHOSEN, RUN, chosen, refuse};
+use crate::kernel::{Effect, Id, Machine, prepare};
+use crate::model::files::{Files, Sync};
+use crate::model::network::Packet;
+
+/// Monotonic clocks begin at a day, since libraries subtract spans from them. Wall clocks begin in the year 2023.
+const BOOTED: Time = 24 * 3600 * SECOND;
+const EPOCH: Time = 1_700_000_000 * SECOND;
+/// The most bytes of printed lines that the record of a run has.
+const PRINTED_MAX: usize = 4 << 20;
+const TIMER: TimerId = TimerId(0);
+
+/// They put all that a machine's threads have written so far into the digest of the run.
+static SYNC: CustomKind<1> = CustomKind::new("sync", ["digest"]);
+static REPLY: CustomKind<2> = CustomKind::new("reply", ["client", "digest"]);
+static UNKNOWN: CustomKind<1> = CustomKind::new("outcome unknown", ["client"]);
+
+/// A message between machines.
+#[derive(Clone)]
+pub enum Message {
+    Packet(Packet),
+    /// One of Maelstrom's protocol.
+    Line(String),
+}
+
+/// A machine of the [chosen](super::choose) cluster.
+pub struct Servers {
+    id: ReplicaId,
+    nodes: u8,
+    machine: Machine,
+    node: Option<Id>,
+    /// The process of each client, and the attempt whose reply it owes.
+    clients: BTreeMap<ClientId, (Id, Option<u64>)>,
+    syncs: Vec<(IoId, Sync)>,
+    has_failed_sync: bool,
+    /// The line that best says why the node ended, if it does.
+    last_words: String,
+}
+
+impl System for Servers {
+    type Message = Message;
+    type Durable = Option<Files>;
+
+    const NAME: &'static str = "servers";
+    const VERSION: &'static str = "1";
+    const PROFILE: Profile = Profile::BLACK_BOX.with(&[Feature::Disk]);
+    const WORKLOAD: Option<OwnWorkload> = Some(OwnWorkload::of::<Registers>());
+
+    fn not_applicable(case: &Case) -> Option<&'static str> {
+        let crashes = |mark: &Mark| matches!(mark, Mark::Injected(Fault::Crash | Fault::CrashMidway | Fault::PowerLoss, _));
+        let is_exempt = CHOSEN.get().is_some_and(|cluster| !cluster.settings.crashes);
+        (is_exempt && case.marks.iter().any(crashes)).then_some("it crashes nodes, and the file says `crashes = false`")
+    }
+
+    fn crashes_max(_: &sim::config::spec::Cluster) -> u8 {
+        if chosen().settings.crashes { u8::MAX } else { 0 }
+    }
+
+    fn size(message: &Message) -> u64 {
+        match message {
+            Message::Packet(packet) => packet.size(),
+            Message::Line(line) => line.len() as u64,
+        }
+    }
+
+    fn boot(env: &mut Env<'_, Self>, id: ReplicaId, spec: &ClusterSpec, files: Option<Files>) -> Self {
+        let (cluster, machines) = (chosen(), spec.cluster.replicas);
+        let nodes = cluster.settings.nodes.min(machines);
+        let files = files.unwrap_or_else(|| prepare(&cluster.files((id.0 % nodes, nodes))));
+        let mut machine = Machine::new(id.0, machines, files, env.random());
+        let node = (id.0 < nodes).then(|| machine.start(&cluster.node((id.0, nodes))).unwrap_or_else(|why| refuse(why)));
+        let (clients, syncs, last_words) = Default::default();
+        let mut this = Servers { id, nodes, machine, node, clients, syncs, has_failed_sync: false, last_words };
+        this.handle(env, |this, _| {
+            if cluster.settings.maelstrom {
+                let all: Vec<_> = (0..nodes).map(|node| format!("n{node}")).collect();
+                this.tell_node(0, json!({"type": "init", "node_id": format!("n{}", id.0), "node_ids": all}), 0);
+            }
+        });
+        this
+    }
+
+    fn crash(self) -> Option<Files> {
+        RUN.with_borrow_mut(|run| run.ledger.running(|it| it.machine == self.id).for_each(|entry| entry.end(None)));
+        Some(self.machine.crash())
+    }
+
+    fn deliver(&mut self, env: &mut Env<'_, Self>, _: ReplicaId, message: Message) {
+        self.handle(env, |this, _| match message {
+            Message::Packet(packet) => this.machine.receive(packet),
+            Message::Line(line) => this.node.into_iter().for_each(|node| this.machine.feed(node, &line)),
+        });
+    }
+
+    fn request(&mut self, env: &mut Env<'_, Self>, request: Request) {
+        let settings = &chosen().settings;
+        if settings.maelstrom && self.node.is_none() {
+            return;
+        }
+        let deadline = now(env) + Time::from(settings.timeout) * MILLISECOND;
+        match RUN.with_borrow_mut(|run| run.ledger.arrives(&request, self.id, deadline)) {
+            Step::Nothing => {}
+            Step::Answer(value) => env.answer(&request, value),
+            Step::GiveUp => {
+                env.observe(Observation::Custom { what: UNKNOWN.with([request.client.0.into()]) });
+                env.outcome_unknown(&request);
+            }
+            Step::Attempt(number, operation) => self.handle(env, |this, _| this.attempt(request.client, number, operation)),
+        }
+    }
+
+    fn timer(&mut self, env: &mut Env<'_, Self>, _: TimerId) {
+        self.handle(env, |this, now| {
+            let is_late = |attempt: &super::ledger::Attempt| attempt.machine == this.id && attempt.deadline <= now;
+            RUN.with_borrow_mut(|run| run.ledger.running(is_late).for_each(|entry| entry.end(None)));
+        });
+    }
+
+    fn disk_done(&mut self, env: &mut Env<'_, Self>, io: IoId, result: IoResult<'_>) {
+        let succeeds = matches!(result, IoResult::Synced);
+        self.has_failed_sync |= !succeeds;
+        self.handle(env, |this, _| {
+            this.syncs.extract_if(.., |(own, _)| *own == io).for_each(|(_, sync)| this.machine.synced(sync, succeeds));
+        });
+    }
+}
+
+/// The monotonic clock of a machine.
+fn now(env: &Env<'_, Servers>) -> Time {
+    BOOTED + env.monotonic() * Time::from(chosen().settings.speed)
+}
+
+impl Servers {
+    /// Lets an event happen, and the machine do all that follows from it.
+    fn handle(&mut self, env: &mut Env<'_, Self>, event: impl FnOnce(&mut Self, Time)) {
+        let (now, speed) = (now(env), Time::from(chosen().settings.speed));
+        self.machine.set_clocks(now, EPOCH + env.wall_clock() + env.monotonic() * (speed - 1));
+        event(self, now);
+        for effect in self.machine.run().unwrap_or_else(|why| refuse(why)) {
+            self.carry_out(env, effect);
+        }
+        let attempts = RUN.with_borrow_mut(|run| {
+            run.ledger.running(|it| it.machine == self.id).filter_map(|entry| Some(entry.attempt?.deadline)).min()
+        });
+        match attempts.into_iter().chain(self.machine.deadline()).min() {
+            Some(deadline) => env.set_timer(TIMER, deadline.saturating_sub(now).div_ceil(speed)),
+            None => env.cancel_timer(TIMER),
+        }
+    }
+
+    fn carry_out(&mut self, env: &mut Env<'_, Self>, effect: Effect) {
+        match effect {
+            Effect::Send(target, packet) => env.send(ReplicaId(target), Message::Packet(packet)),
+            // The world's disk holds nothing. This tells it that a full disk was written to.
+            Effect::Wrote => env.write(0, &[0]),
+            Effect::Sync(sync) => {
+                env.observe(Observation::Custom { what: SYNC.with([self.machine.digest()]) });
+                self.syncs.push((env.sync(), sync));
+            }
+            Effect::Calls(word) => env.cover(word),
+            Effect::Line(process, 1, line) if Some(process) != self.node => self.client_says(env, process, &line),
+            Effect::Line(_, 1, line) if chosen().settings.maelstrom => self.node_says(env, line),
+            Effect::Line(process, _, line) if Some(process) == self.node => {
+                env.cover(without_numbers(&line));
+                print(env, &line);
+                // Rust ends a panic with advice.
+                if !line.trim().is_empty() && !line.starts_with("note: ") {
+                    self.last_words = line;
+                }
+            }
+            Effect::Line(_, _, line) => print(env, &format!("client: {line}")),
+            Effect::Ended(process, how) if Some(process) == self.node => {
+                assert!(self.has_failed_sync, "a node ended with {how}: {:.300}", self.last_words);
+                env.exit(100 * MILLISECOND);
+            }
+            Effect::Ended(process, how) => {
+                print(env, &format!("client: ended with {how}"));
+                for (_, (_, attempt)) in self.clients.extract_if(.., |_, (own, _)| *own == process) {
+                    RUN.with_borrow_mut(|run| {
+                        run.ledger.running(|it| Some(it.number) == attempt).for_each(|entry| entry.end(None));
+                    });
+                }
+            }
+        }
+    }
+
+    fn attempt(&mut self, client: ClientId, number: u64, operation: OperationKind) {
+        let body = register::body(operation);
+        let Some(launch) = chosen().client((self.id.0 % self.nodes, self.nodes)) else {
+            return self.tell_node(client.0 + 1, body, number);
+        };
+        let process = match self.clients.remove(&client) {
+            Some((process, None)) => process,
+            busy => {
+                // Its next line would be the reply to an earlier request.
+                busy.into_iter().for_each(|(process, _)| self.machine.kill(process));
+                self.machine.start(&launch).unwrap_or_else(|why| refuse(why))
+            }
+        };
+        self.clients.insert(client, (process, Some(number)));
+        self.machine.feed(process, &body.to_string());
+    }
+
+    fn tell_node(&mut self, client: u16, mut body: Value, number: u64) {
+        body["msg_id"] = number.into();
+        let message = json!({"src": format!("c{client}"), "dest": format!("n{}", self.id.0), "body": body});
+        self.node.into_iter().for_each(|node| self.machine.feed(node, &message.to_string()));
+    }
+
+    fn client_says(&mut self, env: &mut Env<'_, Self>, process: Id, line: &str) {
+        // A client that was killed may leave a part of a line.
+        let Some((_, owed)) = self.clients.values_mut().find(|(own, _)| *own == process) else { return };
+        let (Some(attempt), Ok(reply)) = (owed.take(), serde_json::from_str(line)) else {
+            refuse(format!("a client has to print one line of JSON for each request, and printed `{line:.200}`"));
+        };
+        self.reply(env, attempt, &reply);
+    }
+
+    fn node_says(&mut self, env: &mut Env<'_, Self>, line: String) {
+        let message: Value = serde_json::from_str(&line).unwrap_or_default();
+        let target = message["dest"].as_str().and_then(|name| name.split_at_checked(1));
+        match target.map(|(kind, number)| (kind, number.parse::<u8>())) {
+            Some(("n", Ok(node))) if node < self.nodes => env.send(ReplicaId(node), Message::Line(line)),
+            Some(("c", Ok(_))) if let Some(attempt) = message["body"]["in_reply_to"].as_u64() => {
+                self.reply(env, attempt, &message["body"]);
+            }
+            _ => refuse(format!("a node printed `{line:.200}`, which is no message to a node and no reply to a client")),
+        }
+    }
+
+    /// A reply that comes after its attempt has ended is dropped: the outcome stays open.
+    fn reply(&mut self, env: &mut Env<'_, Self>, attempt: u64, reply: &Value) {
+        let ended = RUN.with_borrow_mut(|run| {
+            let entry = run.ledger.running(|it| it.number == attempt).next()?;
+            let outcome = register::outcome(entry.operation, reply);
+            entry.end(outcome);
+            Some((entry.request.clone(), entry.operation, outcome))
+        });
+        let Some((request, operation, outcome)) = ended else { return };
+        env.observe(Observation::Custom { what: REPLY.with([request.client.0.into(), self.machine.digest()]) });
+        match outcome {
+            Some(Outcome::Answered(value)) => env.answer(&request, value),
+            Some(_) => print(env, &format!("client: {reply}")),
+            None => refuse(format!("`{:.200}` is no reply to `{}`", reply.to_string(), register::body(operation))),
+        }
+    }
+}
+
+fn print(env: &mut Env<'_, Servers>, line: &str) {
+    match RUN.with_borrow_mut(|run| (run.printed, run.printed += line.len() + 1).0) {
+        before if before + line.len() < PRINTED_MAX => env.print(line),
+        before if before < PRINTED_MAX => env.print("vopr: all further lines of this run are left out"),
+        _ => {}
+    }
+}
+
+/// A hash of the first words of a line that have no digit, which mostly tell the place in the source.
+fn without_numbers(line: &str) -> u64 {
+    let words = line.split_whitespace().filter(|word| !word.contains(|it: char| it.is_ascii_digit()));
+    words.take(8).flat_map(str::bytes).fold(0, |hash, byte| prf(hash, byte.into(), 0, 0))
+}

@@ -1,0 +1,167 @@
+//! Real programs on one machine: the model answers as Linux does, repeats exactly, and lets nothing out.
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::sync::LazyLock;
+
+use door::{Effect, Launch, Machine, Program, prepare};
+
+/// The binary, since `python3` may be a script.
+static PYTHON: LazyLock<PathBuf> = LazyLock::new(|| {
+    let output = Command::new("python3").args(["-c", "import sys; print(sys.executable)"]).output();
+    String::from_utf8(output.expect("these tests need Python 3").stdout).unwrap().trim().into()
+});
+
+/// Runs Python to its end. Returns what it printed and how it ended, or the refusal.
+fn simulated(arguments: &[&str], seed: u64) -> Result<Vec<String>, String> {
+    let arguments = ["-IS"].iter().chain(arguments).map(ToString::to_string).collect();
+    let mut machine = Machine::new(0, 2, prepare(&[]), seed);
+    machine.start(&Launch { program: Program::check(&PYTHON, &[])?, arguments, environment: Vec::new() })?;
+    let (mut now, mut lines) = (0, Vec::new());
+    loop {
+        machine.set_clocks(now, 1_000_000_000_000 + now);
+        let effects = machine.run()?;
+        if effects.is_empty() {
+            now = machine.deadline().unwrap_or_else(|| panic!("it waits for ever after {lines:?}"));
+        }
+        for effect in effects {
+            match effect {
+                Effect::Sync(sync) => machine.synced(sync, true),
+                Effect::Line(_, _, line) => lines.push(line),
+                Effect::Ended(_, how) => return Ok([lines, vec![how]].concat()),
+                _ => {}
+            }
+        }
+    }
+}
+
+fn script(text: &str) -> Result<Vec<String>, String> {
+    simulated(&["-c", text], 1)
+}
+
+fn agrees_with_linux(group: &str) {
+    let (calls, folder) = (concat!(env!("CARGO_MANIFEST_DIR"), "/tests/calls.py"), tempfile::tempdir().unwrap());
+    let real = Command::new(&*PYTHON).args(["-IS", calls, group]).current_dir(&folder).output().unwrap();
+    assert!(real.status.success(), "{}", String::from_utf8_lossy(&real.stderr));
+    let real = String::from_utf8(real.stdout).unwrap() + "exit code 0";
+    let model = simulated(&[calls, group], 1).unwrap();
+    for (place, (real, line)) in real.lines().zip(&model).enumerate() {
+        assert_eq!(line, real, "line {place}, in {:#?}", &model[place.saturating_sub(5)..model.len().min(place + 12)]);
+    }
+    assert!(model.len() > 10 && model.len() == real.lines().count());
+}
+
+#[test]
+fn files_agree_with_linux() {
+    agrees_with_linux("files");
+}
+
+#[test]
+fn tcp_agrees_with_linux() {
+    agrees_with_linux("tcp");
+}
+
+#[test]
+fn udp_agrees_with_linux() {
+    agrees_with_linux("udp");
+}
+
+#[test]
+fn pipes_and_epoll_agree_with_linux() {
+    agrees_with_linux("polling");
+}
+
+#[test]
+fn threads_clocks_addresses_and_random_numbers_follow_from_the_seed() {
+    let text = "import os, threading, time
+def count(name):
+    for _ in range(9): os.write(1, name)
+threads = [threading.Thread(target=count, args=[name]) for name in [b'a', b'b', b'c']]
+for thread in threads: thread.start()
+for thread in threads: thread.join()
+print()
+print(os.urandom(8), hash('a'))
+print(id(threads), os.getpid(), time.time_ns())";
+    let [first, again, other] = [1, 1, 2].map(|seed| simulated(&["-c", text], seed).unwrap());
+    assert_eq!(first, again);
+    assert!(first[0].len() == 27 && first[0] != other[0] && first[1] != other[1], "{first:?} {other:?}");
+}
+
+#[test]
+fn time_is_virtual_and_passes_for_a_thread_that_never_sleeps() {
+    let text = "import select, time
+time.sleep(86400)
+while time.time() < 87401: select.select([], [], [], 0)
+while time.time() < 87402: pass
+print(int(time.time()), int(time.monotonic()))";
+    assert_eq!(script(text).unwrap(), ["87402 86402", "exit code 0"]);
+}
+
+#[test]
+fn names_are_those_of_the_machines() {
+    let text = "import socket; print(socket.gethostname(), socket.gethostbyname('n1'), socket.gethostbyname('localhost'))";
+    assert_eq!(script(text).unwrap(), ["n0 10.0.0.2 127.0.0.1", "exit code 0"]);
+}
+
+#[test]
+fn no_real_file_is_changed_and_no_real_socket_is_reached() {
+    let (folder, listener) = (tempfile::tempdir().unwrap(), std::net::TcpListener::bind("127.0.0.1:0").unwrap());
+    std::fs::write(folder.path().join("old"), "text").unwrap();
+    let text = format!(
+        "import os, socket
+os.chdir({:?})
+print(open('old').read())
+for call in [lambda: open('new', 'w'), lambda: open('old', 'a'), lambda: os.unlink('old'), lambda: os.mkdir('new'),
+             lambda: socket.create_connection(('127.0.0.1', {}))]:
+    try: call()
+    except OSError as error: print(error.errno)",
+        folder.path().to_str().unwrap(),
+        listener.local_addr().unwrap().port()
+    );
+    let (remarks, lines): (Vec<_>, Vec<_>) = script(&text).unwrap().into_iter().partition(|it| it.starts_with("vopr: "));
+    assert_eq!(lines, ["text", "30", "30", "30", "30", "111", "exit code 0"]);
+    assert!(remarks.len() == 4 && remarks[0].contains("/new cannot be changed"), "{remarks:?}");
+    listener.set_nonblocking(true).unwrap();
+    assert!(listener.accept().is_err());
+    assert_eq!(folder.path().read_dir().unwrap().count(), 1);
+    assert_eq!(std::fs::read_to_string(folder.path().join("old")).unwrap(), "text");
+}
+
+#[test]
+fn a_call_that_is_not_simulated_is_refused_by_its_name() {
+    for (text, words) in [
+        ("import os; os.fork()", "`clone` to start a process, which is not simulated"),
+        ("import ctypes; ctypes.CDLL(None).syscall(425, 0, 0)", "`io_uring_setup`"),
+        ("import mmap; f = open('a', 'wb+', 0); f.write(b'x'); mmap.mmap(f.fileno(), 1)", "`mmap` for a simulated file"),
+    ] {
+        let refusal = script(text).unwrap_err();
+        assert!(refusal.contains(words), "{refusal}");
+    }
+}
+
+#[test]
+fn the_end_of_a_process_is_named() {
+    for (text, how) in
+        [("import os; os._exit(3)", "exit code 3"), ("import os; os.abort()", "SIGABRT"), ("import ctypes; ctypes.string_at(8)", "SIGSEGV")]
+    {
+        assert_eq!(script(text).unwrap(), [how]);
+    }
+}
+
+#[test]
+fn a_program_that_cannot_be_taken_over_is_refused_before_it_runs() {
+    let folder = tempfile::tempdir().unwrap();
+    // The header of a program for x86-64 that names no loader.
+    let mut header = [0; 64];
+    header[..5].copy_from_slice(b"\x7fELF\x02");
+    header[18] = 62;
+    for (content, words) in
+        [(&header[..], "is linked statically"), (&header[..30], "is cut off"), (b"#!/bin/sh", "is a script"), (b"", "is no program")]
+    {
+        std::fs::write(folder.path().join("program"), content).unwrap();
+        let error = Program::check(&folder.path().join("program"), &[]).unwrap_err();
+        assert!(error.contains(words), "{error}");
+    }
+    assert!(Program::check(Path::new("/"), &[]).unwrap_err().contains("is no file"));
+}

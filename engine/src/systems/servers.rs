@@ -1,0 +1,76 @@
+//! The system `servers`: the cluster of unmodified servers that a variable names.
+//!
+//! A failure file names only the system. So it never decides which programs are started: whoever replays it does.
+
+use std::path::PathBuf;
+
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+pub(super) use available::{load, warn};
+
+use crate::base::error::Error;
+
+/// The name of the system.
+pub const NAME: &str = "servers";
+/// The variable that names the file of the cluster.
+pub const VARIABLE: &str = "VOPR_SERVERS";
+
+/// The file of the cluster.
+pub fn file() -> Option<PathBuf> {
+    std::env::var_os(VARIABLE).filter(|file| !file.is_empty()).map(PathBuf::from)
+}
+
+/// If this is the system, makes one run without faults. So servers that cannot be simulated are refused before a campaign.
+pub fn try_out(system: &str) -> Result<(), Error> {
+    #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+    let refusal = (system == NAME).then(available::refusal).flatten();
+    #[cfg(not(all(feature = "servers", target_os = "linux", target_arch = "x86_64")))]
+    let refusal = (system == NAME).then(|| "it takes Linux on x86-64".to_string());
+    refusal.map_or(Ok(()), |why| Err(Error::usage(format!("these servers cannot be run: {why}; see docs/guides/servers.md"))))
+}
+
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod available {
+    use std::cell::Cell;
+    use std::collections::BTreeSet;
+    use std::sync::{Mutex, OnceLock};
+
+    use scenarios::ScenarioType;
+
+    use super::{NAME, file};
+    use crate::base::terminal::{self, DOUBTFUL, styled};
+    use crate::base::{files, text};
+
+    /// No more different warnings are shown.
+    const WARNINGS_MAX: usize = 20;
+
+    /// Reads the file and checks its programs, once.
+    pub fn load() -> Result<(), &'static str> {
+        static LOADED: OnceLock<Result<(), String>> = OnceLock::new();
+        let load = || {
+            let file = file().ok_or("name the file of its cluster, as in `--system ./cluster.toml`")?;
+            let wrong = |why: String| format!("{}: {}", text::path(&file), text::printable(&why));
+            let content = files::read_toml(&file, "file of a cluster").map_err(|error| error.to_string())?;
+            let absolute = file.canonicalize().map_err(|error| wrong(error.to_string()))?;
+            door::Cluster::parse(&content, &absolute).map(door::choose).map_err(wrong)
+        };
+        LOADED.get_or_init(load).as_ref().copied().map_err(String::as_str)
+    }
+
+    /// Says once why runs could not go on.
+    pub fn warn(why: &str) {
+        static TOLD: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+        if TOLD.lock().is_ok_and(|mut told| told.len() < WARNINGS_MAX && told.insert(why.into())) {
+            let why = text::printable(why);
+            terminal::tell(&format!("{} {why}; such a run ends there, and is vacuous", styled(DOUBTFUL, "warning:")));
+        }
+    }
+
+    pub fn refusal() -> Option<String> {
+        thread_local!(static WHY: Cell<Option<String>> = const { Cell::new(None) });
+        sim::base::panics::silence();
+        let mut case = ScenarioType::Baseline.create_scenario().of_system::<door::Servers>().random_case(NAME, &[], 0);
+        case.actions.clear();
+        door::world(|why| WHY.set(Some(text::printable(why).to_string()))).run(&case, None, false);
+        WHY.take()
+    }
+}
