@@ -53,7 +53,7 @@ def files() -> None:
             (reopen, name), (reopen, name), (os.mkdir, name), (os.rmdir, name), (os.unlink, name), (listing, name),
             (os.rename, name, other), (os.write, fd, data), (os.pwrite, fd, data, number), (os.writev, fd, [data, data]),
             (os.read, fd, number), (os.pread, fd, 99, number), (os.lseek, fd, number - 9, draw.randrange(3)),
-            (os.ftruncate, fd, number), (status, fd), (os.path.isfile, name),
+            (os.ftruncate, fd, number), (status, fd), (os.path.isfile, name), (os.truncate, name, number),
         ]  # fmt: skip
         show(*draw.choice(calls))
     for call in [(os.fsync, held[0]), (os.link, "first", "second"), (os.link, "first", "second"), (os.close, 99)]:

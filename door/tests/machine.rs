@@ -100,7 +100,8 @@ print(int(time.time()), int(time.monotonic()))";
 
 #[test]
 fn names_are_those_of_the_machines() {
-    let text = "import socket; print(socket.gethostname(), socket.gethostbyname('n1'), socket.gethostbyname('localhost'))";
+    let text =
+        "import socket; print(socket.gethostname(), socket.gethostbyname('n1'), socket.gethostbyname('localhost'))";
     assert_eq!(script(text).unwrap(), ["n0 10.0.0.2 127.0.0.1", "exit code 0"]);
 }
 
@@ -119,7 +120,8 @@ for call in [lambda: open('new', 'w'), lambda: open('old', 'a'), lambda: os.unli
         folder.path().to_str().unwrap(),
         listener.local_addr().unwrap().port()
     );
-    let (remarks, lines): (Vec<_>, Vec<_>) = script(&text).unwrap().into_iter().partition(|it| it.starts_with("vopr: "));
+    let (remarks, lines): (Vec<_>, Vec<_>) =
+        script(&text).unwrap().into_iter().partition(|it| it.starts_with("vopr: "));
     assert_eq!(lines, ["text", "30", "30", "30", "30", "111", "exit code 0"]);
     assert!(remarks.len() == 4 && remarks[0].contains("/new cannot be changed"), "{remarks:?}");
     listener.set_nonblocking(true).unwrap();
@@ -133,7 +135,10 @@ fn a_call_that_is_not_simulated_is_refused_by_its_name() {
     for (text, words) in [
         ("import os; os.fork()", "`clone` to start a process, which is not simulated"),
         ("import ctypes; ctypes.CDLL(None).syscall(425, 0, 0)", "`io_uring_setup`"),
-        ("import mmap; f = open('a', 'wb+', 0); f.write(b'x'); mmap.mmap(f.fileno(), 1)", "`mmap` for a simulated file"),
+        (
+            "import mmap; f = open('a', 'wb+', 0); f.write(b'x'); mmap.mmap(f.fileno(), 1)",
+            "`mmap` for a simulated file",
+        ),
     ] {
         let refusal = script(text).unwrap_err();
         assert!(refusal.contains(words), "{refusal}");
@@ -142,9 +147,11 @@ fn a_call_that_is_not_simulated_is_refused_by_its_name() {
 
 #[test]
 fn the_end_of_a_process_is_named() {
-    for (text, how) in
-        [("import os; os._exit(3)", "exit code 3"), ("import os; os.abort()", "SIGABRT"), ("import ctypes; ctypes.string_at(8)", "SIGSEGV")]
-    {
+    for (text, how) in [
+        ("import os; os._exit(3)", "exit code 3"),
+        ("import os; os.abort()", "SIGABRT"),
+        ("import ctypes; ctypes.string_at(8)", "SIGSEGV"),
+    ] {
         assert_eq!(script(text).unwrap(), [how]);
     }
 }
@@ -156,9 +163,12 @@ fn a_program_that_cannot_be_taken_over_is_refused_before_it_runs() {
     let mut header = [0; 64];
     header[..5].copy_from_slice(b"\x7fELF\x02");
     header[18] = 62;
-    for (content, words) in
-        [(&header[..], "is linked statically"), (&header[..30], "is cut off"), (b"#!/bin/sh", "is a script"), (b"", "is no program")]
-    {
+    for (content, words) in [
+        (&header[..], "is linked statically"),
+        (&header[..30], "is cut off"),
+        (b"#!/bin/sh", "is a script"),
+        (b"", "is no program"),
+    ] {
         std::fs::write(folder.path().join("program"), content).unwrap();
         let error = Program::check(&folder.path().join("program"), &[]).unwrap_err();
         assert!(error.contains(words), "{error}");

@@ -31,11 +31,12 @@ pub(crate) fn take_file(line: &[OsString]) -> Result<(), Error> {
 fn replace(line: &[OsString], file: &OsStr) -> Error {
     use std::os::unix::process::CommandExt;
 
-    use engine::systems::servers::{NAME, VARIABLE};
+    use engine::base::text::SERVERS_VARIABLE;
+    use engine::systems::servers::NAME;
 
     let error = std::env::current_exe().map(|program| {
         let mut command = std::process::Command::new(program);
-        command.arg0(&line[0]).args(&line[1..]).env("VOPR_SYSTEM", NAME).env(VARIABLE, file).exec()
+        command.arg0(&line[0]).args(&line[1..]).env("VOPR_SYSTEM", NAME).env(SERVERS_VARIABLE, file).exec()
     });
     Error::Io(format!("cannot start this program again: {}; try again", error.unwrap_or_else(|error| error)))
 }

@@ -32,7 +32,9 @@ impl Machine {
     pub(super) fn fcntl(&mut self, fd: i32, command: i32, argument: u64) -> Answer {
         let id = self.id_of(fd)?;
         match command {
-            libc::F_DUPFD | libc::F_DUPFD_CLOEXEC => return self.duplicate(fd, argument as i32, command != libc::F_DUPFD),
+            libc::F_DUPFD | libc::F_DUPFD_CLOEXEC => {
+                return self.duplicate(fd, argument as i32, command != libc::F_DUPFD);
+            }
             libc::F_GETFD => return Ok(self.task().descriptors[&fd].1.into()),
             libc::F_GETFL => return Ok(self.open_of(fd)?.flags.into()),
             libc::F_SETFD => drop(self.task().descriptors.insert(fd, (id, argument & 1 == 1))),

@@ -9,7 +9,11 @@ use super::{Answer, Machine, refused};
 use crate::process::Call;
 
 impl Machine {
-    #[allow(clippy::many_single_char_names, clippy::too_many_lines, reason = "a table, with six arguments by their places")]
+    #[allow(
+        clippy::many_single_char_names,
+        clippy::too_many_lines,
+        reason = "a table, with six arguments by their places"
+    )]
     pub(super) fn dispatch(&mut self, call: &Call) -> Answer {
         let Some(name) = S::new(call.number as usize) else { return refused("") };
         let [a, b, c, d, e, f] = call.arguments;
@@ -104,6 +108,7 @@ impl Machine {
             S::statfs | S::fstatfs => self.file_system(b),
             S::getdents64 => self.list(fd, b, c as u32),
             S::lseek => self.seek(fd, b as i64, c as i32),
+            S::truncate => self.truncate(a, b),
             S::ftruncate => self.resize(fd, |_| b),
             S::fallocate if b == 0 => self.resize(fd, |length| length.max(c.saturating_add(d))),
             S::fallocate if b == libc::FALLOC_FL_KEEP_SIZE as u64 => self.resize(fd, |length| length),
@@ -111,7 +116,9 @@ impl Machine {
             S::mmap => self.map(call),
 
             // Libraries try these, and use older calls where Linux lacks them.
-            S::clone3 | S::statx | S::rseq | S::openat2 | S::close_range | S::copy_file_range => Err(Errno::NOSYS.into()),
+            S::clone3 | S::statx | S::rseq | S::openat2 | S::close_range | S::copy_file_range => {
+                Err(Errno::NOSYS.into())
+            }
             _ => self.identity(name, call.arguments),
         }
     }

@@ -28,7 +28,14 @@ pub(super) struct Status {
 fn of_host(metadata: std::io::Result<Metadata>) -> Answer<Status> {
     let it = metadata.map_err(|error| host_error(&error))?;
     // The loader tells libraries apart by the first two.
-    Ok(Status { device: it.dev(), inode: it.ino(), links: 1, mode: it.mode(), size: it.size(), modified: it.mtime() as u64 })
+    Ok(Status {
+        device: it.dev(),
+        inode: it.ino(),
+        links: 1,
+        mode: it.mode(),
+        size: it.size(),
+        modified: it.mtime() as u64,
+    })
 }
 
 impl Machine {
@@ -70,7 +77,10 @@ impl Machine {
         let Status { device, inode, links, mode, size, modified: time } = self.status(directory, address, flags)?;
         let (user, blocks) = (1000, size.div_ceil(512));
         let mode = u64::from(mode) | user << 32;
-        self.report(into, &[device, inode, links, mode, user, 0, size, 4096, blocks, time, 0, time, 0, time, 0, 0, 0, 0])
+        self.report(
+            into,
+            &[device, inode, links, mode, user, 0, size, 4096, blocks, time, 0, time, 0, time, 0, 0, 0, 0],
+        )
     }
 
     /// An ext4 of 64 GiB that is half full.

@@ -87,7 +87,10 @@ enum Wait {
     /// Its turn, to return with this result.
     Return(i64),
     Deadline,
-    Futex { address: u64, bits: u32 },
+    Futex {
+        address: u64,
+        bits: u32,
+    },
     /// Any of these conditions of open files.
     Ready(Vec<(OpenId, u32)>),
     /// The end of a sync, to return with this result.
@@ -180,9 +183,11 @@ impl Machine {
         let (id, input) = (self.last_id + 1, self.new_pipe());
         let kinds = [Kind::Pipe { reads: Some(input), writes: None }, Kind::Output(1), Kind::Output(2)];
         let modes = [libc::O_RDONLY, libc::O_WRONLY, libc::O_WRONLY];
-        let descriptors = (0..).zip(kinds.into_iter().zip(modes).map(|(kind, mode)| (self.new_open(kind, mode), false)));
+        let descriptors =
+            (0..).zip(kinds.into_iter().zip(modes).map(|(kind, mode)| (self.new_open(kind, mode), false)));
         let (descriptors, program) = (descriptors.collect(), launch.program.path.as_os_str().as_encoded_bytes().into());
-        let task = Task { process, program, descriptors, directory: DATA.into(), input, lines: Default::default(), random: 0 };
+        let task =
+            Task { process, program, descriptors, directory: DATA.into(), input, lines: Default::default(), random: 0 };
         self.tasks.insert(id, task);
         self.add_thread(id, hello, Wait::Return(0), 0);
         Ok(id)
@@ -297,7 +302,8 @@ impl Machine {
             }
             Err(Stop::Refused(form)) => {
                 let name = Sysno::new(call.number as usize).map_or(call.number.to_string(), |name| name.to_string());
-                let program = self.task().program.rsplit(|byte| *byte == b'/').next().unwrap_or_default().escape_ascii();
+                let program =
+                    self.task().program.rsplit(|byte| *byte == b'/').next().unwrap_or_default().escape_ascii();
                 return Err(format!("{program} makes the system call `{name}`{form}, which is not simulated"));
             }
         };

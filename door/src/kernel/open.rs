@@ -31,9 +31,16 @@ pub(super) enum Kind {
     /// The standard output or the standard error.
     Output(u8),
     /// The end of a pipe, or of a pair of sockets, which has both directions.
-    Pipe { reads: Option<u64>, writes: Option<u64> },
+    Pipe {
+        reads: Option<u64>,
+        writes: Option<u64>,
+    },
     /// An eventfd.
-    Counter { value: u64, is_semaphore: bool, edges: u64 },
+    Counter {
+        value: u64,
+        is_semaphore: bool,
+        edges: u64,
+    },
     Epoll(BTreeMap<(i32, OpenId), Interest>),
     Socket(Socket),
     File(Inode),
@@ -42,7 +49,11 @@ pub(super) enum Kind {
     /// A file that the model makes up.
     Text(Vec<u8>),
     /// With its entries as they were when reading began. One of the host has no inode.
-    Directory { path: Vec<u8>, inode: Option<Inode>, entries: Vec<(Vec<u8>, u8)> },
+    Directory {
+        path: Vec<u8>,
+        inode: Option<Inode>,
+        entries: Vec<(Vec<u8>, u8)>,
+    },
     /// A Unix socket, which finds nobody to connect to.
     Local,
 }
@@ -182,7 +193,9 @@ impl Machine {
             }
             Some(Kind::Socket(Socket { protocol, port, .. })) => {
                 match (protocol, port.map(|port| &self.network.ports[&(*protocol, port)])) {
-                    (Protocol::Udp, Some(port)) => (ready::of([(!port.datagrams.is_empty(), IN), (true, OUT)]), port.edges),
+                    (Protocol::Udp, Some(port)) => {
+                        (ready::of([(!port.datagrams.is_empty(), IN), (true, OUT)]), port.edges)
+                    }
                     (Protocol::Udp, None) => (OUT, 0),
                     (_, Some(port)) if port.listens => (ready::of([(!port.connections.is_empty(), IN)]), port.edges),
                     _ => (OUT | HUNG_UP, 0),

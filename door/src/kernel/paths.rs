@@ -89,7 +89,9 @@ impl Machine {
                 return Err(Errno::NOENT.into());
             }
             // A `..` after a symbolic link is for the host to follow, but the host has no `/vopr`.
-            _ if path.starts_with(b"/vopr/") => Place::Host(OsString::from_vec([b"/", &*names.join(&b'/')].concat()).into()),
+            _ if path.starts_with(b"/vopr/") => {
+                Place::Host(OsString::from_vec([b"/", &*names.join(&b'/')].concat()).into())
+            }
             _ => Place::Host(OsString::from_vec(path.into()).into()),
         })
     }
@@ -119,17 +121,23 @@ impl Machine {
             Place::Disk(names) => match self.files.find(&names) {
                 Ok(_) if flags & (O_CREAT | O_EXCL) == O_CREAT | O_EXCL => return Err(Errno::EXIST.into()),
                 Ok(inode) if self.files.is_directory(inode) && writes => return Err(Errno::ISDIR.into()),
-                Ok(inode) if self.files.is_directory(inode) => Kind::Directory { path, inode: Some(inode), entries: Vec::new() },
+                Ok(inode) if self.files.is_directory(inode) => {
+                    Kind::Directory { path, inode: Some(inode), entries: Vec::new() }
+                }
                 Ok(inode) => {
                     if writes && flags & O_TRUNC != 0 {
                         self.files.resize(inode, 0);
                     }
                     Kind::File(inode)
                 }
-                Err(Errno::NOENT) if flags & O_CREAT != 0 => Kind::File(self.files.create(self.files.name(&names)?, false)?),
+                Err(Errno::NOENT) if flags & O_CREAT != 0 => {
+                    Kind::File(self.files.create(self.files.name(&names)?, false)?)
+                }
                 Err(error) => return Err(error.into()),
             },
-            Place::Host(_) | Place::Special(Kind::Text(_)) if writes || flags & O_CREAT != 0 => return self.read_only(&path),
+            Place::Host(_) | Place::Special(Kind::Text(_)) if writes || flags & O_CREAT != 0 => {
+                return self.read_only(&path);
+            }
             Place::Host(real) => match real.metadata().map_err(|error| host_error(&error))? {
                 it if it.is_dir() => Kind::Directory { path, inode: None, entries: Vec::new() },
                 it if it.is_file() => Kind::Host(std::fs::File::open(real).map_err(|error| host_error(&error))?),
@@ -141,6 +149,12 @@ impl Machine {
             return Err(Errno::NOTDIR.into());
         }
         self.install(kind, flags)
+    }
+
+    pub(super) fn truncate(&mut self, address: u64, length: u64) -> Answer {
+        let fd = self.open(libc::AT_FDCWD, address, libc::O_WRONLY)? as i32;
+        let result = self.resize(fd, |_| length);
+        self.close(fd).and(result)
     }
 
     pub(super) fn make_directory(&mut self, directory: i32, address: u64) -> Answer {
@@ -160,6 +174,10 @@ impl Machine {
         let ((above, source), (below, target)) = (self.changed(source)?, self.changed(target)?);
         match flags {
             _ if below.len() > above.len() && below.starts_with(&above) => Err(Errno::INVAL.into()),
+            0 if above.len() > below.len() && above.starts_with(&below) => {
+                self.files.get(&source)?;
+                Err(Errno::NOTEMPTY.into())
+            }
             libc::RENAME_NOREPLACE if self.files.get(&target).is_ok() => Err(Errno::EXIST.into()),
             0 | libc::RENAME_NOREPLACE => Ok(self.files.rename(source, target).map(|()| 0)?),
             _ => refused(format!(" with the flags {flags:#x}")),

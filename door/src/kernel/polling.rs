@@ -99,7 +99,8 @@ impl Machine {
     pub(super) fn select(&mut self, count: u64, sets: [u64; 3], span: Option<Time>) -> Answer {
         let count = (count as i32).clamp(0, DESCRIPTORS_MAX) as usize;
         let (mut wanted, mut found, mut results) = (Vec::new(), 0, Vec::new());
-        for (address, bits) in sets.into_iter().zip([IN | ERROR | HUNG_UP, OUT | ERROR, 0]).filter(|(set, _)| *set != 0) {
+        for (address, bits) in sets.into_iter().zip([IN | ERROR | HUNG_UP, OUT | ERROR, 0]).filter(|(set, _)| *set != 0)
+        {
             let mut set = self.memory().read(address, count.div_ceil(8))?;
             for fd in 0..count {
                 if set[fd / 8] >> (fd % 8) & 1 == 1 {

@@ -62,7 +62,9 @@ impl Machine {
     }
 
     pub(super) fn bind(&mut self, fd: i32, address: u64, length: u64) -> Answer {
-        let Socket { protocol, port: None, end: None, .. } = *self.socket_of(fd)? else { return Err(Errno::INVAL.into()) };
+        let Socket { protocol, port: None, end: None, .. } = *self.socket_of(fd)? else {
+            return Err(Errno::INVAL.into());
+        };
         let address = self.address(address, length)?;
         self.socket_of(fd)?.port = Some(self.network.bind(protocol, address)?);
         Ok(0)
@@ -77,7 +79,9 @@ impl Machine {
     }
 
     pub(super) fn listen(&mut self, fd: i32) -> Answer {
-        let Socket { protocol: Protocol::Tcp, end: None, .. } = self.socket_of(fd)? else { return Err(Errno::INVAL.into()) };
+        let Socket { protocol: Protocol::Tcp, end: None, .. } = self.socket_of(fd)? else {
+            return Err(Errno::INVAL.into());
+        };
         let port = self.port_of(fd)?;
         self.network.ports.entry(port).and_modify(|port| port.listens = true);
         Ok(0)
@@ -88,7 +92,8 @@ impl Machine {
         let (id, open) = (self.id_of(fd)?, self.open_of(fd)?);
         if !must_not && open.flags & O_NONBLOCK == 0 {
             let name = if bits == IN { libc::SO_RCVTIMEO } else { libc::SO_SNDTIMEO };
-            let option = if let Kind::Socket(socket) = &open.kind { socket.options.get(&(SOL_SOCKET, name)) } else { None };
+            let option =
+                if let Kind::Socket(socket) = &open.kind { socket.options.get(&(SOL_SOCKET, name)) } else { None };
             let span = option.and_then(|option| timeout(option));
             self.wait(Wait::Ready(vec![(id, bits | ERROR | HUNG_UP)]), span)?;
         }
@@ -114,7 +119,10 @@ impl Machine {
             let (protocol, port) = self.port_of(fd)?;
             if protocol == Protocol::Udp {
                 let [source, target] = self.network.path(self.bound(protocol, port), target)?;
-                self.network.ports.entry((protocol, port)).and_modify(|port| (port.address, port.peer) = (source, Some(target)));
+                self.network
+                    .ports
+                    .entry((protocol, port))
+                    .and_modify(|port| (port.address, port.peer) = (source, Some(target)));
                 return Ok(0);
             }
             self.socket_of(fd)?.end = Some(self.network.connect(self.bound(protocol, port), target)?);

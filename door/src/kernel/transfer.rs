@@ -69,7 +69,9 @@ impl Machine {
     }
 
     pub(super) fn send_message(&mut self, fd: i32, header: u64, flags: u64) -> Answer {
-        let [peer, length, parts, count, _, 0] = self.memory().words(header)? else { return refused(" with a control message") };
+        let [peer, length, parts, count, _, 0] = self.memory().words(header)? else {
+            return refused(" with a control message");
+        };
         self.write(fd, &self.vector(parts, count)?.with(flags, peer, length)?)
     }
 
@@ -100,7 +102,9 @@ impl Machine {
         let (id, most, peeks) = (self.id_of(fd)?, transfer.length().min(TRANSFER_MAX), transfer.flags & MSG_PEEK != 0);
         let open = self.opens.get_mut(&id).expect("a descriptor names an open file");
         let start = transfer.offset.unwrap_or(open.position);
-        let part = |content: &[u8]| content.get(start as usize..).map_or(Vec::new(), |rest| rest[..rest.len().min(most)].into());
+        let part = |content: &[u8]| {
+            content.get(start as usize..).map_or(Vec::new(), |rest| rest[..rest.len().min(most)].into())
+        };
         let bytes = match &mut open.kind {
             _ if open.flags & O_ACCMODE == O_WRONLY => return Err(Errno::BADF.into()),
             Kind::File(inode) => part(self.files.content(*inode)),
@@ -134,7 +138,8 @@ impl Machine {
             }
             Kind::Socket(Socket { end: Some(end), .. }) => self.network.with(*end, |it, _| it.read(most, peeks))?,
             Kind::Socket(Socket { protocol: Protocol::Udp, port, .. }) => {
-                let port = port.and_then(|port| self.network.ports.get_mut(&(Protocol::Udp, port))).ok_or(Errno::AGAIN)?;
+                let port =
+                    port.and_then(|port| self.network.ports.get_mut(&(Protocol::Udp, port))).ok_or(Errno::AGAIN)?;
                 let next = if peeks { port.datagrams.front().cloned() } else { port.datagrams.pop_front() };
                 let (source, mut bytes) = next.ok_or(Errno::AGAIN)?;
                 bytes.truncate(most);
@@ -263,13 +268,19 @@ impl Machine {
     fn store(&mut self, bytes: usize) -> Answer<()> {
         self.stored = self.stored.saturating_add(bytes);
         self.effects.push(Effect::Wrote);
-        if self.stored > STORED_MAX { refused(format!(" for more than {} MiB of files", STORED_MAX >> 20)) } else { Ok(()) }
+        if self.stored > STORED_MAX {
+            refused(format!(" for more than {} MiB of files", STORED_MAX >> 20))
+        } else {
+            Ok(())
+        }
     }
 
     /// Gives a file the length that follows from its present one.
     pub(super) fn resize(&mut self, fd: i32, new: impl FnOnce(u64) -> u64) -> Answer {
         let open = self.open_of(fd)?;
-        let (&Kind::File(inode), true) = (&open.kind, open.flags & O_ACCMODE != O_RDONLY) else { return Err(Errno::INVAL.into()) };
+        let (&Kind::File(inode), true) = (&open.kind, open.flags & O_ACCMODE != O_RDONLY) else {
+            return Err(Errno::INVAL.into());
+        };
         let old = self.files.content(inode).len();
         let new = new(old as u64) as usize;
         self.store(new.saturating_sub(old))?;

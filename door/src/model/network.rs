@@ -97,7 +97,9 @@ impl Network {
         }
         if address.port() == 0 {
             let mut candidates = (1..=28_000).map(|step| 32_768 + (self.last_port + step) % 28_000);
-            address.set_port(candidates.find(|port| !self.ports.contains_key(&(protocol, *port))).ok_or(Errno::ADDRINUSE)?);
+            address.set_port(
+                candidates.find(|port| !self.ports.contains_key(&(protocol, *port))).ok_or(Errno::ADDRINUSE)?,
+            );
             self.last_port = address.port() - 32_768;
         } else if self.ports.contains_key(&(protocol, address.port())) {
             return Err(Errno::ADDRINUSE);
@@ -142,7 +144,11 @@ impl Network {
     pub fn with<T>(&mut self, end: End, change: impl FnOnce(&mut Connection, Time) -> T) -> T {
         let connection = self.connections.get_mut(&end).expect("ends are never removed");
         let result = change(connection, self.now);
-        if connection.resend_at.is_some() { self.timed.insert(end) } else { self.timed.remove(&end) };
+        if connection.resend_at.is_some() {
+            self.timed.insert(end)
+        } else {
+            self.timed.remove(&end)
+        };
         let (source, target) = (connection.local, connection.peer);
         for segment in std::mem::take(&mut connection.out) {
             self.send(Packet { source, target, body: Body::Segment((end.0, !end.1), segment) });
@@ -203,7 +209,11 @@ impl Network {
             }
             Body::Segment(_, Segment::Reset) => {}
             Body::Segment((id, opened), _) => {
-                self.send(Packet { source: target, target: source, body: Body::Segment((id, !opened), Segment::Reset) });
+                self.send(Packet {
+                    source: target,
+                    target: source,
+                    body: Body::Segment((id, !opened), Segment::Reset),
+                });
             }
         }
     }
@@ -263,7 +273,8 @@ mod tests {
                 }
                 for turn in 0..flying.len().min(3) as u64 {
                     let (machine, packet) = flying.swap_remove(draw(2 + turn, flying.len()));
-                    (0..[0, 1, 1, 2][draw(5 + turn, 4)]).for_each(|_| both[usize::from(machine)].receive(packet.clone()));
+                    (0..[0, 1, 1, 2][draw(5 + turn, 4)])
+                        .for_each(|_| both[usize::from(machine)].receive(packet.clone()));
                 }
                 let accepted = both[1].ports[&(Protocol::Tcp, 7)].connections.clone();
                 assert!(accepted.len() <= 1);
@@ -283,7 +294,10 @@ mod tests {
         exchange(&mut both);
         both[1] = Network::new(1, 2, 5);
         exchange(&mut both);
-        assert_eq!(both[0].with(end, |it, now| (it.read(1, false), it.write(b"x", 0, now))), (Err(Errno::AGAIN), Ok(1)));
+        assert_eq!(
+            both[0].with(end, |it, now| (it.read(1, false), it.write(b"x", 0, now))),
+            (Err(Errno::AGAIN), Ok(1))
+        );
         exchange(&mut both);
         let after = both[0].with(end, |it, now| (it.read(1, false), it.write(b"x", 0, now)));
         assert_eq!(after, (Err(Errno::CONNRESET), Err(Errno::PIPE)));

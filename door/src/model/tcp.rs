@@ -25,7 +25,12 @@ pub(crate) enum Segment {
     Reset,
     /// Bytes from a position of the stream, whether it ends after them, and how much has arrived of the opposite stream. The end
     /// counts as a byte.
-    Data { start: u64, bytes: Vec<u8>, is_last: bool, received: u64 },
+    Data {
+        start: u64,
+        bytes: Vec<u8>,
+        is_last: bool,
+        received: u64,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -116,7 +121,8 @@ impl Connection {
     /// Starts the timer anew, or stops it.
     fn rearm(&mut self, now: Time) {
         self.interval = RESEND_FIRST;
-        self.resend_at = (!self.unacknowledged.is_empty() || self.sending == Flow::Ending).then_some(now + RESEND_FIRST);
+        self.resend_at =
+            (!self.unacknowledged.is_empty() || self.sending == Flow::Ending).then_some(now + RESEND_FIRST);
     }
 
     pub fn receive(&mut self, segment: Segment, now: Time) {
@@ -203,7 +209,8 @@ impl Connection {
         if self.phase != Phase::Open || count == 0 && !bytes.is_empty() {
             return Err(Errno::AGAIN);
         }
-        for part in <[_; 2]>::from(bytes[..count].split_at(cut.min(count))).into_iter().filter(|part| !part.is_empty()) {
+        for part in <[_; 2]>::from(bytes[..count].split_at(cut.min(count))).into_iter().filter(|part| !part.is_empty())
+        {
             self.send(self.unacknowledged.len(), part.to_vec(), false);
             self.unacknowledged.extend(part);
         }
@@ -215,7 +222,11 @@ impl Connection {
 
     pub fn read(&mut self, most: usize, peeks: bool) -> Result<Vec<u8>, Errno> {
         if self.inbox.is_empty() && self.receiving == Flow::Flowing {
-            return if self.phase == Phase::Dead { self.error.take().map_or(Ok(Vec::new()), Err) } else { Err(Errno::AGAIN) };
+            return if self.phase == Phase::Dead {
+                self.error.take().map_or(Ok(Vec::new()), Err)
+            } else {
+                Err(Errno::AGAIN)
+            };
         }
         let bytes: Vec<u8> = self.inbox.iter().take(most).copied().collect();
         self.inbox.drain(..if peeks { 0 } else { bytes.len() });

@@ -164,7 +164,8 @@ impl Process {
     }
 
     pub fn write(&self, address: u64, bytes: &[u8]) -> Result<(), Errno> {
-        let is_whole = bytes.is_empty() || raw::write(self.child.0.id(), address, bytes).is_ok_and(|it| it == bytes.len());
+        let is_whole =
+            bytes.is_empty() || raw::write(self.child.0.id(), address, bytes).is_ok_and(|it| it == bytes.len());
         if is_whole { Ok(()) } else { Err(Errno::FAULT) }
     }
 
@@ -189,7 +190,9 @@ fn failure(child: &mut Child) -> String {
     let mut said = String::new();
     let _ = child.stderr.take().map(|pipe| pipe.take(300).read_to_string(&mut said));
     match status.ok().and_then(|status| status.code()) {
-        Some(102) => "Linux refuses a seccomp filter with a listener; it takes 5.9 and no such filter around vopr".into(),
+        Some(102) => {
+            "Linux refuses a seccomp filter with a listener; it takes 5.9 and no such filter around vopr".into()
+        }
         Some(103) => "its clocks cannot be taken over, since /proc/self/mem cannot be written".into(),
         _ => said.lines().next().unwrap_or("the preloaded library is silent").into(),
     }
@@ -197,9 +200,12 @@ fn failure(child: &mut Child) -> String {
 
 /// A process dies by itself only of a fault of the processor. Anything else was done to it from outside of the run.
 fn death_in_words(status: ExitStatus) -> Result<String, String> {
-    status.signal().filter(|signal| *signal != libc::SIGKILL).and_then(fatal_signal).map(String::from).ok_or_else(|| {
-        format!("a process was ended from outside of the run ({status})")
-    })
+    status
+        .signal()
+        .filter(|signal| *signal != libc::SIGKILL)
+        .and_then(fatal_signal)
+        .map(String::from)
+        .ok_or_else(|| format!("a process was ended from outside of the run ({status})"))
 }
 
 /// The name of a signal with which a program ends itself.

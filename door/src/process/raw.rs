@@ -83,7 +83,10 @@ pub(super) fn with_fixed_addresses<T>(start: impl FnOnce() -> io::Result<T>) -> 
     let set = |value: libc::c_ulong| unsafe { libc::personality(value) };
     let before = set(libc::ADDR_NO_RANDOMIZE as libc::c_ulong);
     if before < 0 {
-        return Err(io::Error::other(format!("random addresses cannot be switched off: {}", io::Error::last_os_error())));
+        return Err(io::Error::other(format!(
+            "random addresses cannot be switched off: {}",
+            io::Error::last_os_error()
+        )));
     }
     let result = start();
     set(before as libc::c_ulong);

@@ -42,7 +42,18 @@ impl Default for Settings {
     fn default() -> Self {
         let (node, client, environment, files) = Default::default();
         let (nodes, operations) = (sim::base::ids::REPLICAS_MAX as u8, vec![Kind::Read, Kind::Write]);
-        Settings { node, client, maelstrom: false, nodes, operations, crashes: true, timeout: 1000, speed: 1, environment, files }
+        Settings {
+            node,
+            client,
+            maelstrom: false,
+            nodes,
+            operations,
+            crashes: true,
+            timeout: 1000,
+            speed: 1,
+            environment,
+            files,
+        }
     }
 }
 
@@ -62,7 +73,8 @@ pub(crate) type Member = (u8, u8);
 impl Settings {
     fn parse(text: &str) -> Result<Settings, String> {
         let settings: Settings = toml::from_str(text).map_err(|error| {
-            let line = 1 + text.bytes().take(error.span().map_or(0, |span| span.start)).filter(|it| *it == b'\n').count();
+            let line =
+                1 + text.bytes().take(error.span().map_or(0, |span| span.start)).filter(|it| *it == b'\n').count();
             format!("line {line}: {}", error.message().replace('\n', " "))
         })?;
         let Settings { node, client, maelstrom, nodes, operations, timeout, speed, environment, files, .. } = &settings;
@@ -70,10 +82,16 @@ impl Settings {
         let is_own = |name: &String| ["LD_PRELOAD", "LD_AUDIT", "GLIBC_TUNABLES"].contains(&&**name);
         let rules = [
             (!node.is_empty(), "`node` is missing: the command of a server, as a list of words"),
-            (*maelstrom || !client.is_empty(), "`client` is missing: the command of a client; or set `maelstrom = true`"),
+            (
+                *maelstrom || !client.is_empty(),
+                "`client` is missing: the command of a client; or set `maelstrom = true`",
+            ),
             (!*maelstrom || client.is_empty(), "nodes that speak Maelstrom's protocol have no `client`"),
             ((1..=Settings::default().nodes).contains(nodes), "`nodes` must be between 1 and 8"),
-            (operations.contains(&Kind::Read) && operations.contains(&Kind::Write), "`operations` needs read and write"),
+            (
+                operations.contains(&Kind::Read) && operations.contains(&Kind::Write),
+                "`operations` needs read and write",
+            ),
             ((1..=60_000).contains(timeout), "`timeout` must be between 1 and 60000 milliseconds"),
             ((1..=100).contains(speed), "`speed` must be between 1 and 100"),
             (files.keys().all(is_plain), "a key of `files` must be the name of a file, without a folder"),
@@ -89,7 +107,8 @@ impl Settings {
     }
 
     fn environment(&self, here: &str, member: Member) -> Vec<(String, String)> {
-        let fixed = [("HOME", DATA), ("TMPDIR", TEMPORARY), ("TZ", "UTC0"), ("LANG", "C"), ("PYTHONDONTWRITEBYTECODE", "1")];
+        let fixed =
+            [("HOME", DATA), ("TMPDIR", TEMPORARY), ("TZ", "UTC0"), ("LANG", "C"), ("PYTHONDONTWRITEBYTECODE", "1")];
         let fixed = fixed.into_iter().map(|(name, value)| (name.into(), value.into()));
         fixed.chain(filled(&self.environment, here, member)).collect()
     }
@@ -135,7 +154,8 @@ fn locate(name: &str, here: &str) -> Result<PathBuf, String> {
         return Ok(Path::new(here).join(name));
     }
     let folders = std::env::var_os("PATH").unwrap_or_default();
-    let found = std::env::split_paths(&folders).map(|folder| folder.join(name)).find(|it| it.is_absolute() && it.is_file());
+    let found =
+        std::env::split_paths(&folders).map(|folder| folder.join(name)).find(|it| it.is_absolute() && it.is_file());
     found.ok_or_else(|| format!("there is no `{name}` in PATH; install it, or write ./{name} for one beside the file"))
 }
 
@@ -157,7 +177,11 @@ fn fill(text: &str, here: &str, (id, nodes): Member) -> Result<String, String> {
             "address" => address_of(id).to_string(),
             "addresses" => (0..nodes).map(|id| address_of(id).to_string()).collect::<Vec<_>>().join(","),
             "here" => here.into(),
-            _ => return Err(format!("{{{word}}} is unknown; there are {{id}}, {{number}}, {{address}}, {{addresses}} and {{here}}")),
+            _ => {
+                return Err(format!(
+                    "{{{word}}} is unknown; there are {{id}}, {{number}}, {{address}}, {{addresses}} and {{here}}"
+                ));
+            }
         };
         all += rest;
     }

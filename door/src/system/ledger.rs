@@ -22,7 +22,8 @@ pub(crate) struct Entry {
     pub request: Request,
     pub operation: OperationKind,
     pub attempt: Option<Attempt>,
-    outcome: Outcome,
+    /// `None` once the client was told to give it up.
+    outcome: Option<Outcome>,
     /// The machines at which it has failed, and those of them that have left it to others since the last attempt.
     tried: ReplicaSet,
     declined: ReplicaSet,
@@ -47,7 +48,7 @@ pub(crate) struct Ledger {
 impl Entry {
     /// Ends its attempt. Without an outcome, there was no reply.
     pub fn end(&mut self, outcome: Option<Outcome>) {
-        (self.attempt, self.outcome) = (None, outcome.unwrap_or(unanswered(self.operation)));
+        (self.attempt, self.outcome) = (None, outcome.or(Some(unanswered(self.operation))));
     }
 }
 
@@ -57,20 +58,24 @@ impl Ledger {
         let age = |request: &Request| (request.session, request.number);
         if self.entries.get(&request.client).is_none_or(|entry| age(&entry.request) < age(request)) {
             let (request, [tried, declined]) = (request.clone(), Default::default());
-            let entry = Entry { request, operation, attempt: None, outcome: Outcome::Failed, tried, declined };
+            let entry = Entry { request, operation, attempt: None, outcome: Some(Outcome::Failed), tried, declined };
             self.entries.insert(entry.request.client, entry);
         }
         let is_free = |entry: &&mut Entry| age(&entry.request) == age(request) && entry.attempt.is_none();
         let Some(entry) = self.entries.get_mut(&request.client).filter(is_free) else { return Step::Nothing };
         match entry.outcome {
-            Outcome::Answered(value) => Step::Answer(value),
-            Outcome::Unknown => Step::GiveUp,
+            None => Step::Nothing,
+            Some(Outcome::Answered(value)) => Step::Answer(value),
+            Some(Outcome::Unknown) => {
+                entry.outcome = None;
+                Step::GiveUp
+            }
             // Machines take turns, so that the leader's turn comes soon.
-            Outcome::Failed if entry.tried.has(machine) && !entry.declined.has(machine) => {
+            Some(Outcome::Failed) if entry.tried.has(machine) && !entry.declined.has(machine) => {
                 entry.declined.insert(machine);
                 Step::Nothing
             }
-            Outcome::Failed => {
+            Some(Outcome::Failed) => {
                 // A whole round has passed in which no other took it.
                 if entry.tried.has(machine) {
                     entry.tried = ReplicaSet::default();
@@ -101,7 +106,11 @@ mod tests {
     fn arrives(ledger: &mut Ledger, number: u32, machine: u8) -> Step {
         let mut payload = [0; 32];
         Operation { tenant: 0, kind: WRITE }.encode(&mut payload);
-        ledger.arrives(&Request { client: ClientId(0), session: 1, number, payload: payload.into() }, ReplicaId(machine), 0)
+        ledger.arrives(
+            &Request { client: ClientId(0), session: 1, number, payload: payload.into() },
+            ReplicaId(machine),
+            0,
+        )
     }
 
     fn end(ledger: &mut Ledger, outcome: Option<Outcome>) {
@@ -117,7 +126,8 @@ mod tests {
         end(ledger, Some(Outcome::Failed));
         assert_eq!([arrives(ledger, 1, 1), arrives(ledger, 1, 1)], [Step::Nothing, Step::Attempt(3, WRITE)]);
         end(ledger, None);
-        assert_eq!([arrives(ledger, 1, 2), arrives(ledger, 2, 0)], [Step::GiveUp, Step::Attempt(4, WRITE)]);
+        assert_eq!([arrives(ledger, 1, 2), arrives(ledger, 1, 0)], [Step::GiveUp, Step::Nothing]);
+        assert_eq!(arrives(ledger, 2, 0), Step::Attempt(4, WRITE));
         end(ledger, Some(Outcome::Answered(7)));
         assert_eq!([arrives(ledger, 1, 2), arrives(ledger, 2, 1)], [Step::Nothing, Step::Answer(7)]);
     }

@@ -63,7 +63,9 @@ pub(crate) fn body(operation: OperationKind) -> Value {
     match operation {
         OperationKind::Own { code: READ, key, .. } => json!({"type": "read", "key": key}),
         OperationKind::Own { code: WRITE, key, value } => json!({"type": "write", "key": key, "value": value}),
-        OperationKind::Own { key, value, .. } => json!({"type": "cas", "key": key, "from": value / 10, "to": value % 10}),
+        OperationKind::Own { key, value, .. } => {
+            json!({"type": "cas", "key": key, "from": value / 10, "to": value % 10})
+        }
         _ => Value::Null,
     }
 }
@@ -111,6 +113,9 @@ mod tests {
     fn a_compare_and_set_takes_effect_only_on_the_expected_value() {
         let mut model = Registers::default();
         let steps = [(CAS, 12), (WRITE, 1), (CAS, 23), (CAS, 12), (READ, 0)];
-        assert_eq!(steps.map(|(code, value)| model.execute(&OperationKind::Own { code, key: 0, value })), [0, 0, 0, 1, 2]);
+        assert_eq!(
+            steps.map(|(code, value)| model.execute(&OperationKind::Own { code, key: 0, value })),
+            [0, 0, 0, 1, 2]
+        );
     }
 }

@@ -65,9 +65,16 @@ impl System for Servers {
     const WORKLOAD: Option<OwnWorkload> = Some(OwnWorkload::of::<Registers>());
 
     fn not_applicable(case: &Case) -> Option<&'static str> {
-        let crashes = |mark: &Mark| matches!(mark, Mark::Injected(Fault::Crash | Fault::CrashMidway | Fault::PowerLoss, _));
+        let crashes =
+            |mark: &Mark| matches!(mark, Mark::Injected(Fault::Crash | Fault::CrashMidway | Fault::PowerLoss, _));
         let is_exempt = CHOSEN.get().is_some_and(|cluster| !cluster.settings.crashes);
         (is_exempt && case.marks.iter().any(crashes)).then_some("it crashes nodes, and the file says `crashes = false`")
+    }
+
+    fn shows(mark: Mark) -> Option<Mark> {
+        // The disk that fails is mostly that of a machine which has only clients.
+        let is_rare = mark == Mark::DiskFailed && CHOSEN.get().is_some_and(|cluster| cluster.settings.nodes < 3);
+        (!is_rare).then_some(mark)
     }
 
     fn crashes_max(_: &sim::config::spec::Cluster) -> u8 {
@@ -86,7 +93,8 @@ impl System for Servers {
         let nodes = cluster.settings.nodes.min(machines);
         let files = files.unwrap_or_else(|| prepare(&cluster.files((id.0 % nodes, nodes))));
         let mut machine = Machine::new(id.0, machines, files, env.random());
-        let node = (id.0 < nodes).then(|| machine.start(&cluster.node((id.0, nodes))).unwrap_or_else(|why| refuse(why)));
+        let node =
+            (id.0 < nodes).then(|| machine.start(&cluster.node((id.0, nodes))).unwrap_or_else(|why| refuse(why)));
         let (clients, syncs, last_words) = Default::default();
         let mut this = Servers { id, nodes, machine, node, clients, syncs, has_failed_sync: false, last_words };
         this.handle(env, |this, _| {
@@ -123,7 +131,9 @@ impl System for Servers {
                 env.observe(Observation::Custom { what: UNKNOWN.with([request.client.0.into()]) });
                 env.outcome_unknown(&request);
             }
-            Step::Attempt(number, operation) => self.handle(env, |this, _| this.attempt(request.client, number, operation)),
+            Step::Attempt(number, operation) => {
+                self.handle(env, |this, _| this.attempt(request.client, number, operation))
+            }
         }
     }
 
@@ -242,7 +252,9 @@ impl Servers {
             Some(("c", Ok(_))) if let Some(attempt) = message["body"]["in_reply_to"].as_u64() => {
                 self.reply(env, attempt, &message["body"]);
             }
-            _ => refuse(format!("a node printed `{line:.200}`, which is no message to a node and no reply to a client")),
+            _ => {
+                refuse(format!("a node printed `{line:.200}`, which is no message to a node and no reply to a client"))
+            }
         }
     }
 

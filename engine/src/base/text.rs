@@ -49,7 +49,20 @@ pub fn replay(file: &Path) -> String {
 
 /// A command of this program about a file, to be pasted into a shell.
 pub fn about(command: &str, file: &Path) -> String {
-    format!("{} {command} {}", program(), path_argument(file))
+    format!("{} {command} {}{}", program(), path_argument(file), servers_option().unwrap_or_default())
+}
+
+/// The variable that names the file of a cluster of servers.
+pub const SERVERS_VARIABLE: &str = "VOPR_SERVERS";
+
+/// That file.
+pub fn servers_file() -> Option<std::path::PathBuf> {
+    std::env::var_os(SERVERS_VARIABLE).filter(|file| !file.is_empty()).map(Into::into)
+}
+
+/// The option that names it to another command, with a space before it.
+pub fn servers_option() -> Option<String> {
+    servers_file().map(|file| format!(" --system {}", path_argument(&file)))
 }
 
 /// A path for people.

@@ -229,8 +229,8 @@ pub fn default_system() -> &'static SystemEntry {
 
 /// The option that names a system other than the default, with a space before it.
 pub fn system_option(name: &str) -> String {
-    if let Some(file) = servers::file().filter(|_| name == servers::NAME) {
-        return format!(" --system {}", format::path(&file));
+    if let Some(option) = crate::base::text::servers_option().filter(|_| name == servers::NAME) {
+        return option;
     }
     let is_implied = name == default_system().name && project::named_system().is_none_or(|named| named == name);
     if is_implied { String::new() } else { format!(" --system {}", format::printable(name)) }

@@ -2,8 +2,6 @@
 //!
 //! A failure file names only the system. So it never decides which programs are started: whoever replays it does.
 
-use std::path::PathBuf;
-
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 pub(super) use available::{load, warn};
 
@@ -11,13 +9,6 @@ use crate::base::error::Error;
 
 /// The name of the system.
 pub const NAME: &str = "servers";
-/// The variable that names the file of the cluster.
-pub const VARIABLE: &str = "VOPR_SERVERS";
-
-/// The file of the cluster.
-pub fn file() -> Option<PathBuf> {
-    std::env::var_os(VARIABLE).filter(|file| !file.is_empty()).map(PathBuf::from)
-}
 
 /// If this is the system, makes one run without faults. So servers that cannot be simulated are refused before a campaign.
 pub fn try_out(system: &str) -> Result<(), Error> {
@@ -25,7 +16,9 @@ pub fn try_out(system: &str) -> Result<(), Error> {
     let refusal = (system == NAME).then(available::refusal).flatten();
     #[cfg(not(all(feature = "servers", target_os = "linux", target_arch = "x86_64")))]
     let refusal = (system == NAME).then(|| "it takes Linux on x86-64".to_string());
-    refusal.map_or(Ok(()), |why| Err(Error::usage(format!("these servers cannot be run: {why}; see docs/guides/servers.md"))))
+    refusal.map_or(Ok(()), |why| {
+        Err(Error::usage(format!("these servers cannot be run: {why}; see docs/guides/servers.md")))
+    })
 }
 
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
@@ -36,7 +29,7 @@ mod available {
 
     use scenarios::ScenarioType;
 
-    use super::{NAME, file};
+    use super::NAME;
     use crate::base::terminal::{self, DOUBTFUL, styled};
     use crate::base::{files, text};
 
@@ -47,7 +40,7 @@ mod available {
     pub fn load() -> Result<(), &'static str> {
         static LOADED: OnceLock<Result<(), String>> = OnceLock::new();
         let load = || {
-            let file = file().ok_or("name the file of its cluster, as in `--system ./cluster.toml`")?;
+            let file = text::servers_file().ok_or("name the file of its cluster, as in `--system ./cluster.toml`")?;
             let wrong = |why: String| format!("{}: {}", text::path(&file), text::printable(&why));
             let content = files::read_toml(&file, "file of a cluster").map_err(|error| error.to_string())?;
             let absolute = file.canonicalize().map_err(|error| wrong(error.to_string()))?;

@@ -44,7 +44,9 @@ pub(super) fn judged(system: &SystemEntry) -> String {
     }
     let list = |names: Vec<&str>| system.wording().text(&names.join(", "));
     let mut text = format!("judged by: {}\n", list(system.judged_by().collect()));
-    if let Some(NextStep { feature, observations, invariants }) = system.profile.next_step() {
+    // Unmodified servers can report nothing.
+    let next = system.profile.next_step().filter(|_| system.name != engine::systems::servers::NAME);
+    if let Some(NextStep { feature, observations, invariants }) = next {
         let more = list(invariants);
         let _ = writeln!(text, "to switch on {more}: report {observations}, and declare `Feature::{feature:?}`");
     }
