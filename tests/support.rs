@@ -15,7 +15,7 @@ pub fn vopr(directory: &Path, arguments: &str) -> Command {
 pub fn command(program: &Path, directory: &Path, arguments: &str) -> Command {
     let mut command = Command::new(program);
     let variables = ["VOPR_DATA_DIR", "VOPR_SEED", "VOPR_ITERATIONS", "VOPR_NO_COLOR", "NO_COLOR", "CLICOLOR_FORCE"];
-    for variable in variables.into_iter().chain(["GITHUB_STEP_SUMMARY", "VOPR_KNOWN", "VOPR_SYSTEM"]) {
+    for variable in variables.into_iter().chain(["GITHUB_STEP_SUMMARY", "VOPR_KNOWN", "VOPR_SERVERS", "VOPR_SYSTEM"]) {
         command.env_remove(variable);
     }
     // Most tests are about what a search finds by itself.

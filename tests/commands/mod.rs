@@ -18,6 +18,8 @@ mod released_files;
 mod reports;
 mod running;
 mod scenario_files;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod servers;
 mod sharing;
 mod stored;
 mod timeline;

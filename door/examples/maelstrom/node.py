@@ -1,7 +1,7 @@
 """Linearizable registers for Maelstrom's workload lin-kv, with reads and writes.
 
 The algorithm is that of Attiya, Bar-Noy and Dolev: ask a majority for the newest version, then store one at a majority. With
---no-write-back, a read returns without the second step. A later read can then miss a write that the first one has seen.
+--impatient, a read that finds no majority in time returns what it has found so far. A node that is cut off then serves old values.
 """
 
 import json
@@ -27,8 +27,8 @@ class Operation:
 class Node:
     """Holds a version of each register, and carries out the requests of its own clients."""
 
-    def __init__(self, writes_back: bool) -> None:
-        self.writes_back = writes_back
+    def __init__(self, is_impatient: bool) -> None:
+        self.is_impatient = is_impatient
         self.name = ""
         self.nodes: list[str] = []
         # A version is a counter, the node that wrote it, the number of its operation there, and the value.
@@ -52,6 +52,13 @@ class Node:
             if node not in operation.replies:
                 self.send(node, {**operation.message, "msg_id": number})
 
+    def resend(self) -> None:
+        for number, operation in list(self.operations.items()):
+            if self.is_impatient and operation.request["type"] == "read" and operation.replies:
+                self.end_phase(number)
+            else:
+                self.ask(number)
+
     def handle(self, source: str, body: Body) -> None:
         kind = body["type"]
         if kind == "init":
@@ -72,7 +79,7 @@ class Node:
         operation = self.operations.pop(number)
         request = operation.request
         version = operation.message.get("version") or max(reply["version"] for reply in operation.replies.values())
-        if operation.message["type"] == "query" and (request["type"] == "write" or self.writes_back):
+        if operation.message["type"] == "query" and len(operation.replies) > len(self.nodes) // 2:
             if request["type"] == "write":
                 version = [version[0] + 1, self.name, number, request["value"]]
             operation.message = {"type": "store", "key": request["key"], "version": version}
@@ -84,7 +91,7 @@ class Node:
 
 
 def main() -> None:
-    node = Node(writes_back="--no-write-back" not in sys.argv)
+    node = Node(is_impatient="--impatient" in sys.argv)
     unread, resend_at = b"", 0.0
     while True:
         wait = max(0.0, resend_at - time.monotonic()) if node.operations else None
@@ -98,8 +105,7 @@ def main() -> None:
                 node.handle(message["src"], message["body"])
         if time.monotonic() >= resend_at:
             resend_at = time.monotonic() + RESEND_SECONDS
-            for number in node.operations:
-                node.ask(number)
+            node.resend()
 
 
 if __name__ == "__main__":

@@ -10,8 +10,8 @@ use sim::base::random::prf;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::protocol::observation::Fault;
 use sim::{
-    Case, ClientId, ClusterSpec, CustomKind, Env, Feature, IoId, IoResult, Mark, Observation, OperationKind,
-    OwnWorkload, Profile, ReplicaId, Request, System, Time, TimerId,
+    Answer, Case, ClientId, ClusterSpec, CustomKind, Env, Feature, IoId, IoResult, Mark, Observation, OperationKind,
+    OwnWorkload, Profile, ReplicaId, Reply, Request, System, Time, TimerId,
 };
 
 use super::ledger::Step;
@@ -26,6 +26,8 @@ const BOOTED: Time = 24 * 3600 * SECOND;
 const EPOCH: Time = 1_700_000_000 * SECOND;
 /// The most bytes of printed lines that the record of a run has.
 const PRINTED_MAX: usize = 4 << 20;
+/// After one in so many answers, a client draws its next machine.
+const STAYS: u64 = 8;
 const TIMER: TimerId = TimerId(0);
 
 /// They put all that a machine's threads have written so far into the digest of the run.
@@ -45,6 +47,8 @@ pub enum Message {
 pub struct Servers {
     id: ReplicaId,
     nodes: u8,
+    /// So many machines take requests.
+    serving: u8,
     machine: Machine,
     node: Option<Id>,
     /// The process of each client, and the attempt whose reply it owes.
@@ -95,8 +99,10 @@ impl System for Servers {
         let mut machine = Machine::new(id.0, machines, files, env.random());
         let node =
             (id.0 < nodes).then(|| machine.start(&cluster.node((id.0, nodes))).unwrap_or_else(|why| refuse(why)));
+        let serving = if cluster.settings.maelstrom { nodes } else { machines };
         let (clients, syncs, last_words) = Default::default();
-        let mut this = Servers { id, nodes, machine, node, clients, syncs, has_failed_sync: false, last_words };
+        let mut this =
+            Servers { id, nodes, serving, machine, node, clients, syncs, has_failed_sync: false, last_words };
         this.handle(env, |this, _| {
             if cluster.settings.maelstrom {
                 let all: Vec<_> = (0..nodes).map(|node| format!("n{node}")).collect();
@@ -119,14 +125,13 @@ impl System for Servers {
     }
 
     fn request(&mut self, env: &mut Env<'_, Self>, request: Request) {
-        let settings = &chosen().settings;
-        if settings.maelstrom && self.node.is_none() {
+        if self.id.0 >= self.serving {
             return;
         }
-        let deadline = now(env) + Time::from(settings.timeout) * MILLISECOND;
+        let deadline = now(env) + Time::from(chosen().settings.timeout) * MILLISECOND;
         match RUN.with_borrow_mut(|run| run.ledger.arrives(&request, self.id, deadline)) {
             Step::Nothing => {}
-            Step::Answer(value) => env.answer(&request, value),
+            Step::Answer(value) => self.answer(env, &request, value),
             Step::GiveUp => {
                 env.observe(Observation::Custom { what: UNKNOWN.with([request.client.0.into()]) });
                 env.outcome_unknown(&request);
@@ -258,6 +263,14 @@ impl Servers {
         }
     }
 
+    /// A client mostly stays with the machine that has served it. Otherwise it would hardly ever ask a follower.
+    fn answer(&self, env: &mut Env<'_, Self>, request: &Request, value: u64) {
+        let Request { client, session, number, .. } = *request;
+        let draw = env.random();
+        let next = if draw.is_multiple_of(STAYS) { draw / STAYS % u64::from(self.serving) } else { self.id.0.into() };
+        env.reply(Reply { client, session, number, view: next, answer: Answer { value, ..Answer::default() } });
+    }
+
     /// A reply that comes after its attempt has ended is dropped: the outcome stays open.
     fn reply(&mut self, env: &mut Env<'_, Self>, attempt: u64, reply: &Value) {
         let ended = RUN.with_borrow_mut(|run| {
@@ -269,7 +282,7 @@ impl Servers {
         let Some((request, operation, outcome)) = ended else { return };
         env.observe(Observation::Custom { what: REPLY.with([request.client.0.into(), self.machine.digest()]) });
         match outcome {
-            Some(Outcome::Answered(value)) => env.answer(&request, value),
+            Some(Outcome::Answered(value)) => self.answer(env, &request, value),
             Some(_) => print(env, &format!("client: {reply}")),
             None => refuse(format!("`{:.200}` is no reply to `{}`", reply.to_string(), register::body(operation))),
         }

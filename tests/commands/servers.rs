@@ -1,0 +1,106 @@
+//! Unmodified servers through the command line, with the example in Python. `scripts/servers` has Redis and tokio.
+
+use std::fs;
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::time::{Duration, Instant};
+
+use predicates::str::contains;
+
+use crate::support::{directory, kmb_files, stdout, vopr};
+
+const NODE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../door/examples/maelstrom/node.py");
+
+/// Writes the file of a cluster whose nodes are Python with these arguments.
+fn cluster(folder: &Path, name: &str, arguments: &[&str]) {
+    // `python3` may be a script.
+    let python = Command::new("python3").args(["-c", "import sys; print(sys.executable)"]).output().expect("Python 3");
+    let python = String::from_utf8(python.stdout).expect("text");
+    let node = [&[python.trim(), "-IS"], arguments].concat();
+    fs::write(folder.join(name), format!("node = {node:?}\nmaelstrom = true\ncrashes = false\n")).expect("a file");
+}
+
+#[test]
+fn a_planted_bug_is_found_minimized_and_replayed_and_the_correct_node_passes_the_same_case() {
+    let here = directory();
+    cluster(here.path(), "planted.toml", &[NODE, "--impatient"]);
+    cluster(here.path(), "correct.toml", &[NODE]);
+    let run = "run --system planted.toml --scenario swizzle_clogging --seed 813274733079728634 --iterations 1 --save-failures --no-minimize";
+    let text = stdout(&mut vopr(here.path(), run), 1);
+    assert!(text.contains("no order explains the answers") && text.contains(".kmb --system planted.toml"), "{text}");
+    let file = &kmb_files(&here.path().join("failures"))[0];
+    stdout(vopr(here.path(), "minimize --system planted.toml --output small.kmb").arg(file), 0);
+    let text = stdout(&mut vopr(here.path(), "repro small.kmb --system=planted.toml --verbose"), 1);
+    assert!(text.contains("the same violation and digest") && text.contains("| read of key "), "{text}");
+    stdout(vopr(here.path(), "repro small.kmb").env("VOPR_SYSTEM", "correct.toml"), 0);
+    vopr(here.path(), "repro small.kmb").assert().code(2).stderr(contains("name the file of its cluster"));
+}
+
+#[test]
+fn what_cannot_be_run_is_refused_at_once() {
+    let here = directory();
+    cluster(here.path(), "forks.toml", &["-c", "import os; os.fork()"]);
+    cluster(here.path(), "talks.toml", &["-c", "print('hello', flush=True); input(); input()"]);
+    fs::write(here.path().join("wrong.toml"), "\nnodes = 'three'").expect("a file");
+    fs::write(here.path().join("absent.toml"), "node = ['./absent']\nmaelstrom = true").expect("a file");
+    for (file, words) in [
+        ("forks.toml", "`clone` to start a process, which is not simulated"),
+        ("talks.toml", "a node printed `hello`, which is no message"),
+        ("wrong.toml", "wrong.toml: line 2: invalid type"),
+        ("absent.toml", "absent is no file"),
+        ("none.toml", "none.toml"),
+    ] {
+        vopr(here.path(), &format!("fuzz --runs 1 --system {file}")).assert().code(2).stderr(contains(words));
+    }
+}
+
+#[test]
+fn a_node_that_ends_is_a_finding_with_its_last_words() {
+    let here = directory();
+    cluster(here.path(), "ends.toml", &["-c", "import sys; sys.exit('no port 7')"]);
+    let text = stdout(&mut vopr(here.path(), "run --system ends.toml --scenario baseline --iterations 1"), 1);
+    assert!(text.contains("no_panic") && text.contains("a node ended with exit code 1: no port 7"), "{text}");
+}
+
+#[test]
+fn a_call_that_is_not_simulated_ends_a_later_run_without_a_finding() {
+    let here = directory();
+    // Only a run with faults sends anything again.
+    let text =
+        fs::read_to_string(NODE).expect("a file").replace("    node.resend()", "    node.operations and os.fork()");
+    fs::write(here.path().join("node.py"), text).expect("a file");
+    cluster(here.path(), "late.toml", &["{here}/node.py"]);
+    let run =
+        "run --system late.toml --scenario swizzle_clogging --seed 813274733079728634 --iterations 1 --save-failures";
+    let output = vopr(here.path(), run).output().expect("it runs");
+    let [text, warning] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
+    assert!(warning.contains("warning: ") && warning.contains("`clone`") && text.contains("1 (100.0 %)"), "{output:?}");
+    assert!(kmb_files(&here.path().join("failures")).is_empty());
+}
+
+/// The processes that have this word in their command line.
+fn processes(word: &str) -> usize {
+    let lines =
+        fs::read_dir("/proc").expect("a folder").filter_map(|it| fs::read(it.ok()?.path().join("cmdline")).ok());
+    lines.filter(|line| String::from_utf8_lossy(line).contains(word)).count()
+}
+
+#[test]
+fn no_node_is_left_after_vopr_is_killed() {
+    let here = directory();
+    let word = format!("node-of-{}", here.path().display());
+    cluster(here.path(), "cluster.toml", &[NODE, &word]);
+    let mut command = Command::new(env!("CARGO_BIN_EXE_vopr"));
+    command.args(["fuzz", "--time", "100s", "--system", "cluster.toml"]).current_dir(&here);
+    let mut child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("it starts");
+    let soon = |holds: &dyn Fn() -> bool| {
+        let start = Instant::now();
+        std::iter::repeat_with(|| std::thread::sleep(Duration::from_millis(10)))
+            .take_while(|()| start.elapsed() < Duration::from_mins(1))
+            .any(|()| holds())
+    };
+    // The folder tells that the trial run is over, and the nodes are those of a worker.
+    let has_nodes = soon(&|| here.path().join("failures").exists() && processes(&word) >= 3);
+    child.kill().and_then(|()| child.wait()).expect("it ends");
+    assert!(has_nodes && soon(&|| processes(&word) == 0));
+}
