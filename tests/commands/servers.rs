@@ -31,7 +31,7 @@ fn a_planted_bug_is_found_minimized_and_replayed_and_the_correct_node_passes_the
     let file = &kmb_files(&here.path().join("failures"))[0];
     stdout(vopr(here.path(), "minimize --system planted.toml --output small.kmb").arg(file), 0);
     let text = stdout(&mut vopr(here.path(), "repro small.kmb --system=planted.toml --verbose"), 1);
-    assert!(text.contains("the same violation and digest") && text.contains("| read of key "), "{text}");
+    assert!(text.contains("the same violation and the same digest") && text.contains("| read of key "), "{text}");
     stdout(vopr(here.path(), "repro small.kmb").env("VOPR_SYSTEM", "correct.toml"), 0);
     vopr(here.path(), "repro small.kmb").assert().code(2).stderr(contains("name the file of its cluster"));
 }
