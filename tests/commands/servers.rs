@@ -78,6 +78,33 @@ fn a_call_that_is_not_simulated_ends_a_later_run_without_a_finding() {
     assert!(kmb_files(&here.path().join("failures")).is_empty());
 }
 
+#[test]
+fn a_write_with_an_unknown_outcome_may_take_effect_late_and_one_that_has_failed_may_not() {
+    let here = directory();
+    // Every third write is reported as an error, and takes effect right before the fifth request after it.
+    let node = "import json, sys
+values, late = {}, {}
+for number, line in enumerate(sys.stdin):
+    message = json.loads(line)
+    body = message['body']
+    values.update(late.pop(number, {}))
+    reply = {'type': body['type'] + '_ok', 'value': values.get(body.get('key')), 'in_reply_to': body['msg_id']}
+    if body['type'] == 'write' and number % 3 == 0:
+        late[number + 5] = {body['key']: body['value']}
+        reply.update(type='error', code=int(sys.argv[1]))
+    elif body['type'] == 'write':
+        values[body['key']] = body['value']
+    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)";
+    fs::write(here.path().join("node.py"), node).expect("a file");
+    for (error, code, words) in [("13", 0, "passed"), ("11", 1, "no order explains the answers")] {
+        cluster(here.path(), "cluster.toml", &["{here}/node.py", error]);
+        let file = here.path().join("cluster.toml");
+        fs::write(&file, fs::read_to_string(&file).expect("a file") + "nodes = 1").expect("a file");
+        let run = "run --system cluster.toml --scenario baseline --iterations 10 --seed 1";
+        assert!(stdout(&mut vopr(here.path(), run), code).contains(words));
+    }
+}
+
 /// The processes that have this word in their command line.
 fn processes(word: &str) -> usize {
     let lines =

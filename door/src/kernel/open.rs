@@ -10,6 +10,7 @@ use super::{Answer, Machine};
 use crate::model::files::Inode;
 use crate::model::network::{End, Protocol};
 use crate::model::ready::{self, ERROR, HUNG_UP, IN, OUT, PEER_DONE};
+use crate::model::tcp::Connection;
 
 pub(super) const DESCRIPTORS_MAX: i32 = 16_384;
 pub(super) const PIPE_BYTES: usize = 64 << 10;
@@ -149,8 +150,12 @@ impl Machine {
         match open.kind {
             Kind::Pipe { reads, writes } => self.end_pipes(reads, writes),
             Kind::Socket(Socket { protocol, port, end, .. }) => {
-                end.into_iter().for_each(|end| self.network.with(end, crate::model::tcp::Connection::close));
-                port.into_iter().for_each(|port| self.network.unbind(protocol, port));
+                if let Some(end) = end {
+                    self.network.with(end, Connection::close);
+                }
+                if let Some(port) = port {
+                    self.network.unbind(protocol, port);
+                }
             }
             _ => {}
         }

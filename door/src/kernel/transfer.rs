@@ -102,13 +102,13 @@ impl Machine {
         let (id, most, peeks) = (self.id_of(fd)?, transfer.length().min(TRANSFER_MAX), transfer.flags & MSG_PEEK != 0);
         let open = self.opens.get_mut(&id).expect("a descriptor names an open file");
         let start = transfer.offset.unwrap_or(open.position);
-        let part = |content: &[u8]| {
+        let cut = |content: &[u8]| {
             content.get(start as usize..).map_or(Vec::new(), |rest| rest[..rest.len().min(most)].into())
         };
         let bytes = match &mut open.kind {
             _ if open.flags & O_ACCMODE == O_WRONLY => return Err(Errno::BADF.into()),
-            Kind::File(inode) => part(self.files.content(*inode)),
-            Kind::Text(text) => part(text),
+            Kind::File(inode) => cut(self.files.content(*inode)),
+            Kind::Text(text) => cut(text),
             Kind::Host(file) => {
                 let mut bytes = vec![0; most];
                 let count = file.read_at(&mut bytes, start).map_err(|_| Errno::IO)?;

@@ -250,7 +250,9 @@ mod tests {
 
     fn exchange(both: &mut [Network; 2]) {
         for source in [0, 1, 0, 1] {
-            std::mem::take(&mut both[source].out).into_iter().for_each(|(_, packet)| both[1 - source].receive(packet));
+            for (_, packet) in std::mem::take(&mut both[source].out) {
+                both[1 - source].receive(packet);
+            }
         }
     }
 

@@ -137,7 +137,7 @@ impl System for Servers {
                 env.outcome_unknown(&request);
             }
             Step::Attempt(number, operation) => {
-                self.handle(env, |this, _| this.attempt(request.client, number, operation))
+                self.handle(env, |this, _| this.attempt(request.client, number, operation));
             }
         }
     }
@@ -226,7 +226,9 @@ impl Servers {
             Some((process, None)) => process,
             busy => {
                 // Its next line would be the reply to an earlier request.
-                busy.into_iter().for_each(|(process, _)| self.machine.kill(process));
+                if let Some((process, _)) = busy {
+                    self.machine.kill(process);
+                }
                 self.machine.start(&launch).unwrap_or_else(|why| refuse(why))
             }
         };

@@ -8,6 +8,7 @@ mod wording;
 
 pub use wording::Wording;
 
+use std::path::Path;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -102,6 +103,9 @@ impl SystemEntry {
             let base = name.split('+').next().unwrap_or(name);
             let next = match FEATURES.iter().find(|feature| **feature == base && !names.contains(feature)) {
                 _ if name == servers::NAME => "it takes Linux on x86-64, and a build with the feature `servers`".into(),
+                _ if Path::new(name).extension().is_some_and(|extension| extension == "toml") => {
+                    "only --system and VOPR_SYSTEM can name the file of a cluster".into()
+                }
                 Some(feature) => format!("this build lacks it; `cargo build --release --features {feature}` has it"),
                 None => suggestion(name, names.iter().copied(), &format!("there is {}", names.join(", "))),
             };
