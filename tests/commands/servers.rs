@@ -55,11 +55,22 @@ fn what_cannot_be_run_is_refused_at_once() {
 }
 
 #[test]
-fn a_node_that_ends_is_a_finding_with_its_last_words() {
+fn a_node_that_ends_is_a_finding_with_its_last_words_unless_it_restarts() {
     let here = directory();
     cluster(here.path(), "ends.toml", &["-c", "import sys; sys.exit('no port 7')"]);
-    let text = stdout(&mut vopr(here.path(), "run --system ends.toml --scenario baseline --iterations 1"), 1);
+    let text = stdout(&mut vopr(here.path(), "run --system ends.toml --scenario baseline --iterations 1 --seed 1"), 1);
     assert!(text.contains("no_panic") && text.contains("a node ended with exit code 1: no port 7"), "{text}");
+
+    // It ends at its first start only.
+    let once = format!(
+        "import os\nif not os.listdir(): os.fsync(os.open('a', os.O_CREAT))\nelse: exec(open({NODE:?}).read())"
+    );
+    cluster(here.path(), "once.toml", &["-c", &once]);
+    let (file, run) =
+        (here.path().join("once.toml"), "run --system once.toml --scenario baseline --iterations 1 --seed 1");
+    assert!(stdout(&mut vopr(here.path(), run), 1).contains("a node ended with exit code 0"));
+    fs::write(&file, fs::read_to_string(&file).expect("a file") + "restarts = true").expect("a file");
+    stdout(&mut vopr(here.path(), run), 0);
 }
 
 #[test]

@@ -30,6 +30,8 @@ pub(crate) struct Settings {
     pub operations: Vec<Kind>,
     /// Whether nodes promise to survive a crash.
     pub crashes: bool,
+    /// Whether a node that ends by itself is started again, and is no finding.
+    pub restarts: bool,
     /// The milliseconds after which the outcome of a request is unknown.
     pub timeout: u32,
     /// How many times as fast as the scenario's time the clocks of the machines run.
@@ -49,6 +51,7 @@ impl Default for Settings {
             nodes,
             operations,
             crashes: true,
+            restarts: false,
             timeout: 1000,
             speed: 1,
             environment,

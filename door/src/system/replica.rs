@@ -1,7 +1,8 @@
 //! A machine as a replica: the world's events go into it, and its effects come out.
 //!
 //! Its packets are the world's messages, and each of its syncs is a sync of the world's disk, so their delays and faults apply.
-//! A crash is a loss of power. A node that ends by itself is a finding, unless a sync has failed since it started.
+//! A crash is a loss of power. A node that ends by itself is a finding, unless a sync has failed since it started or
+//! the cluster has `restarts`.
 
 use std::collections::BTreeMap;
 
@@ -29,6 +30,8 @@ const PRINTED_MAX: usize = 4 << 20;
 /// After one in so many answers, a client draws its next machine.
 const STAYS: u64 = 8;
 const TIMER: TimerId = TimerId(0);
+/// Ends the replica in an event of its own, since it cannot end while it starts.
+const EXIT: TimerId = TimerId(1);
 
 /// They put all that a machine's threads have written so far into the digest of the run.
 static SYNC: CustomKind<1> = CustomKind::new("sync", ["digest"]);
@@ -142,7 +145,10 @@ impl System for Servers {
         }
     }
 
-    fn timer(&mut self, env: &mut Env<'_, Self>, _: TimerId) {
+    fn timer(&mut self, env: &mut Env<'_, Self>, timer: TimerId) {
+        if timer == EXIT {
+            return env.exit(100 * MILLISECOND);
+        }
         self.handle(env, |this, now| {
             let is_late = |attempt: &super::ledger::Attempt| attempt.machine == this.id && attempt.deadline <= now;
             RUN.with_borrow_mut(|run| run.ledger.running(is_late).for_each(|entry| entry.end(None)));
@@ -203,8 +209,10 @@ impl Servers {
             }
             Effect::Line(_, _, line) => print(env, &format!("client: {line}")),
             Effect::Ended(process, how) if Some(process) == self.node => {
-                assert!(self.has_failed_sync, "a node ended with {how}: {:.300}", self.last_words);
-                env.exit(100 * MILLISECOND);
+                let may_end = self.has_failed_sync || chosen().settings.restarts;
+                assert!(may_end, "a node ended with {how}: {:.300}", self.last_words);
+                print(env, &format!("vopr: the node ended with {how}"));
+                env.set_timer(EXIT, 0);
             }
             Effect::Ended(process, how) => {
                 print(env, &format!("client: ended with {how}"));

@@ -3,7 +3,7 @@
 //!
 //! Linux tells both in `/proc`. Elsewhere, all elapsed time counts.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Duration;
 
 use crate::base::stopwatch::Stopwatch;
@@ -57,25 +57,12 @@ pub fn used() -> Duration {
 fn look(process: u32) -> Option<(Duration, u32)> {
     let folder = Path::new("/proc").join(process.to_string());
     let (_, ticks) = stat(&folder)?;
+    let threads = folder.join("task").read_dir().ok()?.filter_map(Result::ok);
+    let awake = threads.filter(|thread| matches!(stat(&thread.path()), Some(('R' | 'D', _)))).count() as u32;
     // The thread that looks is awake, too.
-    let own = awake(&folder)?.saturating_sub((process == std::process::id()).into());
-    // A run sleeps while one of its servers computes, which has a limit of its own.
-    let is_serving = own == 0 && text::servers_file().is_some() && has_awake_child(&folder);
-    Some((TICK.saturating_mul(ticks), own + u32::from(is_serving)))
-}
-
-fn threads(folder: &Path) -> Option<impl Iterator<Item = PathBuf> + use<>> {
-    Some(folder.join("task").read_dir().ok()?.filter_map(Result::ok).map(|thread| thread.path()))
-}
-
-fn awake(folder: &Path) -> Option<u32> {
-    Some(threads(folder)?.filter(|thread| matches!(stat(thread), Some(('R' | 'D', _)))).count() as u32)
-}
-
-fn has_awake_child(folder: &Path) -> bool {
-    let lists = threads(folder).into_iter().flatten();
-    let mut lists = lists.filter_map(|thread| std::fs::read_to_string(thread.join("children")).ok());
-    lists.any(|list| list.split_whitespace().any(|child| awake(&Path::new("/proc").join(child)) > Some(0)))
+    let awake = awake.saturating_sub((process == std::process::id()).into());
+    // A run of servers sleeps while one of them computes, which has a limit of its own.
+    Some((TICK.saturating_mul(ticks), awake.max(text::servers_file().is_some().into())))
 }
 
 /// The state and the ticks of processor time of a process or thread: fields 3, 14 and 15 of `proc_pid_stat(5)`.
