@@ -18,9 +18,9 @@ use vopr::host::{Act, Start, entry_hash};
 use vopr::properties::always_or_unreachable;
 use vopr::{Bug, Case, CustomKind, EntryHash, Feature, MessageKind, Observation, Options, Profile, ReplicaId, Terms};
 
-use crate::version::{self, Library, PIDS};
 use crate::links::{Arrival, FIRST, Links, Place};
 use crate::storage::{Command, Op, Shared, decode, encode};
+use crate::version::{self, Library, PIDS};
 
 /// A message with its position on its link.
 #[derive(Clone, Debug)]

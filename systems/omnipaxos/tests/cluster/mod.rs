@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, VecDeque};
 use omnipaxos::messages::Message;
 use omnipaxos::{ClusterConfig, OmniPaxosConfig, ServerConfig};
 
-use crate::version::{self, Library};
 use crate::storage::{Command, Shared, Store};
+use crate::version::{self, Library};
 
 const SIZE: u64 = 3;
 
