@@ -15,6 +15,6 @@ mod model;
 mod process;
 mod system;
 
-pub use kernel::{Effect, Machine, prepare};
+pub use kernel::{Effect, Machine, Returned, prepare};
 pub use process::{Launch, Program};
-pub use system::{Cluster, Servers, choose, world};
+pub use system::{Cluster, Servers, choose, difference, world};

@@ -175,3 +175,33 @@ fn a_program_that_cannot_be_taken_over_is_refused_before_it_runs() {
     }
     assert!(Program::check(Path::new("/"), &[]).unwrap_err().contains("is no file"));
 }
+
+#[test]
+fn a_program_in_rust_reports_its_edges_and_its_properties() {
+    let folder = tempfile::tempdir().unwrap();
+    let rustc = |arguments: &[&str]| {
+        assert!(Command::new("rustc").arg("--edition=2024").args(arguments).current_dir(&folder).status().unwrap().success());
+    };
+    let properties = concat!(env!("CARGO_MANIFEST_DIR"), "/../properties/src/lib.rs");
+    rustc(&[properties, "--crate-type=rlib", "--crate-name=properties", "--cfg", "feature=\"print\""]);
+    let source = "fn main() { for line in std::io::stdin().lines().map(Result::unwrap) {
+        properties::always!(line != \"b\", \"no b\", line);
+    } }";
+    std::fs::write(folder.path().join("main.rs"), source).unwrap();
+    // The flags of docs/guides/servers.md.
+    let flags = "main.rs --extern properties=libproperties.rlib -Cpasses=sancov-module -Cllvm-args=-sanitizer-coverage-level=3 \
+                 -Cllvm-args=-sanitizer-coverage-inline-bool-flag -Clink-arg=-Wl,--unresolved-symbols=ignore-all";
+    rustc(&flags.split_whitespace().collect::<Vec<_>>());
+    let (program, mut machine) = (Program::check(&folder.path().join("main"), &[]).unwrap(), Machine::new(0, 1, prepare(&[]), 1));
+    let environment = vec![(properties::PRINT_VARIABLE.into(), "1".into())];
+    let process = machine.start(&Launch { program, arguments: Vec::new(), environment }).unwrap();
+    let reports = ["a", "a", "a", "b"].map(|line| {
+        machine.feed(process, line);
+        let text = |effect| if let Effect::Line(_, 2, line) = effect { Some(line) } else { None };
+        let printed: String = machine.run().unwrap().into_iter().filter_map(text).collect();
+        (printed, !machine.new_edges(process).is_empty())
+    });
+    assert_eq!(reports[0], ("vopr always 1 no b".into(), true));
+    assert_eq!(reports[2], (String::new(), false));
+    assert_eq!(reports[3], ("vopr always 0 no b\tline = \"b\"".into(), true));
+}

@@ -9,15 +9,20 @@
 //!
 //! The crate has no dependencies and needs no `std`. In production the macros compile to nothing: a condition is then not
 //! even evaluated, so it must have no effects. The simulator switches the feature `simulation` on, and collects what the
-//! code of a replica reports.
+//! code of a replica reports. A server that vopr runs as a process of its own is built with the feature `print` instead.
 //!
 //! Left out: properties in code that runs on a thread of its own. A simulated replica has none.
 #![no_std]
 
+#[cfg(all(feature = "print", not(feature = "simulation")))]
+mod print;
 #[cfg(feature = "simulation")]
 pub mod simulation;
 
 use core::fmt;
+
+/// With the feature `print`, properties are evaluated if this environment variable is set, as vopr does for a server.
+pub const PRINT_VARIABLE: &str = "VOPR_PRINT_PROPERTIES";
 
 /// No message is longer, in bytes.
 const MESSAGE_BYTES_MAX: usize = 200;
@@ -146,7 +151,7 @@ macro_rules! numbers {
 numbers!(u8 u16 u32 u64 u128 usize i8 i16 i32 i64 i128 isize);
 
 /// Whether a simulator listens.
-#[cfg(not(feature = "simulation"))]
+#[cfg(not(any(feature = "simulation", feature = "print")))]
 #[doc(hidden)]
 #[inline(always)]
 pub const fn is_simulated() -> bool {
@@ -154,11 +159,14 @@ pub const fn is_simulated() -> bool {
 }
 
 /// Nobody listens.
-#[cfg(not(feature = "simulation"))]
+#[cfg(not(any(feature = "simulation", feature = "print")))]
 #[doc(hidden)]
 #[inline(always)]
 pub fn report<V: Value>(_: &'static Property, _: V, _: &[(&str, &dyn fmt::Debug)]) {}
 
+#[cfg(all(feature = "print", not(feature = "simulation")))]
+#[doc(hidden)]
+pub use print::{is_simulated, report};
 #[cfg(feature = "simulation")]
 #[doc(hidden)]
 pub use simulation::{is_simulated, report};

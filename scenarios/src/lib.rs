@@ -363,6 +363,9 @@ impl Scenario {
         use MessageKind::{Repair, RequestRepair, RequestStartView, StartView};
         let (cluster, when) = (&self.config.cluster, When::After { watch, replica: None, count: 1, delay: 0 });
         let has = |feature| !self.profile.misses(feature);
+        if self.profile.when_planned(when) != when {
+            return true;
+        }
         self.profile.when(when) == when
             && match watch {
                 Trigger::Checkpointed | Trigger::StateTransferStarted | Trigger::StateInstalled => {
@@ -478,7 +481,7 @@ impl Scenario {
     fn wrap(&self, when: When) -> When {
         match when {
             When::At(at) if at >= self.config.heal_at => When::At(at.checked_rem(self.config.heal_at).unwrap_or(0)),
-            when => when,
+            when => self.profile.when_planned(when),
         }
     }
 

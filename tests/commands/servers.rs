@@ -86,7 +86,7 @@ fn a_call_that_is_not_simulated_ends_a_later_run_without_a_finding() {
     let output = vopr(here.path(), run).output().expect("it runs");
     let [text, warning] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
     assert!(warning.contains("warning: ") && warning.contains("`clone`") && text.contains("1 (100.0 %)"), "{output:?}");
-    assert!(kmb_files(&here.path().join("failures")).is_empty());
+    assert!(text.contains("VACUOUS") && !text.contains("VIOLATED"), "{text}");
 }
 
 #[test]
@@ -114,6 +114,84 @@ for number, line in enumerate(sys.stdin):
         let run = "run --system cluster.toml --scenario baseline --iterations 10 --seed 1";
         assert!(stdout(&mut vopr(here.path(), run), code).contains(words));
     }
+}
+
+/// One node, which keeps its keys in a file with a checksum, and replaces that at each write. Its argument names what it gets wrong.
+const STORE: &str = "import json, os, sys, zlib
+wrong, values = sys.argv[1], {}
+if os.path.exists('log'):
+    for line in open('log', 'rb').read().split(b'\\n')[:-1]:
+        if wrong != 'unchecked' and line[:8] != b'%08x' % zlib.crc32(line[8:]): sys.exit('damaged')
+        try: values.update([json.loads(line[8:])])
+        except ValueError: pass
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message['body']
+    if body['type'] == 'write':
+        values[body['key']] = body['value']
+        file = os.open('new', os.O_CREAT | os.O_WRONLY | os.O_TRUNC)
+        for text in [json.dumps(pair).encode() for pair in values.items()] + [b'[9, 9]']:
+            os.write(file, b'%08x%s\\n' % (zlib.crc32(text), text))
+            os.fsync(file)
+        os.rename('new', 'log')
+        if wrong != 'rename': os.fsync(os.open('.', os.O_RDONLY))
+        print('vopr always', int(wrong != 'claim'), 'a key is stored\\tkey', body['key'], file=sys.stderr)
+    value = values.get(body.get('key'))
+    reply = {'type': body['type'] + '_ok', 'value': value, 'in_reply_to': body['msg_id']}
+    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)";
+
+/// The report of a few runs of that node with these actions.
+fn store(wrong: &str, actions: &str, code: i32) -> String {
+    let here = directory();
+    fs::write(here.path().join("node.py"), STORE).expect("a file");
+    cluster(here.path(), "cluster.toml", &["{here}/node.py", wrong]);
+    let file = here.path().join("cluster.toml");
+    let settings = fs::read_to_string(&file).expect("a file").replace("crashes = false", "nodes = 1\nchecksums = true");
+    fs::write(&file, settings).expect("a file");
+    let scenario = format!("name = 'own'\ndescription = 'd'\nactions = [{actions}]\n[workload]\nrequests = 30\n");
+    fs::write(here.path().join("own.toml"), scenario).expect("a file");
+    stdout(&mut vopr(here.path(), "run --system cluster.toml --scenario-file own.toml --iterations 8 --seed 1"), code)
+}
+
+const CRASH: &str = "what = { Crash = { target = 'Subject', down = '5ms' } }";
+
+#[test]
+fn a_crash_after_a_rename_shows_that_the_directory_was_not_synced() {
+    let actions = format!("{{ when = {{ After = {{ watch = 'Renamed', count = 6 }} }}, {CRASH} }}");
+    assert!(store("rename", &actions, 1).contains("no order explains the answers"));
+    store("nothing", &actions, 0);
+}
+
+#[test]
+fn a_node_may_stop_at_a_damaged_file_and_may_not_use_it() {
+    let when = "when = { After = { watch = 'Renamed', count = 6, delay = '3ms' } }";
+    let flip = "what = { BitFlip = { target = 'Subject', zone = 0, record = 0, bit = 112 } }";
+    let actions = format!("{{ {when}, {flip} }}, {{ {when}, {CRASH} }}");
+    assert!(store("unchecked", &actions, 1).contains("no order explains the answers"));
+    store("nothing", &actions, 0);
+}
+
+#[test]
+fn a_node_states_properties_in_lines() {
+    let text = store("claim", "", 1);
+    assert!(text.contains("property: a key is stored") && text.contains("details = key "), "{text}");
+}
+
+#[test]
+fn a_run_that_does_not_repeat_is_reported_with_its_call() {
+    let here = directory();
+    // `rdtsc; ret`, whose result is printed.
+    let node = format!(
+        "import ctypes, mmap, sys
+code = mmap.mmap(-1, 4096, prot=7)
+code.write(bytes([0x0f, 0x31, 0xc3]))
+print(ctypes.CFUNCTYPE(ctypes.c_uint)(ctypes.addressof(ctypes.c_char.from_buffer(code)))(), file=sys.stderr)
+exec(open({NODE:?}).read())"
+    );
+    cluster(here.path(), "cluster.toml", &["-c", &node]);
+    let run = "run --system cluster.toml --scenario baseline --iterations 1 --seed 1 --check-determinism";
+    let text = stdout(&mut vopr(here.path(), run), 1);
+    assert!(text.contains("system call ") && text.contains("thread 100: `write`"), "{text}");
 }
 
 /// The processes that have this word in their command line.

@@ -18,6 +18,8 @@ use core::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 /// The number of the first trapped call, which no Linux has. Its argument is the address of [`CLOCKS`].
 const HELLO: usize = 0x766f;
+/// The same for the call that says where the flags of a program's edges begin and end.
+const EDGES: usize = 0x7670;
 const SECOND: u64 = 1_000_000_000;
 /// Time stands still while a process runs. After so many readings a thread yields, in case it waits for the clock.
 const READINGS_MAX: u64 = 256;
@@ -75,6 +77,13 @@ unsafe extern "C" fn start(_count: i32, _arguments: *const usize, environment: *
         hand_over(install_filter());
         trapped(HELLO, CLOCKS.as_ptr() as usize, 0, 0);
     }
+}
+
+/// Code that was compiled with LLVM's sancov pass calls this before `main`.
+#[unsafe(no_mangle)]
+extern "C" fn __sanitizer_cov_bool_flag_init(start: usize, end: usize) {
+    // SAFETY: vopr only reads there, and Linux checks the addresses.
+    unsafe { trapped(EDGES, start, end, 0) };
 }
 
 /// A system call that the filter lets through, by the address of its instruction.

@@ -15,8 +15,11 @@ impl Machine {
         reason = "a table, with six arguments by their places"
     )]
     pub(super) fn dispatch(&mut self, call: &Call) -> Answer {
-        let Some(name) = S::new(call.number as usize) else { return refused("") };
         let [a, b, c, d, e, f] = call.arguments;
+        if call.number == super::edges::ANNOUNCEMENT {
+            return self.announce_edges(a, b);
+        }
+        let Some(name) = S::new(call.number as usize) else { return refused("") };
         // Most calls begin with a descriptor.
         let (fd, one) = (a as i32, || Transfer::of(vec![(b, c)]));
         match name {

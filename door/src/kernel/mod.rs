@@ -7,6 +7,7 @@
 
 mod descriptors;
 mod dispatch;
+mod edges;
 mod identity;
 mod metadata;
 mod open;
@@ -17,6 +18,7 @@ mod threads;
 mod transfer;
 
 use std::collections::BTreeMap;
+use std::fmt;
 
 use rustix::io::Errno;
 use sim::Time;
@@ -45,14 +47,45 @@ pub enum Effect {
     Send(u8, Packet),
     /// It has changed a file.
     Wrote,
+    /// It has renamed one.
+    Renamed,
     /// It waits for [`Machine::synced`].
     Sync(Sync),
     /// A process has printed a line on descriptor 1 or 2. Descriptor 0 stands for a remark of the model.
     Line(Id, u8, String),
     /// A process has ended, in these words.
     Ended(Id, String),
-    /// A word for the coverage map: two calls of a thread in a row.
-    Calls(u64),
+    /// A call has returned.
+    Returned(Returned),
+}
+
+/// A system call with its result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Returned {
+    thread: Id,
+    /// The numbers of the thread's call before, and of this one.
+    numbers: [i64; 2],
+    result: i64,
+    /// Of all that the machine's threads have written.
+    digest: u64,
+}
+
+impl Returned {
+    /// A word for the coverage map: two calls of a thread in a row, and how the second has ended.
+    pub fn word(&self) -> u64 {
+        prf(0, self.numbers[0] as u64, self.numbers[1] as u64, self.result.min(1) as u64)
+    }
+}
+
+impl fmt::Display for Returned {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Returned { thread, numbers: [_, number], result, digest } = *self;
+        write!(f, "thread {thread}: `{}` = {result} (all written bytes: {:08x})", name_of(number), digest as u32)
+    }
+}
+
+fn name_of(call: i64) -> String {
+    Sysno::new(call as usize).map_or(call.to_string(), |name| name.to_string())
 }
 
 /// Why a call has no result yet.
@@ -125,6 +158,7 @@ struct Task {
     lines: [Vec<u8>; 2],
     /// How many random words it has got.
     random: u64,
+    edges: Vec<edges::Flags>,
 }
 
 /// A machine between two losses of power.
@@ -186,8 +220,8 @@ impl Machine {
         let descriptors =
             (0..).zip(kinds.into_iter().zip(modes).map(|(kind, mode)| (self.new_open(kind, mode), false)));
         let (descriptors, program) = (descriptors.collect(), launch.program.path.as_os_str().as_encoded_bytes().into());
-        let task =
-            Task { process, program, descriptors, directory: DATA.into(), input, lines: Default::default(), random: 0 };
+        let (lines, edges) = Default::default();
+        let task = Task { process, program, descriptors, directory: DATA.into(), input, lines, random: 0, edges };
         self.tasks.insert(id, task);
         self.add_thread(id, hello, Wait::Return(0), 0);
         Ok(id)
@@ -241,6 +275,11 @@ impl Machine {
     /// A hash of all that its threads have written, in order.
     pub fn digest(&self) -> u64 {
         self.digest
+    }
+
+    /// Its files.
+    pub(crate) fn files(&mut self) -> &mut Files {
+        &mut self.files
     }
 
     /// The power fails. Returns what is left of the files.
@@ -301,15 +340,15 @@ impl Machine {
                 return Ok(());
             }
             Err(Stop::Refused(form)) => {
-                let name = Sysno::new(call.number as usize).map_or(call.number.to_string(), |name| name.to_string());
+                let name = name_of(call.number);
                 let program =
                     self.task().program.rsplit(|byte| *byte == b'/').next().unwrap_or_default().escape_ascii();
                 return Err(format!("{program} makes the system call `{name}`{form}, which is not simulated"));
             }
         };
         let previous = std::mem::replace(&mut self.thread().previous, call.number);
-        let outcome = result.map_or(0, |result| result.min(1));
-        self.effects.push(Effect::Calls(prf(0, previous as u64, call.number as u64, outcome as u64)));
+        let (thread, numbers, digest) = (self.current, [previous, call.number], self.digest);
+        self.effects.push(Effect::Returned(Returned { thread, numbers, result: result.unwrap_or(0), digest }));
         let clocks = self.clocks;
         self.task().process.resume(&call, result, clocks);
         // A new thread runs beside its parent up to its first call. The C library makes one before it touches anything shared.

@@ -179,7 +179,11 @@ impl Machine {
                 Err(Errno::NOTEMPTY.into())
             }
             libc::RENAME_NOREPLACE if self.files.get(&target).is_ok() => Err(Errno::EXIST.into()),
-            0 | libc::RENAME_NOREPLACE => Ok(self.files.rename(source, target).map(|()| 0)?),
+            0 | libc::RENAME_NOREPLACE => {
+                self.files.rename(source, target)?;
+                self.effects.push(super::Effect::Renamed);
+                Ok(0)
+            }
             _ => refused(format!(" with the flags {flags:#x}")),
         }
     }

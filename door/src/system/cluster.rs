@@ -20,6 +20,7 @@ pub(crate) enum Kind {
 
 #[derive(Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
+#[allow(clippy::struct_excessive_bools, reason = "independent keys of the file")]
 pub(crate) struct Settings {
     node: Vec<String>,
     client: Vec<String>,
@@ -32,6 +33,8 @@ pub(crate) struct Settings {
     pub crashes: bool,
     /// Whether a node that ends by itself is started again, and is no finding.
     pub restarts: bool,
+    /// Whether nodes promise to notice damage to their files.
+    pub checksums: bool,
     /// The milliseconds after which the outcome of a request is unknown.
     pub timeout: u32,
     /// How many times as fast as the scenario's time the clocks of the machines run.
@@ -52,6 +55,7 @@ impl Default for Settings {
             operations,
             crashes: true,
             restarts: false,
+            checksums: false,
             timeout: 1000,
             speed: 1,
             environment,
@@ -112,7 +116,10 @@ impl Settings {
     fn environment(&self, here: &str, member: Member) -> Vec<(String, String)> {
         let fixed =
             [("HOME", DATA), ("TMPDIR", TEMPORARY), ("TZ", "UTC0"), ("LANG", "C"), ("PYTHONDONTWRITEBYTECODE", "1")];
-        let fixed = fixed.into_iter().map(|(name, value)| (name.into(), value.into()));
+        let fixed = fixed
+            .into_iter()
+            .chain([(properties::PRINT_VARIABLE, "1")])
+            .map(|(name, value)| (name.into(), value.into()));
         fixed.chain(filled(&self.environment, here, member)).collect()
     }
 }

@@ -1,6 +1,8 @@
 //! Servers as a [`System`](sim::System): each replica of the world is a machine, with a node and with clients.
 
 mod cluster;
+mod damage;
+mod inside;
 mod ledger;
 mod register;
 mod replica;
@@ -11,7 +13,7 @@ use std::sync::OnceLock;
 
 pub use cluster::Cluster;
 pub use replica::Servers;
-pub use runner::world;
+pub use runner::{difference, world};
 
 static CHOSEN: OnceLock<Cluster> = OnceLock::new();
 
@@ -27,7 +29,12 @@ fn chosen() -> &'static Cluster {
 /// What the machines of a run share.
 #[derive(Default)]
 struct Run {
+    /// So many machines have a node.
+    nodes: u8,
     ledger: ledger::Ledger,
+    damage: damage::Damage,
+    /// All calls, each with its machine and the time there, if somebody asks for them.
+    calls: Option<Vec<(sim::ReplicaId, sim::Time, crate::Returned)>>,
     /// How many bytes were printed.
     printed: usize,
     /// Why the run cannot go on, although nobody is at fault.

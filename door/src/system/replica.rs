@@ -1,23 +1,24 @@
 //! A machine as a replica: the world's events go into it, and its effects come out.
 //!
 //! Its packets are the world's messages, and each of its syncs is a sync of the world's disk, so their delays and faults apply.
-//! A crash is a loss of power. A node that ends by itself is a finding, unless a sync has failed since it started or
-//! the cluster has `restarts`.
+//! A crash is a loss of power. A node that ends by itself is a finding, unless a sync has failed since it started, its files
+//! are damaged, or the cluster has `restarts`.
 
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use sim::base::random::prf;
+use sim::base::storage::Zone;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::protocol::observation::Fault;
 use sim::{
-    Answer, Case, ClientId, ClusterSpec, CustomKind, Env, Feature, IoId, IoResult, Mark, Observation, OperationKind,
-    OwnWorkload, Profile, ReplicaId, Reply, Request, System, Time, TimerId,
+    ActionKind, Answer, Case, ClientId, ClusterSpec, CustomKind, Env, Feature, IoId, IoResult, Mark, Observation,
+    OperationKind, OwnWorkload, Profile, ReplicaId, Reply, Request, System, Time, TimerId,
 };
 
 use super::ledger::Step;
 use super::register::{self, Outcome, Registers};
-use super::{CHOSEN, RUN, chosen, refuse};
+use super::{CHOSEN, RUN, chosen, inside, refuse};
 use crate::kernel::{Effect, Id, Machine, prepare};
 use crate::model::files::{Files, Sync};
 use crate::model::network::Packet;
@@ -32,6 +33,12 @@ const STAYS: u64 = 8;
 const TIMER: TimerId = TimerId(0);
 /// Ends the replica in an event of its own, since it cannot end while it starts.
 const EXIT: TimerId = TimerId(1);
+/// Starts the node again, on the running machine.
+const RESTART: TimerId = TimerId(2);
+/// How long a node that has ended stays away.
+const AWAY: Time = 100 * MILLISECOND;
+/// The least time between two readings of a node's edges. A large program has a megabyte of them.
+const EDGES_AFTER: Time = 200 * MILLISECOND;
 
 /// They put all that a machine's threads have written so far into the digest of the run.
 static SYNC: CustomKind<1> = CustomKind::new("sync", ["digest"]);
@@ -58,6 +65,7 @@ pub struct Servers {
     clients: BTreeMap<ClientId, (Id, Option<u64>)>,
     syncs: Vec<(IoId, Sync)>,
     has_failed_sync: bool,
+    edges_due: Time,
     /// The line that best says why the node ended, if it does.
     last_words: String,
 }
@@ -68,20 +76,42 @@ impl System for Servers {
 
     const NAME: &'static str = "servers";
     const VERSION: &'static str = "1";
-    const PROFILE: Profile = Profile::BLACK_BOX.with(&[Feature::Disk]);
+    const PROFILE: Profile = Profile::BLACK_BOX.with(&[Feature::Disk, Feature::Files, Feature::DamagedDisks]);
     const WORKLOAD: Option<OwnWorkload> = Some(OwnWorkload::of::<Registers>());
 
     fn not_applicable(case: &Case) -> Option<&'static str> {
         let crashes =
             |mark: &Mark| matches!(mark, Mark::Injected(Fault::Crash | Fault::CrashMidway | Fault::PowerLoss, _));
-        let is_exempt = CHOSEN.get().is_some_and(|cluster| !cluster.settings.crashes);
-        (is_exempt && case.marks.iter().any(crashes)).then_some("it crashes nodes, and the file says `crashes = false`")
+        let damages = |mark: &Mark| {
+            matches!(mark, Mark::FoundDamage) || matches!(mark, Mark::Injected(fault, _) if fault.damages())
+        };
+        let settings = &CHOSEN.get()?.settings;
+        if !settings.crashes && case.marks.iter().any(crashes) {
+            return Some("it crashes nodes, and the file says `crashes = false`");
+        }
+        (!settings.checksums && case.marks.iter().any(damages))
+            .then_some("it damages files, and the file does not say `checksums = true`")
     }
 
     fn shows(mark: Mark) -> Option<Mark> {
-        // The disk that fails is mostly that of a machine which has only clients.
-        let is_rare = mark == Mark::DiskFailed && CHOSEN.get().is_some_and(|cluster| cluster.settings.nodes < 3);
-        (!is_rare).then_some(mark)
+        let is_small = CHOSEN.get().is_some_and(|cluster| cluster.settings.nodes < 3);
+        match mark {
+            // Nobody outside sees these.
+            Mark::FoundDamage | Mark::Misread | Mark::MisreadBesideLog | Mark::HoleFilled => None,
+            // The disk that is hit is often that of a machine which has only clients.
+            Mark::DiskFailed if is_small => None,
+            Mark::Injected(fault, _) if fault.damages() => None,
+            mark => Some(mark),
+        }
+    }
+
+    fn zones(_: &sim::config::spec::Cluster) -> Vec<Zone> {
+        let has_one = CHOSEN.get().is_some_and(|cluster| cluster.settings.checksums);
+        has_one.then_some(Zone { name: "files", start: 512, length: 512, record: 512 }).into_iter().collect()
+    }
+
+    fn damage_files(replica: ReplicaId, what: ActionKind) -> bool {
+        RUN.with_borrow_mut(|run| run.damage.order(replica, what, run.nodes))
     }
 
     fn crashes_max(_: &sim::config::spec::Cluster) -> u8 {
@@ -98,20 +128,16 @@ impl System for Servers {
     fn boot(env: &mut Env<'_, Self>, id: ReplicaId, spec: &ClusterSpec, files: Option<Files>) -> Self {
         let (cluster, machines) = (chosen(), spec.cluster.replicas);
         let nodes = cluster.settings.nodes.min(machines);
-        let files = files.unwrap_or_else(|| prepare(&cluster.files((id.0 % nodes, nodes))));
-        let mut machine = Machine::new(id.0, machines, files, env.random());
-        let node =
-            (id.0 < nodes).then(|| machine.start(&cluster.node((id.0, nodes))).unwrap_or_else(|why| refuse(why)));
+        RUN.with_borrow_mut(|run| run.nodes = nodes);
+        let mut files = files.unwrap_or_else(|| prepare(&cluster.files((id.0 % nodes, nodes))));
+        damage(env, id, &mut files);
+        files.reload();
+        let machine = Machine::new(id.0, machines, files, env.random());
         let serving = if cluster.settings.maelstrom { nodes } else { machines };
-        let (clients, syncs, last_words) = Default::default();
+        let (node, clients, syncs, has_failed_sync, edges_due, last_words) = Default::default();
         let mut this =
-            Servers { id, nodes, serving, machine, node, clients, syncs, has_failed_sync: false, last_words };
-        this.handle(env, |this, _| {
-            if cluster.settings.maelstrom {
-                let all: Vec<_> = (0..nodes).map(|node| format!("n{node}")).collect();
-                this.tell_node(0, json!({"type": "init", "node_id": format!("n{}", id.0), "node_ids": all}), 0);
-            }
-        });
+            Servers { id, nodes, serving, machine, node, clients, syncs, has_failed_sync, edges_due, last_words };
+        this.handle(env, |this, _| this.start_node());
         this
     }
 
@@ -146,8 +172,10 @@ impl System for Servers {
     }
 
     fn timer(&mut self, env: &mut Env<'_, Self>, timer: TimerId) {
-        if timer == EXIT {
-            return env.exit(100 * MILLISECOND);
+        match timer {
+            EXIT => return env.exit(AWAY),
+            RESTART => return self.handle(env, |this, _| this.start_node()),
+            _ => {}
         }
         self.handle(env, |this, now| {
             let is_late = |attempt: &super::ledger::Attempt| attempt.machine == this.id && attempt.deadline <= now;
@@ -158,6 +186,9 @@ impl System for Servers {
     fn disk_done(&mut self, env: &mut Env<'_, Self>, io: IoId, result: IoResult<'_>) {
         let succeeds = matches!(result, IoResult::Synced);
         self.has_failed_sync |= !succeeds;
+        if succeeds {
+            env.observe(Observation::Synced);
+        }
         self.handle(env, |this, _| {
             this.syncs.extract_if(.., |(own, _)| *own == io).for_each(|(_, sync)| this.machine.synced(sync, succeeds));
         });
@@ -169,14 +200,36 @@ fn now(env: &Env<'_, Servers>) -> Time {
     BOOTED + env.monotonic() * Time::from(chosen().settings.speed)
 }
 
+/// Does the damage that the world has ordered since the last event of this machine.
+fn damage(env: &mut Env<'_, Servers>, machine: ReplicaId, files: &mut Files) {
+    for what in RUN.with_borrow_mut(|run| run.damage.carry_out(machine, files, run.nodes)) {
+        print(env, &format!("vopr: no durable write is there to {what}"));
+    }
+}
+
 impl Servers {
+    fn start_node(&mut self) {
+        let (cluster, id) = (chosen(), self.id.0);
+        let start = || self.machine.start(&cluster.node((id, self.nodes))).unwrap_or_else(|why| refuse(why));
+        self.node = (id < self.nodes).then(start);
+        if cluster.settings.maelstrom {
+            let all: Vec<_> = (0..self.nodes).map(|node| format!("n{node}")).collect();
+            self.tell_node(0, json!({"type": "init", "node_id": format!("n{id}"), "node_ids": all}), 0);
+        }
+    }
+
     /// Lets an event happen, and the machine do all that follows from it.
     fn handle(&mut self, env: &mut Env<'_, Self>, event: impl FnOnce(&mut Self, Time)) {
         let (now, speed) = (now(env), Time::from(chosen().settings.speed));
         self.machine.set_clocks(now, EPOCH + env.wall_clock() + env.monotonic() * (speed - 1));
+        damage(env, self.id, self.machine.files());
         event(self, now);
         for effect in self.machine.run().unwrap_or_else(|why| refuse(why)) {
             self.carry_out(env, effect);
+        }
+        if let Some(node) = self.node.filter(|_| env.monotonic() >= self.edges_due) {
+            self.edges_due = env.monotonic() + EDGES_AFTER;
+            self.machine.new_edges(node).into_iter().for_each(|edge| env.cover(prf(1, edge, 0, 0)));
         }
         let attempts = RUN.with_borrow_mut(|run| {
             run.ledger.running(|it| it.machine == self.id).filter_map(|entry| Some(entry.attempt?.deadline)).min()
@@ -190,16 +243,26 @@ impl Servers {
     fn carry_out(&mut self, env: &mut Env<'_, Self>, effect: Effect) {
         match effect {
             Effect::Send(target, packet) => env.send(ReplicaId(target), Message::Packet(packet)),
-            // The world's disk holds nothing. This tells it that a full disk was written to.
-            Effect::Wrote => env.write(0, &[0]),
+            Effect::Wrote => {
+                // The world's disk holds nothing. This tells it that a full disk was written to.
+                env.write(0, &[0]);
+                env.observe(Observation::Wrote);
+            }
+            Effect::Renamed => env.observe(Observation::Renamed),
             Effect::Sync(sync) => {
                 env.observe(Observation::Custom { what: SYNC.with([self.machine.digest()]) });
                 self.syncs.push((env.sync(), sync));
             }
-            Effect::Calls(word) => env.cover(word),
+            Effect::Returned(call) => {
+                env.cover(call.word());
+                RUN.with_borrow_mut(|run| run.calls.as_mut().map(|calls| calls.push((self.id, env.monotonic(), call))));
+            }
             Effect::Line(process, 1, line) if Some(process) != self.node => self.client_says(env, process, &line),
             Effect::Line(_, 1, line) if chosen().settings.maelstrom => self.node_says(env, line),
             Effect::Line(process, _, line) if Some(process) == self.node => {
+                if inside::report(&line).unwrap_or_else(|why| refuse(why)) {
+                    return;
+                }
                 env.cover(without_numbers(&line));
                 print(env, &line);
                 // Rust ends a panic with advice.
@@ -209,10 +272,16 @@ impl Servers {
             }
             Effect::Line(_, _, line) => print(env, &format!("client: {line}")),
             Effect::Ended(process, how) if Some(process) == self.node => {
-                let may_end = self.has_failed_sync || chosen().settings.restarts;
+                let is_damaged = RUN.with_borrow(|run| run.damage.has_hit(self.id));
+                let may_end = self.has_failed_sync || is_damaged || chosen().settings.restarts;
                 assert!(may_end, "a node ended with {how}: {:.300}", self.last_words);
                 print(env, &format!("vopr: the node ended with {how}"));
-                env.set_timer(EXIT, 0);
+                match (self.has_failed_sync, is_damaged) {
+                    (true, _) => env.set_timer(EXIT, 0),
+                    (false, false) => env.set_timer(RESTART, AWAY),
+                    // It would find the same files.
+                    (false, true) => {}
+                }
             }
             Effect::Ended(process, how) => {
                 print(env, &format!("client: ended with {how}"));

@@ -1,17 +1,33 @@
-//! A world of servers. It differs from any other in one thing: a run that meets something which is not simulated is vacuous.
+//! A world of servers. A run that meets something which is not simulated is vacuous, and damaged nodes owe no service.
 
+use sim::base::time::MILLISECOND;
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Trace;
 use sim::protocol::property::Met;
 use sim::{Branch, Case, Mark, Outcome, Runner, Verdict, World};
 
-use super::RUN;
 use super::replica::Servers;
+use super::{RUN, Run};
 
 /// A world of the [chosen](super::choose) cluster. `refused` is told in one line why a run could not go on.
 pub fn world(refused: fn(&str)) -> Box<dyn Runner> {
     Box::new(Door { world: World::new(), refused })
+}
+
+/// The first system call at which two runs of a case differ, in words.
+pub fn difference(case: &Case) -> Option<String> {
+    let [one, other] = [(); 2].map(|()| {
+        RUN.set(Run { calls: Some(Vec::new()), ..Run::default() });
+        World::<Servers>::new().run(case, false);
+        RUN.take().calls.unwrap_or_default()
+    });
+    let place = (0..one.len().max(other.len())).find(|place| one.get(*place) != other.get(*place))?;
+    let [one, other] = [one, other].map(|calls| match calls.get(place) {
+        Some((machine, at, call)) => format!("{machine} at {} ms, {call}", at / MILLISECOND),
+        None => "the end".to_string(),
+    });
+    Some(format!("system call {} is once \"{one}\", once \"{other}\"", place + 1))
 }
 
 struct Door {
@@ -23,7 +39,12 @@ impl Runner for Door {
     fn run(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
         RUN.take();
         let mut outcome = self.world.run_branch(case, branch, record);
-        if let Some(why) = RUN.take().refusal {
+        let run = RUN.take();
+        let is_unserved = matches!(&outcome.verdict, Verdict::Violated(violation) if violation.invariant == "liveness");
+        if is_unserved && !run.damage.leaves_a_majority(run.nodes) {
+            outcome.verdict = Verdict::Passed;
+        }
+        if let Some(why) = run.refusal {
             (self.refused)(&why);
             outcome.verdict = Verdict::Vacuous(vec![Mark::Committed(case.config.workload.requests)]);
         }

@@ -77,6 +77,8 @@ pub fn notable(what: &Observation) -> bool {
             | Observation::Invoked { .. }
             | Observation::Answered { .. }
             | Observation::Appended { .. }
+            | Observation::Wrote
+            | Observation::Synced
             | Observation::Acknowledged { .. }
             | Observation::Executed { .. }
             | Observation::Holding { .. }

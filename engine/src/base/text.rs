@@ -55,9 +55,11 @@ pub fn about(command: &str, file: &Path) -> String {
 /// The variable that names the file of a cluster of servers.
 pub const SERVERS_VARIABLE: &str = "VOPR_SERVERS";
 
-/// That file.
+/// That file. For a fuzz target, `VOPR_SYSTEM` names it.
 pub fn servers_file() -> Option<std::path::PathBuf> {
-    std::env::var_os(SERVERS_VARIABLE).filter(|file| !file.is_empty()).map(Into::into)
+    let named = |variable| std::env::var_os(variable).map(std::path::PathBuf::from);
+    let is_file = |path: &std::path::PathBuf| path.extension().is_some_and(|extension| extension == "toml");
+    named(SERVERS_VARIABLE).filter(is_file).or_else(|| named("VOPR_SYSTEM").filter(is_file))
 }
 
 /// The option that names it to another command, with a space before it.

@@ -188,6 +188,9 @@ impl Exploration {
 
     /// Where two traces of the same case part, in one line.
     fn difference(&self, case: &Case) -> String {
+        if let Some(call) = crate::systems::servers::difference(case) {
+            return call;
+        }
         let record = || {
             let mut engine = Engine::new(self.system);
             engine.run(case, true);

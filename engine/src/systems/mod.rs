@@ -97,6 +97,8 @@ impl SystemEntry {
 
     /// The system with this name.
     pub fn find(name: &str) -> Result<&'static SystemEntry, Error> {
+        let is_cluster = crate::base::text::servers_file().is_some_and(|file| file == Path::new(name));
+        let name = if is_cluster { servers::NAME } else { name };
         let found = systems().find(|system| system.name == name).ok_or_else(|| {
             let names: Vec<_> = systems().map(|system| system.name).collect();
             // A variant has the name of its system, a `+`, and its own.

@@ -21,6 +21,15 @@ pub fn try_out(system: &str) -> Result<(), Error> {
     })
 }
 
+/// If this is a case of the system: the first system call at which two of its runs differ.
+pub fn difference(case: &sim::Case) -> Option<String> {
+    #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+    let compare = door::difference;
+    #[cfg(not(all(feature = "servers", target_os = "linux", target_arch = "x86_64")))]
+    let compare = |_| None;
+    Some(case).filter(|case| case.system == NAME).and_then(compare)
+}
+
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod available {
     use std::cell::Cell;
@@ -63,7 +72,7 @@ mod available {
         sim::base::panics::silence();
         let mut case = ScenarioType::Baseline.create_scenario().of_system::<door::Servers>().random_case(NAME, &[], 0);
         case.actions.clear();
-        door::world(|why| WHY.set(Some(text::printable(why).to_string()))).run(&case, None, false);
+        door::world(|why| WHY.set(Some(text::printable(why)))).run(&case, None, false);
         WHY.take()
     }
 }

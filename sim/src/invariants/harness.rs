@@ -67,8 +67,8 @@ impl Script {
     pub fn message(&mut self, from: u8, to: u8, kind: MessageKind) {
         let (from, to, number) = (ReplicaId(from), ReplicaId(to), self.sent);
         (self.sent, self.event) = (number + 1, self.event + 2);
-        self.checkers.departs((from, to, kind), self.event - 1, &self.cluster_view);
         let moment = (self.waited + self.event * 1000, self.event);
+        self.checkers.departs((from, to, kind), (moment.0, self.event - 1), &self.cluster_view);
         self.checkers.arrives((from, to, kind), number, moment, &self.cluster_view);
     }
 

@@ -473,10 +473,10 @@ impl Checkers {
     pub(crate) fn departs(
         &mut self,
         message: (ReplicaId, ReplicaId, MessageKind),
-        event: u64,
+        moment: (Time, u64),
         cluster_view: &ClusterView,
     ) {
-        self.evidence.iter_mut().for_each(|evidence| evidence.sent(message, event, cluster_view));
+        self.evidence.iter_mut().for_each(|evidence| evidence.sent(message, moment, cluster_view));
     }
 
     /// The message with this number reaches a replica of a Raft or a Paxos.

@@ -93,7 +93,7 @@ impl Trigger {
 
     /// The trigger for observations like this one; `None` if there is none.
     pub fn of(what: &Observation) -> Option<Trigger> {
-        Trigger::ALL.into_iter().find(|watch| bit(*watch) == bit_of(what))
+        Trigger::ALL.into_iter().chain(Trigger::OF_FILES.map(|pair| pair.1)).find(|watch| bit(*watch) == bit_of(what))
     }
 }
 
@@ -129,6 +129,9 @@ fn bit(watch: Trigger) -> u128 {
         Trigger::Checkpointed => kinds::CHECKPOINTED,
         Trigger::StateTransferStarted => kinds::STATE_TRANSFER_STARTED,
         Trigger::StateInstalled => kinds::STATE_INSTALLED,
+        Trigger::Wrote => kinds::WROTE,
+        Trigger::Synced => kinds::SYNCED,
+        Trigger::Renamed => kinds::RENAMED,
     }
 }
 

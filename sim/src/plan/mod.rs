@@ -152,10 +152,26 @@ pub enum Trigger {
     ConfigurationAppended,
     /// The replica learned that a new configuration is committed.
     Reconfigured,
+    /// A server changed a file.
+    Wrote,
+    /// Its sync of a file or a directory succeeded.
+    Synced,
+    /// It renamed a file.
+    Renamed,
 }
 
 impl Trigger {
-    /// All triggers, in the order of their numbers in an encoded plan.
+    /// In the plans for a server, the first of each pair stands for the second.
+    pub(crate) const OF_FILES: [(Trigger, Trigger); 6] = [
+        (Trigger::Appended, Trigger::Wrote),
+        (Trigger::Executed, Trigger::Wrote),
+        (Trigger::Acknowledged, Trigger::Synced),
+        (Trigger::Committed, Trigger::Synced),
+        (Trigger::Checkpointed, Trigger::Renamed),
+        (Trigger::StateInstalled, Trigger::Renamed),
+    ];
+
+    /// The triggers that have a number in an encoded plan, in its order.
     pub const ALL: [Trigger; 36] = [
         Trigger::Sent(MessageKind::Prepare),
         Trigger::Sent(MessageKind::PrepareOk),

@@ -534,6 +534,14 @@ observations! {
         candidate: ReplicaId,
     } digest (word(candidate), view);
 
+    // ---- reported by a system with files of its own
+    /// The replica has changed the content of a file.
+    75 WROTE Wrote;
+    /// The sync of a file or a directory has succeeded.
+    76 SYNCED Synced;
+    /// The replica has renamed a file.
+    77 RENAMED Renamed;
+
     // ---- what only one system reports
     /// Something that only this system does. Its own invariants judge it.
     70 CUSTOM Custom {

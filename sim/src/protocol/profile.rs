@@ -93,6 +93,9 @@ pub enum Feature {
     SureTransfers,
     /// A follower that hears its leader votes for nobody else, whatever the settings.
     LoyalVoters,
+    /// It has files instead of the simulated disk, and reports `Wrote`, `Synced` and `Renamed`.
+    #[doc(hidden)]
+    Files,
 }
 
 /// The protocols whose safety arguments the invariants know.

@@ -69,6 +69,17 @@ impl Profile {
         }
     }
 
+    /// When the fault of a plan happens: a system with files has those in the place of a log.
+    pub fn when_planned(&self, mut when: When) -> When {
+        if let When::After { watch, .. } = &mut when
+            && self.has(Feature::Files)
+            && let Some((_, of_files)) = Trigger::OF_FILES.into_iter().find(|pair| pair.0 == *watch)
+        {
+            *watch = of_files;
+        }
+        when
+    }
+
     fn offers(&self, features: &[Feature]) -> bool {
         !features.iter().any(|feature| self.misses(*feature))
     }

@@ -215,6 +215,12 @@ impl<S: System> Core<S> {
                 self.options = Options(draws);
             }
             ActionKind::Starve { .. } => return Ok(self.starve(action, what, target)),
+            _ if S::PROFILE.has(Feature::Files) && what.fault().damages() => {
+                self.damageable(target, 0).map_err(|why| (who, why))?;
+                S::damage_files(target, what).then_some(()).ok_or((who, SkipReason::TooMuchDamage))?;
+                self.damage_budget.damaged(target, 0);
+                self.observe(who, injected);
+            }
             ActionKind::StaleRead { zone, .. } => {
                 let zone = self.damageable(target, zone).map_err(|why| (who, why))?;
                 self.damage_budget.misreading(target, zone);

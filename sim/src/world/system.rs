@@ -240,6 +240,11 @@ pub trait System: Sized + 'static {
     fn zones(_cluster: &Cluster) -> Vec<Zone> {
         Vec::new()
     }
+    /// Does this damage to the files of a replica, in a system with [`Feature::Files`]. Returns whether it may be done.
+    #[doc(hidden)]
+    fn damage_files(_replica: ReplicaId, _what: crate::plan::ActionKind) -> bool {
+        false
+    }
     /// Names each part of the [zones](System::zones) that a restart would need now, by the places of all its copies. The world
     /// checks that none of them stays damaged or differs from the others.
     fn needs_on_disk(&self, _need: &mut dyn FnMut(&[Range<u64>])) {}

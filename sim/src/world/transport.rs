@@ -103,7 +103,7 @@ impl<S: System> Core<S> {
         let number = self.outcomes.departs(self.trace.recorded().len());
         self.coverage.sent = number + 1;
         if const { S::PROFILE.family().is_some() } {
-            self.checkers.departs((from, to, kind), self.event, &self.cluster_view);
+            self.checkers.departs((from, to, kind), (self.now, self.event), &self.cluster_view);
         }
         if self.checkers.sent(self.event, self.liars.has(from)) {
             self.answer_of_many(from, to, kind, &message);

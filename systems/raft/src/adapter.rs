@@ -201,7 +201,7 @@ impl<N: Node> Adapter<N> {
                 // A promise from before the replica went on to another term, as if the network had lost it.
                 continue;
             }
-            if let Some(op) = acknowledges.filter(|op| *op > 0) {
+            if let Some(op) = acknowledges.filter(|op| *op >= self.dropped.0.max(1)) {
                 self.report_followed(acts);
                 let entry = self.entry(op).1;
                 acts.push(Act::Observe(Observation::Acknowledged { view: term, op, entry }));

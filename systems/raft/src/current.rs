@@ -212,6 +212,7 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
         if VARIANT == OPTIONS {
             self.check_progress();
         }
+        self.check_appends();
         let mut ready = self.node.ready();
         self.shown = ready.ss().map_or(self.shown, |state| (state.leader_id, state.raft_state));
         let is_shown = self.shown == (self.node.raft.leader_id, self.node.raft.state);
@@ -272,6 +273,15 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
 }
 
 impl<const VARIANT: usize> Current<VARIANT> {
+    /// A follower takes the entries to follow the index of their message: docs/findings/raft.md, number 12.
+    fn check_appends(&self) {
+        for message in self.node.raft.msgs.iter().filter(|it| it.get_msg_type() == eraftpb::MessageType::MsgAppend) {
+            let (index, first) = (message.index, message.entries.first().map(|entry| entry.index));
+            let follows = first.is_none_or(|first| first == index + 1);
+            always_or_unreachable!(follows, "the entries of a MsgAppend follow its index", index, first);
+        }
+    }
+
     /// A rule of the library about itself, which 0.7.0 breaks without harm to others: docs/findings/raft.md, number 8.
     fn check_progress(&self) {
         for (node, progress) in self.node.raft.prs().iter().filter(|_| self.node.raft.state == StateRole::Leader) {

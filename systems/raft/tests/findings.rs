@@ -114,6 +114,50 @@ fn an_old_answer_confirms_a_new_read_if_a_context_comes_again() {
     assert_eq!(confirmed_of(&["old"]), ["new", "old"]);
 }
 
+/// Finding 12. Node 2 gets entry 2 late: after it has refused a message that follows that entry.
+#[test]
+fn a_batch_lets_a_follower_acknowledge_more_than_it_holds() {
+    use raft::eraftpb::{ConfState, Message, MessageType};
+    let acknowledged = |batch_append| {
+        let [mut leader, mut follower] = [1, 2].map(|id| {
+            let members = ConfState { voters: vec![1, 2, 3], ..ConfState::default() };
+            let storage = raft::storage::MemStorage::new_with_conf_state(members);
+            let config = raft::Config { id, batch_append, ..raft::Config::default() };
+            raft::RawNode::new(&config, storage, &slog::Logger::root(slog::Discard, slog::o!())).expect("it is valid")
+        });
+        let answer = |kind, from, index| {
+            let mut message = Message::default();
+            (message.from, message.to, message.term, message.index) = (from, 1, 1, index);
+            message.set_msg_type(kind);
+            message
+        };
+        let mut deliver = |leader: &mut raft::RawNode<_>| {
+            for message in leader.raft.msgs.iter().filter(|message| message.to == 2) {
+                follower.step(message.clone()).expect("a message");
+            }
+            let most = follower.raft.msgs.iter().map(|answer| answer.index).max();
+            persist(leader);
+            persist(&mut follower);
+            (most, follower.raft.raft_log.last_index())
+        };
+        leader.campaign().expect("it may lead");
+        persist(&mut leader);
+        leader.step(answer(MessageType::MsgRequestVoteResponse, 3, 0)).expect("a vote");
+        deliver(&mut leader);
+        for from in [2, 3] {
+            leader.step(answer(MessageType::MsgAppendResponse, from, 1)).expect("an answer");
+        }
+        deliver(&mut leader);
+        leader.propose(Vec::new(), b"a".to_vec()).expect("it leads");
+        deliver(&mut leader);
+        leader.step(answer(MessageType::MsgAppendResponse, 3, 2)).expect("an answer");
+        let refusal = Message { reject: true, reject_hint: 1, ..answer(MessageType::MsgAppendResponse, 2, 2) };
+        leader.step(refusal).expect("an answer");
+        deliver(&mut leader)
+    };
+    assert_eq!([false, true].map(acknowledged), [(Some(2), 2), (Some(3), 2)]);
+}
+
 /// Does what the node asks for. Returns the committed entries.
 fn persist(node: &mut raft::RawNode<raft::storage::MemStorage>) -> Vec<raft::eraftpb::Entry> {
     let mut committed = Vec::new();

@@ -10,11 +10,22 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use tokio::fs::{self, File, OpenOptions};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
-use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Mutex, mpsc};
 use tokio::time::timeout;
+#[cfg(not(feature = "turmoil"))]
+use tokio::{
+    fs::{self, File, OpenOptions},
+    net::{TcpListener, TcpStream},
+};
+#[cfg(feature = "turmoil")]
+use turmoil::{
+    fs::shim::tokio::fs::{self, File, OpenOptions},
+    net::{TcpListener, TcpStream},
+};
+
+#[cfg(feature = "turmoil")]
+mod comparison;
 
 const PORT: u16 = 7000;
 const PATIENCE: Duration = Duration::from_millis(400);
@@ -107,7 +118,6 @@ async fn link(host: String, mut questions: mpsc::UnboundedReceiver<Question>) {
     }
 }
 
-#[tokio::main]
 async fn node(hosts: &str) -> io::Result<()> {
     let text = fs::read_to_string("log").await.unwrap_or_default();
     let mut log = OpenOptions::new().create(true).append(true).open("log").await?;
@@ -143,7 +153,9 @@ fn client(host: &str) -> io::Result<()> {
 
 fn main() -> io::Result<()> {
     match &std::env::args().skip(1).collect::<Vec<_>>()[..] {
-        [role, hosts] if role == "node" => node(hosts),
+        [role, hosts] if role == "node" => tokio::runtime::Runtime::new()?.block_on(node(hosts)),
+        #[cfg(feature = "turmoil")]
+        [role, runs] if role == "turmoil" => comparison::run(runs.parse().map_err(io::Error::other)?),
         [role, host] if role == "client" => client(host),
         _ => Err(io::Error::other("usage: registers node HOST,HOST,... | registers client HOST")),
     }

@@ -74,13 +74,7 @@ pub fn chase(scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
             if draw.chance(50) {
                 actions.extend(together(when, target, scenario, draw));
             }
-            let duration = draw.magnitude(timeout, 2);
-            let what = match draw.below(4) {
-                0 => ActionKind::Crash { target, down: duration },
-                1 => ActionKind::Cut { target, outgoing: draw.chance(50), duration },
-                _ => ActionKind::Isolate { target, duration },
-            };
-            actions.push(Action { when, what });
+            actions.push(Action { when, what: cut_off(target, draw.magnitude(timeout, 2), draw) });
         }
     }
     actions.extend((0..draw.below(4)).filter_map(|_| scenario.action(draw)));
@@ -115,6 +109,44 @@ pub fn echo(scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
         at += duration;
     }
     actions
+}
+
+/// An election or a change of the members is begun, and a replica is cut off at one of its first steps. It comes back with what
+/// the others never heard of, and may then have to lead.
+pub fn interruption(scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
+    let Scenario { palette, config, .. } = &**scenario;
+    let (timeout, end) = (config.cluster.view_change_timeout, config.heal_at);
+    let mut at = draw.between(timeout, 2 * timeout + end / 8);
+    let (begins, watch, lasts) = if config.cluster.reconfigures() && draw.chance(75) {
+        let change = palette.random(Fault::Reconfiguration, draw, config);
+        (change, Trigger::ConfigurationAppended, draw.between(timeout, timeout + end / 2))
+    } else {
+        let away = ActionKind::Isolate { target: Target::Primary, duration: draw.between(timeout, 2 * timeout) };
+        (away, Trigger::ViewChangeStarted, draw.between(timeout / 4, 3 * timeout))
+    };
+    let step = When::After { watch, replica: None, count: draw.pick(&[1, 1, 1, 2, 3, 4]), delay: 0 };
+    // Behind the branch, the steps of the first election do not count.
+    let mut actions = vec![
+        Action { when: When::At(at), what: ActionKind::Branch { draws: 1 } },
+        Action { when: When::At(at), what: begins },
+        Action { when: step, what: cut_off(Target::Subject, lasts, draw) },
+    ];
+    at += lasts;
+    for _ in 0..draw.below(3) {
+        at += draw.between(timeout / 4, 2 * timeout);
+        let what = cut_off(Target::Primary, draw.between(timeout, 2 * timeout), draw);
+        actions.extend((at < end).then_some(Action { when: When::At(at), what }));
+    }
+    actions
+}
+
+/// One of the faults that keep a replica from taking part.
+fn cut_off(target: Target, duration: Time, draw: &mut Draw) -> ActionKind {
+    match draw.below(4) {
+        0 => ActionKind::Crash { target, down: duration },
+        1 => ActionKind::Cut { target, outgoing: draw.chance(50), duration },
+        _ => ActionKind::Isolate { target, duration },
+    }
 }
 
 /// Faults that wait for one of the next observations of some kind, often for one of `subject`.

@@ -30,6 +30,8 @@ const STRAGGLING: u64 = 20;
 const CHASING: u64 = 35;
 /// The same for those in which messages are held over several changes of the leader.
 const ECHOING: u64 = 15;
+/// The same for those in which an election or a change of the members is interrupted.
+const INTERRUPTING: u64 = 30;
 /// The percentage of plans without options that get some.
 const TUNED: u64 = 60;
 
@@ -55,6 +57,7 @@ pub fn plan(scenario: &Stage<'_>, is_aimed: bool, actions_max: usize, draw: &mut
             aimed::straggler(scenario, draw)
         }
         _ if scenario.is_narrow() && draw.chance(ECHOING) => aimed::echo(scenario, draw),
+        _ if scenario.is_narrow() && draw.chance(INTERRUPTING) => aimed::interruption(scenario, draw),
         _ if scenario.is_narrow() && draw.chance(CHASING) => aimed::chase(scenario, draw),
         _ if is_aimed => {
             // While logs are empty, each entry is the first one and the last one.

@@ -5,6 +5,7 @@
 
 mod backups;
 mod beginnings;
+mod candidates;
 mod commits;
 mod knowledge;
 mod leaders;
@@ -28,6 +29,7 @@ use crate::protocol::profile::{Family, Profile};
 
 use backups::Backups;
 use beginnings::Beginnings;
+use candidates::Candidates;
 use commits::Commits;
 use knowledge::Knowledge;
 use leaders::Leaders;
@@ -43,6 +45,7 @@ pub(in crate::invariants) const INTERESTS: u128 = kinds::APPENDED
     | kinds::ACKNOWLEDGED
     | kinds::COMMITTED
     | kinds::CONFIGURATION_APPENDED
+    | kinds::STATE_INSTALLED
     | kinds::VOTED
     | kinds::VOTED_FOR
     | kinds::VIEW_CHANGE_STARTED
@@ -71,6 +74,7 @@ pub(in crate::invariants) struct Evidence {
     snapshots: Snapshots,
     requests: Requests,
     transfers: Transfers,
+    candidates: Candidates,
     /// The replicas of which a task was starved. That outlasts the heal phase, so they owe nothing in time.
     starved: ReplicaSet,
 }
@@ -91,12 +95,13 @@ impl Evidence {
             snapshots: Snapshots::new(config),
             requests: Requests::new(config, profile),
             transfers: Transfers::new(config, profile),
+            candidates: Candidates::new(config, profile),
             starved: ReplicaSet::default(),
         })
     }
 
     /// Checks an observation of a replica. Each part sees it, whatever the others find.
-    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 8] {
+    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 9] {
         if context.seen.what == (Observation::Injected { fault: Fault::Starvation }) {
             self.starved.insert(context.id);
         }
@@ -113,6 +118,7 @@ impl Evidence {
             snapshots,
             requests,
             transfers,
+            candidates,
             ..
         } = self;
         let timed = |found: Option<Box<Violation>>| found.filter(|_| !self.starved.has(context.id));
@@ -125,6 +131,7 @@ impl Evidence {
             timed(snapshots.observe(context)),
             timed(requests.observe(context)),
             timed(transfers.observe(context)),
+            timed(candidates.observe(context)),
         ];
         reads.observe(context);
         knowledge.observe(context);
@@ -147,11 +154,13 @@ impl Evidence {
     pub fn sent(
         &mut self,
         (from, to, kind): (ReplicaId, ReplicaId, MessageKind),
-        event: u64,
+        (at, event): (Time, u64),
         cluster_view: &ClusterView,
     ) {
-        if kind == MessageKind::Request {
-            self.requests.forwarded(from);
+        match kind {
+            MessageKind::Request => self.requests.forwarded(from),
+            MessageKind::StartViewChange => self.candidates.asks(from, to, at, cluster_view),
+            _ => {}
         }
         self.confirm(from, event, cluster_view);
         self.knowledge.sent(from, to, event, cluster_view);

@@ -253,6 +253,32 @@ fn a_lease_keeps_a_replica_from_voting() {
 }
 
 #[test]
+fn a_replica_with_a_new_disk_may_stand_for_a_view_again() {
+    let mut script = replicated();
+    vote(&mut script, 2, 2);
+    script.ok(2, O::DiskReplaced);
+    append(&mut script, 2, 1, 1);
+    script.ok(2, O::Voted { view: 2, last_normal: 1, op: 1, commit: 0 });
+    script.ok(2, voted_for(2, 2));
+}
+
+#[test]
+fn a_candidate_asks_every_member() {
+    let asked = |members: &[u8]| {
+        let (mut script, timeout) = (replicated(), Config::default().cluster.view_change_timeout);
+        script.wait(timeout);
+        for member in members {
+            script.message(2, *member, MessageKind::StartViewChange);
+        }
+        script.wait(timeout);
+        script
+    };
+    let again = O::ViewChangeStarted { view: 2 };
+    asked(&[1]).caught(2, again, "view_quorum", "a candidate does not ask a member");
+    asked(&[1, 0]).ok(2, again);
+}
+
+#[test]
 fn a_transfer_in_a_calm_cluster_begins_an_election() {
     let later = |faults: &[Fault], stands: bool| {
         let mut script = script(&Profile::RAFT.with(&[Feature::SureTransfers]));

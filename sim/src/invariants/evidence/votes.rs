@@ -37,6 +37,8 @@ struct View {
     votes: [Option<Vote>; REPLICAS_MAX],
     /// For whom each replica has voted.
     candidates: [ReplicaSet; REPLICAS_MAX],
+    /// The best rank that each replica has had with a new disk. It may have stood for the view with the old one, too.
+    renewed: [(u64, u64); REPLICAS_MAX],
     primary: Option<ReplicaId>,
 }
 
@@ -47,6 +49,7 @@ pub(super) struct Votes {
     given: [Option<(u64, ReplicaId)>; REPLICAS_MAX],
     /// The view of the vote that each replica has found at its last start.
     found: [Option<u64>; REPLICAS_MAX],
+    replaced: ReplicaSet,
 }
 
 impl Votes {
@@ -63,7 +66,11 @@ impl Votes {
                 // While its vote was written, the replica may have taken entries from a later primary.
                 let (rank, last) = if me.view > view { ((0, 0), None) } else { ((last_normal, op), me.entry(op)) };
                 let vote = Vote { event: context.seen.event, rank, last: last.map(|held| held.entry) };
-                self.views.at(view).votes[id.index()].get_or_insert(vote);
+                let known = self.views.at(view);
+                known.votes[id.index()].get_or_insert(vote);
+                if self.replaced.has(id) {
+                    known.renewed[id.index()] = rank.max(known.renewed[id.index()]);
+                }
             }
             Observation::VotedFor { view, .. } if me.loading => self.found[id.index()] = Some(view),
             Observation::VotedFor { view, candidate } => return self.voted(context, view, candidate, family),
@@ -74,7 +81,10 @@ impl Votes {
             Observation::Loading => self.found[id.index()] = None,
             Observation::Recovered { view, .. } => return self.recovered(context, view),
             // The replica is another node now, with a vote of its own.
-            Observation::DiskReplaced => self.given[id.index()] = None,
+            Observation::DiskReplaced => {
+                self.given[id.index()] = None;
+                self.replaced.insert(id);
+            }
             _ => {}
         }
         None
@@ -103,7 +113,7 @@ impl Votes {
                 format!("it voted for {candidate}, too"),
             );
         }
-        let (own, asked) = ((me.log.last()?.view, me.op()), asked?.rank);
+        let (own, asked) = ((me.log.last()?.view, me.op()), asked?.rank.max(known.renewed[candidate.index()]));
         // An entry of this view comes from the candidate itself, which has won meanwhile.
         if family != Family::Raft || me.view > view || own.0 >= view || own <= asked {
             return None;

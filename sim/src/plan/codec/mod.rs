@@ -143,7 +143,8 @@ pub fn encode_action(action: &Action) -> [u8; RECORD_BYTES] {
         When::At(at) => put(&mut record, 5, units(at, TIME_UNIT)),
         When::After { watch, replica, count, delay } => {
             record[0] = 1;
-            record[2] = number(&Trigger::ALL, &watch);
+            let numbered = Trigger::OF_FILES.into_iter().find(|pair| pair.1 == watch).map_or(watch, |pair| pair.0);
+            record[2] = number(&Trigger::ALL, &numbered);
             record[3] = encode_replica(replica);
             record[4] = count.saturating_sub(1);
             put(&mut record, 5, units(delay, DELAY_UNIT));

@@ -7,11 +7,15 @@
 //! lost one by one, and are torn between sectors. A sync that fails drops the changes that it covers, while the cache goes on
 //! showing them, as in Linux.
 //!
-//! Left out: symbolic links, owners and permissions, and damage to what is durable.
+//! Left out: symbolic links, owners and permissions.
+
+mod damage;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use rustix::io::Errno;
+
+use damage::Records;
 
 /// The number of a file or a directory.
 pub(crate) type Inode = u64;
@@ -66,6 +70,7 @@ pub struct Files {
     names: BTreeMap<Name, Inode>,
     durable_names: BTreeMap<Name, Inode>,
     journal: Vec<(u64, Edit)>,
+    records: Records,
     /// Numbers the changes. A node has the number of its creation.
     count: u64,
 }
@@ -73,7 +78,8 @@ pub struct Files {
 impl Default for Files {
     fn default() -> Self {
         let nodes = [(ROOT, Node { is_directory: true, ..Node::default() })].into();
-        Files { nodes, names: BTreeMap::new(), durable_names: BTreeMap::new(), journal: Vec::new(), count: ROOT }
+        let (names, durable_names, journal, records) = Default::default();
+        Files { nodes, names, durable_names, journal, records, count: ROOT }
     }
 }
 
@@ -192,7 +198,12 @@ impl Files {
         if !succeeds {
             return;
         }
-        covered.for_each(|(_, change)| change.apply(&mut node.durable));
+        for (_, change) in covered {
+            if let Change::Write(start, bytes) = &change {
+                self.records.add(Sync { inode, last }, *start..start + bytes.len(), &node.durable);
+            }
+            change.apply(&mut node.durable);
+        }
         let concerns = |(number, edit): &(u64, Edit)| {
             *number == inode || *number <= last && edit.iter().any(|((directory, _), _)| *directory == inode)
         };

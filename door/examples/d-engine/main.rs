@@ -1,0 +1,59 @@
+//! d-engine as a program, with its storage in files: `d-engine-node node CONFIG`, or `d-engine-node client URL...`, which reads one
+//! operation a line.
+
+use std::error::Error;
+use std::sync::Arc;
+use std::time::Duration;
+
+use d_engine_client::{Client, ClientApi};
+use d_engine_server::{FileStateMachine, FileStorageEngine, StandaloneEngine};
+use serde_json::{Value, json};
+
+async fn node(config: &str) -> Result<(), Box<dyn Error>> {
+    tracing_subscriber::fmt().with_ansi(false).without_time().init();
+    let storage = Arc::new(FileStorageEngine::new("storage".into())?);
+    let machine = Arc::new(FileStateMachine::new("machine".into()).await?);
+    let (_running, stop) = tokio::sync::watch::channel(());
+    Ok(StandaloneEngine::run_custom(storage, machine, stop, Some(config)).await?)
+}
+
+async fn execute(client: &Client, request: &Value) -> Result<Value, Box<dyn Error>> {
+    let key = request["key"].to_string();
+    if request["type"] == "write" {
+        client.put(key, request["value"].to_string()).await?;
+        return Ok(json!({"type": "write_ok"}));
+    }
+    let value = client.get_linearizable(key).await?.map(|found| serde_json::from_slice::<u64>(&found.value));
+    Ok(json!({"type": "read_ok", "value": value.transpose()?}))
+}
+
+async fn client(urls: &[String]) -> Result<(), Box<dyn Error>> {
+    let mut connected = None;
+    for line in std::io::stdin().lines() {
+        if connected.is_none() {
+            let patience = Duration::from_millis(300);
+            let builder = Client::builder(urls.to_vec()).connect_timeout(patience).cluster_ready_timeout(patience);
+            connected = builder.build().await.inspect_err(|error| eprintln!("{error}")).ok();
+        }
+        let Some(client) = &connected else {
+            println!("{}", json!({"type": "error", "code": 11}));
+            continue;
+        };
+        // After an error, the outcome is unknown and the leader may be another.
+        let reply = execute(client, &serde_json::from_str(&line?)?).await.unwrap_or_else(|error| {
+            connected = None;
+            json!({"type": "error", "code": 13, "text": error.to_string()})
+        });
+        println!("{reply}");
+    }
+    Ok(())
+}
+
+#[tokio::main]
+async fn main() -> Result<(), Box<dyn Error>> {
+    match &std::env::args().skip(1).collect::<Vec<_>>()[..] {
+        [role, config] if role == "node" => node(config).await,
+        [role, urls @ ..] if role == "client" && !urls.is_empty() => client(urls).await,
+        _ => Err("usage: d-engine-node node CONFIG | d-engine-node client URL...".into()),
+    }
+}

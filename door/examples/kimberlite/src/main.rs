@@ -1,0 +1,65 @@
+//! `kimberlite-node node` starts the server, in the mode that its variables choose. `kimberlite-node client ADDRESS` reads one
+//! operation a line. A key is a stream, and its value is the last event.
+
+use std::error::Error;
+use std::net::SocketAddr;
+
+use kimberlite::Kimberlite;
+use kimberlite_client::{Client, ClientConfig, ClientError};
+use kimberlite_server::{ReplicationMode, Server, ServerConfig};
+use kimberlite_types::{DataClass, Offset, StreamId, TenantId};
+use serde_json::{Value, json};
+
+const PORT: u16 = 5432;
+
+fn node() -> Result<(), Box<dyn Error>> {
+    tracing_subscriber::fmt().without_time().init();
+    let config = ServerConfig::new(SocketAddr::from(([0, 0, 0, 0], PORT)), "data");
+    let config = config.with_replication(ReplicationMode::from_env()?);
+    Ok(Server::new(config, Kimberlite::open("data")?)?.run()?)
+}
+
+/// The stream of a key, and its events. Streams get their ids in the order of their creation, so that is always the same.
+fn events(client: &mut Client, key: u64) -> Result<(StreamId, Vec<Vec<u8>>), ClientError> {
+    let streams = (0..=key).map(|key| client.create_stream(&format!("key{key}"), DataClass::Public));
+    let stream = streams.collect::<Result<Vec<_>, _>>()?[key as usize];
+    Ok((stream, client.read_events(stream, Offset::ZERO, 1 << 20)?.events))
+}
+
+/// An error comes with its code: 11 if nothing was written.
+fn execute(client: &mut Client, request: &Value) -> Result<Value, (u8, ClientError)> {
+    let (stream, events) = events(client, request["key"].as_u64().unwrap_or(0)).map_err(|error| (11, error))?;
+    if request["type"] == "read" {
+        let value = events.last().map(|last| serde_json::from_slice(last).unwrap_or(u64::MAX));
+        return Ok(json!({"type": "read_ok", "value": value}));
+    }
+    match client.append(stream, vec![request["value"].to_string().into()], Offset::new(events.len() as u64)) {
+        Ok(_) => Ok(json!({"type": "write_ok"})),
+        Err(error) if error.is_offset_mismatch() => Err((11, error)),
+        Err(error) => Err((13, error)),
+    }
+}
+
+fn client(host: &str) -> Result<(), Box<dyn Error>> {
+    let config = ClientConfig { auto_reconnect: false, buffer_size: 1 << 16, ..ClientConfig::default() };
+    let mut connected = None;
+    for line in std::io::stdin().lines() {
+        let request = serde_json::from_str(&line?)?;
+        let client = connected.take().map_or_else(|| Client::connect((host, PORT), TenantId::new(1), config.clone()), Ok);
+        let reply = client.map_err(|error| (11, error)).and_then(|client| execute(connected.insert(client), &request));
+        if reply.as_ref().is_err_and(|(_, error)| error.code().is_none()) {
+            connected = None;
+        }
+        let error = |(code, error): (u8, ClientError)| json!({"type": "error", "code": code, "text": error.to_string()});
+        println!("{}", reply.unwrap_or_else(error));
+    }
+    Ok(())
+}
+
+fn main() -> Result<(), Box<dyn Error>> {
+    match &std::env::args().skip(1).collect::<Vec<_>>()[..] {
+        [role] if role == "node" => node(),
+        [role, host] if role == "client" => client(host),
+        _ => Err("usage: kimberlite-node node | kimberlite-node client ADDRESS".into()),
+    }
+}

@@ -1,0 +1,140 @@
+//! Damage to what is durable. A record is one write that a sync has covered. The cache hides the damage until the power fails.
+
+use std::collections::VecDeque;
+use std::ops::Range;
+
+use sim::ActionKind;
+
+use super::{Files, Sync};
+
+/// So many of the last writes can be damaged.
+const RECORDS_MAX: usize = 64;
+
+#[derive(Clone, Debug)]
+struct Record {
+    sync: Sync,
+    place: Range<usize>,
+    /// What it has replaced.
+    before: Vec<u8>,
+}
+
+/// The last durable writes, newest first.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Records(VecDeque<Record>);
+
+impl Records {
+    /// This place of a file is about to be overwritten.
+    pub fn add(&mut self, sync: Sync, place: Range<usize>, content: &[u8]) {
+        if !place.is_empty() {
+            let before = content.iter().skip(place.start).take(place.len()).copied().collect();
+            self.0.truncate(RECORDS_MAX - 1);
+            self.0.push_front(Record { sync, place, before });
+        }
+    }
+}
+
+impl Files {
+    /// Damages a record, if there is one. `spares_last`: none of the last sync of its file, whose damage looks like a torn write.
+    pub(crate) fn damage(&mut self, what: ActionKind, spares_last: bool) -> bool {
+        let all = &self.records.0;
+        let is_last = |record: &Record| {
+            all.iter().find(|newest| newest.sync.inode == record.sync.inode).is_some_and(|it| it.sync == record.sync)
+        };
+        let exists = |record: &Record| {
+            self.durable_names.values().any(|inode| *inode == record.sync.inode)
+                && self.nodes[&record.sync.inode].durable.len() >= record.place.end
+        };
+        let records: Vec<_> = all.iter().filter(|it| exists(it) && !(spares_last && is_last(it))).cloned().collect();
+        let (number, away) = match what {
+            ActionKind::BitFlip { record, .. }
+            | ActionKind::FlippedBits { record, .. }
+            | ActionKind::TruncatedRecord { record, .. }
+            | ActionKind::ShiftedRecord { record, .. }
+            | ActionKind::LostWrite { record, .. } => (record.into(), 0),
+            ActionKind::MisdirectedWrite { record, away, .. } => (record.into(), usize::from(away.max(1))),
+            ActionKind::StaleRead { away, .. } => (0, away.into()),
+            _ => return false,
+        };
+        let Some(number) = usize::checked_rem(number, records.len()) else { return false };
+        let bytes = self.bytes_of(&records[number]);
+        let (written, length) = (bytes.to_vec(), bytes.len());
+        let mut flip = |bits: Range<usize>| bits.for_each(|bit| bytes[bit / 8 % length] ^= 1 << (bit % 8));
+        match what {
+            ActionKind::BitFlip { bit, .. } => flip(bit.into()..usize::from(bit) + 1),
+            ActionKind::FlippedBits { bit, count, .. } => flip(bit.into()..usize::from(bit) + usize::from(count)),
+            ActionKind::TruncatedRecord { keep, .. } => bytes[usize::from(keep) % length..].fill(0),
+            ActionKind::ShiftedRecord { from, by, .. } => {
+                let rest = &mut bytes[usize::from(from) % length..];
+                let by = usize::from(by).clamp(1, rest.len());
+                rest.rotate_right(by);
+                rest[..by].fill(0);
+            }
+            _ => {
+                bytes.fill(0);
+                overwrite(bytes, &records[number].before);
+            }
+        }
+        if away > 0 {
+            overwrite(self.bytes_of(&records[(number + away) % records.len()]), &written);
+        }
+        true
+    }
+
+    fn bytes_of(&mut self, record: &Record) -> &mut [u8] {
+        &mut self.nodes.entry(record.sync.inode).or_default().durable[record.place.clone()]
+    }
+
+    /// Forgets the cache, which must have no changes.
+    pub(crate) fn reload(&mut self) {
+        self.nodes.values_mut().for_each(|node| node.cached.clone_from(&node.durable));
+    }
+}
+
+fn overwrite(place: &mut [u8], bytes: &[u8]) {
+    place.iter_mut().zip(bytes).for_each(|(old, new)| *old = *new);
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::Target;
+
+    use super::*;
+    use crate::model::files::ROOT;
+
+    /// What a file of three synced writes holds before and after a restart.
+    fn damaged(what: ActionKind, spares_last: bool) -> [String; 2] {
+        let mut files = Files::default();
+        let inode = files.create((ROOT, "a".into()), false).unwrap();
+        for (start, bytes) in [(0, b"abcd"), (4, b"efgh"), (8, b"ijkl")] {
+            files.write(inode, start, bytes.into());
+            files.end_sync(files.begin_sync(inode), true);
+        }
+        assert!(files.damage(what, spares_last));
+        let text = |files: &Files| String::from_utf8_lossy(files.content(inode)).replace('\0', ".");
+        let cached = text(&files);
+        files.reload();
+        [cached, text(&files)]
+    }
+
+    #[test]
+    fn each_kind_of_damage_shows_after_a_restart() {
+        let (target, zone, record) = (Target::Primary, 0, 1);
+        for (what, expected) in [
+            (ActionKind::BitFlip { target, zone, record, bit: 13 }, "abcdeFghijkl"),
+            (ActionKind::FlippedBits { target, zone, record, bit: 0, count: 2 }, "abcdffghijkl"),
+            (ActionKind::TruncatedRecord { target, zone, record, keep: 1 }, "abcde...ijkl"),
+            (ActionKind::ShiftedRecord { target, zone, record, from: 1, by: 1 }, "abcde.fgijkl"),
+            (ActionKind::LostWrite { target, zone, record }, "abcd....ijkl"),
+            (ActionKind::MisdirectedWrite { target, zone, record, away: 1 }, "efgh....ijkl"),
+        ] {
+            assert_eq!(damaged(what, false), ["abcdefghijkl", expected], "{what}");
+        }
+    }
+
+    #[test]
+    fn the_last_sync_can_be_spared() {
+        let lost = ActionKind::LostWrite { target: Target::Primary, zone: 0, record: 0 };
+        assert_eq!([false, true].map(|spares| damaged(lost, spares)[1].clone()), ["abcdefgh....", "abcd....ijkl"]);
+        assert!(!Files::default().damage(lost, false));
+    }
+}
