@@ -180,7 +180,15 @@ fn a_program_that_cannot_be_taken_over_is_refused_before_it_runs() {
 fn a_program_in_rust_reports_its_edges_and_its_properties() {
     let folder = tempfile::tempdir().unwrap();
     let rustc = |arguments: &[&str]| {
-        assert!(Command::new("rustc").arg("--edition=2024").args(arguments).current_dir(&folder).status().unwrap().success());
+        assert!(
+            Command::new("rustc")
+                .arg("--edition=2024")
+                .args(arguments)
+                .current_dir(&folder)
+                .status()
+                .unwrap()
+                .success()
+        );
     };
     let properties = concat!(env!("CARGO_MANIFEST_DIR"), "/../properties/src/lib.rs");
     rustc(&[properties, "--crate-type=rlib", "--crate-name=properties", "--cfg", "feature=\"print\""]);
@@ -192,7 +200,8 @@ fn a_program_in_rust_reports_its_edges_and_its_properties() {
     let flags = "main.rs --extern properties=libproperties.rlib -Cpasses=sancov-module -Cllvm-args=-sanitizer-coverage-level=3 \
                  -Cllvm-args=-sanitizer-coverage-inline-bool-flag -Clink-arg=-Wl,--unresolved-symbols=ignore-all";
     rustc(&flags.split_whitespace().collect::<Vec<_>>());
-    let (program, mut machine) = (Program::check(&folder.path().join("main"), &[]).unwrap(), Machine::new(0, 1, prepare(&[]), 1));
+    let (program, mut machine) =
+        (Program::check(&folder.path().join("main"), &[]).unwrap(), Machine::new(0, 1, prepare(&[]), 1));
     let environment = vec![(properties::PRINT_VARIABLE.into(), "1".into())];
     let process = machine.start(&Launch { program, arguments: Vec::new(), environment }).unwrap();
     let reports = ["a", "a", "a", "b"].map(|line| {

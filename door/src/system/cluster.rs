@@ -118,7 +118,7 @@ impl Settings {
             [("HOME", DATA), ("TMPDIR", TEMPORARY), ("TZ", "UTC0"), ("LANG", "C"), ("PYTHONDONTWRITEBYTECODE", "1")];
         let fixed = fixed
             .into_iter()
-            .chain([(properties::PRINT_VARIABLE, "1")])
+            .chain([("NO_COLOR", "1"), (properties::PRINT_VARIABLE, "1")])
             .map(|(name, value)| (name.into(), value.into()));
         fixed.chain(filled(&self.environment, here, member)).collect()
     }

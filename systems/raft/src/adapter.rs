@@ -54,7 +54,7 @@ pub struct Adapter<N: Node> {
     known: u64,
     ticks: u64,
     unapplied: VecDeque<(u64, Entry)>,
-    /// The last tick at which the node was asked for a `Ready`.
+    /// The last tick at which the node was asked for a `Ready`; a tick that never comes, before the first.
     asked_at: u64,
     /// The role for which the election timeout was drawn.
     drawn_for: Option<Role>,
@@ -396,7 +396,7 @@ impl<N: Node> Library for Adapter<N> {
             known: 0,
             ticks: 0,
             unapplied: VecDeque::new(),
-            asked_at: 0,
+            asked_at: u64::MAX,
             drawn_for: None,
             timeout: 0,
             waits: VecDeque::new(),

@@ -37,8 +37,9 @@ struct View {
     votes: [Option<Vote>; REPLICAS_MAX],
     /// For whom each replica has voted.
     candidates: [ReplicaSet; REPLICAS_MAX],
-    /// The best rank that each replica has had with a new disk. It may have stood for the view with the old one, too.
-    renewed: [(u64, u64); REPLICAS_MAX],
+    /// The best rank with which each replica may have stood, if its first vote does not tell: that was reported late, or with
+    /// another disk.
+    stood: [(u64, u64); REPLICAS_MAX],
     primary: Option<ReplicaId>,
 }
 
@@ -68,8 +69,8 @@ impl Votes {
                 let vote = Vote { event: context.seen.event, rank, last: last.map(|held| held.entry) };
                 let known = self.views.at(view);
                 known.votes[id.index()].get_or_insert(vote);
-                if self.replaced.has(id) {
-                    known.renewed[id.index()] = rank.max(known.renewed[id.index()]);
+                if self.replaced.has(id) || me.view > view {
+                    known.stood[id.index()] = (last_normal, op).max(known.stood[id.index()]);
                 }
             }
             Observation::VotedFor { view, .. } if me.loading => self.found[id.index()] = Some(view),
@@ -113,7 +114,7 @@ impl Votes {
                 format!("it voted for {candidate}, too"),
             );
         }
-        let (own, asked) = ((me.log.last()?.view, me.op()), asked?.rank.max(known.renewed[candidate.index()]));
+        let (own, asked) = ((me.log.last()?.view, me.op()), asked?.rank.max(known.stood[candidate.index()]));
         // An entry of this view comes from the candidate itself, which has won meanwhile.
         if family != Family::Raft || me.view > view || own.0 >= view || own <= asked {
             return None;
