@@ -23,7 +23,7 @@ async fn execute(client: &Client, request: &Value) -> Result<Value, Box<dyn Erro
         client.put(key, request["value"].to_string()).await?;
         return Ok(json!({"type": "write_ok"}));
     }
-    let value = client.get_linearizable(key).await?.map(|found| serde_json::from_slice::<u64>(&found.value));
+    let value = ClientApi::get_linearizable(&**client, key).await?.map(|found| serde_json::from_slice::<u64>(&found));
     Ok(json!({"type": "read_ok", "value": value.transpose()?}))
 }
 

@@ -298,7 +298,8 @@ impl Machine {
             self.current = id;
             self.moment.1 += 1;
             if self.moment.1 > CALLS_MAX {
-                return Err(format!("{CALLS_MAX} system calls without a wait; spinning is not simulated"));
+                let [before, last] = [self.thread().previous, self.thread().call.number].map(name_of);
+                return Err(format!("a thread spins on `{before}` and `{last}`, which is not simulated"));
             }
             self.step()?;
             self.effects.extend(self.network.out.drain(..).map(|(target, packet)| Effect::Send(target, packet)));

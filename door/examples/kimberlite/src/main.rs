@@ -29,13 +29,21 @@ fn events(client: &mut Client, key: u64) -> Result<(StreamId, Vec<Vec<u8>>), Cli
 /// An error comes with its code: 11 if nothing was written.
 fn execute(client: &mut Client, request: &Value) -> Result<Value, (u8, ClientError)> {
     let (stream, events) = events(client, request["key"].as_u64().unwrap_or(0)).map_err(|error| (11, error))?;
-    if request["type"] == "read" {
-        let value = events.last().map(|last| serde_json::from_slice(last).unwrap_or(u64::MAX));
-        return Ok(json!({"type": "read_ok", "value": value}));
+    let held = events.last().map_or(Value::Null, |last| serde_json::from_slice(last).unwrap_or(u64::MAX.into()));
+    let (value, reply) = match request["type"].as_str() {
+        Some("read") => (&held, json!({"type": "read_ok", "value": held})),
+        _ => (&request["value"], json!({"type": "write_ok"})),
+    };
+    // A node of a cluster reads from its own copy, which may be old. Appending the value again shows that it was the last one.
+    if request["type"] == "read" && std::env::var_os("KMB_CLUSTER_PEERS").is_none() {
+        return Ok(reply);
     }
-    match client.append(stream, vec![request["value"].to_string().into()], Offset::new(events.len() as u64)) {
-        Ok(_) => Ok(json!({"type": "write_ok"})),
-        Err(error) if error.is_offset_mismatch() => Err((11, error)),
+    match client.append(stream, vec![value.to_string().into()], Offset::new(events.len() as u64)) {
+        Ok(_) => Ok(reply),
+        // Both come as internal errors.
+        Err(error) if ["offset mismatch", "not the leader"].iter().any(|it| error.to_string().contains(it)) => {
+            Err((11, error))
+        }
         Err(error) => Err((13, error)),
     }
 }

@@ -41,15 +41,6 @@ pub struct Place {
     pub moment: Moment,
 }
 
-/// What was unusual about a run.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Novelty {
-    /// Whether it was the first to reach some slot.
-    pub is_new: bool,
-    /// A sum over its slots, to which each adds the more, the fewer runs have reached it.
-    pub rarity: u64,
-}
-
 /// What is known of a slot.
 #[derive(Clone, Copy, Debug, Default)]
 struct Slot {
@@ -104,41 +95,39 @@ impl Default for Frontier {
 }
 
 impl Frontier {
-    /// Records that the run of an input reached these slots at these moments.
-    pub fn saw(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment]) -> Novelty {
+    /// Records that the run of an input reached these slots at these moments. Returns whether it was the first at one.
+    pub fn saw(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment]) -> bool {
         self.current.iter_mut().for_each(|current| current.tried = false);
         self.record(input, reached, moments, false)
     }
 
     /// The same for a run that ended at a known cause. If it went on from a place, the stay there is shorter.
-    pub fn saw_known(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment]) -> Novelty {
-        let novelty = self.record(input, reached, moments, true);
+    pub fn saw_known(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment]) -> bool {
+        let is_new = self.record(input, reached, moments, true);
         if let Some(current) = self.current.as_mut().filter(|current| current.tried) {
             (current.left, current.tried) = (current.left / 2, false);
         }
-        novelty
+        is_new
     }
 
-    fn record(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment], doomed: bool) -> Novelty {
-        let (mut novelty, slots) = (Novelty::default(), &mut self.slots[..]);
+    fn record(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment], doomed: bool) -> bool {
+        let (mut is_new, slots) = (false, &mut self.slots[..]);
         for (&number, &moment) in reached.iter().zip(moments) {
             let slot = &mut slots[number as usize];
-            novelty.is_new |= slot.doomed && !doomed;
+            is_new |= slot.doomed && !doomed;
             if slot.visits == 0 || (doomed, moment.faults) < (slot.doomed, slot.faults) {
                 let (places, place) = (&mut self.trails[trail(number)].places, Place { input: input.clone(), moment });
                 if slot.visits == 0 {
-                    (novelty.is_new, slot.place) = (true, places.len() as u16);
+                    (is_new, slot.place) = (true, places.len() as u16);
                     places.push((number, place));
                 } else {
                     places[usize::from(slot.place)].1 = place;
                 }
                 (slot.faults, slot.doomed) = (moment.faults, doomed);
             }
-            // The first few visits count nearly alike, so that one new slot does not outweigh many rare ones.
-            novelty.rarity += u64::from(1_000_000 / slot.visits.saturating_add(5));
             slot.visits = slot.visits.saturating_add(1);
         }
-        novelty
+        is_new
     }
 
     /// The place from which the next plan goes on. `below(n)` draws a number below `n`.
@@ -210,16 +199,15 @@ fn trail(slot: u32) -> usize {
 mod tests {
     use super::*;
 
-    fn saw(frontier: &mut Frontier, input: &[u8], reached: &[u32], times: &[sim::Time]) -> Novelty {
+    fn saw(frontier: &mut Frontier, input: &[u8], reached: &[u32], times: &[sim::Time]) -> bool {
         let moments: Vec<_> = times.iter().map(|at| Moment { at: *at, ..Moment::default() }).collect();
         frontier.saw(&Rc::from(input), reached, &moments)
     }
 
     #[test]
-    fn a_slot_is_new_once_and_less_rare_each_time() {
+    fn a_slot_is_new_once() {
         let mut frontier = Frontier::default();
-        let [first, second] = [(); 2].map(|()| saw(&mut frontier, b"", &[5], &[0]));
-        assert!(first.is_new && !second.is_new && first.rarity > second.rarity, "{first:?} {second:?}");
+        assert_eq!([(); 2].map(|()| saw(&mut frontier, b"", &[5], &[0])), [true, false]);
     }
 
     #[test]
@@ -238,7 +226,7 @@ mod tests {
         let moment = |faults| [Moment { faults, ..Moment::default() }];
         frontier.saw_known(&Rc::from(*b"doomed"), &[5], &moment(1));
         assert_eq!(*frontier.pick(|_| 0).expect("its states count").input, *b"doomed");
-        assert!(frontier.saw(&Rc::from(*b"past"), &[5], &moment(3)).is_new);
+        assert!(frontier.saw(&Rc::from(*b"past"), &[5], &moment(3)));
         let mut plans = 0;
         while *frontier.pick(|_| 0).expect("a place").input == *b"doomed" {
             frontier.saw_known(&Rc::from(*b"doomed again"), &[5], &moment(0));

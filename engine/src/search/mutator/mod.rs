@@ -1,4 +1,4 @@
-//! The mutator: generates fresh plans, changes plans action by action, and crosses two plans.
+//! The mutator: generates fresh plans, and changes plans action by action.
 //!
 //! libFuzzer's own mutations operate on bytes. They can set a field to any value, but hardly ever add a valid action,
 //! remove one without shifting all that follow, or move one by a small amount. This mutator decodes the input, changes
@@ -7,9 +7,8 @@
 //! replaced before it is changed, so that a small step remains small.
 //!
 //! Mutations search close to known inputs. Most bugs are far from those, but common: a fresh plan of random actions (`fresh.rs`)
-//! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), start from the inputs that got
-//! furthest (`furthest.rs`), change or cross inputs that reached a new state or many rare ones (`unusual.rs`), or are libFuzzer's
-//! own. What led to new states lately is done more often (`ways.rs`).
+//! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), change inputs that reached a new
+//! state, or are libFuzzer's own. What led to new states lately is done more often (`ways.rs`).
 //! In the target `swarm`, fresh plans have a cluster of their own and few kinds of faults (`stage.rs`).
 //! `vopr bench --without` measures what a part gains.
 //!
@@ -28,18 +27,14 @@ use sim::{Action, ActionKind, Plan, Time, When};
 use crate::cases::action_changes::{retarget, shift, step};
 
 use frontier::{Frontier, Place};
-use furthest::Furthest;
 use stage::Stage;
-use unusual::Unusual;
 use ways::{Way, Ways};
 
 mod aimed;
 mod fresh;
 mod frontier;
-mod furthest;
 mod lying;
 mod stage;
-mod unusual;
 mod ways;
 
 /// libFuzzer's own mutation. Takes a buffer, the number of bytes in use and the maximum length, and returns the new
@@ -55,9 +50,13 @@ pub enum Change {
     Fresh,
     /// An input that reached a rare state, with another continuation from there.
     Continue,
-    /// A change of an input that got furthest by some waypoint.
+    /// Not a part of the mutator; switching it off changes nothing.
+    #[doc(hidden)]
+    #[cfg_attr(feature = "clap", value(hide = true))]
     Furthest,
-    /// A change of a recent input that reached many rare states.
+    /// The same.
+    #[doc(hidden)]
+    #[cfg_attr(feature = "clap", value(hide = true))]
     Unusual,
     /// New faults that hit one replica together, when something has just happened there.
     Aim,
@@ -65,7 +64,9 @@ pub enum Change {
     Heal,
     /// libFuzzer's own mutations of bytes.
     Bytes,
-    /// A cross of two plans.
+    /// Not a part of the mutator; switching it off changes nothing.
+    #[doc(hidden)]
+    #[cfg_attr(feature = "clap", value(hide = true))]
     Cross,
     /// Another seed beside another change.
     Reseed,
@@ -161,10 +162,6 @@ const AIMED_CONTINUED: u64 = 80;
 const AIMED_ADDED: u64 = 70;
 /// The percentage of plans that go on from a rare state for only 25 to 800 ms. Most of what follows from it shows by then.
 const HEALED: u64 = 60;
-/// The percentage of changes and crosses that start from an unusual input, not from one that reached a new state.
-const UNUSUAL: u64 = 50;
-/// The percentage of crosses without branches. Behind a branch of the other plan, actions would wait and then happen all at once.
-const UNBRANCHED: u64 = 70;
 /// An upper bound on the random actions behind a rare state (exclusive).
 const FURTHER_MAX: u64 = 4;
 /// The percentage of plans that go on from a rare state by what came last before it.
@@ -185,9 +182,7 @@ pub struct Mutator {
     swarm: Option<u8>,
     without: Vec<Change>,
     ways: Ways,
-    furthest: Furthest,
     frontier: Frontier,
-    unusual: Unusual,
     /// The inputs that reached a new state, in the order in which they were found.
     inputs: Vec<Rc<[u8]>>,
     was_new: bool,
@@ -202,9 +197,7 @@ impl Mutator {
             swarm,
             without: Vec::new(),
             ways: Ways::new(swarm.is_some()),
-            furthest: Furthest::default(),
             frontier: Frontier::default(),
-            unusual: Unusual::default(),
             inputs: Vec::new(),
             was_new: false,
         }
@@ -218,19 +211,16 @@ impl Mutator {
 
     /// Records that an input was run and reached these slots of the coverage map at these moments. `events` were simulated.
     pub fn saw(&mut self, input: &[u8], reached: &[u32], moments: &[Moment], events: u64) {
-        self.furthest.saw(input, reached);
         let input = Rc::from(input);
-        let novelty = self.frontier.saw(&input, reached, moments);
-        self.ways.led(novelty.is_new, events);
-        self.was_new = novelty.is_new;
-        self.inputs.extend(novelty.is_new.then(|| input.clone()));
-        self.unusual.saw(input, novelty.rarity);
+        self.was_new = self.frontier.saw(&input, reached, moments);
+        self.ways.led(self.was_new, events);
+        self.inputs.extend(self.was_new.then_some(input));
     }
 
     /// The same for a run that ended at a known cause. The search goes on from the states that it reached, but spends its time on
     /// inputs that get past known causes: most changes of this one would end where it did.
     pub fn saw_known(&mut self, input: &[u8], reached: &[u32], moments: &[Moment], events: u64) {
-        self.was_new = self.frontier.saw_known(&Rc::from(input), reached, moments).is_new;
+        self.was_new = self.frontier.saw_known(&Rc::from(input), reached, moments);
         self.ways.led(false, events);
     }
 
@@ -239,11 +229,8 @@ impl Mutator {
         self.was_new
     }
 
-    /// An unusual input, or one that reached a new state: mostly one of the newest.
+    /// An input that reached a new state: mostly one of the newest.
     fn known(&self, draw: &mut Draw) -> Option<&[u8]> {
-        if self.makes(Change::Unusual) && draw.chance(UNUSUAL) {
-            return self.unusual.pick(draw);
-        }
         let count = self.inputs.len() as u64;
         let place = (count > 0).then(|| draw.below(count).max(draw.below(count)))?;
         Some(&self.inputs[place as usize])
@@ -277,13 +264,7 @@ impl Mutator {
             Way::Continue if let Some(place) = self.frontier.pick(|count| draw.below(count)) => {
                 self.continued(&place, actions_max, &mut draw)
             }
-            Way::Furthest if let Some(input) = self.furthest.pick(draw.below(u64::MAX)) => {
-                self.changed(input, actions_max, &mut draw)
-            }
             Way::Bytes if let Some(bytes) = bytes => return bytes(data, size, max_size),
-            Way::Cross if let (Some(first), Some(second)) = (self.known(&mut draw), self.known(&mut draw)) => {
-                Self::crossed(first, second, actions_max, &mut draw)
-            }
             Way::Change if let Some(input) = self.known(&mut draw) => self.changed(input, actions_max, &mut draw),
             // Nothing is known yet.
             _ => self.changed(&data[..size], actions_max, &mut draw),
@@ -293,26 +274,6 @@ impl Mutator {
             fresh::tune(self.choice.pick(plan.scenario), &mut plan.actions, &mut draw);
         }
         write_plan(data, &plan)
-    }
-
-    /// Two plans, cut at the boundaries of actions and combined. The header, and with it the scenario, is that of the first.
-    fn crossed(first: &[u8], second: &[u8], actions_max: usize, draw: &mut Draw) -> Plan {
-        let (mut plan, other) = (open_ended(first), open_ended(second));
-        let mut range = |length: usize| {
-            let (a, b) = (draw.below(length as u64 + 1) as usize, draw.below(length as u64 + 1) as usize);
-            a.min(b)..a.max(b)
-        };
-        let (mut place, piece) = (range(plan.actions.len()), range(other.actions.len()));
-        // The piece replaces a range of actions, or it is inserted.
-        if draw.chance(50) {
-            place.end = place.start;
-        }
-        plan.actions.splice(place, other.actions[piece].iter().copied());
-        if draw.chance(UNBRANCHED) {
-            plan.actions.retain(|action| !is_branch(action));
-        }
-        plan.actions.truncate(actions_max);
-        plan
     }
 
     fn makes(&self, change: Change) -> bool {

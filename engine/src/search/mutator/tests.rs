@@ -2,7 +2,6 @@
 
 use scenarios::{FuzzTarget, ScenarioType};
 use sim::base::time::MILLISECOND;
-use sim::observers::coverage::{MAP_SIZE, waypoint};
 use sim::{Lie, When};
 
 use super::*;
@@ -166,42 +165,9 @@ fn a_step_in_time_is_mostly_small() {
 }
 
 #[test]
-fn crosses_have_the_first_header_and_actions_of_both() {
-    let (first, second) = (input(1, 6), input(2, 6));
-    let (ours, theirs) = (codec::decode(&first), codec::decode(&second));
-    let mut mixed = 0;
-    for seed in 0..400 {
-        let plan = Mutator::crossed(&first, &second, 10, &mut Draw::new(seed, "cross"));
-        assert_eq!((plan.scenario, plan.seed), (ours.scenario, ours.seed));
-        let of_first = plan.actions.iter().filter(|action| ours.actions.contains(action)).count();
-        let of_second = plan.actions.iter().filter(|action| theirs.actions.contains(action)).count();
-        assert_eq!(of_first + of_second, plan.actions.len(), "nothing else");
-        assert!(plan.actions.len() <= 10, "actions that do not fit are cut off");
-        mixed += u32::from(of_first > 0 && of_second > 0);
-    }
-    assert!(mixed > 200, "{mixed} of 400 are mixed");
-    // If crosses are switched off, the actions are always those of one input.
-    let mut none = only(Change::Seed);
-    none.saw(&first, &[0], &[Moment::default()], 1);
-    none.saw(&second, &[1], &[Moment::default()], 1);
-    for seed in 0..100 {
-        let actions = codec::decode(&mutated(&mut none, &first, 2048, seed)).actions;
-        assert!(actions == ours.actions || actions == theirs.actions, "{actions:?}");
-    }
-}
-
-#[test]
 fn changes_start_from_known_inputs_and_mostly_from_new_ones() {
     let inputs = [input(1, 2), input(2, 2), input(3, 2)];
-    let without = [
-        Change::Fresh,
-        Change::Continue,
-        Change::Furthest,
-        Change::Unusual,
-        Change::Bytes,
-        Change::Reseed,
-        Change::Seed,
-    ];
+    let without = [Change::Fresh, Change::Continue, Change::Bytes, Change::Reseed, Change::Seed];
     let mut mutator = Mutator::new(&choice()).without(&without);
     for (slot, input) in inputs.iter().enumerate() {
         mutator.saw(input, &[slot as u32], &[Moment::default()], 1);
@@ -213,47 +179,6 @@ fn changes_start_from_known_inputs_and_mostly_from_new_ones() {
     let counts = inputs.each_ref().map(|input| count(input));
     assert_eq!(counts.iter().sum::<usize>(), 900);
     assert!(50 < counts[0] && counts[0] < counts[1] && counts[1] < counts[2], "{counts:?}");
-}
-
-/// The slot of the coverage map for this step of a waypoint.
-fn slot(place: usize, far: u32) -> u32 {
-    (0..MAP_SIZE as u32).find(|slot| waypoint(*slot) == Some((place, far))).expect("there is such a slot")
-}
-
-#[test]
-fn some_changes_start_from_the_input_that_got_furthest() {
-    let furthest = input(2, 2);
-    let from_furthest = |without: &[Change]| {
-        let mut mutator = Mutator::new(&choice()).without(without);
-        mutator.saw(&furthest, &[slot(3, 2)], &[Moment::default()], 1);
-        // Newer inputs, of which none got anywhere.
-        (0..40).for_each(|slot| mutator.saw(&input(10 + u64::from(slot), 2), &[slot], &[Moment::default()], 1));
-        let seed_of = |bytes: &[u8]| codec::decode(bytes).seed;
-        (0..400).filter(|seed| seed_of(&mutated(&mut mutator, &[], 2048, *seed)) == seed_of(&furthest)).count()
-    };
-    let mut without = vec![Change::Fresh, Change::Continue, Change::Unusual, Change::Reseed, Change::Seed];
-    let count = from_furthest(&without);
-    // Four ways are possible.
-    assert!((60..140).contains(&count), "{count} of 400");
-    without.push(Change::Furthest);
-    let count = from_furthest(&without);
-    assert!(count < 10, "{count} of 400");
-}
-
-#[test]
-fn the_furthest_input_is_kept_for_each_counter_and_the_later_one_on_a_tie() {
-    let mut furthest = Furthest::default();
-    assert_eq!(furthest.pick(5), None);
-    furthest.saw(b"first", &[slot(0, 4), slot(2, 1)]);
-    furthest.saw(b"nowhere", &[0, 77]);
-    furthest.saw(b"nearer", &[slot(0, 3)]);
-    assert_eq!((furthest.pick(0), furthest.pick(1)), (Some(&b"first"[..]), Some(&b"first"[..])));
-    furthest.saw(b"longer", &[slot(0, 4)]);
-    assert_eq!(furthest.pick(0), Some(&b"first"[..]), "as far, and longer");
-    furthest.saw(b"short", &[slot(0, 4)]);
-    assert_eq!(furthest.pick(0), Some(&b"short"[..]), "as far, and no longer");
-    furthest.saw(b"much longer", &[slot(2, 1), slot(2, 2)]);
-    assert_eq!((furthest.pick(2), furthest.pick(3)), (Some(&b"short"[..]), Some(&b"much longer"[..])), "by any number");
 }
 
 #[test]

@@ -18,12 +18,8 @@ pub enum Way {
     Fresh,
     /// An input that reached a rare state, with another continuation from there.
     Continue,
-    /// A change of an input that got furthest by some waypoint.
-    Furthest,
     /// libFuzzer's own mutations of the input's bytes.
     Bytes,
-    /// A cross of two known inputs.
-    Cross,
     /// A change of a known input.
     Change,
     /// A case of `vopr run`.
@@ -32,12 +28,10 @@ pub enum Way {
     Swarm(u8),
 }
 
-const WAYS: [Way; 11] = [
+const WAYS: [Way; 9] = [
     Way::Fresh,
     Way::Continue,
-    Way::Furthest,
     Way::Bytes,
-    Way::Cross,
     Way::Change,
     Way::Script,
     Way::Swarm(0),
@@ -77,7 +71,7 @@ impl Way {
         match self {
             Way::Fresh => 3,
             Way::Continue => 2,
-            Way::Furthest | Way::Bytes | Way::Cross | Way::Change => 1,
+            Way::Bytes | Way::Change => 1,
             Way::Script | Way::Swarm(_) => 0,
         }
     }
@@ -87,8 +81,8 @@ impl Way {
         match self {
             Way::Continue => 16,
             Way::Swarm(size) => [14, 6, 2, 1][usize::from(size)],
-            Way::Cross | Way::Change => 6,
-            Way::Furthest | Way::Script => 2,
+            Way::Change => 6,
+            Way::Script => 2,
             Way::Fresh | Way::Bytes => 0,
         }
     }
@@ -102,9 +96,7 @@ impl Way {
         match self {
             Way::Fresh | Way::Script | Way::Swarm(_) => Some(Change::Fresh),
             Way::Continue => Some(Change::Continue),
-            Way::Furthest => Some(Change::Furthest),
             Way::Bytes => Some(Change::Bytes),
-            Way::Cross => Some(Change::Cross),
             Way::Change => None,
         }
     }
@@ -193,9 +185,9 @@ mod tests {
     #[test]
     fn what_takes_half_the_events_is_done_twice_as_often() {
         let (mut ways, mut draw) = (Ways::default(), Draw::new(2, "ways"));
-        let led = |way| (true, if way == Way::Cross { 1_000 } else { 2_000 });
+        let led = |way| (true, if way == Way::Fresh { 1_000 } else { 2_000 });
         let counts = count(&mut ways, &mut draw, led);
-        let (short, long) = (counts[Way::Cross.index()], counts[Way::Change.index()]);
+        let (short, long) = (counts[Way::Fresh.index()] / Way::Fresh.worth() as u32, counts[Way::Change.index()]);
         assert!((19..22).contains(&(10 * short / long)), "{counts:?}");
     }
 
@@ -211,7 +203,7 @@ mod tests {
     fn what_leads_to_new_states_is_done_more_often_and_nothing_is_given_up() {
         let (mut ways, mut draw) = (Ways::default(), Draw::new(1, "ways"));
         let mut counts = |fruitful: Way| count(&mut ways, &mut draw, |way| (way == fruitful, 1_000));
-        for fruitful in [Way::Cross, Way::Change] {
+        for fruitful in [Way::Continue, Way::Change] {
             let counts = counts(fruitful);
             assert!(counts[fruitful.index()] > 30_000, "{counts:?}");
             assert_eq!(counts[Way::Bytes.index()], 0, "it is not possible");

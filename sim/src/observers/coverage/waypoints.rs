@@ -1,5 +1,5 @@
 //! Waypoints: numbers that say how far a run went. Each step of one is a slot of the coverage map, so that a search goes on from
-//! the inputs that got furthest, and each has a name, for searches toward a goal.
+//! the runs that got furthest, and each has a name, for searches toward a goal.
 
 macro_rules! waypoints {
     ($($variant:ident $name:literal: $meaning:literal;)*) => {
