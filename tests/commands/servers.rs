@@ -29,7 +29,7 @@ fn a_planted_bug_is_found_minimized_and_replayed_and_the_correct_node_passes_the
     let text = stdout(&mut vopr(here.path(), run), 1);
     assert!(text.contains("no order explains the answers") && text.contains(".kmb --system planted.toml"), "{text}");
     let file = &kmb_files(&here.path().join("failures"))[0];
-    stdout(vopr(here.path(), "minimize --system planted.toml --output small.kmb").arg(file), 0);
+    stdout(vopr(here.path(), "minimize --system planted.toml --time 3s --output small.kmb").arg(file), 0);
     let text = stdout(&mut vopr(here.path(), "repro small.kmb --system=planted.toml --verbose"), 1);
     assert!(text.contains("the same violation and the same digest") && text.contains("| read of key "), "{text}");
     stdout(vopr(here.path(), "repro small.kmb").env("VOPR_SYSTEM", "correct.toml"), 0);
@@ -157,7 +157,7 @@ const CRASH: &str = "what = { Crash = { target = 'Subject', down = '5ms' } }";
 
 #[test]
 fn a_crash_after_a_rename_shows_that_the_directory_was_not_synced() {
-    let actions = format!("{{ when = {{ After = {{ watch = 'Renamed', count = 6 }} }}, {CRASH} }}");
+    let actions = format!("{{ when = {{ After = {{ watch = 'Renamed', count = 6, delay = '0ms' }} }}, {CRASH} }}");
     assert!(store("rename", &actions, 1).contains("no order explains the answers"));
     store("nothing", &actions, 0);
 }

@@ -1,5 +1,5 @@
-//! d-engine as a program, with its storage in files: `d-engine-node node CONFIG`, or `d-engine-node client URL...`, which reads one
-//! operation a line.
+//! d-engine as a program, with its storage in files: `d-engine-node node CONFIG`, or `d-engine-node client ID URL`, which reads
+//! one operation a line, and carries it out while that node is the leader.
 
 use std::error::Error;
 use std::sync::Arc;
@@ -27,22 +27,28 @@ async fn execute(client: &Client, request: &Value) -> Result<Value, Box<dyn Erro
     Ok(json!({"type": "read_ok", "value": value.transpose()?}))
 }
 
-async fn client(urls: &[String]) -> Result<(), Box<dyn Error>> {
+/// A connection to a node, if it is the leader. The library would go on to any other.
+async fn connect(id: u32, url: &str) -> Option<Client> {
+    let patience = Duration::from_millis(100);
+    let builder = Client::builder(vec![url.into()]).connect_timeout(patience).cluster_ready_timeout(patience);
+    let client = builder.build().await.inspect_err(|error| eprintln!("{error}")).ok()?;
+    (client.get_leader_id().await.ok()? == Some(id)).then_some(client)
+}
+
+async fn client(id: u32, url: &str) -> Result<(), Box<dyn Error>> {
     let mut connected = None;
     for line in std::io::stdin().lines() {
         if connected.is_none() {
-            let patience = Duration::from_millis(300);
-            let builder = Client::builder(urls.to_vec()).connect_timeout(patience).cluster_ready_timeout(patience);
-            connected = builder.build().await.inspect_err(|error| eprintln!("{error}")).ok();
+            connected = connect(id, url).await;
         }
         let Some(client) = &connected else {
             println!("{}", json!({"type": "error", "code": 11}));
             continue;
         };
-        // After an error, the outcome is unknown and the leader may be another.
         let reply = execute(client, &serde_json::from_str(&line?)?).await.unwrap_or_else(|error| {
-            connected = None;
-            json!({"type": "error", "code": 13, "text": error.to_string()})
+            let text = error.to_string();
+            connected.take_if(|_| text.to_lowercase().contains("leader"));
+            json!({"type": "error", "code": 13, "text": text})
         });
         println!("{reply}");
     }
@@ -53,7 +59,7 @@ async fn client(urls: &[String]) -> Result<(), Box<dyn Error>> {
 async fn main() -> Result<(), Box<dyn Error>> {
     match &std::env::args().skip(1).collect::<Vec<_>>()[..] {
         [role, config] if role == "node" => node(config).await,
-        [role, urls @ ..] if role == "client" && !urls.is_empty() => client(urls).await,
-        _ => Err("usage: d-engine-node node CONFIG | d-engine-node client URL...".into()),
+        [role, id, url] if role == "client" => client(id.parse()?, url).await,
+        _ => Err("usage: d-engine-node node CONFIG | d-engine-node client ID URL".into()),
     }
 }

@@ -187,6 +187,8 @@ mod tests {
         let seen: Vec<Seen> = samples().into_iter().map(|what| Seen { at: 3, event: 4, who, what }).collect();
         let (later, first): (Vec<Seen>, Vec<Seen>) = seen.into_iter().partition(|seen| seen.what.kind() >= 74);
         expect_test::expect!["9524788a392d8871"].assert_eq(&format!("{:016x}", digest(&first)));
-        expect_test::expect!["952fa2df1e69c3cf"].assert_eq(&format!("{:016x}", digest(&later)));
+        let (votes, files): (Vec<Seen>, Vec<Seen>) = later.into_iter().partition(|seen| seen.what.kind() == 74);
+        expect_test::expect!["952fa2df1e69c3cf"].assert_eq(&format!("{:016x}", digest(&votes)));
+        expect_test::expect!["599f8bf51c961bbe"].assert_eq(&format!("{:016x}", digest(&files)));
     }
 }

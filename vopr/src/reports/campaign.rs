@@ -72,10 +72,9 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
     }
     let mut deaths = Vec::new();
     for death in summary.deaths.iter().filter(|death| death.target == target.name) {
-        let (system, bugs) = (system_option(campaign.system.name), format::bug_options(&campaign.bugs));
         let replay = match (&death.file, &death.input) {
             (Some(file), _) => Some(format::replay(file)),
-            (None, Some(input)) => Some(format!("{} --target {}{system}{bugs}", format::replay(input), target.name)),
+            (None, Some(input)) => Some(replay_input(input, &death.target, campaign)),
             (None, None) => None,
         };
         let _ = writeln!(why, "a worker died {}", death.how());
@@ -117,4 +116,12 @@ fn verdict(summary: &Summary, target: &str) -> String {
         (true, true) => "FAILED".to_string(),
         (true, false) => "nothing found".to_string(),
     }
+}
+
+/// The command that runs a raw input of a campaign, which names neither its target nor its system.
+pub(super) fn replay_input(input: &std::path::Path, target: &str, campaign: &Campaign) -> String {
+    let (replay, system) = (format::replay(input), system_option(campaign.system.name));
+    // That of servers is in every command.
+    let replay = replay.strip_suffix(&system).unwrap_or(&replay);
+    format!("{replay} --target {target}{system}{}", format::bug_options(&campaign.bugs))
 }

@@ -186,7 +186,7 @@ mod tests {
     fn what_takes_half_the_events_is_done_twice_as_often() {
         let (mut ways, mut draw) = (Ways::default(), Draw::new(2, "ways"));
         let led = |way| (true, if way == Way::Fresh { 1_000 } else { 2_000 });
-        let counts = count(&mut ways, &mut draw, led);
+        let [_, counts] = [(); 2].map(|()| count(&mut ways, &mut draw, led));
         let (short, long) = (counts[Way::Fresh.index()] / Way::Fresh.worth() as u32, counts[Way::Change.index()]);
         assert!((19..22).contains(&(10 * short / long)), "{counts:?}");
     }

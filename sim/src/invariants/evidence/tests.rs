@@ -256,7 +256,10 @@ fn a_lease_keeps_a_replica_from_voting() {
 fn a_replica_with_a_new_disk_may_stand_for_a_view_again() {
     let mut script = replicated();
     vote(&mut script, 2, 2);
-    script.ok(2, O::DiskReplaced);
+    for step in [O::Crashed, O::DiskReplaced, O::Restarted, O::Loading, O::Recovered { view: 0, last_normal: 0, op: 0 }]
+    {
+        script.ok(2, step);
+    }
     append(&mut script, 2, 1, 1);
     script.ok(2, O::Voted { view: 2, last_normal: 1, op: 1, commit: 0 });
     script.ok(2, voted_for(2, 2));

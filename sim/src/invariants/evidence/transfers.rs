@@ -48,9 +48,8 @@ impl Transfers {
             (_, Observation::Injected { .. } | Observation::Conditions { .. } | Observation::Paused) => {
                 self.state = State::NotOwed;
             }
-            (State::Asked { successor, view, at }, Observation::Committed { .. })
-                if cluster_view.view_max == view && seen.at - at > self.bound =>
-            {
+            (State::Asked { .. }, Observation::ViewChangeStarted { .. }) => self.state = State::NotOwed,
+            (State::Asked { successor, view, at }, Observation::Committed { .. }) if seen.at - at > self.bound => {
                 return context.violation_with(
                     successor,
                     NAME,

@@ -71,7 +71,7 @@ fn no_table_misses_a_variant() {
     }
     assert_eq!(names(&FIELDS), variants::<Field>(), "FIELDS in plan/detail.rs");
     assert_eq!(names(&HOWS), variants::<How>(), "HOWS in plan/detail.rs");
-    let triggers = names(&Trigger::ALL);
+    let triggers = [names(&Trigger::ALL), names(&Trigger::OF_FILES.map(|pair| pair.1))].concat();
     let missing: Vec<_> = variants::<Trigger>().into_iter().filter(|name| !triggers.contains(name)).collect();
     assert!(missing.is_empty(), "{missing:?}: Trigger::ALL in plan/mod.rs");
 }

@@ -13,7 +13,7 @@ use engine::campaigns::finding::{Finding, Smaller};
 use engine::cases::violation::BrokenRule;
 use engine::search::fuzzing::campaign::{Campaign, Known, Share, Summary};
 use engine::search::targets::Target;
-use engine::systems::{Wording, system_option};
+use engine::systems::Wording;
 use sim::observers::coverage::{GOAL, MET};
 
 /// The text.
@@ -49,9 +49,7 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary) ->
     for death in &summary.deaths {
         let _ = writeln!(text, "{} died {}", styled(DOUBTFUL, "a worker"), death.how());
         if let Some(input) = &death.input {
-            let bugs = format::bug_options(&campaign.bugs);
-            let system = system_option(campaign.system.name);
-            let _ = writeln!(text, "    {} --target {}{system}{bugs}", format::replay(input), death.target);
+            let _ = writeln!(text, "    {}", crate::reports::campaign::replay_input(input, &death.target, campaign));
         }
         if let Some(file) = &death.file {
             let _ = writeln!(text, "    {}", format::replay(file));
