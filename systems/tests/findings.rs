@@ -71,7 +71,7 @@ fn the_runs_of_raft_0_7_0_show_its_bugs_and_pass_where_the_user_avoids_them() {
         }
         let mut careful = Case { bugs: Vec::new(), ..kmb.case.clone() };
         (careful.config.cluster.preferred_leader, careful.config.cluster.pre_vote) = (0, 0);
-        careful.config.cluster.check_quorum = 1;
+        (careful.config.cluster.check_quorum, careful.config.cluster.batching) = (1, 0);
         careful.config.cluster.reads_past_log = careful.config.cluster.reads_past_log.min(1);
         let verdict = World::<Raft>::new().run(&careful, false).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");

@@ -245,3 +245,34 @@ fn a_follower_that_gets_a_delta_snapshot_loses_the_entries_that_it_had_decided()
     let commands: Vec<u8> = snapshot.snapshot.0.iter().map(|command| command.bytes[0]).collect();
     assert_eq!((snapshot.trimmed_idx, &commands[..]), (4, &b"cd"[..]));
 }
+
+/// Finding 10. Of five servers, 1 leads, and 2 and 3 follow with batches of two entries that end at different places.
+#[test]
+fn followers_that_flush_in_turn_keep_a_bare_majority_from_deciding() {
+    let mut cluster = Cluster::led_by(1);
+    for pid in 1..=3 {
+        let config = OmniPaxosConfig {
+            cluster_config: ClusterConfig { configuration_id: 1, nodes: (1..=5).collect(), ..ClusterConfig::default() },
+            server_config: ServerConfig {
+                pid,
+                leader_priority: u32::from(pid == 1),
+                batch_size: if pid == 1 { 1 } else { 2 },
+                election_tick_timeout: 1000,
+                flush_batch_tick_timeout: if pid == 2 { 1 } else { 1000 },
+                ..ServerConfig::default()
+            },
+        };
+        cluster.replicas.insert(pid, config.build(storage::Shared::default()).expect("a valid configuration"));
+    }
+    cluster.replicas.get_mut(&1).unwrap().try_become_leader();
+    cluster.deliver(all);
+    cluster.append(1, b"a");
+    cluster.deliver(all);
+    cluster.tick(1, all);
+    for _ in 0..20 {
+        cluster.append(1, b"b");
+        cluster.deliver(all);
+    }
+    let held = [1, 2, 3].map(|pid| cluster.replicas[&pid].read_entries(..).unwrap().len());
+    assert_eq!((held, cluster.replicas[&1].get_decided_idx()), ([21, 21, 20], 0));
+}
