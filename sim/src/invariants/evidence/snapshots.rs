@@ -35,7 +35,9 @@ impl Snapshots {
         let Context { id, me, seen, .. } = *context;
         let overdue = &mut self.overdue[id.index()];
         let is_fault = matches!(seen.what, Observation::Conditions { .. } | Observation::Paused | Observation::Loading);
-        if self.interval == 0 || is_fault || !me.sound || me.executed < me.checkpoint + 2 * self.interval {
+        // The world reports faults of a replica that is paused or down, too.
+        let is_able = me.sound && me.up && !me.paused && !is_fault;
+        if self.interval == 0 || !is_able || me.executed < me.checkpoint + 2 * self.interval {
             *overdue = None;
             return None;
         }

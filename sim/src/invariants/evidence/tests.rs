@@ -266,6 +266,20 @@ fn a_replica_with_a_new_disk_may_stand_for_a_view_again() {
 }
 
 #[test]
+fn a_candidate_whose_vote_is_reported_late_counts_with_its_log() {
+    let asked_by = |candidate: u8| {
+        let mut script = replicated();
+        let op = script.cluster_view.replicas[usize::from(candidate)].op();
+        script.ok(candidate, O::ViewChangeStarted { view: 3 });
+        script.ok(candidate, O::Voted { view: 2, last_normal: op, op, commit: 0 });
+        vote(&mut script, 0, 2);
+        script
+    };
+    asked_by(1).ok(0, voted_for(2, 1));
+    asked_by(2).caught(0, voted_for(2, 2), "vsr_view_change_safety", "voted for a candidate with an older log");
+}
+
+#[test]
 fn a_candidate_asks_every_member() {
     let asked = |members: &[u8]| {
         let (mut script, timeout) = (replicated(), Config::default().cluster.view_change_timeout);
@@ -344,7 +358,7 @@ fn a_backup_learns_of_commits_with_later_entries() {
 
 #[test]
 fn a_replica_takes_its_snapshots() {
-    let later = |takes_one: bool| {
+    let later = |steps: &[O]| {
         let mut config = Config::default();
         config.cluster.checkpoint_interval = 1;
         let mut script = Script::with_profile(&Profile::RAFT.with(&[Feature::Snapshots]), &config);
@@ -359,14 +373,16 @@ fn a_replica_takes_its_snapshots() {
         }
         script.cluster_view.replicas[0].executed = 2;
         script.ok(0, acknowledged(1, 2));
-        if takes_one {
-            script.ok(0, O::Checkpointed { op: 2, state: 7 });
+        for step in steps {
+            script.ok(0, *step);
         }
         script.wait(5 * config.cluster.view_change_timeout);
         script
     };
-    later(false).caught(0, acknowledged(1, 2), "state_transfer", "takes no snapshot");
-    later(true).ok(0, acknowledged(1, 2));
+    later(&[]).caught(0, acknowledged(1, 2), "state_transfer", "takes no snapshot");
+    later(&[O::Checkpointed { op: 2, state: 7 }]).ok(0, acknowledged(1, 2));
+    let pause = O::Injected { fault: Fault::Pause };
+    later(&[O::Paused, pause]).ok(0, pause);
 }
 
 #[test]
