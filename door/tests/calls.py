@@ -56,7 +56,8 @@ def files() -> None:
             (os.ftruncate, fd, number), (status, fd), (os.path.isfile, name), (os.truncate, name, number),
         ]  # fmt: skip
         show(*draw.choice(calls))
-    for call in [(os.fsync, held[0]), (os.link, "first", "second"), (os.link, "first", "second"), (os.close, 99)]:
+    calls = [(os.fsync, held[0]), (os.link, "first", "second"), (os.link, "first", "second"), (os.close, 99)]
+    for call in calls:
         show(*call)
 
 
@@ -86,7 +87,8 @@ def tcp() -> None:
             show(far.send, b"x")
         else:
             far.close()
-        for call in [(near.recv, 9), (near.recv, 9), (near.send, b"x"), (near.send, b"y"), (near.recv, 9)]:
+        calls: list[tuple[Any, ...]] = [(near.recv, 9), (near.recv, 9), (near.send, b"x"), (near.send, b"y"), (near.recv, 9)]
+        for call in calls:
             ready(near)
             show(*call)
 
@@ -152,7 +154,8 @@ def polling() -> None:
     show(near.send, b"ab")
     near.close()
     ready(far)
-    for call in [(far.recv, 9), (far.recv, 9), (far.send, b"c")]:
+    calls = [(far.recv, 9), (far.recv, 9), (far.send, b"c")]
+    for call in calls:
         show(*call)
 
 

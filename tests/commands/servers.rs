@@ -87,6 +87,10 @@ fn a_call_that_is_not_simulated_ends_a_later_run_without_a_finding() {
     let [text, warning] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
     assert!(warning.contains("warning: ") && warning.contains("`clone`") && text.contains("1 (100.0 %)"), "{output:?}");
     assert!(text.contains("VACUOUS") && !text.contains("VIOLATED"), "{text}");
+    // The vacuous run is saved.
+    let [file] = &kmb_files(&here.path().join("failures"))[..] else { panic!("{text}") };
+    let shown = stdout(vopr(here.path(), "show --system late.toml --format json").arg(file), 0);
+    assert!(serde_json::from_str::<serde_json::Value>(&shown).expect("JSON")["violation"].is_null(), "{shown}");
 }
 
 #[test]

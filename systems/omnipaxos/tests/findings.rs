@@ -249,6 +249,11 @@ fn a_follower_that_gets_a_delta_snapshot_loses_the_entries_that_it_had_decided()
 /// Finding 10. Of five servers, 1 leads, and 2 and 3 follow with batches of two entries that end at different places.
 #[test]
 fn followers_that_flush_in_turn_keep_a_bare_majority_from_deciding() {
+    assert_eq!([1, 2].map(held_and_decided), [([21, 21, 21], 21), ([21, 21, 20], 0)]);
+}
+
+/// What three of five servers hold after 21 entries, and what their leader has decided, with this `batch_size` at the followers.
+fn held_and_decided(batch_size: usize) -> ([usize; 3], usize) {
     let mut cluster = Cluster::led_by(1);
     for pid in 1..=3 {
         let config = OmniPaxosConfig {
@@ -256,7 +261,7 @@ fn followers_that_flush_in_turn_keep_a_bare_majority_from_deciding() {
             server_config: ServerConfig {
                 pid,
                 leader_priority: u32::from(pid == 1),
-                batch_size: if pid == 1 { 1 } else { 2 },
+                batch_size: if pid == 1 { 1 } else { batch_size },
                 election_tick_timeout: 1000,
                 flush_batch_tick_timeout: if pid == 2 { 1 } else { 1000 },
                 ..ServerConfig::default()
@@ -274,5 +279,5 @@ fn followers_that_flush_in_turn_keep_a_bare_majority_from_deciding() {
         cluster.deliver(all);
     }
     let held = [1, 2, 3].map(|pid| cluster.replicas[&pid].read_entries(..).unwrap().len());
-    assert_eq!((held, cluster.replicas[&1].get_decided_idx()), ([21, 21, 20], 0));
+    (held, cluster.replicas[&1].get_decided_idx())
 }
