@@ -16,6 +16,23 @@ pub mod storage;
 #[path = "../systems/omnipaxos/src/before_0_2_3.rs"]
 pub mod version;
 
+/// These versions do not show their phase, so no duties are checked.
+pub mod duties {
+    pub struct Duties;
+
+    impl Duties {
+        pub fn new<C>(_: &C) -> Self {
+            Duties
+        }
+        pub fn reconnects(&mut self, _: u64) {}
+        pub fn receives<S, M>(&mut self, _: &S, _: &M) {}
+        pub fn ticked<S>(&mut self, _: &S) {}
+        pub fn neglected<S, M>(&mut self, _: &S, _: &[M]) -> Option<&'static str> {
+            None
+        }
+    }
+}
+
 use std::process::ExitCode;
 
 use vopr::systems::SystemEntry;

@@ -18,6 +18,7 @@ use vopr::host::{Act, Start, entry_hash};
 use vopr::properties::always_or_unreachable;
 use vopr::{Bug, Case, CustomKind, EntryHash, Feature, MessageKind, Observation, Options, Profile, ReplicaId, Terms};
 
+use crate::duties::Duties;
 use crate::links::{Arrival, FIRST, Links, Place};
 use crate::storage::{Command, Op, Shared, decode, encode};
 use crate::version::{self, Library, PIDS};
@@ -49,6 +50,7 @@ const COMPACTS_AFTER: u64 = 8;
 #[allow(clippy::struct_excessive_bools, reason = "independent facts about a replica")]
 pub struct Adapter<const STRICT: bool = false> {
     library: Library,
+    duties: Duties,
     /// The number of the next command that this process proposes.
     proposal: u32,
     store: Shared,
@@ -262,6 +264,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
             let what = TUNED.with([config.server_config.batch_size as u64, compaction as u64]);
             acts.push(Act::Observe(Observation::Custom { what }));
         }
+        let duties = Duties::new(&config);
         let library = config.build(store.clone()).expect("a valid configuration");
         // Each process writes at least one record, so a later one has a higher number.
         let process = FIRST + records.len() as u64;
@@ -270,6 +273,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
         let proposal = ((u64::from(start.id.0) + 1) << 28 | process << 12) as u32;
         let mut adapter = Adapter {
             library,
+            duties,
             proposal,
             store,
             compaction,
@@ -309,6 +313,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
     fn tick(&mut self) {
         version::use_snapshots(self.store.0.borrow().snapshots);
         self.library.tick();
+        self.duties.ticked(&self.library);
         if self.executed >= self.store.0.borrow().compacted + COMPACTS_AFTER {
             version::compact(&mut self.library, self.compaction);
         }
@@ -319,9 +324,13 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
         let from = message.get_sender();
         match self.links.arrive(replica(from).expect("a replica has sent it") as usize, place) {
             Arrival::Old => return,
-            Arrival::Reconnected => self.library.reconnected(from),
+            Arrival::Reconnected => {
+                self.duties.reconnects(from);
+                self.library.reconnected(from);
+            }
             Arrival::Next => {}
         }
+        self.duties.receives(&self.library, &message);
         self.library.handle_incoming(message);
     }
 
@@ -348,6 +357,8 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
         self.commit = self.commit.max(decided);
         acts.extend(written.iter().map(|ops| Act::Write(encode(ops))));
         self.waits = version::outgoing(&mut self.library);
+        let neglected = self.duties.neglected(&self.library, &self.waits);
+        always_or_unreachable!(neglected.is_none(), "a server does what an event demands", neglected);
         (!written.is_empty() || !self.waits.is_empty() || self.executed < self.commit).then_some(!written.is_empty())
     }
 

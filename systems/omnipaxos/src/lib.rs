@@ -14,6 +14,7 @@
 extern crate api as vopr;
 
 pub mod adapter;
+mod duties;
 mod links;
 mod released;
 pub mod storage;

@@ -58,6 +58,10 @@ pub fn compact(library: &mut Library, how: Compaction) {
         Compaction::Snapshot => library.snapshot(None, true),
         Compaction::SnapshotEverywhere => library.snapshot(Some(library.get_decided_idx()), false),
     };
+    if matches!(how, Compaction::Snapshot | Compaction::SnapshotEverywhere) {
+        let covers = library.get_compacted_idx() >= library.get_decided_idx();
+        always_or_unreachable!(covers, "a snapshot replaces the decided entries");
+    }
 }
 
 /// Takes the messages to send.

@@ -19,6 +19,8 @@ use crate::runtime::{IS_TOKIO, Types};
 use crate::storage::Storage;
 use crate::store::State;
 
+type Metrics = openraft::RaftMetrics<u64, ()>;
+
 /// `openraft` as a [`Library`].
 #[derive(Clone)]
 pub struct Node {
@@ -123,6 +125,18 @@ impl Node {
         assert!(is_known, "openraft counts by older members than it has applied");
     }
 
+    /// A leader that has taken a snapshot since the look `before` drops its log once all others have those entries.
+    fn check_log(&self, before: &Metrics, now: &Metrics) {
+        let Some((others, snapshot)) = now.replication.as_ref().zip(now.snapshot) else { return };
+        let is_own = before.replication.is_some() && before.vote == now.vote && before.last_applied < now.snapshot;
+        let is_held = others.values().all(|matched| *matched >= now.snapshot);
+        if is_own && is_held && before.membership_config == now.membership_config {
+            let (config, purged) = (self.raft.config(), now.purged.map_or(0, |last| last.index));
+            let is_dropped = snapshot.index <= purged + config.max_in_snapshot_log_to_keep + config.purge_batch_size;
+            assert!(is_dropped, "a leader of openraft keeps entries that nobody needs");
+        }
+    }
+
     /// Asks for a heartbeat, a snapshot and a shorter log at moments of its own, as the crate's user may.
     async fn trigger(self, snapshots: bool) {
         loop {
@@ -140,8 +154,10 @@ impl Node {
     /// Looks now and then whether a member has an empty disk. The leader then replaces its node.
     async fn replace_nodes(self) {
         loop {
+            let before = self.raft.metrics().borrow().clone();
             time::sleep(self.interval).await;
             self.check_members();
+            self.check_log(&before, &self.raft.metrics().borrow());
             let members = self.storage.state().replaced();
             if let Some(members) = members {
                 let _ = time::timeout(time::sleep(4 * self.interval), self.change(members)).await;

@@ -45,6 +45,15 @@ impl<const SYNCS: bool> Node for Alpha<SYNCS> {
         Alpha { node, ready: None }
     }
 
+    fn tick(&mut self) {
+        self.node.tick();
+    }
+
+    fn propose(&mut self, data: Vec<u8>) {
+        // It is rejected without a leader. The client sends it again.
+        let _ = self.node.propose(Vec::new(), data);
+    }
+
     forward!(raft_alpha);
 
     fn step(&mut self, message: Message) {

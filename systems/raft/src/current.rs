@@ -10,6 +10,7 @@ use raft::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState, M
 use raft::{ReadOnlyOption, SnapshotStatus, StateRole, eraftpb};
 use sim::Options;
 
+use crate::duties::{self, Arrival, Done, Tick};
 use crate::node::{Change, Entry, HardState, Members, Node, Ready, Settings, Snapshot, Storing, forward, translate};
 use crate::store::Store;
 use crate::tuning::{Habit, LAG_ENDS, Tuning};
@@ -41,6 +42,12 @@ pub struct Current<const VARIANT: usize = 0> {
     shown: (u64, StateRole),
     /// How many reads have arrived.
     reads: u32,
+    /// `max_uncommitted_size`.
+    quota: usize,
+}
+
+fn check(done: Done) {
+    always_or_unreachable!(done.is_ok(), "a node does what an event demands", done);
 }
 
 impl<const VARIANT: usize> Current<VARIANT> {
@@ -96,7 +103,10 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
         };
         let node = RawNode::new(&configuration, store, &logger).expect("a valid configuration");
         let shown = (node.raft.leader_id, node.raft.state);
-        Current { node, ready: None, unstored: VecDeque::new(), lags: tuning.lags(), shown, reads: 0 }
+        let is_drawn = timeouts.contains(&node.raft.randomized_election_timeout());
+        check(if is_drawn { Ok(()) } else { Err("a node draws its election timeout within the limits") });
+        let quota = configuration.max_uncommitted_size as usize;
+        Current { node, ready: None, unstored: VecDeque::new(), lags: tuning.lags(), shown, reads: 0, quota }
     }
 
     fn hard_state(&self) -> Option<HardState> {
@@ -199,8 +209,24 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
         {
             entry.data = self.numbered(&entry.data).into();
         }
+        let arrival = Arrival::of(&self.node.raft, &message);
         // The protocol rejects messages that are late or from unknown nodes.
-        let _ = self.node.step(message);
+        if self.node.step(message).is_ok() {
+            check(arrival.handled(&self.node.raft));
+        }
+    }
+
+    fn tick(&mut self) {
+        let tick = Tick::of(&self.node.raft);
+        self.node.tick();
+        check(tick.handled(&self.node.raft));
+    }
+
+    fn propose(&mut self, data: Vec<u8>) {
+        let proposal = (data.len(), self.node.raft.raft_log.last_index());
+        // It is rejected without a leader. The client sends it again.
+        let _ = self.node.propose(Vec::new(), data);
+        check(duties::keeps_quota(&self.node.raft, proposal, self.quota));
     }
 
     forward!(raft);
@@ -213,6 +239,7 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
             self.check_progress();
         }
         self.check_appends();
+        check(duties::keeps_order(&self.node.raft));
         let mut ready = self.node.ready();
         self.shown = ready.ss().map_or(self.shown, |state| (state.leader_id, state.raft_state));
         let is_shown = self.shown == (self.node.raft.leader_id, self.node.raft.state);

@@ -8,6 +8,7 @@
 pub mod adapter;
 pub mod alpha;
 pub mod current;
+mod duties;
 pub mod membership;
 pub mod node;
 pub mod record;

@@ -366,17 +366,8 @@ pub(crate) use translate;
 /// The methods of `Node` that are the same in all versions. The node of the library is in the field `node`.
 macro_rules! forward {
     ($library:ident) => {
-        fn tick(&mut self) {
-            self.node.tick();
-        }
-
         fn transfer(&mut self, to: u64) {
             self.node.transfer_leader(to);
-        }
-
-        fn propose(&mut self, data: Vec<u8>) {
-            // It is rejected without a leader. The client sends it again.
-            let _ = self.node.propose(Vec::new(), data);
         }
 
         fn role(&self) -> crate::node::Role {

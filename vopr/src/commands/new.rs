@@ -83,7 +83,7 @@ impl Kind {
             },
             Kind::Library => Example {
                 replica: "OmniPaxos",
-                files: sources!("library": "lib.rs" "adapter.rs" "links.rs" "storage.rs" "version.rs"),
+                files: sources!("library": "lib.rs" "adapter.rs" "duties.rs" "links.rs" "storage.rs" "version.rs"),
                 dependencies: "omnipaxos = { version = \"0.2.4\", default-features = false }\n",
                 profiles: "# One of its debug assertions fails, and its users run it without.\n\
                            [profile.dev.package.omnipaxos]\ndebug-assertions = false\n",

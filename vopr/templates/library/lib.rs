@@ -1,10 +1,12 @@
 //! `omnipaxos` as a system under test, an example of a library that leaves disk, network and state machine to its user.
 //!
 //! [`adapter`] implements `host::Library`: it translates the library's states into observations, and what it asks for into
-//! acts of the host. [`storage`] and [`version`] are the storage that this library wants, `links` the connections.
+//! acts of the host. [`storage`] and [`version`] are the storage that this library wants, `links` the connections. `duties` is
+//! optional.
 #![forbid(unsafe_code)]
 
 pub mod adapter;
+mod duties;
 mod links;
 pub mod storage;
 pub mod version;

@@ -1,0 +1,1 @@
+../../../systems/omnipaxos/src/duties.rs
