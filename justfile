@@ -91,7 +91,7 @@ corrected-patches *arguments:
 
 # After a deliberate change of the traces: stores the new ones in the kept failure files, and lists what each shows. Needs libraft-dev.
 renew:
-    scripts/kept-files --renew cargo run --release --quiet --bin vopr --features raft,raftbare,noraft,omnipaxos,openraft,textbook-raft,c-raft --
+    scripts/kept-files --renew cargo run --release --quiet --bin vopr --features raft,raftbare,noraft,omnipaxos,openraft,textbook-raft,malachite,c-raft --
     for name in omnipaxos-0.2.0 omnipaxos-0.2.2 openraft-0.9.24; do \
         cargo run --quiet --manifest-path compat/$name/Cargo.toml --target-dir target -- repro --format compact --renew results/findings/$name || [ $? = 1 ] || exit; \
     done

@@ -20,11 +20,21 @@ pub use sim::protocol::lie::LieRule;
 pub use sim::protocol::observation::Fault;
 pub use sim::{
     Action, ActionKind, AdminCommand, Answer, Bug, BugSet, Case, ClientId, ClusterSpec, Code, Config, Context, Custom,
-    CustomKind, EntryHash, Env, Feature, Field, How, Invariant, IoId, IoResult, Liar, Lie, LieClass, Mark, MessageKind,
-    Observation, Operation, OperationKind, Options, OwnInvariant, OwnWorkload, Profile, RejectReason, ReplicaId,
-    ReplicaSet, Reply, Request, Status, System, Target, Terms, Time, TimerId, Trigger, Violation, When, Workload, Zone,
-    kinds,
+    CustomKind, DerivedLie, DerivedLies, EntryHash, Env, Feature, Field, How, Invariant, IoId, IoResult, Liar, Lie,
+    LieClass, Mark, MessageKind, Observation, Operation, OperationKind, Options, OwnInvariant, OwnWorkload, Profile,
+    RejectReason, ReplicaId, ReplicaSet, Reply, Request, Shape, Status, System, Target, Terms, Time, TimerId, Trigger,
+    Violation, When, Workload, Zone, kinds,
 };
+
+/// The vocabulary of BFT consensus.
+pub mod bft {
+    pub use sim::{Stage, Vote, Weights};
+}
+
+/// The parts of a [`DerivedLie`].
+pub mod lies {
+    pub use sim::protocol::derived_lie::{Path, Shown, Told, Way};
+}
 
 // For the systems that are built in.
 #[doc(hidden)]

@@ -26,13 +26,13 @@ impl Choice {
         Choice::new(target.scenarios.iter().copied().map(applicable).collect(), target.frozen)
     }
 
-    /// The same with one more scenario behind those of the target, if it is applicable.
+    /// The same with more scenarios behind those of the target, each if it is applicable.
     pub fn of_target_and(
         target: &FuzzTarget,
         applicable: impl FnMut(ScenarioType) -> Option<Scenario>,
-        last: Option<Scenario>,
+        more: Vec<Option<Scenario>>,
     ) -> Option<Choice> {
-        Choice::new(target.scenarios.iter().copied().map(applicable).chain([last]).collect(), target.frozen)
+        Choice::new(target.scenarios.iter().copied().map(applicable).chain(more).collect(), target.frozen)
     }
 
     /// A single scenario, which every byte selects.

@@ -64,7 +64,7 @@ impl Scenario {
     /// The scenario with this name.
     pub fn find(name: &str) -> Option<Scenario> {
         let built_in = ScenarioType::from_name(name).map(ScenarioType::create_scenario);
-        built_in.or_else(|| Scenario::added().find(|scenario| scenario.name == name))
+        built_in.or_else(|| Scenario::added().chain(Scenario::attacks()).find(|scenario| scenario.name == name))
     }
 }
 

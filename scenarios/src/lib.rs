@@ -9,12 +9,15 @@
 use std::path::PathBuf;
 
 use sim::observers::coverage::Goal;
+use sim::protocol::observation::Fault;
 use sim::{
     Action, ActionKind, Case, Config, Feature, Mark, MessageKind, Plan, Profile, ReplicaId, ReplicaSet, Trigger, When,
     plan::ACTIONS_MAX,
 };
 
+mod bft;
 mod choice;
+mod derived;
 mod draw;
 mod earlier;
 mod entry;
@@ -173,7 +176,7 @@ pub struct Scenario {
     pub file: Option<ScenarioFile>,
     /// Its name on the command line, e.g. `swizzle_clogging`.
     pub name: &'static str,
-    /// The phase, 0 to 10.
+    /// The phase, 0 to 11.
     pub phase: u8,
     /// Its purpose, in one sentence.
     pub description: &'static str,
@@ -199,6 +202,10 @@ pub struct Scenario {
     reads_past_log: bool,
     /// What it reports.
     profile: &'static Profile,
+    /// Whether the lies of scripts and plans are derived from its messages.
+    derives_lies: bool,
+    /// Whether the user has asked for this scenario, see [`Scenario::named`].
+    is_named: bool,
 }
 
 /// The file that a scenario comes from.
@@ -274,6 +281,8 @@ impl Scenario {
             refuses: |_| None,
             reads_past_log: false,
             profile: &Profile::UNDECLARED,
+            derives_lies: false,
+            is_named: false,
         }
     }
 
@@ -283,7 +292,7 @@ impl Scenario {
         for word in &mut words {
             match word.as_str() {
                 "dvc" => "DoViewChange".clone_into(word),
-                "ntp" | "ewma" => word.make_ascii_uppercase(),
+                "ntp" | "ewma" | "bft" => word.make_ascii_uppercase(),
                 _ => {}
             }
         }
@@ -416,8 +425,9 @@ impl Scenario {
         let Some(ReplicaId(first)) = self.liar(pick) else { return liars };
         let (replicas, byzantine) = (self.config.cluster.replicas, self.config.cluster.byzantine);
         liars.insert(ReplicaId(first));
-        // Each pick up to n (n - 1) stands for another pair.
-        let distance = 1 + (pick / replicas) % (replicas - 1).max(1);
+        // Each pick up to n (n - 1) stands for another pair. The script of a fork has to know all liars.
+        let is_fork = self.own.script.is_some_and(|script| script.name == phases::phase_11_attacks::FORK);
+        let distance = if is_fork { 1 } else { 1 + (pick / replicas) % (replicas - 1).max(1) };
         for other in (distance..).take(usize::from(replicas)) {
             if liars.len() < byzantine.into() {
                 liars.insert(ReplicaId((first + other) % replicas));
@@ -428,8 +438,14 @@ impl Scenario {
 
     /// The first liar, if a replica lies in this scenario.
     fn liar(&self, pick: u8) -> Option<ReplicaId> {
-        let lies = self.config.cluster.byzantine > 0 && !self.palette.lies.is_empty();
+        let falsifies = || self.palette.faults.contains(&Fault::Falsification) || self.has_rule(Fault::Falsification);
+        let lies = self.config.cluster.byzantine > 0 && (!self.palette.lies.is_empty() || self.is_bft() || falsifies());
         lies.then_some(ReplicaId(pick % self.config.cluster.replicas))
+    }
+
+    /// Whether its file has an action with this fault.
+    fn has_rule(&self, fault: Fault) -> bool {
+        self.own.rules.iter().any(|rule| rule.may_be(fault))
     }
 
     fn own_actions(&self, seed: u64, liar: Option<ReplicaId>) -> Vec<Action> {
@@ -440,8 +456,11 @@ impl Scenario {
 
     fn script_actions(&self, seed: u64, liar: Option<ReplicaId>) -> Vec<Action> {
         let Some(script) = self.own.script.filter(|_| !self.own.bare) else { return Vec::new() };
-        let mut actions =
-            (script.baseline)(&mut Setup { config: &self.config, liar, draw: Draw::new(seed, script.name) });
+        let setup = &mut Setup { config: &self.config, liar, draw: Draw::new(seed, script.name) };
+        let mut actions = (script.baseline)(setup);
+        if liar.is_some() && self.derives_lies && self.profile.misses(Feature::Liars) {
+            actions = derived::restaged(&actions, setup, self.profile);
+        }
         actions.retain(|action| self.is_before_healing(action));
         for action in &mut actions {
             action.when = self.profile.when(action.when);
@@ -471,11 +490,24 @@ impl Scenario {
     pub fn actions_of_file(&self, case: &Case) -> Vec<(usize, Option<usize>)> {
         let mut from = 0;
         let mut index = |action: Action| {
-            from += case.actions[from..].iter().position(|other| *other == action)? + 1;
+            from += case.actions[from..].iter().position(|other| *other == self.derive(action))? + 1;
             Some(from - 1)
         };
         let actions = self.own.rules.iter().zip(self.rule_actions(case.seed));
         actions.map(|(rule, action)| (rule.line, action.and_then(&mut index))).collect()
+    }
+
+    /// The action with a derived lie in the place of one that the system has no code for.
+    fn derive(&self, action: Action) -> Action {
+        match action.what {
+            ActionKind::Lie(lie)
+                if self.derives_lies && !self.palette.system_lies.contains(&(lie.kind, lie.field, lie.how)) =>
+            {
+                let to = lie.to.map(|to| ReplicaId(to.0 % self.config.cluster.replicas));
+                Action { what: derived::lie(sim::Lie { to, ..lie }, self.profile), ..action }
+            }
+            _ => action,
+        }
     }
 
     fn wrap(&self, when: When) -> When {
@@ -486,6 +518,20 @@ impl Scenario {
     }
 
     fn case(&self, system: &str, bugs: &[String], seed: u64, pick: u8, mut actions: Vec<Action>) -> Case {
+        let (liars, mut marks) = (self.liars(pick), self.marks.clone());
+        if self.derives_lies && !liars.is_empty() {
+            actions = actions.into_iter().map(|action| self.derive(action)).collect();
+            if self.own.script.is_some() {
+                marks = derived::marks(&marks, self.profile);
+            }
+        }
+        // A path with a typing error would pass.
+        let falsifies = actions.iter().any(|action| action.what.fault() == Fault::Falsification);
+        if falsifies && self.file.is_some() && self.has_rule(Fault::Falsification) && !marks.contains(&Mark::Falsified)
+        {
+            marks.push(Mark::Falsified);
+        }
+        actions.splice(..0, self.draw_weights(seed, liars));
         actions.truncate(ACTIONS_MAX);
         let mut config = self.config.clone();
         if self.reads_past_log {
@@ -507,10 +553,10 @@ impl Scenario {
             scenario: self.name.to_string(),
             config,
             seed,
-            liars: self.liars(pick),
+            liars,
             actions,
             bugs: bugs.to_vec(),
-            marks: self.marks.clone(),
+            marks,
             ignored: Vec::new(),
         }
     }

@@ -5,7 +5,10 @@ use sim::plan::Target;
 use sim::plan::codec::encode_action;
 use sim::protocol::lie::LieRule;
 use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, ClientId, Config, Lie, ReplicaId, ReplicaSet, Time, Trigger, When};
+use sim::{
+    Action, ActionKind, ClientId, Config, DerivedLie, Lie, MessageKind, Path, ReplicaId, ReplicaSet, Time, Trigger,
+    Way, Weights, When,
+};
 
 use crate::draw::Draw;
 
@@ -166,6 +169,11 @@ fn random_what(fault: Fault, palette: &Palette, draw: &mut Draw, config: &Config
         Fault::Link => random_links(target, duration, replicas, draw),
         Fault::Stranding => random_stranding(target, replicas, draw),
         Fault::Tuning => ActionKind::Tune { draws: draw.between(1, u16::MAX.into()) as u16 },
+        Fault::Falsification => ActionKind::Falsify(random_derived_lie(draw, config)),
+        Fault::Amnesia => ActionKind::Amnesia,
+        Fault::Weighing => {
+            ActionKind::Weigh { weights: Weights::new((0..replicas).map(|_| draw.pick(&[0, 1, 1, 2, 3, 5]))) }
+        }
         Fault::Twins => ActionKind::Twins { side: ReplicaSet(draw.below(1 << replicas) as u8), duration },
         Fault::CrashMidway => ActionKind::CrashMidway { target, effects: draw.below(6) as u8, down: duration },
         Fault::PowerLoss => ActionKind::PowerLoss { down: duration },
@@ -216,6 +224,22 @@ fn random_what(fault: Fault, palette: &Palette, draw: &mut Draw, config: &Config
             per_mille: draw.pick(&[100, 500, 1000]) as u16,
             duration,
         },
+    }
+}
+
+/// A lie about any field.
+pub(crate) fn random_derived_lie(draw: &mut Draw, config: &Config) -> DerivedLie {
+    // Nearly all protocols have the kinds from `Prepare` to `Repair`, and most fields are numbers.
+    let kinds = if draw.chance(85) { &MessageKind::ALL[2..=10] } else { &MessageKind::ALL };
+    let ways = if draw.chance(35) { &Way::ALL[..4] } else { &Way::ALL };
+    DerivedLie {
+        kind: draw.chance(80).then(|| draw.pick(kinds)),
+        field: Path::Hashed(draw.below(1 << 16) as u16),
+        way: draw.pick(ways),
+        amount: draw.pick(&[1, 1, 1, 2, 2, 3, 4, 7, 11, 16]),
+        item: draw.pick(&[0, 0, 1, 2, 3]),
+        to: ReplicaSet(if draw.chance(40) { draw.below(1 << config.cluster.replicas) as u8 } else { 0 }),
+        count: draw.pick(&[1, 2, 5, 20, 60, 0]),
     }
 }
 

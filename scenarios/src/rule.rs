@@ -29,6 +29,13 @@ fn always() -> u64 {
 }
 
 impl Rule {
+    /// Whether one of its choices is an action with this fault.
+    pub(crate) fn may_be(&self, fault: sim::protocol::observation::Fault) -> bool {
+        let choices = count_choices(&self.what).max(1) as u64;
+        let mut actions = (0..choices).filter_map(|choice| self.action(&mut |choices| choice.min(choices - 1)).ok());
+        actions.any(|action| action.what.fault() == fault)
+    }
+
     /// Checks the rule for a cluster of so many replicas, and replaces times with units by numbers.
     ///
     /// # Errors

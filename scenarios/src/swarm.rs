@@ -116,6 +116,12 @@ impl Scenario {
         let (replication_quorum, view_change_quorum) = (quorum, quorum);
         config.cluster =
             Cluster { replicas, members, replication_quorum, view_change_quorum, byzantine, ..config.cluster };
+        if self.is_bft() {
+            let replicas = draw.pick(&crate::bft::SIZES);
+            let byzantine = if draw.chance(80) { (replicas - 1) / 3 } else { 0 };
+            config.cluster =
+                Cluster { members: 0, byzantine, ..crate::phases::phase_11_attacks::sized(&config.cluster, replicas) };
+        }
         config.heal_at = milliseconds * MILLISECOND;
         // The clients of a sound cluster are busy for two thirds of the time.
         let think_max = config.heal_at * 4 / 3 * Time::from(clients) / Time::from(requests);

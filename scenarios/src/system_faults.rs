@@ -8,19 +8,22 @@ use sim::{Feature, System};
 /// How often a palette lists a fault. `combined` has more than thirty others.
 const STRANDINGS: usize = 2;
 const LINKS: usize = 3;
+const FALSIFICATIONS: usize = 6;
 
 /// All faults of a system, and where those begin that need no crashes, and no cuts either.
 struct Listed {
-    faults: [Fault; Fault::COUNT + STRANDINGS + LINKS],
+    faults: [Fault; Fault::COUNT + STRANDINGS + LINKS + FALSIFICATIONS],
     cuts: usize,
     always: usize,
+    /// Where those begin that need liars.
+    lies: usize,
     end: usize,
 }
 
 impl Listed {
     const fn of<S: System>() -> Self {
         let has_rules = S::PROFILE.has(Feature::RaftRules) || S::PROFILE.has(Feature::PaxosRules);
-        let mut listed = Listed { faults: [Fault::Heal; _], cuts: 0, always: 0, end: 0 };
+        let mut listed = Listed { faults: [Fault::Heal; _], cuts: 0, always: 0, lies: 0, end: 0 };
         while listed.end < S::FAULTS.len() {
             listed.push(S::FAULTS[listed.end], 1, true);
         }
@@ -29,6 +32,11 @@ impl Listed {
         listed.push(Fault::Link, LINKS, has_rules || S::PROFILE.is_declared());
         listed.always = listed.end;
         listed.push(Fault::Tuning, 1, S::PROFILE.has(Feature::Options));
+        listed.push(Fault::Weighing, 1, S::PROFILE.has(Feature::Weights));
+        listed.lies = listed.end;
+        listed.push(Fault::Falsification, FALSIFICATIONS, true);
+        listed.push(Fault::Twins, 1, S::PROFILE.has(Feature::Bft));
+        listed.push(Fault::Amnesia, 1, S::PROFILE.has(Feature::Bft));
         listed
     }
 
@@ -42,7 +50,7 @@ impl Listed {
 }
 
 /// What the system adds to a palette with these faults.
-pub(crate) fn of<S: System>(common: &[Fault]) -> &'static [Fault] {
+pub(crate) fn of<S: System>(common: &[Fault], derives_lies: bool) -> &'static [Fault] {
     let listed: &'static Listed = const { &Listed::of::<S>() };
     let first = if common.contains(&Fault::Crash) {
         0
@@ -51,7 +59,7 @@ pub(crate) fn of<S: System>(common: &[Fault]) -> &'static [Fault] {
     } else {
         listed.always
     };
-    &listed.faults[first..listed.end]
+    &listed.faults[first..if derives_lies { listed.end } else { listed.lies }]
 }
 
 /// Those of them that random runs draw.

@@ -57,9 +57,43 @@ impl Scenario {
         self.refuses = refuses::<S>;
         self.profile = const { &S::PROFILE };
         self.reads_past_log = S::READS_PAST_LOG;
-        self.palette.system_faults = system_faults::of::<S>(self.palette.faults);
+        self.derives_lies = S::DERIVED_LIES.is_some() && S::PROFILE.is_declared();
+        // `combined` has no liar for a system that lacks them.
+        let has_liars = self.config.cluster.byzantine > 0
+            && (S::lacks(Part::Liars).is_none() || self.kind != Some(crate::ScenarioType::Combined));
+        self.palette.system_faults = system_faults::of::<S>(self.palette.faults, self.derives_lies && has_liars);
         self.palette.system_lies = if self.palette.lies.is_empty() { &[] } else { S::LIES };
         self
+    }
+
+    /// The scenario as one that the user has asked for. Only then do its liars apply to a system that promises nothing under lies.
+    #[must_use]
+    pub fn named(self) -> Scenario {
+        Scenario { is_named: true, ..self }
+    }
+
+    /// Why the attack of the scenario makes no sense for a system.
+    fn lacks_attack<S: System>(&self, tests_hardening: bool) -> Option<&'static str> {
+        let has = |fault| self.palette.faults.contains(&fault) || self.has_rule(fault);
+        let weighs =
+            has(Fault::Weighing) || self.marks.iter().any(|mark| matches!(mark, Mark::Injected(Fault::Weighing, _)));
+        let is_bft = has(Fault::Amnesia) || weighs || self.marks.contains(&Mark::Forked);
+        let reasons = [
+            (is_bft && !S::PROFILE.has(Feature::Bft), "it attacks BFT consensus, and the system is none"),
+            (
+                weighs && !S::PROFILE.has(Feature::Weights),
+                "it changes the weights of validators, and those of the system are fixed",
+            ),
+            (
+                has(Fault::Falsification) && S::DERIVED_LIES.is_none(),
+                "its lies are derived, and the system has no `DERIVED_LIES`",
+            ),
+            (
+                tests_hardening && !self.is_named,
+                "one of its replicas lies, and the system trusts its peers; name it, or its phase, to test hardening",
+            ),
+        ];
+        reasons.into_iter().find_map(|(applies, why)| applies.then_some(why))
     }
 
     /// The clusters of the scenario with these faults only, without its script. A run has to show nothing.
@@ -75,7 +109,13 @@ impl Scenario {
     pub fn not_applicable<S: System>(&self) -> Option<&'static str> {
         let case = self.clone().of_system::<S>().random_case(S::NAME, &[], 0);
         let cluster = &case.config.cluster;
-        let lacking = Part::ALL.into_iter().filter(|part| part.is_in(cluster)).find_map(S::lacks);
+        let tests_hardening = cluster.byzantine > 0 && S::DERIVED_LIES.is_some() && S::PROFILE.misses(Feature::Liars);
+        // Larger quorums are there for the liars.
+        let is_needed =
+            |part: &Part| part.is_in(cluster) && !(tests_hardening && matches!(part, Part::Liars | Part::Quorums));
+        let lacking = self
+            .lacks_attack::<S>(tests_hardening)
+            .or_else(|| Part::ALL.into_iter().filter(is_needed).find_map(S::lacks));
         let damage = || needs_damage(&case) && S::zones(cluster).is_empty();
         let wipe = || {
             case.marks.iter().any(|mark| matches!(mark, Mark::Injected(Fault::Wipe, _))) && S::wipes_max(cluster) == 0
@@ -97,7 +137,7 @@ impl Scenario {
         let script = self.own.script?;
         let optional = optional(script.name);
         let is_even = EVEN.contains(&script.name);
-        if optional.is_empty() && !is_even || self.config != (script.config)() {
+        if optional.is_empty() && !is_even && !self.is_bft() || self.config != (script.config)() {
             return None;
         }
         let other = if script.name == "combined" { phase_0_core::other_config(&self.config, seed) } else { None };
@@ -117,6 +157,7 @@ impl Scenario {
         } else if optional.contains(&Part::Membership) && config.cluster.reconfigures() {
             self.fit(&mut config, |cluster| Part::Membership.remove_from(cluster));
         }
+        self.draw_validators(seed, &mut config);
         (config != self.config).then(|| Scenario { config, ..self.clone() })
     }
 

@@ -15,6 +15,7 @@ fn a_new_crate_has_the_name_of_its_folder_and_replaces_nothing() {
         ("my-system", "state-machine", "PrimaryBackup"),
         ("other", "library", "OmniPaxos"),
         ("third", "async", "OpenRaft"),
+        ("a-chain", "bft", "Validator"),
     ] {
         let next = stdout(&mut vopr(here.path(), &format!("new {name} --kind {kind}")), 0);
         assert!(next.contains(&format!("cd {name}")) && next.contains("cargo test"), "{next}");

@@ -33,6 +33,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
     ("vopr-noraft", &["vopr-host", "vopr-sim"]),
     ("vopr-async-host", &["vopr-host", "vopr-sim"]),
     ("vopr-openraft", &["vopr-api"]),
+    ("vopr-malachite", &["vopr-api"]),
     ("systems-tests", &[]),
     ("vopr-scenarios", &["vopr-sim"]),
     (
@@ -42,6 +43,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
             "vopr-door",
             "vopr-hermetic",
             "vopr-kimberlite",
+            "vopr-malachite",
             "vopr-noraft",
             "vopr-omnipaxos",
             "vopr-openraft",

@@ -27,7 +27,7 @@ fn the_numbers_of_scenarios_and_invariants_are_right() {
 #[test]
 fn every_scenario_is_in_the_section_of_its_phase() {
     let text = page("docs/reference/scenarios.md");
-    for scenario in ScenarioType::ALL.iter().map(|kind| kind.create_scenario()) {
+    for scenario in ScenarioType::ALL.iter().map(|kind| kind.create_scenario()).chain(scenarios::Scenario::attacks()) {
         let heading = format!("Phase {}:", scenario.phase);
         let section = text.split("\n## ").find(|section| section.starts_with(&heading)).expect("a section");
         assert!(section.contains(&format!("\n| `{}` |", scenario.name)), "{heading} has no {}", scenario.name);
@@ -37,7 +37,7 @@ fn every_scenario_is_in_the_section_of_its_phase() {
 #[test]
 fn every_invariant_has_a_line_on_its_page() {
     let text = page("docs/reference/invariants.md");
-    for name in sim::invariants::NAMES {
+    for name in sim::invariants::NAMES.iter().copied().chain(sim::invariants::bft::SENTENCES.map(|(name, _)| name)) {
         assert!(text.contains(&format!("\n| `{name}` ")), "docs/reference/invariants.md has no line for {name}");
     }
 }

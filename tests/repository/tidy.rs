@@ -23,6 +23,7 @@ pub(crate) const CRATES: &[&str] = &[
     "systems/noraft",
     "systems/async-host",
     "systems/openraft",
+    "systems/malachite",
     "scenarios",
     "engine",
     "vopr",

@@ -41,5 +41,7 @@ pub fn retarget(action: &mut Action, replicas: u64, draw: &mut Draw) {
         *place = target;
     } else if let ActionKind::Lie(lie) = &mut action.what {
         lie.to = draw.chance(50).then(|| ReplicaId(draw.below(replicas) as u8));
+    } else if let ActionKind::Falsify(lie) = &mut action.what {
+        lie.to = sim::ReplicaSet(draw.below(1 << replicas) as u8);
     }
 }

@@ -41,7 +41,7 @@ pub struct Cause {
 impl Cause {
     /// The cause of a violation of this rule at this step.
     pub fn new(invariant: &str, rule: &str, step: Option<String>) -> Self {
-        let rule = if invariant == no_panic::NAME { no_panic::stable(rule) } else { rule.to_string() };
+        let rule = if sim::invariants::has_panics(invariant) { no_panic::stable(rule) } else { rule.to_string() };
         Cause { invariant: revision::invariant_of(invariant, &rule).to_string(), rule, step }
     }
 

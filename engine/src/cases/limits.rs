@@ -109,6 +109,8 @@ fn check_detail(detail: &Detail<'_>) -> Result<(), String> {
         // The world takes these modulo what there is.
         Detail::Target(_)
         | Detail::Lie(_)
+        | Detail::Derived(_)
+        | Detail::Weights(_)
         | Detail::PerMille(_)
         | Detail::Bandwidth(_)
         | Detail::Peer(_)

@@ -50,7 +50,7 @@ impl Violation {
         if revision::invariant_of(&self.invariant, &self.rule) != violation.invariant {
             return false;
         }
-        if self.invariant != no_panic::NAME {
+        if !sim::invariants::has_panics(&self.invariant) {
             return self.rule == violation.rule;
         }
         // Without a place, only the words tell one panic from another.

@@ -35,7 +35,7 @@ fn known(system: &SystemEntry, file: Option<&Path>) -> Known {
 
 /// The scenarios that make sense for a system.
 fn applicable(system: &SystemEntry) -> Vec<Scenario> {
-    let all = Scenario::all().map(|scenario| system.scenario(scenario));
+    let all = Scenario::all().chain(system.attacks()).map(|scenario| system.scenario(scenario));
     all.filter(|scenario| system.not_applicable(scenario).is_none()).collect()
 }
 

@@ -28,7 +28,7 @@ pub fn scenario(name: &str) -> Result<Scenario, Error> {
 
 /// The names of all scenarios.
 fn names() -> impl Iterator<Item = &'static str> {
-    Scenario::all().map(|scenario| scenario.name)
+    Scenario::all().chain(Scenario::attacks()).map(|scenario| scenario.name)
 }
 
 /// The number of seeds whose cases are validated before a scenario from a file is run.
@@ -75,6 +75,11 @@ pub fn with_nearest(message: &str) -> String {
 
 /// The scenarios with these names (`all` selects all of them) or of this phase.
 pub fn scenarios(names: &[String], phase: Option<u8>) -> Result<Vec<Scenario>, Error> {
+    scenarios_of(&SYSTEMS[0], names, phase)
+}
+
+/// The same for a system. Phase 11 is among `all` for BFT consensus only.
+pub fn scenarios_of(system: &SystemEntry, names: &[String], phase: Option<u8>) -> Result<Vec<Scenario>, Error> {
     if let Some(phase) = phase.filter(|phase| *phase > PHASE_MAX) {
         return Err(Error::usage(format!("there is no phase {phase}; phases go from 0 to {PHASE_MAX}")));
     }
@@ -82,9 +87,16 @@ pub fn scenarios(names: &[String], phase: Option<u8>) -> Result<Vec<Scenario>, E
     for name in names.iter().filter(|name| *name != "all") {
         scenario(name)?;
     }
-    let meant =
-        |scenario: &Scenario| phase == Some(scenario.phase) || every || names.iter().any(|name| name == scenario.name);
-    Ok(Scenario::all().filter(meant).collect())
+    let all = Scenario::all().count() + system.attacks().count();
+    let meant = |(place, scenario): (usize, Scenario)| {
+        let is_named = phase == Some(scenario.phase) || names.iter().any(|name| name == scenario.name);
+        if is_named { Some(scenario.named()) } else { (every && place < all).then_some(scenario) }
+    };
+    Ok(Scenario::all().chain(Scenario::attacks()).enumerate().filter_map(meant).collect())
+}
+
+fn is_about_lies(target: &FuzzTarget) -> bool {
+    target.name.starts_with("byzantine_")
 }
 
 /// What a fuzzer's input is decoded for: a fuzz target, or a scenario used as a target.
@@ -116,16 +128,17 @@ impl Target {
         if let Some(only) = only {
             return Target::restricted(system, target, only);
         }
-        let applicable = |kind: ScenarioType| {
-            let scenario = system.scenario(kind.create_scenario());
+        let applicable = |scenario: Scenario| {
+            // In another target, the inputs of a system that trusts its peers keep their meaning.
+            let scenario = system.scenario(if is_about_lies(target) { scenario.named() } else { scenario });
             system.not_applicable(&scenario).is_none().then_some(scenario)
         };
-        let choice = if name == swarm::NAME {
-            let last = applicable(ScenarioType::Combined).map(|_| system.scenario(Scenario::swarm()));
-            Choice::of_target_and(target, applicable, last)
-        } else {
-            Choice::of_target(target, applicable)
-        };
+        let has_all = target.name == ScenarioType::Combined.name();
+        let mut more: Vec<_> = system.attacks().filter(|_| has_all).map(applicable).collect();
+        if name == swarm::NAME {
+            more.push(applicable(ScenarioType::Combined.create_scenario()).map(|_| system.scenario(Scenario::swarm())));
+        }
+        let choice = Choice::of_target_and(target, |kind| applicable(kind.create_scenario()), more);
         let choice = choice
             .ok_or_else(|| Error::usage(format!("no scenario of target {name} is applicable to {}", system.name)))?;
         Ok(Target { name: name.to_string(), system, choice, ignored: Vec::new(), toward: None })
@@ -136,7 +149,11 @@ impl Target {
         let mut targets: Vec<Target> = Vec::new();
         for name in names {
             let found = match name.as_str() {
-                "all" => TARGETS.iter().filter_map(|target| Target::find(system, target.name, None).ok()).collect(),
+                "all" => TARGETS
+                    .iter()
+                    .filter(|target| !is_about_lies(target) || !system.profile.misses(sim::Feature::Liars))
+                    .filter_map(|target| Target::find(system, target.name, None).ok())
+                    .collect(),
                 name => vec![Target::find(system, name, None)?],
             };
             for target in found {
@@ -170,6 +187,7 @@ impl Target {
     /// The target is named after the scenario. An input decodes to the same case whether the scenario was named
     /// directly or selected from a target.
     pub fn of_scenario(system: &'static SystemEntry, scenario: Scenario) -> Result<Target, Error> {
+        let scenario = scenario.named();
         if let Some(reason) = system.not_applicable(&scenario) {
             let message = format!("scenario {} is not applicable to {}, since {reason}", scenario.name, system.name);
             return Err(Error::usage(message));

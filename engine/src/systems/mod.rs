@@ -13,6 +13,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use scenarios::Scenario;
+use sim::invariants::guarantees::HARDENING;
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Note;
@@ -95,6 +96,11 @@ impl SystemEntry {
         (self.not_applicable)(scenario)
     }
 
+    /// The scenarios of phase 11, if they are among all of its scenarios.
+    pub fn attacks(&self) -> impl Iterator<Item = Scenario> {
+        Scenario::attacks().filter(|_| self.profile.has(Feature::Bft))
+    }
+
     /// The system with this name.
     pub fn find(name: &str) -> Result<&'static SystemEntry, Error> {
         let is_cluster = crate::base::text::servers_file().is_some_and(|file| file == Path::new(name));
@@ -119,13 +125,19 @@ impl SystemEntry {
 
     /// The names of the invariants that judge its runs, its own last.
     pub fn invariants(&self) -> impl Iterator<Item = &'static str> + Clone {
-        sim::invariants::NAMES.iter().copied().chain(self.own_invariants.iter().map(|own| own.name))
+        let has =
+            |name: &&str| self.profile.has(Feature::Bft) || *name == HARDENING && self.profile.misses(Feature::Liars);
+        sim::invariants::NAMES
+            .iter()
+            .copied()
+            .chain(sim::invariants::under_lies().filter(has))
+            .chain(self.own_invariants.iter().map(|own| own.name))
     }
 
     /// Those of them that are checked.
     pub fn judged_by(&self) -> impl Iterator<Item = &'static str> + '_ {
         let is_exempt = |name| self.exempt.iter().any(|(exempt, _)| stored_name(exempt) == name);
-        self.invariants().filter(move |name| self.profile.is_judged_by(name) && !is_exempt(*name))
+        self.invariants().filter(move |name| self.profile.is_judged_by(name) && !is_exempt(*name) && *name != HARDENING)
     }
 
     /// Its words.
@@ -210,11 +222,15 @@ pub const SYSTEMS: &[SystemEntry] = &[
     SystemEntry::built_in::<raftbare_system::Raftbare>(raftbare_system::world),
     #[cfg(feature = "noraft")]
     SystemEntry::built_in::<noraft_system::Noraft>(noraft_system::world),
+    #[cfg(feature = "malachite")]
+    SystemEntry::built_in::<malachite_system::Malachite>(malachite_system::world),
+    #[cfg(feature = "malachite")]
+    SystemEntry::built_in::<malachite_system::EarlierMalachite>(malachite_system::earlier_world),
 ];
 
 /// The Cargo features that add systems. The names of a feature's systems begin with its own, so one that begins with another
 /// one's name comes first.
-const FEATURES: [&str; 10] = [
+const FEATURES: [&str; 11] = [
     "kimberlite",
     "primary-backup",
     "textbook-raft",
@@ -225,6 +241,7 @@ const FEATURES: [&str; 10] = [
     "c-raft",
     "openraft",
     "noraft",
+    "malachite",
 ];
 
 /// The system that a command is about if none is named: the first one of a program that has its own, or else the first one

@@ -18,7 +18,7 @@ use toml::{Spanned, Value};
 
 use crate::palette::Palette;
 use crate::rule::{Rule, time};
-use crate::{Own, Scenario, ScenarioFile, ScenarioType, earlier};
+use crate::{Own, Scenario, ScenarioFile, earlier};
 
 mod goal;
 
@@ -83,7 +83,7 @@ const SEEDS_TRIED: u64 = 20;
 const SWITCHES: [&str; 4] = ["cluster.pre_vote", "cluster.check_quorum", "cluster.batching", "cluster.reads_past_log"];
 
 /// The highest phase number.
-pub const PHASE_MAX: u8 = 10;
+pub const PHASE_MAX: u8 = crate::phases::phase_11_attacks::PHASE;
 
 fn no_phase() -> Spanned<u8> {
     Spanned::new(0..0, 0)
@@ -109,13 +109,14 @@ impl Scenario {
         let script = match &file.script {
             None => None,
             Some(script) => {
-                let kind = ScenarioType::from_name(script.get_ref());
+                let kind =
+                    Scenario::find(script.get_ref()).filter(|found| found.kind.is_some() || found.phase == PHASE_MAX);
                 let unknown = || wrong(script.span().start, format!("there is no scenario {}", script.get_ref()));
                 Some(kind.ok_or_else(unknown)?)
             }
         };
         let palette = Palette::with_lies(Vec::leak(file.palette.faults), Vec::leak(file.palette.lies));
-        let earlier = script.and_then(|script| earlier::exported(script, &config, &file.marks, palette));
+        let earlier = script.as_ref().and_then(|script| earlier::exported(script.kind?, &config, &file.marks, palette));
         // That release had no rules of feasibility, and ran all of its scenarios.
         let checked = if earlier.is_some() { Ok(()) } else { config.check() };
         checked.map_err(|message| {
@@ -130,9 +131,11 @@ impl Scenario {
         for invariant in &file.invariants {
             let known = invariants::NAMES
                 .iter()
-                .find(|known| **known == sim::protocol::terms::stored_name(invariant.get_ref()));
+                .copied()
+                .chain(invariants::under_lies())
+                .find(|known| *known == sim::protocol::terms::stored_name(invariant.get_ref()));
             let unknown = || wrong(invariant.span().start, format!("there is no invariant {}", invariant.get_ref()));
-            owed.push(*known.ok_or_else(unknown)?);
+            owed.push(known.ok_or_else(unknown)?);
         }
         let toward = match &file.toward {
             None => None,
@@ -170,7 +173,7 @@ impl Scenario {
             toward,
             palette,
             own: Own {
-                script: earlier.or(script.map(|kind| kind.entry().1)),
+                script: earlier.or(script.and_then(|script| script.own.script)),
                 rules,
                 bare: false,
                 is_earlier: earlier.is_some(),
@@ -180,6 +183,8 @@ impl Scenario {
             refuses: |_| None,
             reads_past_log: false,
             profile: &sim::Profile::UNDECLARED,
+            derives_lies: false,
+            is_named: true,
         };
         // A script has more actions for some seeds than for others.
         let of_script =
@@ -318,7 +323,7 @@ mod tests {
 
     #[test]
     fn every_scenario_written_to_a_file_and_read_again_makes_the_same_cases() {
-        for kind in ScenarioType::ALL {
+        for kind in crate::ScenarioType::ALL {
             let built_in = kind.create_scenario();
             let text = built_in.to_toml();
             let read = Scenario::from_toml(&text).unwrap_or_else(|error| panic!("{error:?}\n{text}"));

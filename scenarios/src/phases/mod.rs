@@ -2,6 +2,7 @@
 
 pub(crate) mod phase_0_core;
 pub(crate) mod phase_10_reconfiguration;
+pub(crate) mod phase_11_attacks;
 pub(crate) mod phase_1_byzantine;
 pub(crate) mod phase_2_corruption;
 pub(crate) mod phase_3_crash;

@@ -1,6 +1,7 @@
 //! The foundation: ids, time, random numbers, the event queue, disk types, panics, and values as text.
 
 pub mod ids;
+pub mod name;
 pub mod panics;
 pub mod queue;
 pub mod random;

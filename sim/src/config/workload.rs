@@ -106,7 +106,7 @@ pub fn tenant_of(value: u64) -> u16 {
 }
 
 /// A client's request as a replica receives it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Request {
     /// The client that sent it.
     pub client: ClientId,

@@ -86,6 +86,11 @@ impl<M: Clone> Lies<M> {
         self.liars.iter().map(|liar| liar.id)
     }
 
+    /// Whether past messages are kept.
+    pub(crate) fn remembers(&self) -> bool {
+        self.remembers
+    }
+
     /// Arms the lie for every liar.
     pub fn arm(&mut self, lie: Lie) {
         for liar in &self.liars {

@@ -3,6 +3,7 @@
 pub mod active;
 mod cuts;
 pub mod damage_budget;
+pub mod derived;
 pub mod liars;
 
 // Paths of earlier releases.

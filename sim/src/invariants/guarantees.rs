@@ -12,9 +12,12 @@
 //! If a primary equivocated (two entries for one view and op), safety also needs 2 (r - n) + v > 2b. Then more members of each
 //! view-change quorum have a committed entry than can have another one for its position. If r = v = n - b, that is
 //! n > 5b, the bound of "Fast Byzantine Consensus" (Martin and Alvisi 2006).
+//!
+//! BFT consensus owes everything while the replicas that made false claims weigh less than a third, and the steps of its correct replicas
+//! always. A system that promises nothing under lies owes nothing beside a liar. In both, a panic or a hang beyond that is [`HARDENING`].
 
 use crate::config::spec::Cluster;
-use crate::invariants::{livelock, liveness, no_panic, resource_limits};
+use crate::invariants::{bft, livelock, liveness, no_panic, resource_limits};
 
 /// The guarantees of a run beyond those that always hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,6 +26,21 @@ pub struct Guarantees {
     pub safety: bool,
     /// Whether the cluster has to converge after the start of the heal phase.
     pub liveness: bool,
+}
+
+impl Guarantees {
+    /// All of them, or none.
+    pub(crate) fn all_if(condition: bool) -> Self {
+        Guarantees { safety: condition, liveness: condition }
+    }
+}
+
+/// The name of violations that break no promise, but let a liar take a correct replica down.
+pub const HARDENING: &str = "hardening";
+
+/// The name of a violation of this invariant after lies that the system does not promise to survive.
+pub(crate) fn as_hardening(name: &'static str) -> &'static str {
+    if [no_panic::NAME, resource_limits::NAME, livelock::NAME].contains(&name) { HARDENING } else { name }
 }
 
 /// The guarantees of a run of this cluster. `liars` is the number of replicas that made well-formed false claims; lies
@@ -40,7 +58,13 @@ pub fn owed(cluster: &Cluster, liars: u32, equivocated: bool, damaged_beyond: bo
 /// Whether a violation of the invariant with this name is a failure of the run. Otherwise it is beyond the promise.
 pub fn enforced(name: &str, owed: Guarantees) -> bool {
     match name {
-        no_panic::NAME | resource_limits::NAME => true,
+        no_panic::NAME
+        | resource_limits::NAME
+        | HARDENING
+        | bft::DOUBLE_SIGNING
+        | bft::LOCKING
+        | bft::CERTIFICATE
+        | bft::ACCOUNTABILITY => true,
         liveness::NAME | livelock::NAME => owed.liveness,
         _ => owed.safety,
     }

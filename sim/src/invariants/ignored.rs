@@ -43,7 +43,7 @@ pub fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
     match entry.split_once(": ") {
         None => entry == invariant,
         Some((of, known)) => {
-            of == invariant && (known == rule || of == no_panic::NAME && no_panic::is_same(known, rule))
+            of == invariant && (known == rule || super::has_panics(of) && no_panic::is_same(known, rule))
         }
     }
 }

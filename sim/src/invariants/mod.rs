@@ -5,6 +5,7 @@
 //! it may be beyond the promise in this run. If one observation breaks several invariants, the first in `invariants!`
 //! is reported. So a more specific invariant precedes a more general one.
 
+pub mod bft;
 pub mod clients;
 pub mod clocks;
 pub mod disks;
@@ -170,7 +171,19 @@ pub const NAMES: &[&str] = &{
 
 /// The description of an invariant in one sentence.
 pub fn sentence(invariant: &str) -> Option<&'static str> {
-    JUDGED.iter().find(|judged| judged.name == invariant).map(|judged| judged.sentence)
+    let hardening = (guarantees::HARDENING, "Hardening: no lie makes a correct replica panic or go on without end.");
+    let mut all = JUDGED.iter().map(|judged| (judged.name, judged.sentence)).chain(bft::SENTENCES).chain([hardening]);
+    all.find(|(name, _)| *name == invariant).map(|(_, sentence)| sentence)
+}
+
+/// The names of the invariants that only some systems with liars have, beside [`NAMES`].
+pub fn under_lies() -> impl Iterator<Item = &'static str> + Clone {
+    bft::SENTENCES.into_iter().map(|(name, _)| name).chain([guarantees::HARDENING])
+}
+
+/// Whether the rules of this invariant may be the places and words of panics.
+pub fn has_panics(invariant: &str) -> bool {
+    [no_panic::NAME, guarantees::HARDENING].contains(&invariant)
 }
 
 /// The kinds of observations that an invariant checks, as bits: bit k is `Observation::kind` k.
@@ -181,13 +194,13 @@ pub fn interests(invariant: &str) -> u128 {
 /// Whether a violation of the invariant means that something does not happen: a request is not answered, a replica does
 /// not recover.
 pub fn is_absence(invariant: &str) -> bool {
-    JUDGED.iter().any(|judged| judged.name == invariant && judged.absence)
+    invariant == bft::PROGRESS || JUDGED.iter().any(|judged| judged.name == invariant && judged.absence)
 }
 
 /// Whether the step in which the invariant is found broken says something about the cause. An absence is noticed at any step,
 /// and an assertion has its place in the source.
 pub(crate) fn is_broken_by_a_step(invariant: &str) -> bool {
-    !is_absence(invariant) && ![no_panic::NAME, property::NAME].contains(&invariant)
+    !is_absence(invariant) && !has_panics(invariant) && invariant != property::NAME
 }
 
 /// For each kind of observation, the invariants that check it: bit i is the i-th of `JUDGED`.
@@ -249,6 +262,8 @@ pub struct Checkers {
     /// Its profile, if it is a Raft or a Paxos, and the rules of that family.
     library: Option<Profile>,
     evidence: Option<Box<Evidence>>,
+    /// The invariants of BFT consensus, for such a system.
+    pub(crate) bft: Option<Box<bft::Bft>>,
     /// The rules from which it is exempt.
     waived: Vec<String>,
     /// How many times the end of the run was checked.
@@ -271,7 +286,8 @@ impl Checkers {
 
     /// The same invariants for a system with this profile.
     pub(crate) fn of(self, profile: &Profile) -> Self {
-        Checkers { missed: profile.missed(), library: profile.family().map(|_| *profile), ..self }
+        let bft = profile.has(Feature::Bft).then(Box::default);
+        Checkers { bft, missed: profile.missed(), library: profile.family().map(|_| *profile), ..self }
     }
 
     /// Resets everything for a run with this configuration. The system is `exempt` from some invariants.
@@ -281,7 +297,11 @@ impl Checkers {
         self.ends = 0;
         self.each.reset(config, liars);
         self.own.reset(config, liars);
-        self.evidence = self.library.and_then(|profile| Evidence::new(&profile, config).map(Box::new));
+        self.bft.iter_mut().for_each(|bft| **bft = bft::Bft::new(config.cluster.replicas));
+        // Beside a liar, a system that trusts its peers owes nothing. Whether the lies split it is still worth knowing.
+        let is_trusting = self.missed.has(Feature::Liars) && !liars.is_empty();
+        self.evidence =
+            self.library.filter(|_| !is_trusting).and_then(|profile| Evidence::new(&profile, config).map(Box::new));
         self.waived = self.library.iter().flat_map(|_| exempt).map(|(name, _)| (*name).to_string()).collect();
         // Bounds follow from the timeouts of a library, unless it promises those of the reference protocol.
         let library = self.library.filter(|profile| !profile.has(Feature::Timeouts));
@@ -289,6 +309,7 @@ impl Checkers {
         let abdicates = library.map(|profile| self.each.primary_abdication.of_library(config, &profile));
         let idle = |(place, judged): (usize, &Judged)| {
             let promised = match judged.name {
+                name if is_trusting => Some([vsr_agreement::NAME, resource_limits::NAME].contains(&name)),
                 availability::NAME => available,
                 primary_abdication::NAME => abdicates,
                 _ => None,
@@ -318,7 +339,8 @@ impl Checkers {
                 if let Observation::Sent { kind, .. } | Observation::Delivered { kind, .. } = seen.what {
                     interested &= OF_MESSAGE[kind as usize];
                 }
-                let is_evidence = self.evidence.is_some() && seen.what.is_one_of(evidence::INTERESTS);
+                let is_evidence = self.evidence.is_some() && seen.what.is_one_of(evidence::INTERESTS)
+                    || seen.what.is_one_of(bft::INTERESTS);
                 if interested == 0 && !self.own.care(&seen.what) && !is_evidence {
                     None
                 } else {
@@ -370,6 +392,9 @@ impl Checkers {
             for violation in evidence.observe(&context).into_iter().flatten() {
                 first = first.or(self.ignored.unless_known(Some(violation)));
             }
+        }
+        if let Some(bft) = &mut self.bft {
+            first = first.or(self.ignored.unless_known(bft.observe(&context)));
         }
         if seen.what.is_one_of(session_eviction::INTERESTS) {
             self.history.executed(id, &seen.what);
@@ -425,7 +450,12 @@ impl Checkers {
                 }
                 violation
             }
+            Observation::Weighed { height, weights } => {
+                self.bft.as_mut()?.validators.change(height, weights);
+                None
+            }
             Observation::Healed => {
+                self.bft.iter_mut().for_each(|bft| bft.healed());
                 self.each.state_transfer.healed(seen.at, cluster_view);
                 self.each.scrub_completeness.healed(seen.at);
                 self.each.scrub_repair.healed(seen.at);
@@ -535,6 +565,7 @@ impl Checkers {
     /// sending new requests. The check is cheap.
     pub fn converged(&self, cluster_view: &ClusterView) -> bool {
         liveness::missing(&self.history, cluster_view, self.missed).is_none()
+            && self.bft.as_ref().is_none_or(|bft| bft.behind(cluster_view).is_none())
     }
 
     /// How many answers without a position in a log were explained by an order of the operations, and whether there were too many
@@ -548,6 +579,9 @@ impl Checkers {
     /// of acknowledged requests are checked here.
     pub fn finish(&mut self, at: Time, event: u64, cluster_view: &ClusterView) -> Option<Box<Violation>> {
         self.ends += 1;
+        if let Some(stalled) = self.bft.as_ref().and_then(|bft| bft.finish(at, event, cluster_view)) {
+            return Some(stalled);
+        }
         // Which of the replicas hold the log is then up to the library.
         if cluster_view.has_stranded() {
             let missing = liveness::missing(&self.history, cluster_view, self.missed)?;

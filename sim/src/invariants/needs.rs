@@ -66,7 +66,11 @@ pub(crate) fn exempts(missed: Features, name: &str) -> bool {
             "primary_abdication" => !has_family || missed.has(StepsDown),
             _ => false,
         };
-    lacks_bounds || NEEDS.iter().any(|(of, needs)| *of == name && needs.iter().any(|feature| missed.has(*feature)))
+    // Signatures of BFT consensus are judged by `certificate`.
+    let is_replaced = name == "message_authentication" && missed.has(Log) && !missed.has(Feature::Bft);
+    lacks_bounds
+        || is_replaced
+        || NEEDS.iter().any(|(of, needs)| *of == name && needs.iter().any(|feature| missed.has(*feature)))
 }
 
 /// The feature that a system best adds next.
@@ -90,6 +94,9 @@ impl Profile {
     /// The next feature that switches more invariants on.
     #[doc(hidden)]
     pub fn next_step(&self) -> Option<NextStep> {
+        if self.has(Feature::Bft) {
+            return None;
+        }
         let &(feature, observations) = STEPS.iter().find(|(feature, _)| self.misses(*feature))?;
         let then = self.with(&[feature]);
         let is_new = |name: &&str| then.is_judged_by(name) && !self.is_judged_by(name);

@@ -129,6 +129,12 @@ pub enum Mark {
     /// It was decided whether some order of the operations explains the answers, where these have no position in a log. Every run
     /// needs it.
     OrderDecided,
+    /// A liar told a correct replica a derived lie.
+    Falsified,
+    /// Correct replicas of a BFT system decided two values at one height.
+    Forked,
+    /// A correct replica of a BFT system got two votes of a liar that exclude each other, or two replicas got one each.
+    Equivocated,
 }
 
 /// A phase of a change of the membership.
@@ -152,11 +158,17 @@ impl Mark {
             Mark::ConcurrentRepairs(_) => kinds::REPAIR_REQUESTED | kinds::REPAIR_ENDED | kinds::CRASHED,
             Mark::Abdicated => kinds::ABDICATED,
             Mark::CommitStalled => kinds::COMMIT_STALLED,
-            Mark::ViewsStarted(_) | Mark::TwoPrimaries => kinds::VIEW_STARTED,
+            Mark::ViewsStarted(_) | Mark::TwoPrimaries => kinds::VIEW_STARTED | kinds::ROUND_STARTED,
+            Mark::Falsified => kinds::FALSIFIED,
             Mark::Injected(..) => kinds::INJECTED,
-            Mark::Overlapping(_) => kinds::INJECTED | kinds::LIED,
+            Mark::Overlapping(_) => kinds::INJECTED | kinds::LIED | kinds::FALSIFIED,
             // The world reports lies that arrive, and the rest is checked at the end of the run.
-            Mark::LieDelivered(_) | Mark::LieDeliveredIn(..) | Mark::VirtualSeconds(_) | Mark::OrderDecided => 0,
+            Mark::LieDelivered(_)
+            | Mark::LieDeliveredIn(..)
+            | Mark::VirtualSeconds(_)
+            | Mark::OrderDecided
+            | Mark::Forked
+            | Mark::Equivocated => 0,
             Mark::Rejected(_) | Mark::RejectedBecause(_) | Mark::LieRefused(..) => kinds::REJECTED,
             Mark::CrashedWhile(_) | Mark::CrashedWithUncommitted => kinds::CRASHED,
             Mark::RecoveredWith(_) => kinds::CRASHED | kinds::RECOVERED,

@@ -6,6 +6,7 @@
 use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
 use crate::plan::Trigger;
+use crate::protocol::bft::Stage;
 use crate::protocol::kinds;
 use crate::protocol::observation::{MessageKind, OBSERVATION_KINDS, Observation, Seen};
 
@@ -103,6 +104,11 @@ fn bit_of(what: &Observation) -> u128 {
     1 << match *what {
         Observation::Sent { kind, .. } => SENT + kind as usize,
         Observation::Delivered { kind, .. } => DELIVERED + kind as usize,
+        // BFT consensus has these in the place of views and a log.
+        Observation::RoundStarted { round: 0, .. } => return kinds::VIEW_STARTED,
+        Observation::RoundStarted { .. } => return kinds::VIEW_CHANGE_STARTED,
+        Observation::Signed { vote } if vote.stage == Stage::Precommit => return kinds::ACKNOWLEDGED,
+        Observation::Signed { .. } => return kinds::APPENDED,
         _ => what.kind(),
     }
 }

@@ -14,6 +14,8 @@ use crate::base::time::{MICROSECOND, Time};
 use crate::base::words::{replicas, time};
 use crate::plan::Target;
 use crate::plan::detail::{Detail, Record, decode};
+use crate::protocol::bft::Weights;
+use crate::protocol::derived_lie::DerivedLie;
 use crate::protocol::lie::Lie;
 use crate::protocol::observation::Fault;
 
@@ -386,7 +388,7 @@ action_kinds! {
         /// The duration.
         duration: Time = Duration,
     } => Throttling, "limit the links of {target} to {} kB/s for {}", bandwidth / 1000, time(duration);
-    /// Runs the first liar twice under one identity (`world/twins.rs`).
+    /// Runs the first liar twice under one identity, and in a BFT system each liar (`world/twins.rs`).
     34 lasts Twins {
         /// The replicas that exchange messages with the second instance only.
         side: ReplicaSet = Replicas,
@@ -473,6 +475,15 @@ action_kinds! {
         /// Selects the options; 0 for the defaults.
         draws: u16 = Draws,
     } => Tuning, "start replicas with other options ({draws})";
+    /// Arms a derived lie for the liars. Only for systems with `System::DERIVED_LIES`.
+    47 once Falsify (lie: DerivedLie = Derived) => Falsification, "{lie}";
+    /// Makes the liars of a BFT system forget their votes and locks (`System::forget`).
+    48 once Amnesia => Amnesia, "let the liars forget what they have signed";
+    /// Changes the validators of a BFT system, from the first height on that no replica has begun.
+    49 once Weigh {
+        /// The weight of each replica.
+        weights: Weights = Weights,
+    } => Weighing, "give the validators the weights {weights:?}";
 }
 
 impl ActionKind {

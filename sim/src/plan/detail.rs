@@ -7,6 +7,8 @@ use crate::base::ids::{CLIENTS_MAX, ClientId, REPLICAS_MAX, ReplicaId, ReplicaSe
 use crate::base::time::{MICROSECOND, MILLISECOND, Time};
 use crate::plan::slots::{frozen, number, pick};
 use crate::plan::{RECORD_BYTES, Target};
+use crate::protocol::bft::Weights;
+use crate::protocol::derived_lie::{DerivedLie, Path, Way};
 use crate::protocol::lie::{Field, How, Lie};
 use crate::protocol::message::MessageKind;
 
@@ -173,6 +175,31 @@ details! {
     Peer: Target, |record| decode_target(record[14]), |record, peer| record[14] = encode_target(peer);
     /// A second set of replicas, in byte 12.
     Receivers: ReplicaSet, |record| ReplicaSet(record[12]), |record, set| record[12] = set.0;
+    /// A derived lie: kind and item in byte 7, the hash of the path in 8 and 9, way and amount in 12, the count in 13, the receivers in 14.
+    Derived: DerivedLie, |record| decode_derived(record), |record, lie| encode_derived(lie, record);
+    /// Eight weights of four bits, in bytes 8, 9, 12 and 13.
+    Weights: Weights,
+        |record| crate::protocol::bft::Weights(u32::from(get(record, 8)) | u32::from(get(record, 12)) << 16),
+        |record, weights| [record[8], record[9], record[12], record[13]] = weights.0.to_le_bytes();
+}
+
+fn decode_derived(record: &Record) -> DerivedLie {
+    DerivedLie {
+        kind: MessageKind::ALL.get(usize::from(record[7] & 31)).copied(),
+        field: Path::Hashed(get(record, 8)),
+        way: pick(&Way::ALL, frozen::WAYS, record[12] & 15),
+        amount: 1 + (record[12] >> 4),
+        item: record[7] >> 5,
+        to: ReplicaSet(record[14]),
+        count: record[13],
+    }
+}
+
+fn encode_derived(lie: DerivedLie, record: &mut Record) {
+    record[7] = lie.kind.map_or(31, |kind| kind as u8) | lie.item.min(7) << 5;
+    put(record, 8, lie.field.hash());
+    record[12] = number(&Way::ALL, &lie.way) | (lie.amount.clamp(1, 16) - 1) << 4;
+    (record[13], record[14]) = (lie.count, lie.to.0);
 }
 
 fn get(record: &Record, at: usize) -> u16 {

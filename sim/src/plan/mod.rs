@@ -67,6 +67,8 @@ impl Action {
             Detail::Target(Target::Replica(target)) | Detail::Peer(Target::Replica(target)) => wrap(target),
             Detail::Lie(Lie { to: Some(to), .. }) => wrap(to),
             Detail::Replicas(set) | Detail::Receivers(set) => *set = set.and(ReplicaSet::first(replicas)),
+            Detail::Derived(lie) => lie.to = lie.to.and(ReplicaSet::first(replicas)),
+            Detail::Weights(weights) => *weights = weights.within(replicas),
             Detail::Client(client) => client.0 %= config.workload.clients.max(1),
             Detail::Target(_)
             | Detail::Peer(_)

@@ -31,6 +31,7 @@ pub(super) mod frozen {
     pub const LIE_KINDS: usize = 12;
     pub const FIELDS: usize = 22;
     pub const HOWS: usize = 11;
+    pub const WAYS: usize = 13;
 }
 
 pub(super) fn pick<T: Copy>(table: &[T], frozen: usize, byte: u8) -> T {

@@ -5,10 +5,13 @@ use properties::Kind;
 use properties::Property;
 
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet};
+use crate::base::random::prf;
 use crate::config::workload::{Answer, Operation, OperationKind};
+use crate::protocol::bft::{Vote, Weights};
 use crate::protocol::custom::Custom;
 #[cfg(test)]
 use crate::protocol::custom::CustomKind;
+use crate::protocol::derived_lie::{Shown, Told};
 use crate::protocol::fault::Fault;
 use crate::protocol::lie::{Field, How, LieClass};
 use crate::protocol::message::{EntryHash, MessageKind};
@@ -121,6 +124,39 @@ words! {
     How: |value| value as u64, [How::Huge, How::Zero];
     LieClass: |value| value as u64, [LieClass::FalseClaim, LieClass::Equivocation];
     &'static Property: |value| property_word(value), two_properties();
+    Weights: |value| u64::from(value.0), [Weights(0), Weights(1)];
+    Vote: |it| prf(it.height, u64::from(it.round) << 3 | (it.stage as u64) << 1 | word(it.value.is_some()), it.value.unwrap_or(0), 0), votes();
+    Told: |it| prf(lie_word(it), shown_word(it.sent), shown_word(it.truth), 0), lies();
+}
+
+/// The message, the field and the way of a derived lie.
+pub(crate) fn lie_word(told: Told) -> u64 {
+    text_word(&[told.path.as_str()]) ^ word(told.kind) << 8 ^ told.way as u64
+}
+
+fn shown_word(shown: Shown) -> u64 {
+    match shown {
+        Shown::Number(number) => number,
+        Shown::Negative(number) => number as u64,
+        Shown::Items(count) => count.into(),
+        Shown::Variant(name) => text_word(&[name.as_str()]),
+        Shown::Other => 0,
+    }
+}
+
+#[cfg(test)]
+fn votes() -> [Vote; 6] {
+    use crate::protocol::bft::Stage;
+    let vote = Vote { height: 0, round: 0, stage: Stage::Prevote, value: None };
+    let [zero, one] = [0, 1].map(|value| Vote { value: Some(value), ..vote });
+    [vote, zero, one, Vote { height: 1, ..vote }, Vote { round: 1, ..vote }, Vote { stage: Stage::Precommit, ..vote }]
+}
+
+#[cfg(test)]
+fn lies() -> [Told; 4] {
+    let (name, way, one) = (crate::base::name::Name::new, crate::protocol::derived_lie::Way::Zero, Shown::Number(1));
+    let told = Told { kind: MessageKind::Other, path: name("a"), way, sent: Shown::Other, truth: Shown::Other };
+    [told, Told { path: name("b"), ..told }, Told { sent: one, ..told }, Told { truth: one, ..told }]
 }
 
 impl Digested for EntryHash {

@@ -152,4 +152,10 @@ faults! {
     Stranding: Crash, keeps disks;
     /// Replicas start with other options.
     Tuning: Administration, keeps disks;
+    /// A lie that is derived from the structure of messages.
+    Falsification: Byzantine, keeps disks;
+    /// The liars forget what they have signed.
+    Amnesia: Byzantine, keeps disks;
+    /// The validators get other weights.
+    Weighing: Administration, keeps disks;
 }

@@ -2,7 +2,9 @@
 
 #[macro_use]
 mod declare;
+pub mod bft;
 pub mod custom;
+pub mod derived_lie;
 pub(crate) mod digest;
 pub mod fault;
 pub mod lie;

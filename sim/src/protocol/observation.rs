@@ -12,7 +12,9 @@ use serde::{Deserialize, Serialize};
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::config::workload::{Answer, Operation};
+use crate::protocol::bft::{Vote, Weights};
 use crate::protocol::custom::Custom;
+use crate::protocol::derived_lie::Told;
 use crate::protocol::digest::{Digested, Word, halves, operation_words, text_word, word};
 use crate::protocol::lie::{Field, How, LieClass};
 
@@ -541,6 +543,66 @@ observations! {
     76 SYNCED Synced;
     /// The replica has renamed a file.
     77 RENAMED Renamed;
+
+    // ---- reported by the world, too
+    /// The liar's message was changed by a derived lie before it left.
+    78 FALSIFIED Falsified {
+        /// The receiver.
+        to: ReplicaId,
+        /// The lie.
+        told: Told,
+    };
+    /// The validators have other weights.
+    79 WEIGHED Weighed {
+        /// The first height with them.
+        height: u64,
+        /// The weights.
+        weights: Weights,
+    };
+
+    // ---- reported by a system with `Profile::BFT`
+    /// The replica enters a round.
+    80 ROUND_STARTED RoundStarted {
+        /// The height.
+        height: u64,
+        /// The round.
+        round: u32,
+        /// Its proposer.
+        proposer: ReplicaId,
+    };
+    /// A vote or a proposal with the replica's signature leaves it, alone or in a certificate.
+    81 SIGNED Signed {
+        /// The vote.
+        vote: Vote,
+    };
+    /// Valid signatures have reached the replica, alone or in a certificate. It has not acted on them yet.
+    82 RECEIVED Received {
+        /// The vote.
+        vote: Vote,
+        /// Its signers.
+        signers: ReplicaSet,
+    };
+    /// The replica makes or accepts a certificate that a quorum has signed a vote.
+    83 CERTIFIED Certified {
+        /// The vote.
+        vote: Vote,
+        /// The signers that the certificate names.
+        signers: ReplicaSet,
+    };
+    /// The replica decides a height.
+    84 DECIDED Decided {
+        /// The precommit that a quorum has signed.
+        vote: Vote,
+        /// Whether the application accepts the value.
+        valid: bool,
+    };
+    /// The replica has evidence that a validator has signed twice.
+    85 ACCUSED Accused {
+        /// The validator.
+        culprit: ReplicaId,
+        /// The height.
+        height: u64,
+    };
 
     // ---- what only one system reports
     /// Something that only this system does. Its own invariants judge it.

@@ -96,6 +96,11 @@ pub enum Feature {
     /// It has files instead of the simulated disk, and reports `Wrote`, `Synced` and `Renamed`.
     #[doc(hidden)]
     Files,
+    /// It decides heights by signed votes, survives liars that weigh less than a third, and reports `RoundStarted`, `Signed`, `Received`,
+    /// `Certified`, `Decided` and `Accused`.
+    Bft,
+    /// Its validators have the weights of [`Env::weights`](crate::Env::weights). Without this, they are all replicas, of equal weight.
+    Weights,
 }
 
 /// The protocols whose safety arguments the invariants know.
@@ -154,6 +159,11 @@ impl Profile {
         .without(&[Feature::RaftRules])
         .with(&[Feature::PaxosRules, Feature::LastNormalView])
         .in_terms(Terms::PAXOS);
+
+    /// BFT consensus. Its quorums go by weight, whatever those of the configuration are.
+    pub const BFT: Profile = Profile::BLACK_BOX
+        .with(&[Feature::Bft, Feature::Liars, Feature::Commits, Feature::MessageKinds, Feature::FlexibleQuorums])
+        .in_terms(Terms::BFT);
 
     /// A system that declares nothing: every invariant and every scenario applies, unless it names an exception.
     pub const UNDECLARED: Profile = Profile { is_declared: false, ..Profile::BLACK_BOX };

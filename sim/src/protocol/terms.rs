@@ -78,6 +78,19 @@ impl Terms {
         .message(MessageKind::StartView, "AcceptSync")
         .message(MessageKind::RequestStartView, "PrepareRequest");
 
+    /// BFT consensus: round, proposer, validator, `Proposal`. An op is a command in a block.
+    pub const BFT: Terms = Terms::VSR
+        .view("round")
+        .roles("proposer", "validator")
+        .message(MessageKind::Prepare, "Proposal")
+        .message(MessageKind::StartView, "Block")
+        .message(MessageKind::PrepareOk, "Prevote")
+        .message(MessageKind::Commit, "Precommit")
+        .message(MessageKind::StartViewChange, "RoundCertificate")
+        .message(MessageKind::DoViewChange, "PrevoteCertificate")
+        .message(MessageKind::RequestRepair, "DecisionRequest")
+        .message(MessageKind::Repair, "Decision");
+
     /// Names the period of one leader: a term, a ballot, an epoch.
     #[must_use]
     pub const fn view(mut self, name: &'static str) -> Self {

@@ -34,6 +34,7 @@ impl Profile {
     pub fn shows(&self, mark: Mark) -> Option<Mark> {
         match mark {
             _ if !self.is_declared() => Some(mark),
+            Mark::ViewsStarted(_) if self.has(Feature::Bft) => Some(Mark::ViewsStarted(1)),
             // Without a timeout of the followers, the leader itself steps down when it hears from no quorum.
             Mark::CommitStalled if self.misses(Feature::Timeouts) => Some(Mark::Abdicated),
             // A leader need not tell a replica that it has removed.
@@ -60,6 +61,9 @@ impl Profile {
     /// instead, and so still hits a replica that is at work.
     pub fn when(&self, when: When) -> When {
         match when {
+            When::After { watch, replica, count, delay } if self.has(Feature::Bft) => {
+                When::After { watch: in_rounds(watch), replica, count, delay }
+            }
             When::After { watch, count, delay, .. } if !self.offers(reported_by(watch)) => {
                 // A request causes several messages and reports.
                 let (watch, count) = (Trigger::Delivered(MessageKind::Request), count.div_ceil(3));
@@ -82,6 +86,17 @@ impl Profile {
 
     fn offers(&self, features: &[Feature]) -> bool {
         !features.iter().any(|feature| self.misses(*feature))
+    }
+}
+
+/// What a script waits for in BFT consensus, whose rounds mostly change without messages of their own.
+fn in_rounds(watch: Trigger) -> Trigger {
+    use MessageKind::{DoViewChange, RequestStartView, StartViewChange};
+    match watch {
+        Trigger::Sent(StartViewChange | DoViewChange | RequestStartView)
+        | Trigger::Delivered(StartViewChange | DoViewChange | RequestStartView)
+        | Trigger::Truncated => Trigger::ViewChangeStarted,
+        watch => watch,
     }
 }
 

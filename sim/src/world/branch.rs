@@ -64,6 +64,7 @@ impl<S: System> Core<S> {
         if let Onward::Reseeded(seed) = onward {
             self.keys.reseed(seed);
             self.lies.heal();
+            self.falsifier.heal();
         }
     }
 
@@ -174,7 +175,7 @@ impl<S: System> World<S> {
         {
             return false;
         }
-        self.twin = None;
+        self.twins.clear();
         self.core.clone_from(&snapshot.core);
         self.core.actions.clone_from(&case.actions);
         self.core.outcomes.expect(case.actions.len());
@@ -195,7 +196,7 @@ impl<S: System> World<S> {
         if let Some(case) = self.snapshots.case.clone()
             && !case.actions[branch + 1..].iter().any(|action| matches!(action.what, ActionKind::Branch { .. }))
             && self.core.violation.is_none()
-            && self.twin.is_none()
+            && self.twins.is_empty()
             && let Some(bytes) = Some(self.core.bytes()).filter(|bytes| *bytes <= self.snapshots.bytes_max)
         {
             let oldest = self.snapshots.make_room(bytes);

@@ -26,20 +26,23 @@ use crate::devices::device::{Device, Started, Sync, Work};
 use crate::devices::network::Network;
 use crate::faults::active::Faults;
 use crate::faults::damage_budget::DamageBudget;
+use crate::faults::derived::Falsifier;
 use crate::faults::liars::Lies;
 use crate::invariants::guarantees::{self, Guarantees};
 use crate::invariants::{self, Checkers, Violation, needs};
 use crate::observers::cluster_view::ClusterView;
 use crate::observers::coverage::Coverage;
+use crate::observers::mark::Mark;
 use crate::observers::marks::Marks;
 use crate::observers::outcomes::Outcomes;
 use crate::observers::service::ServiceMeter;
 use crate::observers::trace::Trace;
 use crate::observers::triggers::{Fired, Triggers};
 use crate::plan::{Action, ActionKind};
-use crate::protocol::lie::{Field, How, LieClass};
+use crate::protocol::lie::{Field, How};
 use crate::protocol::observation::{Observation, Seen, Status, Who};
 use crate::protocol::options::Options;
+use crate::protocol::profile::Feature;
 use crate::protocol::property::Properties;
 use crate::protocol::step::{Handling, Stall, Step};
 use crate::protocol::terms::stored_name;
@@ -126,7 +129,12 @@ pub struct Core<S: System> {
     pub(crate) triggers: Triggers,
     pub(crate) liars: ReplicaSet,
     pub(crate) lies: Lies<S::Message>,
+    pub(crate) falsifier: Falsifier<S::Message>,
+    /// The highest height whose validators a replica has asked for.
+    pub(crate) weighed: u64,
     pub(crate) split: Option<Split>,
+    /// The numbers of the messages between the second instances of liars, in order.
+    pub(crate) between_twins: Vec<u32>,
     pub(crate) cluster_view: ClusterView,
     pub(crate) checkers: Checkers,
     pub(crate) midway: Option<Midway>,
@@ -145,10 +153,10 @@ pub struct Core<S: System> {
     pub(crate) actions_done: u32,
     pub(crate) actions_skipped: u32,
     /// The liars that made a well-formed false claim, and whether one of them equivocated.
-    deceivers: ReplicaSet,
-    equivocated: bool,
+    pub(crate) deceivers: ReplicaSet,
+    pub(crate) equivocated: bool,
     /// The guarantees that remain after the lies so far.
-    owed: Guarantees,
+    pub(crate) owed: Guarantees,
     pub(crate) violation: Option<Violation>,
     /// The step of a replica in this event, and the one that caused `violation`.
     pub(crate) step: Option<Step>,
@@ -241,7 +249,10 @@ impl<S: System> Core<S> {
             triggers: Triggers::default(),
             liars: ReplicaSet::default(),
             lies: Lies::default(),
+            falsifier: Falsifier::new(),
+            weighed: 0,
             split: None,
+            between_twins: Vec::new(),
             cluster_view: ClusterView::default(),
             checkers: Checkers::new(S::INVARIANTS, S::WORKLOAD).of(&S::PROFILE),
             midway: None,
@@ -313,7 +324,8 @@ impl<S: System> Core<S> {
         self.outcomes.reset(record, case.actions.len());
         (self.actions_done, self.actions_skipped, self.triggered) = (0, 0, 0);
         (self.deceivers, self.equivocated) = (ReplicaSet::default(), false);
-        self.owed = guarantees::owed(&self.config.cluster, 0, false, false);
+        (self.falsifier, self.weighed, self.between_twins) = (Falsifier::new(), 0, Vec::new());
+        self.owe();
         (self.violation, self.step, self.wrong_step, self.beyond) = (None, None, None, None);
         (self.healed, self.planless, self.progress, self.settling) = (false, false, false, false);
         (self.running, self.observing, self.replied) = (None, false, ReplicaId(0));
@@ -381,6 +393,14 @@ impl<S: System> Core<S> {
         if let Some(nearness) = self.checkers.nearness.take() {
             self.coverage.near(nearness);
         }
+        if const { S::PROFILE.has(Feature::Bft) }
+            && let Some(bft) = &mut self.checkers.bft
+        {
+            bft.word.take().into_iter().for_each(|word| self.coverage.own_word(word));
+            if std::mem::take(&mut bft.equivocated) {
+                self.all_marks().for_each(|marks| marks.tick(Mark::Equivocated));
+            }
+        }
         self.observing = false;
         if !self.liars.is_empty() {
             self.lies.observe(seen);
@@ -434,7 +454,15 @@ impl<S: System> Core<S> {
     /// Records a violation: as a failure if the invariant is owed, otherwise as beyond the promise. Only the first of
     /// each is kept.
     #[cold]
-    pub(crate) fn broken(&mut self, violation: Violation) {
+    pub(crate) fn broken(&mut self, mut violation: Violation) {
+        if self.tests_hardening() {
+            violation.invariant = guarantees::as_hardening(violation.invariant);
+        }
+        if violation.rule == invariants::bft::FORK {
+            self.all_marks().for_each(|marks| marks.tick(Mark::Forked));
+            // The rest of the run has nothing more to show.
+            self.queue.push(self.now, Event::End);
+        }
         let is_exempt = |name: &str| {
             S::EXEMPT.iter().any(|(exempt, _)| stored_name(exempt) == name) || needs::exempts(S::PROFILE.missed(), name)
         };
@@ -448,16 +476,6 @@ impl<S: System> Core<S> {
         }
         let place = if enforced { &mut self.violation } else { &mut self.beyond };
         place.get_or_insert(violation);
-    }
-
-    /// A liar has told a lie, which may reduce the guarantees. Damage to disks does not reduce them, since the damage
-    /// budget limits it.
-    pub(crate) fn lied(&mut self, liar: ReplicaId, class: LieClass) {
-        if class != LieClass::Contradiction {
-            self.deceivers.insert(liar);
-            self.equivocated |= class == LieClass::Equivocation;
-            self.owed = guarantees::owed(&self.config.cluster, self.deceivers.len(), self.equivocated, false);
-        }
     }
 
     pub(crate) fn wall_clock(&self, id: ReplicaId) -> Time {

@@ -1,7 +1,7 @@
 //! The events of a run, crashes in the middle of one, and which events concern the second instance of a liar that runs twice
 //! (`world/twins.rs`).
 
-use crate::base::ids::{ClientId, ReplicaId, ReplicaSet, TimerId};
+use crate::base::ids::{ClientId, REPLICAS_MAX, ReplicaId, ReplicaSet, TimerId};
 use crate::base::storage::IoId;
 use crate::base::time::Time;
 use crate::config::workload::{Reply, Request};
@@ -68,10 +68,11 @@ pub(crate) const TWIN: u32 = 1 << 31;
 /// Whom the second instance of a liar exchanges messages with.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Split {
-    pub(crate) liar: ReplicaId,
+    /// The liars that run twice.
+    pub(crate) liars: ReplicaSet,
     pub(crate) side: ReplicaSet,
     /// The number of reads and syncs that the first instance had started before: their ends concern both.
-    pub(crate) ios: u32,
+    pub(crate) ios: [u32; REPLICAS_MAX],
     /// Whether the second instance is running now.
     pub(crate) is_twin: bool,
 }
@@ -82,13 +83,15 @@ impl Split {
     pub(crate) fn hides(self, what: &Observation) -> bool {
         let message =
             matches!(what, Observation::Sent { .. } | Observation::Delivered { .. } | Observation::Dropped { .. });
-        self.is_twin && !message && !matches!(what, Observation::Lied { .. } | Observation::Garbled { .. })
+        self.is_twin
+            && !message
+            && !matches!(what, Observation::Lied { .. } | Observation::Falsified { .. } | Observation::Garbled { .. })
     }
 
     /// The end of a read or a sync of the first instance, for the second one, if that has started it, too.
     #[cold]
     pub(crate) fn shared<M>(self, event: &Event<M>) -> Option<Event<M>> {
-        let concerns = |id, io: IoId| id == self.liar && !self.is_twin && io.0 <= self.ios;
+        let concerns = |id, io: IoId| self.liars.has(id) && !self.is_twin && io.0 <= self.ios[id.index()];
         match *event {
             Event::Sync { id, io, sync, .. } if concerns(id, io) => {
                 Some(Event::Sync { id, io, incarnation: TWIN, sync })
@@ -102,13 +105,14 @@ impl Split {
 
     /// Whether the second instance has to handle the event.
     #[cold]
-    pub(crate) fn concerns<M>(self, event: &Event<M>) -> bool {
+    pub(crate) fn concerns<M>(self, event: &Event<M>, between_twins: &[u32]) -> bool {
         match event {
-            Event::Deliver { from, to, .. } => *to == self.liar && self.side.has(*from),
-            Event::Request { to, request } => *to == self.liar && request.client.0 % 2 == 1,
+            Event::Deliver { from, number, .. } if self.liars.has(*from) => between_twins.binary_search(number).is_ok(),
+            Event::Deliver { from, to, .. } => self.liars.has(*to) && self.side.has(*from),
+            Event::Request { to, request } => self.liars.has(*to) && request.client.0 % 2 == 1,
             Event::Timer { id, generation: number, .. }
             | Event::Sync { id, incarnation: number, .. }
-            | Event::Read { id, incarnation: number, .. } => *id == self.liar && *number >= TWIN,
+            | Event::Read { id, incarnation: number, .. } => self.liars.has(*id) && *number >= TWIN,
             _ => false,
         }
     }

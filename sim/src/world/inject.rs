@@ -48,6 +48,8 @@ pub(crate) enum Effect {
     Heal,
     /// A replica stops, if it runs, and never starts again.
     Kill { target: ReplicaId },
+    /// The liars forget what they have signed.
+    Forget,
 }
 
 impl<S: System> Core<S> {
@@ -183,14 +185,11 @@ impl<S: System> Core<S> {
                 }
                 self.observe(Who::Client(client), injected);
             }
-            ActionKind::Lie(lie) => {
-                if self.lies.liars().next().is_none() {
-                    return Err((Who::World, SkipReason::NoLiar));
-                }
-                for liar in self.liars.iter().filter(|liar| all.has(*liar)) {
-                    self.observe(Who::Replica(liar), injected);
-                }
-                self.lies.arm(lie);
+            ActionKind::Lie(_) | ActionKind::Falsify(_) => self.instruct_liars(what)?,
+            ActionKind::Amnesia => return self.instruct_liars(what).map(|()| Effect::Forget),
+            ActionKind::Weigh { weights } => {
+                self.observe(who, injected);
+                self.weigh(weights);
             }
             ActionKind::Reconfigure { members } => {
                 let members = members.and(all);
@@ -271,6 +270,10 @@ impl<S: System> Core<S> {
                 Err(SkipReason::NotAllowed)
             }
             ActionKind::Tune { .. } if !S::PROFILE.has(Feature::Options) => Err(SkipReason::NotAllowed),
+            ActionKind::Falsify(_) if S::DERIVED_LIES.is_none() => Err(SkipReason::NotAllowed),
+            ActionKind::Amnesia if !S::PROFILE.has(Feature::Bft) => Err(SkipReason::NotAllowed),
+            ActionKind::Weigh { .. } if !S::PROFILE.has(Feature::Weights) => Err(SkipReason::NotAllowed),
+            ActionKind::Weigh { weights } if weights.sum(all) == 0 => Err(SkipReason::NoTarget),
             ActionKind::Wipe { .. } if self.cluster_view.has_stranded() => Err(SkipReason::TooMuchDamage),
             ActionKind::Wipe { .. }
                 if !self.survives(1, target) || S::FOUNDED && self.cluster_view.committed.is_empty() =>
@@ -420,7 +423,7 @@ impl<S: System> Core<S> {
     /// The primary of the highest started view according to the cluster view. If it is unknown, the usual primary of
     /// the highest view.
     pub(crate) fn believed_primary(&self) -> ReplicaId {
-        if const { S::PROFILE.misses(Feature::Elections) } {
+        if const { S::PROFILE.misses(Feature::Elections) && !S::PROFILE.has(Feature::Bft) } {
             return self.replied;
         }
         self.cluster_view.primary.unwrap_or(client::primary_of(self.cluster_view.view_max, self.replicas()))
@@ -516,7 +519,10 @@ impl<S: System> Core<S> {
     }
 }
 
-/// Whether a liar may send an old message again, so that its messages have to be kept.
+/// Whether a liar may use an old message, so that its messages have to be kept.
 pub(crate) fn replays(case: &Case) -> bool {
-    case.actions.iter().any(|action| matches!(action.what, ActionKind::Lie(lie) if lie.how == How::Replay))
+    case.actions.iter().any(|action| match action.what {
+        ActionKind::Lie(lie) => lie.how == How::Replay,
+        what => matches!(what, ActionKind::Falsify(_)),
+    })
 }

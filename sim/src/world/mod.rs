@@ -3,7 +3,8 @@
 //! 1. All replicas boot at time 0 and the clients start. Actions are carried out at their times or when their triggers
 //!    fire.
 //! 2. The heal phase begins at `heal_at`, or earlier when nothing is left to wait for (`world/inject.rs`) or an action
-//!    says so. All faults end, including the configured loss of the network; crashed replicas restart; liars stop lying;
+//!    says so. All faults end, including the configured loss of the network; crashed replicas restart; liars stop lying,
+//!    unless the system is BFT and has to bear them;
 //!    waiting clients send their requests again to all replicas. Wrong clocks stay wrong,
 //!    unless too few are good (`world/ntp.rs`). `Kill` and `Strand` last, and the others have to serve without their targets.
 //! 3. In the second half of the heal phase clients send no new requests, so that every request has at least that long.
@@ -18,6 +19,7 @@ mod admin;
 mod applicable;
 mod audit;
 pub mod branch;
+mod byzantine;
 mod call;
 pub mod case;
 mod core;
@@ -41,7 +43,7 @@ use crate::base::storage::IoResult;
 use crate::base::time::{MILLISECOND, Time};
 use crate::config::spec::Config;
 use crate::invariants::process::{no_panic, resource_limits};
-use crate::invariants::{Checkers, Violation};
+use crate::invariants::{Checkers, Violation, guarantees};
 use crate::observers::coverage::{Coverage, Goal, GoalProgress};
 use crate::observers::mark::Mark;
 use crate::observers::outcomes::Outcomes;
@@ -67,7 +69,7 @@ const QUEUE_MAX: usize = 1 << 20;
 pub struct World<S: System> {
     core: Core<S>,
     replicas: Vec<Option<S>>,
-    twin: Option<Twin<S>>,
+    twins: Vec<Twin<S>>,
     /// The state that crashed replicas keep outside the simulated disk.
     left: Vec<Option<S::Durable>>,
     spec: ClusterSpec,
@@ -96,7 +98,7 @@ impl<S: System> World<S> {
         World {
             core,
             replicas: Vec::new(),
-            twin: None,
+            twins: Vec::new(),
             left: Vec::new(),
             spec,
             buffer: Vec::new(),
@@ -202,7 +204,7 @@ impl<S: System> World<S> {
         let replicas = usize::from(case.config.cluster.replicas);
         self.replicas.clear();
         self.replicas.resize_with(replicas, || None);
-        self.twin = None;
+        self.twins.clear();
         self.left.clear();
         self.left.resize_with(replicas, || None);
         let on = |bug: &Bug| case.bugs.iter().any(|name| name == bug.name);
@@ -449,6 +451,11 @@ impl<S: System> World<S> {
             Effect::Command { to, command } => {
                 self.call(to, Handling::Command, |replica, env| replica.admin(env, command));
             }
+            Effect::Forget => {
+                for liar in self.core.liars.and(ReplicaSet::first(self.core.replicas())).iter() {
+                    self.call(liar, Handling::Command, S::forget);
+                }
+            }
             Effect::Branch { action } => self.branch_begins(action),
             Effect::Heal => {
                 self.core.clients.stop();
@@ -492,10 +499,13 @@ impl<S: System> World<S> {
         }
         let core = &mut self.core;
         core.healed = true;
-        self.twin = None;
+        self.twins.clear();
         (core.midway, core.split) = (None, None);
         core.triggers.clear();
         core.lies.heal();
+        if !core.bears(core.liars) {
+            core.falsifier.heal();
+        }
         core.network.heal(core.now);
         core.faults.end_all();
         core.faults_changed();
@@ -507,8 +517,10 @@ impl<S: System> World<S> {
         }
         core.retry_now();
         core.queue.push(core.now, Event::Check);
-        core.queue.push(core.now + core.config.heal_max / 2, Event::Stop);
-        core.queue.push(core.now + core.config.heal_max, Event::End);
+        // A cluster that owes no progress needs only the time for the lies to take effect.
+        let span = core.config.heal_max / if core.tests_hardening() { 16 } else { 1 };
+        core.queue.push(core.now + span / 2, Event::Stop);
+        core.queue.push(core.now + span, Event::End);
     }
 
     #[cold]
@@ -516,7 +528,7 @@ impl<S: System> World<S> {
         let (at, event, waiting) = (self.core.now, self.core.event, self.core.queue.len());
         // This violation is always owed, and ends the run even if it is ignored: the run could continue for ever.
         let violation = Violation {
-            invariant: resource_limits::NAME,
+            invariant: if self.core.tests_hardening() { guarantees::HARDENING } else { resource_limits::NAME },
             rule: "too many events",
             at,
             event,

@@ -9,8 +9,10 @@ use crate::config::own_workload::OwnWorkload;
 use crate::config::part::Part;
 use crate::config::spec::Cluster;
 use crate::config::workload::{Answer, Reply, Request};
+use crate::faults::derived::DerivedLies;
 use crate::invariants::OwnInvariant;
 use crate::observers::mark::Mark;
+use crate::protocol::bft::Weights;
 use crate::protocol::lie::{Liar, Lie, LieClass, LieRule};
 use crate::protocol::observation::{Fault, MessageKind, Observation, RejectReason, Who};
 use crate::protocol::options::Options;
@@ -131,6 +133,9 @@ pub trait System: Sized + 'static {
     /// scenario's own.
     const LIES: &'static [LieRule] = &[];
 
+    /// How lies are derived from its messages: `Some(DerivedLies::new())` if those are `Serialize` and `Deserialize`.
+    const DERIVED_LIES: Option<DerivedLies<Self::Message>> = None;
+
     /// The lies that spoil the proof in a message. On such a message, a correct replica starts no view and commits nothing.
     const SPOILED_PROOFS: &'static [LieRule] = &[];
 
@@ -217,6 +222,9 @@ pub trait System: Sized + 'static {
     /// [`Fault::Starvation`] among its [`System::FAULTS`] is called.
     fn starve(&mut self, _env: &mut Env<'_, Self>, _span: Time) {}
 
+    /// A liar in BFT consensus forgets what it has signed at its height, and so its lock.
+    fn forget(&mut self, _env: &mut Env<'_, Self>) {}
+
     /// Encodes a message as it is sent over the network. Messages are passed as values; only one that is damaged in
     /// transit is encoded. A system that leaves `into` empty has no encoding: damaged messages then count as lost.
     /// Debug builds check that an intact message can be decoded, and encodes to the same bytes again.
@@ -287,6 +295,12 @@ impl<S: System> Env<'_, S> {
     /// The options with which a replica starts now, for a system with [`Feature::Options`].
     pub fn options(&self) -> Options {
         self.core.options
+    }
+
+    /// The validators of a height, for a system with [`Profile::BFT`]. A plan changes only those of later heights than any replica has
+    /// asked about.
+    pub fn weights(&mut self, height: u64) -> Weights {
+        self.core.weights(height)
     }
 
     /// The size of the message that is being delivered ([`System::size`]). A receiver knows it before it reads the message.

@@ -8,9 +8,10 @@
 //! receiver's decoder either refuses it, which is a loss, or decodes another message, which is then delivered instead.
 
 use crate::base::ids::ReplicaId;
+use crate::base::time::Time;
 use crate::faults::liars;
 use crate::observers::marks::Marks;
-use crate::protocol::lie::{How, LieClass};
+use crate::protocol::lie::{Field, How, LieClass};
 use crate::protocol::observation::{DropReason, MessageKind, Observation, Who};
 use crate::world::core::Core;
 use crate::world::event::Event;
@@ -26,7 +27,7 @@ impl<S: System> Core<S> {
         if self.liars.has(from) {
             self.lie(from, to, kind, &message);
         } else {
-            self.transmit(from, to, kind, message);
+            self.transmit(from, to, kind, message, 0);
         }
     }
 
@@ -77,6 +78,12 @@ impl<S: System> Core<S> {
             self.observe(Who::Replica(from), Observation::Lied { kind, field: lie.field, how: lie.how, class });
         }
         self.lies.remember(from, kind, self.event, message);
+        let falsified = self.falsify(from, to, kind, &mut instead);
+        self.liar_knows(from, Some(kind), message);
+        told.extend(falsified.told.iter().map(|_| (Field::Message, How::Forge)));
+        silent |= falsified.is_withheld;
+        // Another variant is another kind.
+        let kind = if falsified.told.is_empty() { kind } else { S::kind(&instead) };
         if !silent {
             self.lies.claims(from, kind, &told, &instead);
         }
@@ -86,19 +93,30 @@ impl<S: System> Core<S> {
             self.observe(Who::Replica(from), Observation::Dropped { to, kind, why });
         }
         for _ in 0..copies {
-            let number = self.transmit(from, to, kind, instead.clone());
+            let number = self.transmit(from, to, kind, instead.clone(), falsified.late);
+            self.coverage.lies_sent(number, &falsified.told);
+            if self.split.is_some_and(|split| split.is_twin && split.liars.has(to)) {
+                self.between_twins.push(number);
+            }
             self.all_marks().for_each(|marks| marks.lie_sent(number, kind, &told));
         }
         self.told = told;
     }
 
     /// The marks of the case, and those of the goal. No observation tells them which message carries which lie.
-    fn all_marks(&mut self) -> impl Iterator<Item = &mut Marks> {
+    pub(super) fn all_marks(&mut self) -> impl Iterator<Item = &mut Marks> {
         std::iter::once(&mut self.marks).chain(self.coverage.goal.as_mut().map(|goal| &mut goal.marks))
     }
 
-    /// Sends a message over the network. Returns its number.
-    fn transmit(&mut self, from: ReplicaId, to: ReplicaId, kind: MessageKind, mut message: S::Message) -> u32 {
+    /// Sends a message over the network, so much too late. Returns its number.
+    fn transmit(
+        &mut self,
+        from: ReplicaId,
+        to: ReplicaId,
+        kind: MessageKind,
+        mut message: S::Message,
+        late: Time,
+    ) -> u32 {
         self.observe(Who::Replica(from), Observation::Sent { to, kind });
         let number = self.outcomes.departs(self.trace.recorded().len());
         self.coverage.sent = number + 1;
@@ -125,9 +143,9 @@ impl<S: System> Core<S> {
         match (arrivals.first, lost) {
             (Some(first), None) => {
                 if let Some(second) = arrivals.second {
-                    self.queue.push(second, Event::Deliver { from, to, number, message: message.clone() });
+                    self.queue.push(second + late, Event::Deliver { from, to, number, message: message.clone() });
                 }
-                self.queue.push(first, Event::Deliver { from, to, number, message });
+                self.queue.push(first + late, Event::Deliver { from, to, number, message });
             }
             (_, lost) => {
                 let why = lost.unwrap_or(DropReason::Lost);
@@ -210,6 +228,9 @@ impl<S: System> Core<S> {
             if self.liars.has(from) && !self.liars.has(to) {
                 let event = self.event;
                 self.all_marks().for_each(|marks| marks.lie_delivered(number, event, kind));
+                self.coverage.lies_delivered(number, event);
+            } else if self.liars.has(to) {
+                self.liar_knows(to, None, &message);
             }
             self.observe(Who::Replica(to), Observation::Delivered { from, kind });
             self.coverage.arrives(from, to, number, kind, &self.cluster_view);

@@ -7,10 +7,13 @@
 //! The two have clocks, faults and name in common. While the second instance handles an event, it takes the place of the first
 //! (`World::as_twin`), and the observers learn only which messages it sends and receives: what a liar holds is its own affair.
 //!
+//! In a BFT system, all liars run twice, and their second instances talk to each other: so they agree on both stories.
+//!
 //! Source: Bano et al., "Twins: BFT Systems Made Robust", 2021.
 
-use crate::base::ids::{ReplicaId, ReplicaSet};
+use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::protocol::lie::LieClass;
+use crate::protocol::profile::Feature;
 use crate::world::World;
 use crate::world::core::{Core, Node};
 use crate::world::event::{Event, Split};
@@ -18,12 +21,13 @@ use crate::world::system::System;
 
 /// The second instance of a liar, while it does not run.
 pub(crate) struct Twin<S: System> {
+    id: ReplicaId,
     replica: Option<S>,
     node: Node<S::Message>,
 }
 
 impl<S: System> World<S> {
-    /// Starts or ends the second instance of the first liar, or changes whom it exchanges messages with, as the active faults
+    /// Starts or ends the second instances, or changes whom they exchange messages with, as the active faults
     /// say.
     #[inline]
     pub(crate) fn twins_change(&mut self) {
@@ -35,42 +39,50 @@ impl<S: System> World<S> {
 
     #[cold]
     fn split(&mut self, side: Option<ReplicaSet>) {
-        let (Some(side), Some(liar)) = (side, self.core.lies.liars().next()) else {
-            (self.twin, self.core.split) = (None, None);
+        let Some(side) = side else {
+            self.twins.clear();
+            self.core.split = None;
             return;
         };
-        self.core.lied(liar, LieClass::Equivocation);
-        let ios = self.core.nodes[liar.index()].device.ios();
-        self.core.split =
-            Some(Split { liar, side, ios: self.core.split.map_or(ios, |split| split.ios), is_twin: false });
-        if self.twin.is_none() {
-            let replica = self.replicas[liar.index()].as_ref().and_then(S::copy);
-            let runs = replica.is_some();
-            self.twin = Some(Twin { replica, node: self.core.nodes[liar.index()].twin() });
-            self.as_twin(|world| {
-                if runs {
+        if let Some(split) = &mut self.core.split {
+            split.side = side;
+            return;
+        }
+        let mut split = Split { liars: ReplicaSet::default(), side, ios: [0; REPLICAS_MAX], is_twin: false };
+        for id in self.core.lies.liars().take(if S::PROFILE.has(Feature::Bft) { REPLICAS_MAX } else { 1 }) {
+            let (node, replica) = (&self.core.nodes[id.index()], self.replicas[id.index()].as_ref().and_then(S::copy));
+            split.liars.insert(id);
+            split.ios[id.index()] = node.device.ios();
+            self.twins.push(Twin { id, replica, node: node.twin() });
+        }
+        self.core.split = Some(split);
+        self.as_twin(|world| {
+            for liar in split.liars.iter() {
+                world.core.lied(liar, LieClass::Equivocation);
+                if world.replicas[liar.index()].is_some() {
                     world.core.queue_timers(liar);
                 } else {
                     world.core.fall(liar);
                     world.boot(liar);
                 }
-            });
-        }
+            }
+        });
     }
 
-    /// Runs `handle` with the second instance in the place of the first.
+    /// Runs `handle` with the second instances in the place of the first.
     #[cold]
     pub(crate) fn as_twin(&mut self, handle: impl FnOnce(&mut Self)) {
-        let (Some(mut twin), Some(split)) = (self.twin.take(), self.core.split) else { return };
-        let at = split.liar.index();
-        std::mem::swap(&mut twin.replica, &mut self.replicas[at]);
-        std::mem::swap(&mut twin.node, &mut self.core.nodes[at]);
-        self.core.split = Some(Split { is_twin: true, ..split });
+        self.swap_twins();
         handle(self);
-        self.core.split = Some(split);
-        std::mem::swap(&mut twin.replica, &mut self.replicas[at]);
-        std::mem::swap(&mut twin.node, &mut self.core.nodes[at]);
-        self.twin = Some(twin);
+        self.swap_twins();
+    }
+
+    fn swap_twins(&mut self) {
+        for Twin { id, replica, node } in &mut self.twins {
+            std::mem::swap(replica, &mut self.replicas[id.index()]);
+            std::mem::swap(node, &mut self.core.nodes[id.index()]);
+        }
+        self.core.split.iter_mut().for_each(|split| split.is_twin = !split.is_twin);
     }
 }
 
@@ -78,11 +90,12 @@ impl<S: System> Core<S> {
     /// Whether the second instance of a liar has to handle the event.
     #[inline]
     pub(crate) fn concerns_twin(&self, event: &Event<S::Message>) -> bool {
-        self.split.is_some_and(|split| split.concerns(event))
+        self.split.is_some_and(|split| split.concerns(event, &self.between_twins))
     }
 
     /// Whether a message from the replica that is running reaches `to`, as far as twins are concerned.
     pub(crate) fn twin_reaches(&self, from: ReplicaId, to: ReplicaId) -> bool {
-        self.split.is_none_or(|split| split.liar != from || split.side.has(to) == split.is_twin)
+        self.split
+            .is_none_or(|split| !split.liars.has(from) || split.liars.has(to) || split.side.has(to) == split.is_twin)
     }
 }

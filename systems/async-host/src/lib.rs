@@ -33,7 +33,9 @@ pub use upgrade::{Upgrade, Versions};
 
 use ::host::Offers;
 use sim::config::spec::Cluster;
-use sim::{BugSet, Case, Feature, Mark, MessageKind, OwnWorkload, Profile, ReplicaId, ReplicaSet, Request};
+use sim::{
+    BugSet, Case, DerivedLies, Feature, Mark, MessageKind, OwnWorkload, Profile, ReplicaId, ReplicaSet, Request,
+};
 
 /// What a library is given when its replica starts.
 pub struct Start<M> {
@@ -64,6 +66,8 @@ pub trait Library: Clone + 'static {
     const EXEMPT: &'static [(&'static str, &'static str)] = &[];
     #[doc(hidden)]
     const OFFERS: Offers = Offers::of_profile(&Self::PROFILE);
+    /// How lies are derived from its messages: `Some(DerivedLies::new())` if those are `Serialize` and `Deserialize`.
+    const DERIVED_LIES: Option<DerivedLies<Self::Message>> = None;
     /// The operations that clients ask for, if they are not those on the simulator's store.
     const WORKLOAD: Option<OwnWorkload> = None;
     /// Whether it needs the runtime of tokio. Its channels and locks need none. Its runs are then [hermetic](Feature::Hermetic),

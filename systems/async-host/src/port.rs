@@ -7,8 +7,9 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use host::Disks;
+use host::chain::Outlet;
 use host::machine::{Asked, Said};
-use sim::{MessageKind, Observation, Options, Time};
+use sim::{MessageKind, Observation, Options, ReplicaId, Time};
 
 use crate::exchange::{Effect, Exchange, Record};
 
@@ -114,6 +115,16 @@ impl<M> Port<M> {
     /// Ends the process, as after an error that it cannot handle. It is started again after `down`.
     pub fn exit(&self, down: Time) {
         with!(self, exchange => exchange.push(Effect::Exit(down)));
+    }
+}
+
+impl<M> Outlet for Port<M> {
+    fn observe(&mut self, what: Observation) {
+        Port::observe(self, what);
+    }
+
+    fn tell(&mut self, next: ReplicaId, asked: Asked, said: Said) {
+        Port::tell(self, next.0.into(), asked, said);
     }
 }
 

@@ -10,8 +10,8 @@ use host::machine::tell;
 use host::{Disks, OF_A_HOST};
 use sim::protocol::observation::Fault;
 use sim::{
-    AdminCommand, Bug, Case, ClusterSpec, Env, Feature, IoId, IoResult, Mark, MessageKind, OwnWorkload, Part, Profile,
-    ReplicaId, Request, System, Time, TimerId,
+    AdminCommand, Bug, Case, ClusterSpec, DerivedLies, Env, Feature, IoId, IoResult, Mark, MessageKind, OwnWorkload,
+    Part, Profile, ReplicaId, Request, System, Time, TimerId,
 };
 
 use crate::bugs::{BUGS, Planted};
@@ -123,6 +123,23 @@ impl<L: Library> Host<L> {
     }
 }
 
+/// The library's lies, about the content of calls and answers.
+const fn lies<L: Library>() -> DerivedLies<Message<L::Message>> {
+    fn own<L: Library>() -> DerivedLies<L::Message> {
+        L::DERIVED_LIES.expect("the host has lies only if the library has")
+    }
+    let lies = DerivedLies::through(
+        |(Message::Call(_, _, content) | Message::Answer(_, content))| (own::<L>().shape)(content),
+        |message, shape| {
+            let mut message = message.clone();
+            let (Message::Call(_, _, content) | Message::Answer(_, content)) = &mut message;
+            *content = (own::<L>().build)(content, shape)?;
+            Ok(message)
+        },
+    );
+    lies.signed(|(Message::Call(_, _, content) | Message::Answer(_, content)), liar| (own::<L>().sign)(content, liar))
+}
+
 /// How often the disk of each replica was replaced.
 fn disks<S: System>(env: &Env<'_, S>) -> Disks {
     std::array::from_fn(|replica| env.disks_replaced(ReplicaId(replica as u8)))
@@ -140,6 +157,8 @@ impl<L: Library> System for Host<L> {
     const EXEMPT: &'static [(&'static str, &'static str)] = L::EXEMPT;
     const READS_PAST_LOG: bool = L::OFFERS.reads;
     const WORKLOAD: Option<OwnWorkload> = L::WORKLOAD;
+    const DERIVED_LIES: Option<DerivedLies<Self::Message>> =
+        if L::DERIVED_LIES.is_some() { Some(lies::<L>()) } else { None };
     const FOUNDED: bool = true;
     const WIPES_MAX_AMID_CHANGE: u8 = 1;
     const FAULTS: &'static [Fault] = match (L::TRANSFER, L::NEW_DISKS) {

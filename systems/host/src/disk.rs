@@ -1,4 +1,4 @@
-//! Drives a [`Journal`] on the simulated disk, for all hosts: reads it at a start, syncs it, and writes again what a failed sync
+//! Drives a log of records on the simulated disk: reads it at a start, syncs it, and writes again what a failed sync
 //! may have lost.
 
 use sim::{Env, IoId, IoResult, Observation, System};

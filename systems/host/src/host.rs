@@ -6,8 +6,8 @@ use std::ops::Range;
 use sim::config::spec::Cluster;
 use sim::protocol::observation::Fault;
 use sim::{
-    AdminCommand, Bug, BugSet, Case, ClusterSpec, Env, Feature, IoId, IoResult, Mark, MessageKind, Observation,
-    OwnWorkload, Part, Profile, RejectReason, ReplicaId, ReplicaSet, Request, System, Time, TimerId,
+    AdminCommand, Bug, BugSet, Case, ClusterSpec, DerivedLies, Env, Feature, IoId, IoResult, Mark, MessageKind,
+    Observation, OwnWorkload, Part, Profile, RejectReason, ReplicaId, ReplicaSet, Request, System, Time, TimerId,
 };
 
 use crate::disk::{Disk, Progress};
@@ -259,6 +259,7 @@ impl<L: Library> System for Host<L> {
     const EXEMPT: &'static [(&'static str, &'static str)] = L::EXEMPT;
     const READS_PAST_LOG: bool = L::READS;
     const WORKLOAD: Option<OwnWorkload> = L::WORKLOAD;
+    const DERIVED_LIES: Option<DerivedLies<L::Message>> = L::DERIVED_LIES;
     const FOUNDED: bool = L::FOUNDED;
     const WIPES_MAX_AMID_CHANGE: u8 = 1;
     const FAULTS: &'static [Fault] = match (L::TRANSFER, L::NEW_DISKS) {

@@ -10,7 +10,7 @@
 
 mod applicable;
 mod bugs;
-#[doc(hidden)]
+pub mod chain;
 pub mod disk;
 mod host;
 #[doc(hidden)]
@@ -28,8 +28,8 @@ pub use upgrade::{Upgrade, Versions};
 
 use sim::config::spec::Cluster;
 use sim::{
-    Bug, BugSet, Case, EntryHash, Feature, Mark, MessageKind, Observation, Options, OwnWorkload, Profile, ReplicaId,
-    ReplicaSet,
+    Bug, BugSet, Case, DerivedLies, EntryHash, Feature, Mark, MessageKind, Observation, Options, OwnWorkload, Profile,
+    ReplicaId, ReplicaSet,
 };
 
 /// A request of a library to its host. The host carries them out in order.
@@ -117,6 +117,8 @@ pub trait Library: Sized + 'static {
     const FOUNDED: bool = Self::PROFILE.has(Feature::Founder);
     #[doc(hidden)]
     const GOES_ON: bool = Self::PROFILE.has(Feature::AsyncWrites);
+    /// How lies are derived from its messages: `Some(DerivedLies::new())` if those are `Serialize` and `Deserialize`.
+    const DERIVED_LIES: Option<DerivedLies<Self::Message>> = None;
     /// The state machine and the operations of its user, if they are not the simulator's store.
     const WORKLOAD: Option<OwnWorkload> = None;
     /// The planted bugs that can be switched on. [`BUGS_OF_A_LOG`] fits every library, and [`BUGS_OF_THE_HOST`] one with snapshots,

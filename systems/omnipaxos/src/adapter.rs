@@ -16,7 +16,10 @@ use omnipaxos::{ClusterConfig, OmniPaxosConfig, ServerConfig};
 
 use vopr::host::{Act, Start, entry_hash};
 use vopr::properties::always_or_unreachable;
-use vopr::{Bug, Case, CustomKind, EntryHash, Feature, MessageKind, Observation, Options, Profile, ReplicaId, Terms};
+use vopr::{
+    Bug, Case, CustomKind, DerivedLies, EntryHash, Feature, MessageKind, Observation, Options, Profile, ReplicaId,
+    Terms,
+};
 
 use crate::duties::Duties;
 use crate::links::{Arrival, FIRST, Links, Place};
@@ -26,8 +29,8 @@ use crate::version::{self, Library, PIDS};
 /// A message with its position on its link.
 #[derive(Clone, Debug)]
 pub struct Packet {
-    place: Place,
-    message: Message<Command>,
+    pub(crate) place: Place,
+    pub(crate) message: Message<Command>,
 }
 
 /// How the user of the crate keeps the log short.
@@ -204,6 +207,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
     const NAME: &'static str = if STRICT { "omnipaxos-strict" } else { crate::NAME };
     const VERSION: &'static str = crate::VERSION;
     const BUGS: &'static [Bug] = vopr::host::BUGS_OF_A_LOG;
+    const DERIVED_LIES: Option<DerivedLies<Packet>> = version::DERIVED_LIES;
     const PROFILE: Profile = Profile::PAXOS
         .with(&[Feature::FlexibleQuorums, Feature::Forwarding, Feature::SettledLogs])
         .with(&[Feature::Options, Feature::Priorities, Feature::PartialPartitions])

@@ -15,6 +15,9 @@ use crate::storage::{Command, Op, Shared};
 /// The ids of the replicas. With gaps, these versions send messages to ids that do not exist.
 pub const PIDS: [u64; 8] = [1, 2, 3, 4, 5, 6, 7, 8];
 
+/// These versions are not lied to.
+pub const DERIVED_LIES: Option<vopr::DerivedLies<crate::adapter::Packet>> = None;
+
 /// A replica.
 pub type Library = omnipaxos::OmniPaxos<Command, Shared>;
 

@@ -37,9 +37,10 @@ pub struct Duties {
     resends_after: u64,
     ticks: u64,
     owed: Vec<(Owed, &'static str)>,
-    /// The last ballot that this process has prepared, who has not answered that, and what the others have accepted in it.
+    /// The last ballot that this process has prepared, who has not answered that, who has promised it, and what those have accepted in it.
     led: Option<Ballot>,
     silent: BTreeSet<u64>,
+    following: BTreeSet<u64>,
     accepted: BTreeMap<u64, usize>,
     /// The decided index, and for how many ticks a quorum has been beyond it.
     stuck: (usize, u64),
@@ -82,20 +83,27 @@ impl Duties {
             PaxosMsg::Decide(it) => follows(it.n, it.decided_idx),
             PaxosMsg::PrepareReq(it) if leads && it.n <= promise => {
                 self.silent.insert(*from);
+                self.following.remove(from);
                 answers(PREPARE, "a leader prepares a server that asks for it")
             }
             PaxosMsg::Promise(it) if leads && it.n == promise => {
                 self.silent.remove(from);
+                self.following.insert(*from);
                 answers(|it| matches!(it, PaxosMsg::AcceptSync(_)), "a late promise gets the log").filter(|_| accepts)
             }
             PaxosMsg::NotAccepted(it) if it.n > promise => {
                 self.silent.remove(from);
+                self.following.remove(from);
                 None
             }
             PaxosMsg::Accepted(it) if leads && it.n == promise => {
                 self.accepted.insert(*from, it.accepted_idx);
                 let owed = (Owed::Decides(it.accepted_idx), "a leader decides an index that a quorum has accepted");
-                self.is_chosen(it.accepted_idx).then_some(owed)
+                let is_chosen = self.is_chosen(it.accepted_idx);
+                self.owed.extend(is_chosen.then_some(owed));
+                let is_news = is_chosen && it.accepted_idx > server.get_decided_idx() && self.following.contains(from);
+                let tells: Kind = |it| matches!(it, PaxosMsg::Decide(_) | PaxosMsg::AcceptDecide(_));
+                answers(tells, "a leader tells what it decides").filter(|_| is_news && accepts)
             }
             PaxosMsg::Compaction(Compaction::Trim(index) | Compaction::Snapshot(Some(index))) => {
                 (*index <= server.get_decided_idx()).then_some((Owed::Compacts(*index), "a server compacts when told"))
@@ -133,6 +141,7 @@ impl Duties {
         let sent = || sent.iter().filter_map(|it| if let Message::SequencePaxos(it) = it { Some(it) } else { None });
         if self.led != Some(server.get_promise()) && sent().any(|it| PREPARE(&it.msg)) {
             (self.led, self.silent) = (Some(server.get_promise()), self.peers.iter().copied().collect());
+            self.following.clear();
             self.accepted.clear();
         }
         let is_done = |owed: &Owed| match *owed {

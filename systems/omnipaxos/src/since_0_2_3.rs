@@ -9,20 +9,29 @@ use omnipaxos::messages::Message;
 use omnipaxos::messages::sequence_paxos::PaxosMsg;
 use omnipaxos::storage::{Entry, Snapshot, StopSign, Storage, StorageOp, StorageResult};
 use omnipaxos::util::LogEntry;
-use vopr::Options;
 use vopr::properties::always_or_unreachable;
+use vopr::{DerivedLies, Options, Shape};
 
-use crate::adapter::Compaction;
+use crate::adapter::{Compaction, Packet};
 use crate::storage::{Command, Op, Shared};
 
 /// The ids of the replicas. They have gaps, but are small: the crate's memory grows with the highest.
 pub const PIDS: [u64; 8] = [2, 3, 5, 9, 10, 14, 17, 23];
 
+/// Any field of a message may lie but its sender, whom the connection tells.
+pub const DERIVED_LIES: Option<DerivedLies<Packet>> = Some(DerivedLies::through(
+    |packet| Shape::of(&packet.message),
+    |packet, shape| match shape.build::<Message<Command>>()? {
+        message if message.get_sender() == packet.message.get_sender() => Ok(Packet { message, ..*packet }),
+        _ => Err("another sender".to_string()),
+    },
+));
+
 /// A replica.
 pub type Library = omnipaxos::OmniPaxos<Command, Shared>;
 
 /// A snapshot: all of its commands, so that any difference from the log shows.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct History(pub Vec<Command>);
 
 thread_local! {

@@ -11,7 +11,7 @@ use std::rc::Rc;
 use omnipaxos::ballot_leader_election::Ballot;
 
 /// An entry of the log.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Command {
     /// Tells apart two entries with one command, as where a client has asked twice: the crate's entries have no ballot.
     pub proposal: u32,

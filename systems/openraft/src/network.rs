@@ -1,7 +1,8 @@
 //! The network that `openraft` asks for: each of its requests is a call of the host.
 //!
-//! Lost calls end by the timeouts of the crate. No node is ever reported as unreachable (`runtime.rs` says why).
+//! Lost calls, and those with an answer of the wrong kind, end by the timeouts of the crate. No node is ever reported as unreachable (`runtime.rs` says why).
 
+use std::future::pending;
 use std::sync::Arc;
 
 use openraft::error::{InstallSnapshotError, RPCError, RaftError, RemoteError};
@@ -103,14 +104,14 @@ impl RaftNetwork<Types> for Peer {
                 AppendEntriesResponse::Conflict => AppendEntriesResponse::Conflict,
                 AppendEntriesResponse::HigherVote(vote) => AppendEntriesResponse::HigherVote(*vote),
             }),
-            _ => unreachable!("the answer to another request"),
+            _ => pending().await,
         }
     }
 
     async fn vote(&mut self, request: VoteRequest<u64>, _: RPCOption) -> Answer<VoteResponse<u64>> {
         match self.call(Message::Vote(request)).await {
             Message::Voted(answer) => Ok(answer),
-            _ => unreachable!("the answer to another request"),
+            _ => pending().await,
         }
     }
 
@@ -122,7 +123,7 @@ impl RaftNetwork<Types> for Peer {
         match self.call(Message::Snapshot(Arc::new(request))).await {
             Message::Received(Ok(vote)) => Ok(InstallSnapshotResponse { vote }),
             Message::Received(Err(refusal)) => Err(RemoteError::new(self.id, RaftError::APIError(refusal)).into()),
-            _ => unreachable!("the answer to another request"),
+            _ => pending().await,
         }
     }
 }

@@ -10,8 +10,8 @@ use vopr::async_host::{Library, Planted, Port, Start, spawn, time};
 use vopr::host::NodeSet;
 use vopr::host::machine::{Said, command};
 use vopr::{
-    Cluster, CustomKind, Feature, Mark, MessageKind, Observation, Options, Phase, Profile, ReplicaId, ReplicaSet,
-    Request, Terms,
+    Cluster, CustomKind, DerivedLies, Feature, Mark, MessageKind, Observation, Options, Phase, Profile, ReplicaId,
+    ReplicaSet, Request, Terms,
 };
 
 use crate::network::{Message, Network};
@@ -174,6 +174,7 @@ impl Library for Node {
         "a replica became a member before it had caught up",
         "a learner may become a member when it lacks what was committed in the last moment",
     )];
+    const DERIVED_LIES: Option<DerivedLies<Message>> = Some(DerivedLies::new());
     const TOKIO: bool = IS_TOKIO;
     /// A round is the number that `store.rs` makes of a term and its leader.
     const PROFILE: Profile = Profile::RAFT

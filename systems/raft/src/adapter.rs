@@ -14,7 +14,9 @@
 use std::collections::VecDeque;
 
 use properties::always_or_unreachable;
-use sim::{Bug, BugSet, EntryHash, Feature, MessageKind, Observation, Options, Profile, ReplicaId, ReplicaSet};
+use sim::{
+    Bug, BugSet, DerivedLies, EntryHash, Feature, MessageKind, Observation, Options, Profile, ReplicaId, ReplicaSet,
+};
 
 use crate::membership::Membership;
 use crate::node::{Entry, HardState, Members, Node, Outgoing, Ready, Role, Settings, Snapshot, Storing};
@@ -330,6 +332,7 @@ impl<N: Node> Library for Adapter<N> {
         .with_if(N::COMPLETE, &[Feature::Reads, Feature::FollowerReads, Feature::NewDisks, Feature::SureTransfers])
         .with_if(N::COMPLETE, &[Feature::Options, Feature::Leases, Feature::Priorities, Feature::PartialPartitions])
         .with_if(matches!(N::STORING, Storing::Meanwhile), &[Feature::AsyncWrites]);
+    const DERIVED_LIES: Option<DerivedLies<N::Message>> = N::DERIVED_LIES;
     const BUGS: &'static [Bug] = match (N::COMPLETE, N::STORING) {
         (true, Storing::Meanwhile) => host::BUGS_WHILE_WRITING,
         (true, _) => host::BUGS,

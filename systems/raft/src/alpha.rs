@@ -54,6 +54,10 @@ impl<const SYNCS: bool> Node for Alpha<SYNCS> {
         let _ = self.node.propose(Vec::new(), data);
     }
 
+    fn transfer(&mut self, to: u64) {
+        self.node.transfer_leader(to);
+    }
+
     forward!(raft_alpha);
 
     fn step(&mut self, message: Message) {

@@ -8,7 +8,7 @@ use protobuf::Message as _;
 use raft::RawNode;
 use raft::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState, Message};
 use raft::{ReadOnlyOption, SnapshotStatus, StateRole, eraftpb};
-use sim::Options;
+use sim::{DerivedLies, Options};
 
 use crate::duties::{self, Arrival, Done, Tick};
 use crate::node::{Change, Entry, HardState, Members, Node, Ready, Settings, Snapshot, Storing, forward, translate};
@@ -72,6 +72,7 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
 
     const COMPLETE: bool = true;
     const STORING: Storing = VARIANTS[VARIANT].1;
+    const DERIVED_LIES: Option<DerivedLies<Message>> = Some(crate::lies::DERIVED_LIES);
 
     fn open(settings: &Settings, snapshot: &Snapshot, entries: &[Entry], hard_state: HardState) -> Self {
         Self::open_with(settings, Tuning::of(Options::DEFAULT), snapshot, entries, hard_state)
@@ -229,6 +230,11 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
         check(duties::keeps_quota(&self.node.raft, proposal, self.quota));
     }
 
+    fn transfer(&mut self, to: u64) {
+        self.node.transfer_leader(to);
+        check(duties::hands_over(&self.node.raft, to));
+    }
+
     forward!(raft);
 
     fn ready(&mut self) -> Option<Ready<Message>> {
@@ -303,6 +309,7 @@ impl<const VARIANT: usize> Current<VARIANT> {
     /// A follower takes the entries to follow the index of their message: docs/findings/raft.md, number 12.
     fn check_appends(&self) {
         for message in self.node.raft.msgs.iter().filter(|it| it.get_msg_type() == eraftpb::MessageType::MsgAppend) {
+            check(duties::sends_its_log(&self.node.raft, message));
             let (index, first) = (message.index, message.entries.first().map(|entry| entry.index));
             let follows = first.is_none_or(|first| first == index + 1);
             always_or_unreachable!(follows, "the entries of a MsgAppend follow its index", index, first);

@@ -4,7 +4,7 @@
 //! call, and names the first duty that is not done after it. Sources: figure 3.1 and sections 3.10 and 9.6 of Ongaro's thesis, and the
 //! documentation of `raft::Config`.
 
-use raft::eraftpb::{Message, MessageType as Type};
+use raft::eraftpb::{Entry, Message, MessageType as Type};
 use raft::{ProgressState, StateRole};
 
 use crate::store::Store;
@@ -235,6 +235,20 @@ pub fn keeps_quota(raft: &Raft, (bytes, last): (usize, u64), quota: usize) -> Do
     }
 }
 
+/// Checks a node that was asked to hand its leadership over.
+pub fn hands_over(raft: &Raft, to: u64) -> Done {
+    let is_due = raft.state == StateRole::Leader && to != raft.id && raft.prs().conf().voters().contains(to);
+    demand(!is_due || raft.lead_transferee == Some(to), "a leader begins a transfer to another voter")
+}
+
+/// Checks a `MsgAppend` that waits to be sent.
+pub fn sends_its_log(raft: &Raft, message: &Message) -> Done {
+    let log = &raft.raft_log;
+    let is_held =
+        |entry: &Entry| entry.term > 0 && (entry.index < log.first_index() || log.term(entry.index) == Ok(entry.term));
+    demand(message.term < raft.term || message.entries.iter().all(is_held), "a leader sends the entries of its log")
+}
+
 /// What the crate's documentation states about its log, at any time.
 pub fn keeps_order(raft: &Raft) -> Done {
     let log = &raft.raft_log;
@@ -284,10 +298,17 @@ mod tests {
         assert_eq!(pass(&mut one, &mut two), Err("a node follows the leader that it hears"));
         assert_eq!(pass(&mut two, &mut one), Err("a leader notes who answers"));
         assert_eq!(keeps_quota(&one, (6, 1), QUOTA), Err("a leader takes a proposal within max_uncommitted_size"));
-        let entry = raft::eraftpb::Entry { data: vec![0; 5].into(), ..Default::default() };
+        let entry = Entry { data: vec![0; 5].into(), ..Default::default() };
         assert!(one.append_entry(&mut [entry.clone(), entry]));
         assert_eq!(keeps_quota(&one, (5, 2), QUOTA), Ok(()));
         assert_eq!(keeps_quota(&one, (5, 2), QUOTA - 1), Err("a leader keeps to max_uncommitted_size"));
+        let mut append = Message { term: 1, entries: one.raft_log.all_entries().into(), ..Message::default() };
+        assert_eq!(sends_its_log(&one, &append), Ok(()));
+        append.entries[1].term = 2;
+        assert_eq!(sends_its_log(&one, &append), Err("a leader sends the entries of its log"));
+        assert_eq!(hands_over(&one, 2), Err("a leader begins a transfer to another voter"));
+        one.step(Message { msg_type: Type::MsgTransferLeader, from: 2, ..Message::default() }).unwrap();
+        assert_eq!(hands_over(&one, 2), Ok(()));
         two.raft_log.persisted = 1;
         assert_eq!(keeps_order(&two), Err("no entry counts as durable before it is written"));
     }

@@ -9,6 +9,7 @@ pub mod adapter;
 pub mod alpha;
 pub mod current;
 mod duties;
+mod lies;
 pub mod membership;
 pub mod node;
 pub mod record;

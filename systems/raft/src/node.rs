@@ -1,7 +1,7 @@
 //! The interface that the adapter needs of `raft`'s `RawNode`, common to all versions of the crate.
 
 use host::NodeSet;
-use sim::MessageKind;
+use sim::{DerivedLies, MessageKind};
 
 use crate::tuning::{Habit, Tuning};
 
@@ -169,6 +169,8 @@ pub trait Node: Sized + 'static {
     const COMPLETE: bool = false;
     /// How its user stores what it requests.
     const STORING: Storing = Storing::InOneWrite;
+    /// How lies are derived from its messages.
+    const DERIVED_LIES: Option<DerivedLies<Self::Message>> = None;
 
     /// Starts a node with this content of its storage.
     fn open(settings: &Settings, snapshot: &Snapshot, entries: &[Entry], hard_state: HardState) -> Self;
@@ -366,10 +368,6 @@ pub(crate) use translate;
 /// The methods of `Node` that are the same in all versions. The node of the library is in the field `node`.
 macro_rules! forward {
     ($library:ident) => {
-        fn transfer(&mut self, to: u64) {
-            self.node.transfer_leader(to);
-        }
-
         fn role(&self) -> crate::node::Role {
             let raft = &self.node.raft;
             let leads = raft.state == $library::StateRole::Leader;

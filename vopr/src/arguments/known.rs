@@ -16,7 +16,8 @@ macro_rules! lists {
     };
 }
 
-const LISTS: &[(&str, &str)] = lists!("c-raft" "kimberlite" "noraft" "omnipaxos" "openraft" "raft" "raftbare");
+const LISTS: &[(&str, &str)] =
+    lists!("c-raft" "kimberlite" "malachite" "noraft" "omnipaxos" "openraft" "raft" "raftbare");
 
 /// The known causes at which a run ends without being a failure.
 #[derive(Args)]

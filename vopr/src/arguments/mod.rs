@@ -119,9 +119,9 @@ impl ScenarioArguments {
     pub fn resolve(&self, system: &SystemEntry) -> Result<Vec<Scenario>, Error> {
         let names: Vec<_> = self.scenarios.iter().map(|name| spellings::scenario(name)).collect();
         let mut selection = match (self.scenarios.is_empty(), self.phase, self.files.is_empty()) {
-            (true, None, true) => targets::scenarios(&["all".to_string()], None)?,
+            (true, None, true) => targets::scenarios_of(system, &["all".to_string()], None)?,
             (true, None, false) => Vec::new(),
-            _ => targets::scenarios(&names, self.phase)?,
+            _ => targets::scenarios_of(system, &names, self.phase)?,
         };
         for path in &self.files {
             selection.push(targets::scenario_file(path)?);

@@ -20,7 +20,8 @@ Examples:
   vopr new my-system --kind black-box      the smallest start: judged by what its clients see
   vopr new my-system                       a replica without I/O of its own
   vopr new my-adapter --kind library       the user of a consensus library
-  vopr new my-adapter --kind async         the same for an async one")]
+  vopr new my-adapter --kind async         the same for an async one
+  vopr new my-chain --kind bft             a validator of BFT consensus")]
 pub(crate) struct Arguments {
     /// The folder to create; its last part names crate and system
     folder: PathBuf,
@@ -40,6 +41,8 @@ pub(crate) enum Kind {
     Library,
     /// An async library that asks for a runtime, a network and a storage. The example is openraft
     Async,
+    /// BFT consensus: validators that sign votes and bear liars. The example is malachite
+    Bft,
 }
 
 /// The example that a crate begins with.
@@ -84,7 +87,8 @@ impl Kind {
             Kind::Library => Example {
                 replica: "OmniPaxos",
                 files: sources!("library": "lib.rs" "adapter.rs" "duties.rs" "links.rs" "storage.rs" "version.rs"),
-                dependencies: "omnipaxos = { version = \"0.2.4\", default-features = false }\n",
+                dependencies: "omnipaxos = { version = \"0.2.4\", default-features = false, features = [\"serde\"] }\n\
+                               serde = { version = \"1.0.229\", features = [\"derive\", \"rc\"] }\n",
                 profiles: "# One of its debug assertions fails, and its users run it without.\n\
                            [profile.dev.package.omnipaxos]\ndebug-assertions = false\n",
                 campaign: "crash_recovery --bug sync-left-out",
@@ -103,6 +107,21 @@ impl Kind {
                            [profile.dev.package.vopr-async-host]\nopt-level = 1\n",
                 campaign: "crash_recovery --bug answered-before-durable",
                 known: Some(include_str!("../../templates/async/known.toml")),
+            },
+            Kind::Bft => Example {
+                replica: "Validator",
+                files: sources!("bft": "lib.rs" "bugs.rs" "consensus.rs" "message.rs" "current/mod.rs" "current/context.rs" "current/convert.rs"
+                    "current/effects.rs" "replica/mod.rs" "replica/catch_up.rs" "replica/timers.rs"),
+                dependencies: r#"async-trait = "0.1.92"
+malachite-consensus = { package = "arc-malachitebft-core-consensus", version = "=0.8.2", default-features = false }
+malachite-signing = { package = "arc-malachitebft-signing", version = "=0.8.2" }
+malachite-types = { package = "arc-malachitebft-core-types", version = "=0.8.2" }
+postcard = { version = "1.1.3", default-features = false, features = ["alloc"] }
+serde = { version = "1.0.229", features = ["derive", "rc"] }
+"#,
+                profiles: "[profile.dev.package.vopr-host]\nopt-level = 1\n",
+                campaign: "bft_amnesia --bug lock-ignored",
+                known: Some(include_str!("../../templates/bft/known.toml")),
             },
         }
     }

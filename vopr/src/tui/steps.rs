@@ -241,6 +241,7 @@ fn kind(what: &Observation) -> Kind {
         O::Injected { .. }
         | O::Skipped { .. }
         | O::Lied { .. }
+        | O::Falsified { .. }
         | O::Crashed
         | O::Restarted
         | O::DiskReplaced

@@ -56,7 +56,7 @@ impl Past {
                 lied = (seen.event, false);
             }
             match seen.what {
-                Observation::Lied { .. } => lied.1 = true,
+                Observation::Lied { .. } | Observation::Falsified { .. } => lied.1 = true,
                 Observation::Sent { to, kind } => {
                     now[id.index()][id.index()] = seen.event;
                     sent = kind;

@@ -41,6 +41,8 @@ pub struct Focus {
     pub witness: Vec<RequestId>,
     /// Whether the system reports its state.
     pub reports: bool,
+    /// In BFT consensus: the height that the violation is about.
+    pub height: Option<u64>,
 }
 
 impl Focus {
@@ -83,6 +85,12 @@ impl Focus {
         }
         let system = SystemEntry::find(&case.system).ok();
         focus.reports = system.is_none_or(|system| !system.profile.misses(Feature::Commits));
+        let height = |seen: &Seen| match (seen.who.replica(), seen.what) {
+            (Some(id), Observation::RoundStarted { height, .. }) if focus.names(id) => Some(height),
+            _ => None,
+        };
+        focus.height = named("height").last().copied().or_else(|| recorded.iter().rev().find_map(height));
+        focus.reports &= system.is_none_or(|system| !system.profile.has(Feature::Bft));
         if let Some(workload) = system.and_then(|system| system.workload)
             && violation.rule == linearizability::NO_ORDER
         {

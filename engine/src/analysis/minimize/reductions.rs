@@ -100,12 +100,16 @@ fn simpler_what(what: ActionKind) -> Vec<ActionKind> {
     with(|detail| match detail {
         Detail::Extra(extra) => *extra = shorter(*extra),
         Detail::Step(amount) | Detail::Drift(amount) => *amount /= 2,
-        Detail::Requests(count) | Detail::Bits(count) | Detail::Lie(Lie { amount: count, .. }) => {
+        Detail::Requests(count)
+        | Detail::Bits(count)
+        | Detail::Lie(Lie { amount: count, .. })
+        | Detail::Derived(sim::DerivedLie { amount: count, .. }) => {
             *count = (*count).min(1);
         }
         // A smaller value of these is a different fault, not a smaller one.
         Detail::Target(_)
         | Detail::Peer(_)
+        | Detail::Weights(_)
         | Detail::Replicas(_)
         | Detail::Receivers(_)
         | Detail::Outgoing(_)
@@ -122,7 +126,10 @@ fn simpler_what(what: ActionKind) -> Vec<ActionKind> {
         | Detail::Duration(_) => {}
     });
     with(|detail| {
-        if let Detail::Requests(count) | Detail::Lie(Lie { count, .. }) = detail {
+        if let Detail::Requests(count)
+        | Detail::Lie(Lie { count, .. })
+        | Detail::Derived(sim::DerivedLie { count, .. }) = detail
+        {
             *count = (*count / 2).max((*count).min(1));
         }
     });

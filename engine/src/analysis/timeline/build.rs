@@ -184,6 +184,11 @@ fn mark(what: &Observation) -> Option<(MarkKind, String)> {
         O::Panicked => (MarkKind::Crash, "panics".to_string()),
         O::PropertyBroken { property } => (MarkKind::Loss, format!("breaks the property {:?}", property.message)),
         O::Lied { kind, field, how, .. } => (MarkKind::Lie, lie(kind, field, how)),
+        O::Falsified { told, .. } => (MarkKind::Lie, format!("sends {told}")),
+        O::RoundStarted { height, round: round @ 1.., proposer } => (
+            MarkKind::ViewStart,
+            format!("round {round} of height {height} starts here, with {proposer} as its proposer"),
+        ),
         O::ViewStarted { view, op, commit, primary } => {
             let role = if primary { "primary" } else { "backup" };
             (MarkKind::ViewStart, format!("view {view} starts here ({role}), with op {op} and commit {commit}"))
@@ -297,8 +302,7 @@ impl<'a> Builder<'a> {
         let Some(lane) = self.lanes.get_mut(id.index()) else { return };
         lane.observe(seen);
         match seen.what {
-            Observation::Lied { kind, field, how, .. } => {
-                let told = lie(kind, field, how);
+            Observation::Lied { .. } | Observation::Falsified { .. } if let Some((_, told)) = mark(&seen.what) => {
                 lane.lie = Some(lane.lie.take().map_or(told.clone(), |before| format!("{before}; {told}")));
             }
             Observation::Dropped { to, kind, why: why @ sim::protocol::observation::DropReason::Silenced } => {

@@ -32,11 +32,20 @@ const CHASING: u64 = 35;
 const ECHOING: u64 = 15;
 /// The same for those in which an election or a change of the members is interrupted.
 const INTERRUPTING: u64 = 30;
+/// The same for those with an attack on BFT consensus.
+const ATTACKING: u64 = 40;
 /// The percentage of plans without options that get some.
 const TUNED: u64 = 60;
 
 /// A plan for the scenario, without its number and its seed.
 pub fn plan(scenario: &Stage<'_>, is_aimed: bool, actions_max: usize, draw: &mut Draw) -> Plan {
+    if scenario.is_bft() && scenario.is_narrow() && scenario.config.cluster.byzantine > 0 && draw.chance(ATTACKING) {
+        let liar = draw.below(256) as u8;
+        let mut actions = scenario.any_attack(liar, draw);
+        actions.extend((0..draw.below(ADDED_MAX)).filter_map(|_| scenario.action(draw)));
+        actions.truncate(actions_max);
+        return Plan { bare: true, liar, actions, ..Plan::default() };
+    }
     if !scenario.palette.lies.is_empty() && scenario.palette.faults.contains(&Fault::Partition) && draw.chance(SPEAKING)
     {
         let mut actions = lying::actions(scenario, draw);

@@ -74,8 +74,8 @@ impl<'a> Stage<'a> {
         let count = count.max(self.kinds.is_empty().into());
         self.kinds.extend((0..count).filter_map(|_| palette.random_what(draw, config)).map(|what| what.fault()));
         let cluster = &config.cluster;
-        for (kind, is_meant) in [(Fault::Reconfiguration, cluster.reconfigures()), (Fault::Lie, cluster.byzantine > 0)]
-        {
+        let lie = if palette.system_faults.contains(&Fault::Falsification) { Fault::Falsification } else { Fault::Lie };
+        for (kind, is_meant) in [(Fault::Reconfiguration, cluster.reconfigures()), (lie, cluster.byzantine > 0)] {
             if is_meant && !self.kinds.contains(&kind) {
                 self.kinds.push(kind);
             }

@@ -23,8 +23,15 @@ pub const NAME: &str = "livelock";
 /// Each message that a correct replica receives counts as a check.
 const INTERESTS: u128 = kinds::DELIVERED;
 /// Observations that only say that messages are sent, arrive or wait. All others break a chain.
-pub(in crate::invariants) const TALK: u128 =
-    kinds::SENT | kinds::DELIVERED | kinds::DROPPED | kinds::GARBLED | kinds::LIED | kinds::REJECTED | kinds::HOLDING;
+pub(in crate::invariants) const TALK: u128 = kinds::SENT
+    | kinds::DELIVERED
+    | kinds::DROPPED
+    | kinds::GARBLED
+    | kinds::LIED
+    | kinds::FALSIFIED
+    | kinds::RECEIVED
+    | kinds::REJECTED
+    | kinds::HOLDING;
 
 /// From this length on, the messages of a chain are compared. Nearly all chains are shorter.
 const LONG: u8 = 16;

@@ -26,7 +26,9 @@ const IGNORED: u128 = kinds::SENT
     | kinds::SESSION_EVICTED
     | kinds::SCRUB_READ
     | kinds::SCRUB_READ_DONE
-    | kinds::CONTENT_REQUESTED;
+    | kinds::CONTENT_REQUESTED
+    | kinds::SIGNED
+    | kinds::RECEIVED;
 
 /// An entry of a replica's log, as the replica reported it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -366,6 +368,7 @@ impl ClusterView {
             Observation::StatusChanged { status, view, primary } => self.enter(id, status, view, primary),
             Observation::ViewStarted { view, primary, .. } => self.enter(id, Status::Normal, view, primary),
             Observation::ViewChangeStarted { view } => self.enter(id, Status::ViewChange, view, false),
+            Observation::RoundStarted { round, proposer, .. } => self.enter_round(id, round, proposer),
             Observation::Voted { view, .. } => replica.vote(view),
             Observation::Appended { view, entry, .. } => replica.log.push(LogEntry { entry, view }),
             Observation::Truncated { op } => replica.truncate(op),
@@ -431,6 +434,16 @@ impl ClusterView {
                 self.primary = Some(id);
                 self.primary_view = view;
             }
+        }
+    }
+
+    /// In BFT consensus, the primary is the last proposer that a replica has named which is not behind.
+    fn enter_round(&mut self, id: ReplicaId, round: u32, proposer: ReplicaId) {
+        let replica = &mut self.replicas[id.index()];
+        (replica.status, replica.view, replica.primary) = (Status::Normal, round.into(), proposer == id);
+        self.view_max = self.view_max.max(round.into());
+        if replica.commit >= self.committed.len() as u64 && proposer.index() < self.replicas.len() {
+            self.primary = Some(proposer);
         }
     }
 

@@ -10,7 +10,8 @@
 //! 4. kinds of messages × the receiver's status and role × the outcome, with each reason of a rejection separately;
 //! 5. faults × the phase of the protocol × the role of the replica that they hit; and the reasons of skipped faults;
 //! 6. lies × whether a view change was in progress;
-//! 7. happens-before pairs: one of the last few faults and lies, and a notable observation after it;
+//! 7. happens-before pairs: one of the last few faults and lies, and a notable observation after it; and the field of a derived lie × its
+//!    way × what the receiver did;
 //! 8. waypoints: how far the run went in views, crashes, repairs and so on, each value up to 15 separately, then in steps;
 //! 9. properties that the system states in its source: each that was reached, and each step of a number; and the kinds of
 //!    its custom observations;
@@ -28,7 +29,8 @@ use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::config::spec::Config;
 use crate::observers::cluster_view::{ClusterView, ReplicaView};
-use crate::protocol::digest::{property_word, text_word};
+use crate::protocol::derived_lie::Told;
+use crate::protocol::digest::{lie_word, property_word, text_word};
 use crate::protocol::kinds;
 use crate::protocol::observation::{DropReason, MessageKind, Observation, RejectReason, Seen, Status};
 use crate::protocol::property::{progress, step};
@@ -61,6 +63,7 @@ const IGNORED: u128 = kinds::SENT
     | kinds::EXECUTED
     | kinds::VOTED
     | kinds::VOTED_FOR
+    | kinds::RECEIVED
     | kinds::CLIENT_CRASHED
     | kinds::HOLDING
     | kinds::CLOCK_SET
@@ -152,6 +155,9 @@ pub struct Coverage {
     furthest: [u64; WAYPOINTS.len()],
     /// How many times each replica has crashed since it was last normal.
     crashes_in_a_row: [u64; REPLICAS_MAX],
+    /// The derived lies, by the numbers of their messages; and the last event that delivered a liar's message, with its number.
+    derived: Vec<(u32, u64)>,
+    lied_to: (u64, u32),
 }
 
 impl Default for Coverage {
@@ -182,6 +188,8 @@ impl Default for Coverage {
             cause_next: 0,
             furthest: [0; WAYPOINTS.len()],
             crashes_in_a_row: [0; REPLICAS_MAX],
+            derived: Vec::new(),
+            lied_to: (0, 0),
         }
     }
 }
@@ -211,6 +219,8 @@ impl Coverage {
         self.cause_next = 0;
         self.furthest = [0; WAYPOINTS.len()];
         self.crashes_in_a_row = [0; REPLICAS_MAX];
+        self.derived.clear();
+        self.lied_to = (0, 0);
         self.goal.iter_mut().for_each(|goal| goal.reset());
     }
 
@@ -247,6 +257,27 @@ impl Coverage {
         if let Some(step) = self.step.word(event, unsynced) {
             (self.now.at, self.now.replica) = (at, Some(id));
             self.hashed(STEPS, step ^ u64::from(acting(self.words[id.index()])));
+            if self.lied_to.0 == event {
+                self.lies_handled(self.lied_to.1);
+            }
+        }
+    }
+
+    /// The message with this number leaves with these derived lies.
+    pub(crate) fn lies_sent(&mut self, number: u32, lies: &[Told]) {
+        self.derived.extend(lies.iter().map(|told| (number, lie_word(*told))));
+    }
+
+    /// A correct replica gets the message of a liar in this event.
+    pub(crate) fn lies_delivered(&mut self, number: u32, event: u64) {
+        self.lied_to = (event, number);
+    }
+
+    fn lies_handled(&mut self, number: u32) {
+        for place in
+            self.derived.partition_point(|lie| lie.0 < number)..self.derived.partition_point(|lie| lie.0 <= number)
+        {
+            self.hashed(EFFECTS, self.derived[place].1 << 3 | self.step.outcome());
         }
     }
 
@@ -287,6 +318,10 @@ impl Coverage {
                 self.cause(1 << 31 | lie >> 16);
                 self.further(Waypoint::Lies);
             }
+            O::Falsified { told, .. } => self.hashed(LIES, 1 << 32 | (told.kind as u64) << 8 | told.way as u64),
+            O::RoundStarted { .. } => self.update(seen, cluster_view),
+            // The invariants of BFT consensus make a word of each.
+            O::Signed { .. } | O::Certified { .. } | O::Decided { .. } => {}
             O::Healed => self.now.faults = u16::MAX,
             O::Retried { .. } => {
                 self.further(Waypoint::Retries);

@@ -10,6 +10,7 @@ use crate::protocol::observation::{MessageKind, Observation, Seen};
 const INCIDENTAL: u128 = kinds::DROPPED
     | kinds::GARBLED
     | kinds::LIED
+    | kinds::FALSIFIED
     | kinds::CONDITIONS
     | kinds::HELD_UP_BY_SCRUBBER
     | kinds::HOLDING
@@ -42,6 +43,14 @@ pub(super) struct Step {
 }
 
 impl Step {
+    /// What became of the message of this step: whether the replica refused it, sent something, and reported a change.
+    pub(super) fn outcome(&self) -> u64 {
+        let changes = !(INCIDENTAL | kinds::REJECTED | kinds::SENT | kinds::DELIVERED | kinds::RECEIVED);
+        [kinds::REJECTED, kinds::SENT, changes]
+            .iter()
+            .fold(0, |bits, those| bits << 1 | u64::from(self.kinds & those != 0))
+    }
+
     /// Adds an observation. The first one of an event begins a new step.
     #[inline]
     pub(super) fn observe(&mut self, seen: &Seen) {

@@ -8,6 +8,7 @@ use crate::base::time::{MILLISECOND, SECOND, Time};
 use crate::observers::cluster_view::{ClusterView, ReplicaView};
 use crate::observers::lies_in_transit::{LieInTransit, LiesInTransit};
 use crate::observers::mark::{Mark, Phase};
+use crate::protocol::bft::Vote;
 use crate::protocol::fault::FaultFamily;
 use crate::protocol::lie::{Field, How};
 use crate::protocol::observation::{DropReason, MessageKind, Observation, Seen, Status};
@@ -197,6 +198,17 @@ impl Marks {
                 self.injected(fault.family(), seen.at);
             }
             Observation::Lied { .. } => self.injected(FaultFamily::Byzantine, seen.at),
+            Observation::Falsified { to, .. } if cluster_view.correct(to) => {
+                self.injected(FaultFamily::Byzantine, seen.at);
+                self.tick(Mark::Falsified);
+            }
+            // In some protocols, a round that fails ends its height.
+            Observation::RoundStarted { round: 1.., .. }
+            | Observation::Certified { vote: Vote { value: None, .. }, .. }
+                if correct =>
+            {
+                self.count(|mark| matches!(mark, Mark::ViewsStarted(_)));
+            }
             Observation::Rejected { kind, why } if correct => {
                 self.tick(Mark::Rejected(kind));
                 self.tick(Mark::RejectedBecause(why));
@@ -405,7 +417,7 @@ impl Marks {
     }
 
     /// Counts one observation for the mark.
-    fn tick(&mut self, mark: Mark) {
+    pub(crate) fn tick(&mut self, mark: Mark) {
         self.tick_if(|wanted| wanted == mark);
     }
 

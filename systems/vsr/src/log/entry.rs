@@ -10,6 +10,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
+use serde::{Deserialize, Serialize};
 use sim::config::membership::Configuration;
 use sim::{ClientId, EntryHash, ReplicaId, ReplicaSet, Request, Time};
 
@@ -17,7 +18,7 @@ use crate::log::configuration;
 use crate::log::signature::{Keyring, Signature, halves, hash};
 
 /// A log entry.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Entry {
     /// The view whose primary assigned the position.
     pub view: u64,
@@ -35,6 +36,7 @@ pub struct Entry {
     /// The request to execute; `None` in a hole.
     pub request: Option<Request>,
     /// Whether hash and signature were verified. Entries are shared and immutable, so one verification suffices.
+    #[serde(skip)]
     pub(crate) checked: Cell<bool>,
 }
 

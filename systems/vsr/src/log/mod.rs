@@ -7,12 +7,13 @@ pub mod signature;
 
 use std::rc::Rc;
 
+use serde::{Deserialize, Serialize};
 use sim::{EntryHash, Time};
 
 use crate::log::entry::Entry;
 
 /// What is needed of an entry to verify the next one.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Base {
     /// Its op; 0 for the position before the first entry.
     pub op: u64,

@@ -1,10 +1,11 @@
 //! What a replica knows of the disks of all replicas (`replica/recovery/new_disk.rs`).
 
+use serde::{Deserialize, Serialize};
 use sim::ReplicaId;
 use sim::base::ids::REPLICAS_MAX;
 
 /// How often each replica's disk was replaced, as far as a replica knows: a byte for each.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Disks(pub [u8; REPLICAS_MAX]);
 
 impl Disks {

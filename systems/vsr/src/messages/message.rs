@@ -4,6 +4,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
+use serde::{Deserialize, Serialize};
 use sim::{Config, EntryHash, MessageKind, ReplicaId, Request, Time};
 
 use crate::log::entry::Entry;
@@ -28,7 +29,7 @@ pub fn too_large(config: &Config) -> Option<&'static str> {
 }
 
 /// A message with its claimed sender and that sender's signature.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Message {
     /// The claimed sender.
     pub from: ReplicaId,
@@ -39,7 +40,7 @@ pub struct Message {
 }
 
 /// The content of a message.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Body {
     /// The primary of `view` asks the backups to log `entry`, and states its commit number.
     Prepare {
@@ -202,7 +203,7 @@ pub enum Body {
 }
 
 /// The statement that the sender has committed up to `op`, and, where replicas may lie, the proof of it.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct CommitClaim {
     /// The op.
     pub op: u64,
@@ -211,7 +212,7 @@ pub struct CommitClaim {
 }
 
 /// The signed PrepareOks of a replication quorum for one entry.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Certificate {
     /// The view of the PrepareOks.
     pub view: u64,
@@ -222,12 +223,13 @@ pub struct Certificate {
     /// The senders, with their signatures.
     pub acknowledgements: Vec<(ReplicaId, Signature)>,
     /// Whether the signatures were verified.
+    #[serde(skip)]
     pub checked: Cell<bool>,
 }
 
 /// The proof that a checkpoint is one of the committed log: b + 1 replicas have signed an `Executed` about it, and at
 /// least one of them is correct.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct StateProof {
     /// The view of the last entry that the state includes. So this view or a later one has started.
     pub view: u64,
@@ -238,6 +240,7 @@ pub struct StateProof {
     /// The senders, with their signatures.
     pub signatures: Vec<(ReplicaId, Signature)>,
     /// Whether the signatures were verified.
+    #[serde(skip)]
     pub checked: Cell<bool>,
 }
 
@@ -271,7 +274,7 @@ impl StateProof {
 }
 
 /// One replica's vote for a view, with the signature of its StartViewChange.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct Vote {
     /// The voter.
     pub from: ReplicaId,
@@ -282,7 +285,7 @@ pub struct Vote {
 }
 
 /// The body of a DoViewChange.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct DoViewChange {
     /// The view to start.
     pub view: u64,
@@ -305,7 +308,7 @@ pub struct DoViewChange {
 }
 
 /// The body of a StartView.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct StartView {
     /// The view.
     pub view: u64,
@@ -330,7 +333,7 @@ pub struct StartView {
 }
 
 /// Part of the state of a checkpoint.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct StateChunk {
     /// The sender's view.
     pub view: u64,

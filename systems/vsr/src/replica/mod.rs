@@ -414,6 +414,7 @@ impl<P: Parts> System for Vsr<P> {
     const VERSION: &'static str = P::VERSION;
     const EXEMPT: &'static [(&'static str, &'static str)] = P::EXEMPT;
     const BUGS: &'static [Bug] = BUGS;
+    const DERIVED_LIES: Option<sim::DerivedLies<Message>> = Some(byzantine::DERIVED_LIES);
     const MESSAGE_BYTES_MAX: u64 = MESSAGE_BYTES_MAX;
     const FAULTS: &'static [Fault] = &[Fault::Wipe];
     const SPOILED_PROOFS: &'static [LieRule] = byzantine::SPOILED_PROOFS;

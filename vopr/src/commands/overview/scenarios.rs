@@ -20,7 +20,7 @@ pub(crate) struct Arguments {
     /// Only those whose name or description contains this
     #[arg(long, value_name = "TEXT")]
     filter: Option<String>,
-    /// Only those of this phase
+    /// Only those of this phase; 11 has more attacks, mostly on BFT consensus
     #[arg(long, value_name = "N")]
     phase: Option<u8>,
     /// Describe each scenario
@@ -76,7 +76,10 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
                 scenario.name.contains(filter) || scenario.description.to_lowercase().contains(filter)
             })
     };
-    let entries: Vec<Entry> = Scenario::all().filter(wanted).map(|scenario| Entry::of(&scenario)).collect();
+    // Programs count on the plain list.
+    let attacks = Scenario::attacks().filter(|_| arguments.name.is_some() || arguments.phase.is_some());
+    let entries: Vec<Entry> =
+        Scenario::all().chain(attacks).filter(wanted).map(|scenario| Entry::of(&scenario)).collect();
     match common.format {
         Format::Json => terminal::print_json(&serde_json::json!({
             "version": terminal::JSON_VERSION, "command": "scenarios", "scenarios": entries,

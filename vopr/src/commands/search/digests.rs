@@ -29,7 +29,7 @@ pub(crate) struct Arguments {
 pub(crate) fn run(arguments: &Arguments) -> Result<u8, Error> {
     let (system, bugs) = arguments.system.resolve()?;
     let mut engine = Engine::without_coverage(system);
-    for scenario in targets::scenarios(&arguments.scenarios, None)? {
+    for scenario in targets::scenarios_of(system, &arguments.scenarios, None)? {
         let scenario = system.scenario(scenario);
         if system.not_applicable(&scenario).is_some() {
             continue;

@@ -3,6 +3,7 @@
 //! A weight is only a rank. 90 and above is the violation itself and what contradicts it. 70 and above are the faults,
 //! the lies and the protocol steps that lead to it. Lower weights are context.
 
+mod byzantine;
 mod environment;
 mod protocol;
 
@@ -180,6 +181,8 @@ impl<'a> Facts<'a> {
                 self.restarts(seen, id);
                 self.devices(seen, id);
                 self.members(seen, id);
+                self.derived_lies(seen, id);
+                self.rounds(seen);
             }
             Who::Client(_) | Who::World => self.fault(seen),
         }
@@ -288,7 +291,7 @@ impl<'a> Facts<'a> {
                 }
                 self.begun = rest;
                 // A lie is described when it is told, and a reconfiguration by its own observations.
-                if matches!(what, ActionKind::Lie(_) | ActionKind::Reconfigure { .. }) {
+                if matches!(what, ActionKind::Lie(_) | ActionKind::Falsify(_) | ActionKind::Reconfigure { .. }) {
                     return;
                 }
                 self.describe_initial_state(seen);
@@ -335,7 +338,11 @@ impl<'a> Facts<'a> {
     }
 
     fn begun_in_all(&self) -> usize {
-        self.case.actions.iter().filter(|action| !matches!(action.what, ActionKind::Lie(_))).count()
+        self.case
+            .actions
+            .iter()
+            .filter(|action| !matches!(action.what, ActionKind::Lie(_) | ActionKind::Falsify(_)))
+            .count()
     }
 
     /// The value that the field would have without the lie.

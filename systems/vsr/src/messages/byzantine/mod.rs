@@ -41,6 +41,10 @@ pub fn tamper(message: &Message, lie: Lie, liar: &mut Liar) -> Option<(Message, 
     Some((Message { from: message.from, body, signature }, class))
 }
 
+/// Derived lies. The liar signs a changed message, and no entry in it.
+pub const DERIVED_LIES: sim::DerivedLies<Message> = sim::DerivedLies::new()
+    .signed(|message: &mut Message, liar| message.signature = sign(&liar.key, &message.body.statement(message.from)));
+
 /// What another liar `said`, signed by this liar, if it is about the same view as its own message.
 pub fn agree(own: &Message, said: &Message, liar: &Liar) -> Option<Message> {
     let signature = sign(&liar.key, &said.body.statement(liar.id));

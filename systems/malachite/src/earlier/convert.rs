@@ -1,0 +1,1 @@
+../current/convert.rs

@@ -1,0 +1,1 @@
+../../../systems/malachite/src/message.rs
