@@ -15,7 +15,9 @@ use MessageKind::{Commit, DoViewChange, Prepare, PrepareOk, Repair, RequestRepai
 pub(crate) fn lie(lie: Lie, profile: &Profile) -> ActionKind {
     let way = match (lie.field, lie.how) {
         (_, How::Flood) => {
-            return ActionKind::Lie(Lie { kind: kind(lie.kind, profile).unwrap_or(MessageKind::Other), ..lie });
+            // Each copy may get an answer that is copied again.
+            let (kind, count) = (kind(lie.kind, profile).unwrap_or(MessageKind::Other), lie.count.min(16));
+            return ActionKind::Lie(Lie { kind, count, ..lie });
         }
         (_, How::Silence) => Way::Withhold,
         (_, How::Replay) => Way::Earlier,
@@ -93,23 +95,20 @@ pub(crate) fn restaged(script: &[Action], setup: &mut Setup<'_>, profile: &Profi
         return Vec::new();
     };
     let lies = script.iter().filter(|action| matches!(action.what.fault(), Fault::Lie | Fault::Falsification));
-    let arm = |action: &Action| {
-        let late = if action.when == When::At(0) { 0 } else { setup.config.heal_at / 2 };
-        if profile.has(Feature::Commits) {
-            once_serving(timeout + late, action.what)
-        } else {
-            at(4 * timeout + late, action.what)
-        }
+    let later = |delay, what| {
+        if profile.has(Feature::Commits) { once_serving(delay, what) } else { at(4 * timeout + delay, what) }
     };
+    let arm = |it: &Action| later(if it.when == When::At(0) { timeout / 2 } else { 4 * timeout }, it.what);
     let mut actions: Vec<Action> = lies.map(arm).collect();
-    let begin = setup.draw.between(4 * timeout, 6 * timeout);
-    actions.push(at(begin, ActionKind::Isolate { target: liar, duration: 3 * timeout }));
-    actions.push(at(begin + 5 * timeout, setup.depose(Target::Primary)));
-    // Only the center of a star can win an election.
-    actions.push(at(begin + 9 * timeout, ActionKind::Star { target: liar, duration: 6 * timeout }));
-    if profile.has(Feature::Transfer) {
-        actions.push(at(begin + 12 * timeout, ActionKind::Transfer { target: liar }));
-    }
-    actions.push(at(begin + 18 * timeout, setup.depose(Target::Primary)));
+    let begin = setup.draw.between(timeout, 2 * timeout);
+    let steps = [
+        // The center of a star gets the newest log, and only it can win an election.
+        (0, ActionKind::Star { target: liar, duration: 9 * timeout }),
+        (1, ActionKind::Isolate { target: Target::Primary, duration: 6 * timeout }),
+        (11, ActionKind::Isolate { target: liar, duration: 3 * timeout }),
+        (14, setup.depose(Target::Primary)),
+        (18, setup.depose(Target::Primary)),
+    ];
+    actions.extend(steps.map(|(timeouts, what)| later(begin + timeouts * timeout, what)));
     actions
 }

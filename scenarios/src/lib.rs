@@ -534,7 +534,8 @@ impl Scenario {
         actions.splice(..0, self.draw_weights(seed, liars));
         actions.truncate(ACTIONS_MAX);
         let mut config = self.config.clone();
-        if self.reads_past_log {
+        // Nothing explains a read that a liar has answered alone.
+        if self.reads_past_log && (liars.is_empty() || !self.derives_lies) {
             variant::draw_reads(seed, &mut config);
         }
         if self.profile.misses(Feature::Commits) && self.file.is_none() {

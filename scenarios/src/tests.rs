@@ -57,8 +57,8 @@ fn every_fault_is_in_some_palette() {
         // A system has it, and adds it to the palettes.
         let of_a_system =
             matches!(fault, Fault::Transfer | Fault::Wipe | Fault::Starvation | Fault::Branch | Fault::Heal)
-                || matches!(fault, Fault::Link | Fault::Stranding | Fault::Tuning);
-        let drawn = scenarios().any(|scenario| scenario.palette.faults.contains(&fault));
+                || matches!(fault, Fault::Link | Fault::Stranding | Fault::Tuning | Fault::Weighing);
+        let drawn = scenarios().chain(Scenario::attacks()).any(|scenario| scenario.palette.faults.contains(&fault));
         assert!(drawn || of_a_system, "no palette has {fault:?}");
     }
 }

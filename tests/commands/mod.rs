@@ -8,6 +8,7 @@ mod failures;
 mod fuzzing;
 mod ignoring;
 mod known;
+mod lies;
 mod lists;
 mod matrix;
 mod outside;

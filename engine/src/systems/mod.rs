@@ -272,7 +272,8 @@ pub fn add(systems: &'static [SystemEntry]) {
     assert!(ADDED.set(systems).is_ok(), "systems are added once");
 }
 
-fn systems() -> impl Iterator<Item = &'static SystemEntry> {
+/// The built-in systems and the added ones.
+pub fn systems() -> impl Iterator<Item = &'static SystemEntry> {
     SYSTEMS.iter().chain(ADDED.get().copied().unwrap_or_default())
 }
 

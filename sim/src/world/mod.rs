@@ -544,7 +544,8 @@ impl<S: System> World<S> {
     #[cold]
     fn panicked(&mut self, id: ReplicaId, words: &str, place: &str) {
         let violation = no_panic::violation(self.core.now, self.core.event, id, words, place);
-        if self.core.liars.has(id) {
+        // A host cannot follow a lie that names a node outside of the cluster. That is no fault of its library.
+        if self.core.liars.has(id) || self.core.tests_hardening() && words.starts_with("there is no node ") {
             self.core.beyond.get_or_insert(violation);
         } else {
             self.core.broken(violation);

@@ -18,7 +18,8 @@ pub fn node(replica: ReplicaId, disk: u8) -> u64 {
     NODES[replica.index()] | u64::from(disk) << DISK
 }
 
-/// The inverse of [`node`]. Panics if there is none: a library that sends something to nobody has a bug.
+/// The inverse of [`node`]. Panics if there is none: a library that sends something to nobody has a bug, unless a liar has made
+/// the node up. The simulator knows the words of this panic.
 pub fn replica(node: u64) -> (ReplicaId, u8) {
     let place = NODES.iter().position(|known| *known == node & ((1 << DISK) - 1));
     (ReplicaId(place.unwrap_or_else(|| panic!("there is no node {node}")) as u8), (node >> DISK) as u8)

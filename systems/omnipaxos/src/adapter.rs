@@ -318,7 +318,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
         version::use_snapshots(self.store.0.borrow().snapshots);
         self.library.tick();
         self.duties.ticked(&self.library);
-        if self.executed >= self.store.0.borrow().compacted + COMPACTS_AFTER {
+        if self.executed >= self.store.0.borrow().compacted.saturating_add(COMPACTS_AFTER) {
             version::compact(&mut self.library, self.compaction);
         }
     }

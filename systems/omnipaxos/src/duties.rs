@@ -122,7 +122,7 @@ impl Duties {
         self.ticks += 1;
         let (promise, decided) = (server.get_promise(), server.get_decided_idx());
         let leads = self.led == Some(promise);
-        let is_stuck = leads && self.stuck.0 == decided && self.is_chosen(decided + 1);
+        let is_stuck = leads && self.stuck.0 == decided && self.is_chosen(decided.saturating_add(1));
         self.stuck = (decided, if is_stuck { self.stuck.1 + 1 } else { 0 });
         always_or_unreachable!(self.stuck.1 < STUCK_AFTER, "a leader decides in time what a quorum has accepted");
         if !self.ticks.is_multiple_of(self.resends_after) {

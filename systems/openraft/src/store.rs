@@ -109,7 +109,8 @@ impl State {
             return 0;
         }
         let (replica, disk) = vopr::host::replica(leader);
-        (term * u64::from(DISKS_MAX) + u64::from(disk)) * self.replicas + u64::from(replica.0)
+        // A liar may name any term.
+        (term.min(1 << 48) * u64::from(DISKS_MAX) + u64::from(disk)) * self.replicas + u64::from(replica.0)
     }
 
     /// The view of the log's last entry, and its op.

@@ -37,8 +37,9 @@ fn draw(fault: Fault, scenario: &Scenario, seed: u32) -> Action {
 }
 
 fn changes_a_run(fault: Fault, world: &mut World<Vsr>) -> bool {
-    let all = ScenarioType::ALL.iter().map(|kind| kind.create_scenario().of_system::<Vsr>());
+    let all = ScenarioType::ALL.iter().map(|kind| kind.create_scenario()).chain(Scenario::attacks().take(1));
     let allowed: Vec<_> = all
+        .map(Scenario::of_system::<Vsr>)
         .filter(|Scenario { palette, .. }| {
             palette.faults.iter().chain(palette.system_faults).any(|other| *other == fault)
         })
@@ -61,11 +62,19 @@ fn every_fault_changes_some_run() {
     // These order a plan, and no palette has them (`branches.rs`).
     faults.retain(|fault| !matches!(fault, Fault::Branch | Fault::Heal));
     let idle: Vec<_> = faults.into_iter().filter(|fault| !changes_a_run(*fault, &mut world)).collect();
-    // No replica of VSR can hand its leadership over: the view decides who leads. None has tasks, and the last three
-    // follow from a profile (`systems/tests/libraries.rs`).
+    // No replica of VSR can hand its leadership over: the view decides who leads. None has tasks, and the others
+    // follow from a profile (`systems/tests/libraries.rs` and `lies.rs`).
     assert_eq!(
         idle,
-        [Fault::Transfer, Fault::Starvation, Fault::Link, Fault::Stranding, Fault::Tuning],
+        [
+            Fault::Transfer,
+            Fault::Starvation,
+            Fault::Link,
+            Fault::Stranding,
+            Fault::Tuning,
+            Fault::Amnesia,
+            Fault::Weighing
+        ],
         "nothing comes of these: nobody reads their effect, or no palette has them"
     );
 }

@@ -119,7 +119,7 @@ impl Report<'_> {
             "; {} make a replication quorum, {} a view change quorum",
             cluster.replication_quorum, cluster.view_change_quorum
         );
-        let is_unknown = self.system.profile.misses(Feature::Commits);
+        let is_unknown = self.system.profile.misses(Feature::Commits) || self.system.profile.has(Feature::Bft);
         let quorums = if is_unknown { String::new() } else { self.system.wording().text(&quorums) };
         let (version, scenario) = (self.system.version, format::printable(&case.scenario));
         format!("{} {version}, scenario {scenario}: {} replicas{liars}{quorums}", case.system, cluster.replicas)

@@ -31,6 +31,7 @@ impl Facts<'_> {
     pub(super) fn rounds(&mut self, seen: &Seen) {
         let (height, weight, verb) = match seen.what {
             Observation::RoundStarted { height, round, proposer } => {
+                self.places.extend(seen.who.replica().map(|id| (id.0, (height, round))));
                 (height, 60, format!("enter[s] round {round} of height {height}, in which {proposer} proposes"))
             }
             Observation::Signed { vote } => {
@@ -44,7 +45,13 @@ impl Facts<'_> {
             _ => return,
         };
         if self.focus.height == Some(height) {
-            self.record(seen, weight, Merge::Run, verb);
+            // A replica that decides much later has another story.
+            let is_late = |place: &usize| seen.at - self.told[*place].at > self.case.config.cluster.view_change_timeout;
+            if !matches!(seen.what, Observation::Signed { .. }) && self.habits.get(&verb).is_some_and(is_late) {
+                self.habits.remove(&verb);
+            }
+            let is_named = seen.who.replica().is_some_and(|id| self.focus.names(id));
+            self.record(seen, if is_named { weight } else { weight - 10 }, Merge::Run, verb);
         }
     }
 }

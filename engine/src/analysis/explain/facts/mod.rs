@@ -67,6 +67,8 @@ pub struct Facts<'a> {
     cone: Cone,
     begun: &'a [Begun],
     cluster_view: ClusterView,
+    /// In BFT consensus, the height and the round of each replica.
+    places: BTreeMap<u8, (u64, u32)>,
     told: Vec<Fact>,
     next: usize,
     /// The facts to merge with, by their text.
@@ -145,6 +147,7 @@ impl<'a> Facts<'a> {
             cone: past.cone(&focus.roots),
             begun,
             cluster_view,
+            places: BTreeMap::new(),
             told: Vec::new(),
             next: 0,
             phase: BTreeMap::new(),
@@ -379,7 +382,10 @@ impl<'a> Facts<'a> {
                 Status::ViewChange => format!("[is] on the way to view {view}"),
                 Status::Recovering => format!("[is] still recovering, in view {view}"),
             };
-            let verb = format!("{state} in the end, with a log up to op {op}, committed up to op {commit}");
+            let verb = match self.places.get(&id) {
+                Some((height, round)) if replica.up => format!("[is] at height {height}, round {round} in the end"),
+                _ => format!("{state} in the end, with a log up to op {op}, committed up to op {commit}"),
+            };
             states.entry(verb).or_default().insert(id);
         }
         for (verb, replicas) in states {

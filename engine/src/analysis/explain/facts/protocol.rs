@@ -236,6 +236,7 @@ impl Facts<'_> {
                     (if self.focus.names(id) { 78 } else { 58 }, String::new())
                 };
                 let verb = format!("restart[s] and find[s] a log up to op {op} on [its] disk, view {view}{but}");
+                let verb = if self.places.is_empty() { verb } else { "restart[s] from [its] disk".to_string() };
                 self.record(seen, weight, Merge::Phase, verb);
             }
             Observation::StateTransferStarted { at_least } => {
