@@ -240,6 +240,13 @@ fn amnesia(setup: &mut Setup<'_>) -> Vec<Action> {
 
 fn withheld(setup: &mut Setup<'_>) -> Vec<Action> {
     let mut actions = setup.depose_primaries(1);
+    if setup.draw.chance(30) {
+        // Only those without the value get a quorum's precommits, so the liar decides alone.
+        let (side, all) = (side(setup), ReplicaSet::first(setup.replicas()));
+        let silences = [(Proposal, side), (Block, side), (Precommit, all.without(side)), (MessageKind::Repair, all)];
+        actions.extend(silences.map(|(kind, to)| at(0, falsify(kind, "message", Way::Withhold, to, 1))));
+        return actions;
+    }
     for kind in [Proposal, Block, Prevote, Precommit] {
         if kind == Proposal || setup.draw.chance(60) {
             let (way, amount) = (setup.draw.pick(&[Way::Withhold, Way::Delay]), setup.draw.between(1, 12) as u8);
@@ -254,7 +261,13 @@ fn false_certificates(setup: &mut Setup<'_>) -> Vec<Action> {
     let numbers = ["round", "signer", "value", "nonce"].map(|word| (word, Way::Increase));
     let mut actions = Vec::new();
     for kind in [MessageKind::Repair, MessageKind::DoViewChange, MessageKind::StartViewChange] {
-        let (words, way) = if setup.draw.chance(60) { setup.draw.pick(&lists) } else { setup.draw.pick(&numbers) };
+        let mut lie = if setup.draw.chance(60) { setup.draw.pick(&lists) } else { setup.draw.pick(&numbers) };
+        if setup.draw.chance(35) {
+            // A true certificate with one more vote, which is forged.
+            actions.push(at(0, falsify(kind, "signatures|votes", Way::Extend, ReplicaSet::default(), 1)));
+            lie = ("signer", setup.draw.pick(&[Way::Increase, Way::Decrease]));
+        }
+        let (words, way) = lie;
         actions.push(at(0, falsify(kind, words, way, ReplicaSet::default(), setup.draw.between(1, 2) as u8)));
     }
     for third in 0..3 {

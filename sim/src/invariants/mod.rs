@@ -565,7 +565,8 @@ impl Checkers {
     /// sending new requests. The check is cheap.
     pub fn converged(&self, cluster_view: &ClusterView) -> bool {
         liveness::missing(&self.history, cluster_view, self.missed).is_none()
-            && self.bft.as_ref().is_none_or(|bft| bft.behind(cluster_view).is_none())
+            // A liar may be the first to decide, and to reply.
+            && self.bft.as_ref().is_none_or(|bft| bft.behind(cluster_view).is_none() && self.each.durability.is_backed(cluster_view))
     }
 
     /// How many answers without a position in a log were explained by an order of the operations, and whether there were too many

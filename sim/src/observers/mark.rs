@@ -158,7 +158,7 @@ impl Mark {
             Mark::ConcurrentRepairs(_) => kinds::REPAIR_REQUESTED | kinds::REPAIR_ENDED | kinds::CRASHED,
             Mark::Abdicated => kinds::ABDICATED,
             Mark::CommitStalled => kinds::COMMIT_STALLED,
-            Mark::ViewsStarted(_) | Mark::TwoPrimaries => kinds::VIEW_STARTED | kinds::ROUND_STARTED,
+            Mark::ViewsStarted(_) | Mark::TwoPrimaries => kinds::VIEW_STARTED | kinds::ROUND_STARTED | kinds::CERTIFIED,
             Mark::Falsified => kinds::FALSIFIED,
             Mark::Injected(..) => kinds::INJECTED,
             Mark::Overlapping(_) => kinds::INJECTED | kinds::LIED | kinds::FALSIFIED,

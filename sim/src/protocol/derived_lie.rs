@@ -30,7 +30,7 @@ pub enum Way {
     Borrowed,
     /// A list is shorter by the amount.
     Truncate,
-    /// A list gets the items that it had in another message.
+    /// A list gets as many items as the amount, of those that it had in another message.
     Extend,
     /// A list is rotated by the amount.
     Reorder,

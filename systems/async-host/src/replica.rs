@@ -169,7 +169,7 @@ impl<L: Library> System for Host<L> {
     };
 
     fn lacks(part: Part) -> Option<&'static str> {
-        L::OFFERS.lacks(part)
+        if L::PROFILE.has(Feature::Bft) { Self::PROFILE.lacks(part) } else { L::OFFERS.lacks(part) }
     }
 
     fn not_applicable(case: &Case) -> Option<&'static str> {

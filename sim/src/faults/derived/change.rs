@@ -56,7 +56,9 @@ pub(super) fn values<'a>(
             let others = others.filter(|other| matches!(other, Value::Enum(other) if other.variant != own.variant));
             return Box::new(renamed(own, amount, refusal).into_iter().chain(others));
         }
-        (Way::Extend, _) => return Box::new(others.chain([truth.clone()]).filter_map(|more| extended(truth, more))),
+        (Way::Extend, _) => {
+            return Box::new(others.chain([truth.clone()]).filter_map(move |more| extended(truth, more, amount)));
+        }
         (_, Value::Option(_)) => Value::Option(None),
         (_, Value::Bool(truth)) => Value::Bool(!truth),
         (_, Value::Number(truth)) => Value::Number(number(*truth, way, lie.amount.max(1))),
@@ -116,11 +118,11 @@ fn list<T: Clone>(mut items: Vec<T>, way: Way, amount: usize, fields: usize) -> 
     items
 }
 
-fn extended(truth: &Value, more: Value) -> Option<Value> {
+fn extended(truth: &Value, more: Value, amount: usize) -> Option<Value> {
     // Otherwise, each of several lies would double it.
     length(&more).filter(|length| (1..=HUGE_FIELDS).contains(length) && tree::size(&more) <= 4 * HUGE_FIELDS)?;
     Some(match (truth, more) {
-        (Value::Seq(items), Value::Seq(more)) => Value::Seq([items.clone(), more].concat()),
+        (Value::Seq(items), Value::Seq(more)) => Value::Seq([items, &more[..amount.min(more.len())]].concat()),
         (Value::Map(pairs), Value::Map(more)) => Value::Map([pairs.clone(), more].concat()),
         (Value::Bytes(bytes), Value::Bytes(more)) => [&**bytes, &more].concat().into(),
         (Value::String(text), Value::String(more)) => format!("{text}{more}").into(),

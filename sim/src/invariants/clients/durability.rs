@@ -39,6 +39,11 @@ impl Invariant for Durability {
 }
 
 impl Durability {
+    /// Whether correct replicas have committed all that clients were told.
+    pub fn is_backed(&self, cluster_view: &ClusterView) -> bool {
+        self.told <= cluster_view.committed.len() as u64
+    }
+
     pub fn answered(&mut self, answered: &Answered<'_>) -> Option<Box<Violation>> {
         let position = answered.answer.position;
         self.told = self.told.max(position);

@@ -202,9 +202,9 @@ impl Marks {
                 self.injected(FaultFamily::Byzantine, seen.at);
                 self.tick(Mark::Falsified);
             }
-            // In some protocols, a round that fails ends its height.
+            // In some protocols, a round that fails ends its height, and the first one always does.
             Observation::RoundStarted { round: 1.., .. }
-            | Observation::Certified { vote: Vote { value: None, .. }, .. }
+            | Observation::Certified { vote: Vote { height: 2.., value: None, .. }, .. }
                 if correct =>
             {
                 self.count(|mark| matches!(mark, Mark::ViewsStarted(_)));

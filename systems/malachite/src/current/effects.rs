@@ -6,7 +6,7 @@ use vopr::{Observation, ReplicaSet};
 use super::context::{Ctx, number};
 use super::convert;
 use super::library::{ConsensusMsg, Effect, LivenessMsg, Resume, State, ThresholdParams, ValuePayload};
-use super::types::{CertificateError, SignedMessage, ThresholdParam};
+use super::types::{CertificateError, RoundCertificate, SignedMessage, ThresholdParam};
 use crate::bugs::Planted;
 use crate::consensus::{Input, Output, Outputs, Setup};
 use crate::message::{Certificate, Decision, Message};
@@ -61,6 +61,17 @@ impl<'a> Effects<'a> {
         if verdict.is_ok() {
             self.certified(it, stage);
         }
+        Resume::CertificateValidity(verdict)
+    }
+
+    /// The core counts each vote of a round certificate that it accepts.
+    pub fn counted(&mut self, it: &RoundCertificate<Ctx>, verdict: Result<(), CertificateError<Ctx>>) -> Resume<Ctx> {
+        convert::round(it).each_vote(|statement, signature| {
+            if verdict.is_ok() && !statement.is_signed(&self.setup.keys, *signature) {
+                let signers = ReplicaSet(1 << signature.signer);
+                self.outputs.push_back(Output::Observe(Observation::Received { vote: statement.0, signers }));
+            }
+        });
         Resume::CertificateValidity(verdict)
     }
 

@@ -86,7 +86,7 @@ fn answer(effects: &mut Effects<'_>, effect: Effect<Ctx>) -> Resume<Ctx> {
             effects.checked(&convert::prevotes(&it), Stage::Prevote, verdict)
         }
         Effect::VerifyRoundCertificate(it, validators, thresholds, _) => {
-            Resume::CertificateValidity(at_once(Ctx.verify_round_certificate(&Ctx, &it, &validators, thresholds)))
+            effects.counted(&it, at_once(Ctx.verify_round_certificate(&Ctx, &it, &validators, thresholds)))
         }
         Effect::CertVerifiedSyncValue(it, proposer, _) => {
             let judged = convert::synced(effects.setup, &it, proposer);

@@ -74,7 +74,7 @@ fn answer(effects: &mut Effects<'_>, (first, weights): (u64, [Weights; 2]), effe
             effects.checked(&convert::prevotes(&it), Stage::Prevote, verdict)
         }
         Effect::VerifyRoundCertificate(it, validators, thresholds, _) => {
-            Resume::CertificateValidity(Ctx.verify_round_certificate(&Ctx, &it, &validators, thresholds))
+            effects.counted(&it, Ctx.verify_round_certificate(&Ctx, &it, &validators, thresholds))
         }
         // Also a block that is not the one of its certificate.
         Effect::SyncValue(it, _) => {

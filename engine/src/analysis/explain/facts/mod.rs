@@ -168,7 +168,7 @@ impl<'a> Facts<'a> {
             facts.observe(seen);
             facts.cluster_view.apply(seen);
         }
-        if focus.absence && focus.reports {
+        if focus.absence && (focus.reports || !facts.places.is_empty()) {
             facts.final_states(recorded);
         }
         facts.told

@@ -126,6 +126,7 @@ impl Facts<'_> {
                 let few = if (holders.len() as u32) < quorum { "only " } else { "" };
                 let holders = phrase::replicas(holders.into_iter().map(ReplicaId));
                 let verb = format!("commit[s] op {op} ({held}), which {few}{holders} had acknowledged");
+                let verb = if self.places.is_empty() { verb } else { format!("commit[s] op {op} ({held})") };
                 self.record(seen, 90, Merge::Phase, verb);
                 self.start_phase();
             }
