@@ -5,8 +5,11 @@
 //! are at most as many as orders of the operations that are open at once, and equal ones count once. Beyond a bound the search
 //! ends, and nothing is decided. Independent keys are searched one by one. Source: Wing and Gong, "Testing and Verifying Concurrent Objects" (1993); Lowe, "Testing for
 //! Linearizability" (2017), section 4. `second_opinion.rs` compares it with another checker.
+//!
+//! A request that was given up stays open for ever, and never has to take effect. So a past is dropped if an otherwise equal one
+//! has spent only some of the same such requests: that one explains whatever it does.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, VecDeque};
 
 use crate::config::own_workload::Model;
 use crate::config::workload::Operation;
@@ -31,6 +34,34 @@ struct Past {
     model: Model,
     /// The operations without an answer that have taken effect, by their index in the history, with their results.
     early: Vec<(usize, u64)>,
+    /// The same for those that were given up, whose results nobody will hear.
+    spent: Vec<usize>,
+}
+
+impl Past {
+    fn has(&self, index: usize) -> bool {
+        self.spent.contains(&index) || self.early.iter().any(|(early, _)| *early == index)
+    }
+}
+
+/// The pasts that were looked at: for each state and its early operations, what was spent on the ways to it.
+#[derive(Default)]
+struct Visited {
+    ways: BTreeMap<String, Vec<Vec<usize>>>,
+    count: usize,
+}
+
+impl Visited {
+    /// Adds a past, unless an earlier one explains as much.
+    fn insert(&mut self, past: &Past) -> bool {
+        let ways = self.ways.entry(format!("{:?} {:?}", past.early, past.model)).or_default();
+        let is_new = !ways.iter().any(|spent| spent.iter().all(|index| past.spent.contains(index)));
+        if is_new {
+            ways.push(past.spent.clone());
+            self.count += 1;
+        }
+        is_new
+    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -50,7 +81,7 @@ pub(in crate::invariants) struct AnyOrder {
 impl AnyOrder {
     /// Begins with this state of the model.
     pub fn reset(&mut self, model: &Model) {
-        *self = AnyOrder { initial: Past { model: model.clone(), early: Vec::new() }, ..AnyOrder::default() };
+        *self = AnyOrder { initial: Past { model: model.clone(), ..Past::default() }, ..AnyOrder::default() };
     }
 
     /// The request `asked` of the history has got this answer.
@@ -62,40 +93,43 @@ impl AnyOrder {
             return if self.undecided { Explained::Undecided } else { Explained::Yes };
         }
         let own = self.initial.model.part(&history.asked[asked].operation);
-        let (mut seen, mut kept) = (BTreeSet::new(), Vec::new());
-        let mut to_go_on = self.pasts.remove(&own).unwrap_or_else(|| vec![self.initial.clone()]);
-        while let Some(past) = to_go_on.pop() {
+        let is_given_up = |index: usize| !history.asked[index].live && index != asked;
+        let open: Vec<_> = self.open.iter().filter(|(_, it)| self.initial.model.part(it) == own).collect();
+        let mut pasts = self.pasts.remove(&own).unwrap_or_else(|| vec![self.initial.clone()]);
+        for Past { early, spent, .. } in &mut pasts {
+            spent.extend(early.extract_if(.., |(index, _)| is_given_up(*index)).map(|(index, _)| index));
+        }
+        let (mut visited, mut kept) = (Visited::default(), Vec::new());
+        // Breadth first, so that the ways that spend little come before those that they make needless.
+        let mut to_go_on = VecDeque::from(needed(pasts, &mut visited));
+        while let Some(mut past) = to_go_on.pop_front() {
             if let Some(place) = past.early.iter().position(|(index, _)| *index == asked) {
-                if past.early[place].1 == value {
-                    let mut past = past;
-                    past.early.remove(place);
-                    if seen.insert(format!("kept {}", key(&past))) {
-                        kept.push(past);
-                    }
+                if past.early.remove(place).1 == value {
+                    kept.push(past);
                 }
                 continue;
             }
-            for (index, operation) in &self.open {
-                if past.model.part(operation) != own || past.early.iter().any(|(early, _)| early == index) {
+            let mut tried = Vec::new();
+            for (index, operation) in open.iter().filter(|(index, _)| !past.has(*index)) {
+                // Of equal requests that were given up, the first is as good as any.
+                if is_given_up(*index) && tried.contains(&operation) {
                     continue;
                 }
                 let mut next = past.clone();
-                let mut result = next.model.execute(0, operation).value;
-                // Nobody will hear the result of a request that was given up, so only its effect matters.
-                if !history.asked[*index].live && *index != asked {
-                    if key(&next) == key(&past) {
-                        continue;
-                    }
-                    result = 0;
+                let result = next.model.execute(0, operation).value;
+                if is_given_up(*index) {
+                    tried.push(operation);
+                    next.spent.push(*index);
+                } else {
+                    // Where it is the answered one, a later turn compares the result.
+                    let place = next.early.partition_point(|(early, _)| early < index);
+                    next.early.insert(place, (*index, result));
                 }
-                let place = next.early.partition_point(|(early, _)| early < index);
-                next.early.insert(place, (*index, result));
-                // Where it is the answered one, the next turn compares the result.
-                if seen.insert(key(&next)) {
-                    to_go_on.push(next);
+                if visited.insert(&next) {
+                    to_go_on.push_back(next);
                 }
             }
-            if seen.len() > PASTS_MAX {
+            if visited.count > PASTS_MAX {
                 self.undecided = true;
                 return Explained::Undecided;
             }
@@ -103,14 +137,16 @@ impl AnyOrder {
         self.open.retain(|(index, _)| *index != asked);
         self.explained += 1;
         let explained = if kept.is_empty() { Explained::No } else { Explained::Yes };
-        self.pasts.insert(own, kept);
+        self.pasts.insert(own, needed(kept, &mut Visited::default()));
         explained
     }
 }
 
-/// Equal pasts have equal keys.
-fn key(past: &Past) -> String {
-    format!("{:?} {:?}", past.early, past.model)
+/// The pasts that no other makes needless.
+fn needed(mut pasts: Vec<Past>, visited: &mut Visited) -> Vec<Past> {
+    pasts.sort_by_key(|past| past.spent.len());
+    pasts.retain(|past| visited.insert(past));
+    pasts
 }
 
 #[cfg(test)]
@@ -175,6 +211,25 @@ mod tests {
         // What is never answered may have taken effect, also late.
         assert_eq!(last(&[Ok(5), Ok(0), Err((1, 0)), Ok(0), Err((2, 5)), Ok(0), Err((3, 5))]), Explained::Yes);
         assert_eq!(last(&[Ok(5), Ok(0), Err((1, 0)), Ok(0), Err((2, 5)), Ok(0), Err((3, 0))]), Explained::No);
+    }
+
+    #[test]
+    fn each_of_many_writes_that_were_given_up_takes_effect_at_most_once() {
+        let (mut history, mut search) = (History::default(), AnyOrder::default());
+        search.reset(&Model::new(Some(OwnWorkload::of::<Register>())));
+        let operation = |code, value| Operation { tenant: 0, kind: OperationKind::Own { code, key: 0, value } };
+        // Each value is written twice.
+        for session in 0..60 {
+            history.invoked(ClientId(0), session, 1, operation(SWAP, u64::from(1 + session / 2)));
+            history.client_gave_up(ClientId(0));
+        }
+        for (number, value) in (1..).zip([0, 7, 30, 7, 7, 2, 7]) {
+            history.invoked(ClientId(1), 1, number, operation(READ, 0));
+            let asked = history.asked.len() - 1;
+            let expected = if number < 7 { Explained::Yes } else { Explained::No };
+            assert_eq!(search.answered(&history, asked, value), expected, "read {number}");
+            history.answered(Some(asked), 0);
+        }
     }
 
     #[test]
