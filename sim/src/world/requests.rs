@@ -91,7 +91,7 @@ impl<S: System> Core<S> {
         true
     }
 
-    fn request(&mut self, to: ReplicaId, request: Request) {
+    pub(crate) fn request(&mut self, to: ReplicaId, request: Request) {
         let number = self.clients.message(request.client);
         let pair = (request.client, to);
         let arrivals = self.network.send_client(&self.keys, self.faults.effects(), self.now, pair, true, number);

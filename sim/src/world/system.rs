@@ -337,6 +337,12 @@ impl<S: System> Env<'_, S> {
         self.core.ask_anew(self.id, request);
     }
 
+    /// The client of a request that has failed here sends it to another replica, without waiting for its timeout.
+    #[doc(hidden)]
+    pub fn redirect(&mut self, request: Request, to: ReplicaId) {
+        self.core.request(to, request);
+    }
+
     /// Counts a word as coverage. It is no observation, and not part of the digest.
     #[doc(hidden)]
     pub fn cover(&mut self, word: u64) {
