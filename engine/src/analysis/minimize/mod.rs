@@ -24,7 +24,7 @@ use crate::cases::cause::Stepped;
 use crate::cases::limits;
 use crate::process::subprocess::{self, Ending, Limits};
 use crate::stored::kmb::read_bounded;
-use crate::systems::Engine;
+use crate::systems::{Engine, servers};
 
 mod reductions;
 pub(crate) mod shrink;
@@ -214,9 +214,11 @@ impl Shrink<Work<'_, '_>> {
     fn keep_alike(&mut self, sources: &[Case; 2]) -> bool {
         // The seed comes from the case, so that the result is deterministic.
         let mut draw = Draw::new(self.best.seed, "alike");
-        let (runs, events) = (self.test.runs + ALIKE_MAX, self.test.events + ALIKE_EVENTS);
+        // A run of real processes takes as long as hundreds of others, with no more events.
+        let most = if self.best.system == servers::NAME { ALIKE_AT_ONCE / 2 } else { ALIKE_MAX };
+        let (runs, events) = (self.test.runs + most, self.test.events + ALIKE_EVENTS);
         while self.test.runs < runs && self.test.events < events && !self.test.is_over() {
-            let alike = (0..ALIKE_AT_ONCE).map(|_| reductions::alike(&sources[draw.below(2) as usize], &mut draw));
+            let alike = (0..ALIKE_AT_ONCE.min(most)).map(|_| reductions::alike(&sources[draw.below(2) as usize], &mut draw));
             if self.keep(alike.filter(|case| limits::check(case).is_ok()).collect()) {
                 return true;
             }
