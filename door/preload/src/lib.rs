@@ -86,6 +86,15 @@ extern "C" fn __sanitizer_cov_bool_flag_init(start: usize, end: usize) {
     unsafe { trapped(EDGES, start, end, 0) };
 }
 
+/// Replaces `std::random_device` of libstdc++, which would ask the processor.
+#[unsafe(export_name = "_ZNSt13random_device9_M_getvalEv")]
+extern "C" fn random_device(_this: usize) -> u32 {
+    let mut number = 0;
+    // SAFETY: vopr writes the four bytes of a live local.
+    unsafe { trapped(call::GETRANDOM, &raw mut number as usize, 4, 0) };
+    number
+}
+
 /// A system call that the filter lets through, by the address of its instruction.
 #[unsafe(naked)]
 unsafe extern "C" fn real(number: usize, first: usize, second: usize, third: usize, fourth: usize) -> isize {

@@ -6,6 +6,9 @@ use rustix::io::Errno;
 use super::open::{DESCRIPTORS_MAX, Kind, Socket};
 use super::{Answer, Machine, refused};
 
+/// Tells the disk how long the data of a file will live.
+const F_SET_RW_HINT: i32 = 1036;
+
 impl Machine {
     pub(super) fn close(&mut self, fd: i32) -> Answer {
         let (open, _) = self.task().descriptors.remove(&fd).ok_or(Errno::BADF)?;
@@ -43,7 +46,7 @@ impl Machine {
                 *flags = *flags & !changes | argument as i32 & changes;
             }
             // Only one process of a machine uses its files, so it gets each lock.
-            libc::F_SETLK | libc::F_SETLKW | libc::F_OFD_SETLK | libc::F_OFD_SETLKW => {}
+            libc::F_SETLK | libc::F_SETLKW | libc::F_OFD_SETLK | libc::F_OFD_SETLKW | F_SET_RW_HINT => {}
             libc::F_GETLK | libc::F_OFD_GETLK => self.memory().write(argument, &[libc::F_UNLCK as u8, 0])?,
             _ => return refused(format!(" with command {command}")),
         }
@@ -67,7 +70,7 @@ impl Machine {
                 };
                 Ok(self.memory().write(argument, &(count as u32).to_le_bytes()).map(|()| 0)?)
             }
-            libc::TCGETS | libc::TCGETS2 | libc::TIOCGWINSZ | libc::TIOCGPGRP => Err(Errno::NOTTY.into()),
+            libc::TCGETS | libc::TCGETS2 | libc::TIOCGWINSZ | libc::TIOCGPGRP | libc::FS_IOC_GETVERSION => Err(Errno::NOTTY.into()),
             _ => refused(format!(" with request {request:#x}")),
         }
     }

@@ -115,6 +115,8 @@ impl Machine {
             S::ftruncate => self.resize(fd, |_| b),
             S::fallocate if b == 0 => self.resize(fd, |length| length.max(c.saturating_add(d))),
             S::fallocate if b == libc::FALLOC_FL_KEEP_SIZE as u64 => self.resize(fd, |length| length),
+            // As on a file system without holes.
+            S::fallocate => Err(Errno::OPNOTSUPP.into()),
             S::fsync | S::fdatasync => self.sync(fd, 0),
             S::mmap => self.map(call),
 

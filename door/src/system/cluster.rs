@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
+use super::observations::Patterns;
 use crate::kernel::{DATA, TEMPORARY};
 use crate::model::network::address_of;
 use crate::process::{Launch, Program};
@@ -24,6 +25,8 @@ pub(crate) enum Kind {
 pub(crate) struct Settings {
     node: Vec<String>,
     client: Vec<String>,
+    /// How `{members}` names each node.
+    member: String,
     /// Whether nodes speak Maelstrom's protocol.
     pub maelstrom: bool,
     /// So many machines run a node. Any others have only clients.
@@ -31,6 +34,8 @@ pub(crate) struct Settings {
     pub operations: Vec<Kind>,
     /// Whether nodes promise to survive a crash.
     pub crashes: bool,
+    /// Whether a crash loses what was written and not synced.
+    pub power_loss: bool,
     /// Whether a node that ends by itself is started again, and is no finding.
     pub restarts: bool,
     /// Whether nodes promise to notice damage to their files.
@@ -39,6 +44,7 @@ pub(crate) struct Settings {
     pub timeout: u32,
     /// How many times as fast as the scenario's time the clocks of the machines run.
     pub speed: u8,
+    pub observations: Patterns,
     environment: BTreeMap<String, String>,
     files: BTreeMap<String, String>,
 }
@@ -50,14 +56,17 @@ impl Default for Settings {
         Settings {
             node,
             client,
+            member: "{address}".into(),
             maelstrom: false,
             nodes,
             operations,
             crashes: true,
+            power_loss: true,
             restarts: false,
             checksums: false,
             timeout: 1000,
             speed: 1,
+            observations: Patterns::default(),
             environment,
             files,
         }
@@ -101,15 +110,19 @@ impl Settings {
             ),
             ((1..=60_000).contains(timeout), "`timeout` must be between 1 and 60000 milliseconds"),
             ((1..=100).contains(speed), "`speed` must be between 1 and 100"),
+            (!settings.member.contains("{members}"), "`member` cannot contain {members}"),
             (files.keys().all(is_plain), "a key of `files` must be the name of a file, without a folder"),
             (!environment.keys().any(is_own), "vopr needs LD_PRELOAD, LD_AUDIT and GLIBC_TUNABLES for itself"),
         ];
         if let Some((_, broken)) = rules.into_iter().find(|(holds, _)| !holds) {
             return Err(broken.into());
         }
-        for text in node.iter().chain(client).chain(environment.values()).chain(files.values()) {
-            fill(text, "", (0, 1))?;
+        for text in
+            node.iter().chain(client).chain(environment.values()).chain(files.values()).chain([&settings.member])
+        {
+            settings.fill(text, "", (0, 1))?;
         }
+        settings.observations.check()?;
         Ok(settings)
     }
 
@@ -120,7 +133,45 @@ impl Settings {
             .into_iter()
             .chain([("NO_COLOR", "1"), (properties::PRINT_VARIABLE, "1")])
             .map(|(name, value)| (name.into(), value.into()));
-        fixed.chain(filled(&self.environment, here, member)).collect()
+        fixed.chain(self.filled(&self.environment, here, member)).collect()
+    }
+
+    fn filled(
+        &self,
+        table: &BTreeMap<String, String>,
+        here: &str,
+        member: Member,
+    ) -> impl Iterator<Item = (String, String)> {
+        table.iter().map(move |(name, text)| (name.clone(), self.fill(text, here, member).expect("it was checked")))
+    }
+
+    /// Replaces each word of small letters in braces. Other braces stay, for files in JSON or TOML.
+    fn fill(&self, text: &str, here: &str, (id, nodes): Member) -> Result<String, String> {
+        let mut parts = text.split('{');
+        let mut all = parts.next().unwrap_or_default().to_string();
+        for part in parts {
+            let is_word = |(word, _): &(&str, &str)| !word.is_empty() && word.bytes().all(|it| it.is_ascii_lowercase());
+            let (word, rest) = part.split_once('}').filter(is_word).unwrap_or(("", part));
+            all += &match word {
+                "" => "{".into(),
+                "id" => id.to_string(),
+                "number" => (id + 1).to_string(),
+                "address" => address_of(id).to_string(),
+                "addresses" => (0..nodes).map(|id| address_of(id).to_string()).collect::<Vec<_>>().join(","),
+                "members" => (0..nodes)
+                    .map(|id| self.fill(&self.member, here, (id, nodes)))
+                    .collect::<Result<Vec<_>, _>>()?
+                    .join(","),
+                "here" => here.into(),
+                _ => {
+                    return Err(format!(
+                        "{{{word}}} is unknown; there are {{id}}, {{number}}, {{address}}, {{addresses}}, {{members}} and {{here}}"
+                    ));
+                }
+            };
+            all += rest;
+        }
+        Ok(all)
     }
 }
 
@@ -133,7 +184,7 @@ impl Cluster {
         let settings = Settings::parse(text)?;
         let here = file.parent().and_then(Path::to_str).ok_or("the name of its folder is not UTF-8")?.to_string();
         let check = |word: &String| {
-            Program::check(&locate(&fill(word, &here, (0, 1))?, &here)?, &settings.environment(&here, (0, 1)))
+            Program::check(&locate(&settings.fill(word, &here, (0, 1))?, &here)?, &settings.environment(&here, (0, 1)))
         };
         let (node, client) = (check(&settings.node[0])?, settings.client.first().map(check).transpose()?);
         Ok(Cluster { settings, here, node, client })
@@ -149,11 +200,14 @@ impl Cluster {
     }
 
     pub(crate) fn files(&self, member: Member) -> Vec<(String, String)> {
-        filled(&self.settings.files, &self.here, member).collect()
+        self.settings.filled(&self.settings.files, &self.here, member).collect()
     }
 
     fn launch(&self, program: &Program, words: &[String], member: Member) -> Launch {
-        let arguments = words[1..].iter().map(|word| fill(word, &self.here, member).expect("it was checked")).collect();
+        let arguments = words[1..]
+            .iter()
+            .map(|word| self.settings.fill(word, &self.here, member).expect("it was checked"))
+            .collect();
         Launch { program: program.clone(), arguments, environment: self.settings.environment(&self.here, member) }
     }
 }
@@ -169,42 +223,15 @@ fn locate(name: &str, here: &str) -> Result<PathBuf, String> {
     found.ok_or_else(|| format!("there is no `{name}` in PATH; install it, or write ./{name} for one beside the file"))
 }
 
-fn filled(table: &BTreeMap<String, String>, here: &str, member: Member) -> impl Iterator<Item = (String, String)> {
-    table.iter().map(move |(name, text)| (name.clone(), fill(text, here, member).expect("it was checked")))
-}
-
-/// Replaces each word of small letters in braces. Other braces stay, for files in JSON or TOML.
-fn fill(text: &str, here: &str, (id, nodes): Member) -> Result<String, String> {
-    let mut parts = text.split('{');
-    let mut all = parts.next().unwrap_or_default().to_string();
-    for part in parts {
-        let is_word = |(word, _): &(&str, &str)| !word.is_empty() && word.bytes().all(|it| it.is_ascii_lowercase());
-        let (word, rest) = part.split_once('}').filter(is_word).unwrap_or(("", part));
-        all += &match word {
-            "" => "{".into(),
-            "id" => id.to_string(),
-            "number" => (id + 1).to_string(),
-            "address" => address_of(id).to_string(),
-            "addresses" => (0..nodes).map(|id| address_of(id).to_string()).collect::<Vec<_>>().join(","),
-            "here" => here.into(),
-            _ => {
-                return Err(format!(
-                    "{{{word}}} is unknown; there are {{id}}, {{number}}, {{address}}, {{addresses}} and {{here}}"
-                ));
-            }
-        };
-        all += rest;
-    }
-    Ok(all)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn words_in_braces_are_filled_in_and_other_braces_stay() {
-        let filled = fill("{here}/n{id} { id = {number} } {} {address} {addresses}", "/a", (1, 2));
+        let settings = Settings { member: "{number}=n{id}".into(), ..Settings::default() };
+        assert_eq!(settings.fill("[{members}]", "", (0, 3)).unwrap(), "[1=n0,2=n1,3=n2]");
+        let filled = settings.fill("{here}/n{id} { id = {number} } {} {address} {addresses}", "/a", (1, 2));
         assert_eq!(filled.unwrap(), "/a/n1 { id = 2 } {} 10.0.0.2 10.0.0.1,10.0.0.2");
     }
 
@@ -221,6 +248,8 @@ mod tests {
             ("node = ['a']\nmaelstrom = true\noperations = ['cas']", "`operations` needs"),
             ("node = ['a']\nmaelstrom = true\nfiles = { '../a' = '' }", "a key of `files`"),
             ("node = ['a']\nmaelstrom = true\nenvironment = { LD_PRELOAD = '' }", "vopr needs"),
+            ("node = ['a']\nmaelstrom = true\nmember = '{members}'", "`member` cannot"),
+            ("node = ['a']\nmaelstrom = true\nobservations.leads = 'in {view}'", "`leads` needs {term}"),
         ] {
             let error = Settings::parse(text).unwrap_err();
             assert!(error.starts_with(message), "{error}");

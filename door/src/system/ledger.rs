@@ -46,6 +46,11 @@ pub(crate) struct Ledger {
 }
 
 impl Entry {
+    /// The next of so many machines at which it has not failed in this round.
+    pub fn untried(&self, after: ReplicaId, machines: u8) -> Option<ReplicaId> {
+        (1..machines).map(|step| ReplicaId((after.0 + step) % machines)).find(|machine| !self.tried.has(*machine))
+    }
+
     /// Ends its attempt. Without an outcome, there was no reply.
     pub fn end(&mut self, outcome: Option<Outcome>) {
         (self.attempt, self.outcome) = (None, outcome.or(Some(unanswered(self.operation))));
@@ -115,6 +120,17 @@ mod tests {
 
     fn end(ledger: &mut Ledger, outcome: Option<Outcome>) {
         ledger.running(|_| true).next().unwrap().end(outcome);
+    }
+
+    #[test]
+    fn a_request_that_fails_goes_once_to_each_machine() {
+        let ledger = &mut Ledger::default();
+        let next = [1, 2, 0].map(|machine| {
+            arrives(ledger, 1, machine);
+            end(ledger, Some(Outcome::Failed));
+            ledger.entries[&ClientId(0)].untried(ReplicaId(machine), 3)
+        });
+        assert_eq!(next, [Some(ReplicaId(2)), Some(ReplicaId(0)), None]);
     }
 
     #[test]

@@ -3,7 +3,9 @@
 mod cluster;
 mod damage;
 mod inside;
+mod invariants;
 mod ledger;
+mod observations;
 mod register;
 mod replica;
 mod runner;

@@ -1,8 +1,8 @@
 //! A machine as a replica: the world's events go into it, and its effects come out.
 //!
 //! Its packets are the world's messages, and each of its syncs is a sync of the world's disk, so their delays and faults apply.
-//! A crash is a loss of power. A node that ends by itself is a finding, unless a sync has failed since it started, its files
-//! are damaged, or the cluster has `restarts`.
+//! A node that ends by itself is a finding, unless a sync has failed since it started, its files are
+//! damaged, or the cluster has `restarts`.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +12,11 @@ use sim::base::storage::Zone;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::protocol::observation::Fault;
 use sim::{
-    ActionKind, Answer, Case, ClientId, ClusterSpec, CustomKind, Env, Feature, IoId, IoResult, Mark, Observation,
-    OperationKind, OwnWorkload, Profile, ReplicaId, Reply, Request, System, Time, TimerId,
+    ActionKind, Answer, Case, ClusterSpec, CustomKind, Env, Feature, IoId, IoResult, Mark, Observation, OperationKind,
+    OwnInvariant, OwnWorkload, Profile, ReplicaId, Reply, Request, System, Time, TimerId,
 };
 
+use super::invariants::{OneLeader, OneLog};
 use super::ledger::Step;
 use super::register::{self, Outcome, Registers};
 use super::{CHOSEN, RUN, chosen, inside, refuse};
@@ -61,8 +62,8 @@ pub struct Servers {
     serving: u8,
     machine: Machine,
     node: Option<Id>,
-    /// The process of each client, and the attempt whose reply it owes.
-    clients: BTreeMap<ClientId, (Id, Option<u64>)>,
+    /// The processes of clients, each with the attempt whose reply it owes. One that is free takes any request.
+    clients: BTreeMap<Id, Option<u64>>,
     syncs: Vec<(IoId, Sync)>,
     has_failed_sync: bool,
     edges_due: Time,
@@ -75,8 +76,9 @@ impl System for Servers {
     type Durable = Option<Files>;
 
     const NAME: &'static str = "servers";
-    const VERSION: &'static str = "1";
+    const VERSION: &'static str = "2";
     const PROFILE: Profile = Profile::BLACK_BOX.with(&[Feature::Disk, Feature::Files, Feature::DamagedDisks]);
+    const INVARIANTS: &'static [OwnInvariant] = &[OwnInvariant::of::<OneLeader>(), OwnInvariant::of::<OneLog>()];
     const WORKLOAD: Option<OwnWorkload> = Some(OwnWorkload::of::<Registers>());
 
     fn not_applicable(case: &Case) -> Option<&'static str> {
@@ -141,8 +143,11 @@ impl System for Servers {
         this
     }
 
-    fn crash(self) -> Option<Files> {
+    fn crash(mut self) -> Option<Files> {
         RUN.with_borrow_mut(|run| run.ledger.running(|it| it.machine == self.id).for_each(|entry| entry.end(None)));
+        if !chosen().settings.power_loss {
+            self.machine.files().settle();
+        }
         Some(self.machine.crash())
     }
 
@@ -166,7 +171,7 @@ impl System for Servers {
                 env.outcome_unknown(&request);
             }
             Step::Attempt(number, operation) => {
-                self.handle(env, |this, _| this.attempt(request.client, number, operation));
+                self.handle(env, |this, _| this.attempt(request.client.0, number, operation));
             }
         }
     }
@@ -265,6 +270,9 @@ impl Servers {
                 }
                 env.cover(without_numbers(&line));
                 print(env, &line);
+                if let Some(what) = chosen().settings.observations.read(&line) {
+                    env.observe(Observation::Custom { what });
+                }
                 // Rust ends a panic with advice.
                 if !line.trim().is_empty() && !line.starts_with("note: ") {
                     self.last_words = line;
@@ -285,7 +293,7 @@ impl Servers {
             }
             Effect::Ended(process, how) => {
                 print(env, &format!("client: ended with {how}"));
-                for (_, (_, attempt)) in self.clients.extract_if(.., |_, (own, _)| *own == process) {
+                if let Some(attempt) = self.clients.remove(&process) {
                     RUN.with_borrow_mut(|run| {
                         run.ledger.running(|it| Some(it.number) == attempt).for_each(|entry| entry.end(None));
                     });
@@ -294,22 +302,19 @@ impl Servers {
         }
     }
 
-    fn attempt(&mut self, client: ClientId, number: u64, operation: OperationKind) {
+    fn attempt(&mut self, client: u16, number: u64, operation: OperationKind) {
         let body = register::body(operation);
         let Some(launch) = chosen().client((self.id.0 % self.nodes, self.nodes)) else {
-            return self.tell_node(client.0 + 1, body, number);
+            return self.tell_node(client + 1, body, number);
         };
-        let process = match self.clients.remove(&client) {
-            Some((process, None)) => process,
-            busy => {
-                // Its next line would be the reply to an earlier request.
-                if let Some((process, _)) = busy {
-                    self.machine.kill(process);
-                }
-                self.machine.start(&launch).unwrap_or_else(|why| refuse(why))
-            }
-        };
-        self.clients.insert(client, (process, Some(number)));
+        // One whose attempt is over may hang for ever.
+        let is_over = |attempt| RUN.with_borrow_mut(|run| run.ledger.running(|it| it.number == attempt).count() == 0);
+        for (process, _) in self.clients.extract_if(.., |_, owed| owed.is_some_and(is_over)) {
+            self.machine.kill(process);
+        }
+        let free = self.clients.iter().find(|(_, owed)| owed.is_none()).map(|(process, _)| *process);
+        let process = free.unwrap_or_else(|| self.machine.start(&launch).unwrap_or_else(|why| refuse(why)));
+        self.clients.insert(process, Some(number));
         self.machine.feed(process, &body.to_string());
     }
 
@@ -321,7 +326,7 @@ impl Servers {
 
     fn client_says(&mut self, env: &mut Env<'_, Self>, process: Id, line: &str) {
         // A client that was killed may leave a part of a line.
-        let Some((_, owed)) = self.clients.values_mut().find(|(own, _)| *own == process) else { return };
+        let Some(owed) = self.clients.get_mut(&process) else { return };
         let (Some(attempt), Ok(reply)) = (owed.take(), serde_json::from_str(line)) else {
             refuse(format!("a client has to print one line of JSON for each request, and printed `{line:.200}`"));
         };
@@ -356,13 +361,19 @@ impl Servers {
             let entry = run.ledger.running(|it| it.number == attempt).next()?;
             let outcome = register::outcome(entry.operation, reply);
             entry.end(outcome);
-            Some((entry.request.clone(), entry.operation, outcome))
+            Some((entry.request.clone(), entry.operation, outcome, entry.untried(self.id, self.serving)))
         });
-        let Some((request, operation, outcome)) = ended else { return };
+        let Some((request, operation, outcome, untried)) = ended else { return };
         env.observe(Observation::Custom { what: REPLY.with([request.client.0.into(), self.machine.digest()]) });
         match outcome {
             Some(Outcome::Answered(value)) => self.answer(env, &request, value),
-            Some(_) => print(env, &format!("client: {reply}")),
+            Some(outcome) => {
+                print(env, &format!("client: {reply}"));
+                // With a timeout for each follower, the faults would be over before a client has found the leader.
+                if let (Outcome::Failed, Some(next)) = (outcome, untried) {
+                    env.redirect(request, next);
+                }
+            }
             None => refuse(format!("`{:.200}` is no reply to `{}`", reply.to_string(), register::body(operation))),
         }
     }

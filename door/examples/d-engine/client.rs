@@ -1,27 +1,20 @@
-//! d-engine as a program, with its storage in files: `d-engine-node node CONFIG`, or `d-engine-node client ID URL`, which reads
-//! one operation a line, and carries it out while that node is the leader.
+//! `client ID URL` reads one operation a line, and carries it out while that node of d-engine is the leader.
 
 use std::error::Error;
-use std::sync::Arc;
 use std::time::Duration;
 
 use d_engine_client::{Client, ClientApi};
-use d_engine_server::{FileStateMachine, FileStorageEngine, StandaloneEngine};
 use serde_json::{Value, json};
-
-async fn node(config: &str) -> Result<(), Box<dyn Error>> {
-    tracing_subscriber::fmt().with_ansi(false).without_time().init();
-    let storage = Arc::new(FileStorageEngine::new("storage".into())?);
-    let machine = Arc::new(FileStateMachine::new("machine".into()).await?);
-    let (_running, stop) = tokio::sync::watch::channel(());
-    Ok(StandaloneEngine::run_custom(storage, machine, stop, Some(config)).await?)
-}
 
 async fn execute(client: &Client, request: &Value) -> Result<Value, Box<dyn Error>> {
     let key = request["key"].to_string();
     if request["type"] == "write" {
         client.put(key, request["value"].to_string()).await?;
         return Ok(json!({"type": "write_ok"}));
+    }
+    if request["type"] == "cas" {
+        let is_set = client.compare_and_swap(key, Some(request["from"].to_string()), request["to"].to_string()).await?;
+        return Ok(if is_set { json!({"type": "cas_ok"}) } else { json!({"type": "error", "code": 22}) });
     }
     let value = ClientApi::get_linearizable(&**client, key).await?.map(|found| serde_json::from_slice::<u64>(&found));
     Ok(json!({"type": "read_ok", "value": value.transpose()?}))
@@ -55,11 +48,10 @@ async fn client(id: u32, url: &str) -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-#[tokio::main]
+#[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), Box<dyn Error>> {
     match &std::env::args().skip(1).collect::<Vec<_>>()[..] {
-        [role, config] if role == "node" => node(config).await,
-        [role, id, url] if role == "client" => client(id.parse()?, url).await,
-        _ => Err("usage: d-engine-node node CONFIG | d-engine-node client ID URL".into()),
+        [id, url] => client(id.parse()?, url).await,
+        _ => Err("usage: client ID URL".into()),
     }
 }

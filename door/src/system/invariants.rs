@@ -1,0 +1,59 @@
+//! What the [observations](super::observations) of all nodes have to agree on, across their crashes.
+//!
+//! Each holds of any subset of the observations, so a line that a server leaves out causes no false alarm.
+
+use std::collections::BTreeMap;
+
+use sim::{Config, Context, Invariant, Observation, ReplicaId, ReplicaSet, Violation, kinds};
+
+use super::observations::{COMMITS, LEADS};
+
+/// The first leader of each term.
+#[derive(Clone, Debug, Default)]
+pub(super) struct OneLeader(BTreeMap<u64, ReplicaId>);
+
+impl Invariant for OneLeader {
+    const NAME: &'static str = "one_leader";
+    const SENTENCE: &'static str = "One leader: no two nodes say that they lead the same term.";
+    const INTERESTS: u128 = kinds::CUSTOM;
+
+    fn reset(&mut self, _: &Config, _: ReplicaSet) {
+        self.0.clear();
+    }
+
+    fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+        let Observation::Custom { what } = &context.seen.what else { return None };
+        let [term] = LEADS.numbers(what)?;
+        let first = *self.0.entry(term).or_insert(context.id);
+        if first == context.id {
+            return None;
+        }
+        let (expected, seen) = (format!("only {first} leads term {term}"), format!("{} leads it, too", context.id));
+        context.violation_with(first, Self::NAME, "two leaders of one term", expected, seen)
+    }
+}
+
+/// The first entry that was committed at each index, and by whom.
+#[derive(Clone, Debug, Default)]
+pub(super) struct OneLog(BTreeMap<u64, (u64, ReplicaId)>);
+
+impl Invariant for OneLog {
+    const NAME: &'static str = "one_log";
+    const SENTENCE: &'static str = "One log: all nodes that say what they commit at an index name the same entry.";
+    const INTERESTS: u128 = kinds::CUSTOM;
+
+    fn reset(&mut self, _: &Config, _: ReplicaSet) {
+        self.0.clear();
+    }
+
+    fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+        let Observation::Custom { what } = &context.seen.what else { return None };
+        let [index, entry] = COMMITS.numbers(what)?;
+        let (first, by) = *self.0.entry(index).or_insert((entry, context.id));
+        if first == entry {
+            return None;
+        }
+        let expected = format!("{} commits {first} at index {index}, as {by} did", context.id);
+        context.violation_with(by, Self::NAME, "two entries at one index", expected, format!("it committed {entry}"))
+    }
+}

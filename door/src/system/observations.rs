@@ -1,0 +1,79 @@
+//! Observations in the lines that a node prints. The file of the cluster may say how the server's own log words them.
+
+use serde::Deserialize;
+use sim::base::random::prf;
+use sim::{Custom, CustomKind};
+
+pub(super) static LEADS: CustomKind<1> = CustomKind::new("leads", ["term"]);
+pub(super) static COMMITS: CustomKind<2> = CustomKind::new("commits", ["index", "entry"]);
+
+/// For each observation, the part of a line that states it, with its fields in braces.
+#[derive(Debug, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct Patterns {
+    leads: String,
+    commits: String,
+}
+
+impl Default for Patterns {
+    fn default() -> Self {
+        Patterns { leads: "vopr leads {term}".into(), commits: "vopr commits {index} {entry}".into() }
+    }
+}
+
+impl Patterns {
+    pub fn check(&self) -> Result<(), String> {
+        let all = [("leads", &self.leads, &["{term}"][..]), ("commits", &self.commits, &["{index}", "{entry}"])];
+        for (name, pattern, fields) in all {
+            let is_sound = |field: &&str| pattern.matches(field).count() == 1 && !pattern.starts_with(field);
+            if !fields.iter().all(is_sound) || pattern.contains("}{") {
+                return Err(format!("`{name}` needs {} once, with text before each field", fields.join(" and ")));
+            }
+        }
+        Ok(())
+    }
+
+    /// What a line states, if anything.
+    pub fn read(&self, line: &str) -> Option<Custom> {
+        if let Some([term]) = find(&self.leads, ["{term}"], line) {
+            return Some(LEADS.with([term.parse().ok()?]));
+        }
+        let [index, entry] = find(&self.commits, ["{index}", "{entry}"], line)?;
+        let hash = |_| entry.bytes().fold(0, |hash, byte| prf(hash, byte.into(), 0, 0));
+        Some(COMMITS.with([index.parse().ok()?, entry.parse().unwrap_or_else(hash)]))
+    }
+}
+
+/// The words of letters and digits that stand for the fields, where the line first has the pattern.
+fn find<'a, const N: usize>(pattern: &str, fields: [&str; N], line: &'a str) -> Option<[&'a str; N]> {
+    line.match_indices(pattern.chars().next()?).find_map(|(start, _)| {
+        let (mut pattern, mut line, mut words) = (pattern, &line[start..], [""; N]);
+        while let Some(next) = pattern.chars().next() {
+            if let Some(place) = fields.iter().position(|field| pattern.starts_with(field)) {
+                let end = line.find(|it: char| !it.is_ascii_alphanumeric()).unwrap_or(line.len());
+                (words[place], line) = line.split_at(end);
+                pattern = &pattern[fields[place].len()..];
+            } else {
+                (pattern, line) = (&pattern[next.len_utf8()..], line.strip_prefix(next)?);
+            }
+        }
+        (!words.contains(&"")).then_some(words)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pattern_is_found_anywhere_in_a_line() {
+        let own = Patterns { leads: "→ Leader (term {term})".into(), commits: "Entry { {entry} at {index}".into() };
+        assert_eq!(own.check(), Ok(()));
+        assert_eq!(own.read("n1 → Candidate → Leader (term 12), at last"), Some(LEADS.with([12])));
+        assert_eq!(own.read("INFO Entry { 7 at 3 }"), Some(COMMITS.with([3, 7])));
+        assert_ne!(own.read("Entry { a7 at 3").unwrap(), own.read("Entry { b7 at 3").unwrap());
+        for other in ["→ Leader (term 12", "→ Leader (term x)", "Entry {  at 3", "vopr leads 1"] {
+            assert_eq!(own.read(other), None, "{other}");
+        }
+    }
+}
