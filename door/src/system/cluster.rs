@@ -44,6 +44,8 @@ pub(crate) struct Settings {
     pub timeout: u32,
     /// How many times as fast as the scenario's time the clocks of the machines run.
     pub speed: u8,
+    /// By so many milliseconds a timer may be late. A server that polls then wakes less often.
+    pub slack: u16,
     pub observations: Patterns,
     environment: BTreeMap<String, String>,
     files: BTreeMap<String, String>,
@@ -66,6 +68,7 @@ impl Default for Settings {
             checksums: false,
             timeout: 1000,
             speed: 1,
+            slack: 0,
             observations: Patterns::default(),
             environment,
             files,
@@ -110,6 +113,7 @@ impl Settings {
             ),
             ((1..=60_000).contains(timeout), "`timeout` must be between 1 and 60000 milliseconds"),
             ((1..=100).contains(speed), "`speed` must be between 1 and 100"),
+            (settings.slack <= 100, "`slack` must be at most 100 milliseconds"),
             (!settings.member.contains("{members}"), "`member` cannot contain {members}"),
             (files.keys().all(is_plain), "a key of `files` must be the name of a file, without a folder"),
             (!environment.keys().any(is_own), "vopr needs LD_PRELOAD, LD_AUDIT and GLIBC_TUNABLES for itself"),

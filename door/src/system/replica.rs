@@ -239,8 +239,10 @@ impl Servers {
         let attempts = RUN.with_borrow_mut(|run| {
             run.ledger.running(|it| it.machine == self.id).filter_map(|entry| Some(entry.attempt?.deadline)).min()
         });
+        // Any event before that runs the threads that are due, too.
+        let slack = Time::from(chosen().settings.slack) * MILLISECOND;
         match attempts.into_iter().chain(self.machine.deadline()).min() {
-            Some(deadline) => env.set_timer(TIMER, deadline.saturating_sub(now).div_ceil(speed)),
+            Some(deadline) => env.set_timer(TIMER, deadline.saturating_sub(now).max(slack).div_ceil(speed)),
             None => env.cancel_timer(TIMER),
         }
     }
