@@ -137,10 +137,11 @@ fn member(campaign: &Campaign) -> Member<'_> {
 
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
-    if arguments.no_seeds {
+    let (system, bugs) = arguments.system.resolve()?;
+    // The seeds are those of the reference protocol. Real processes would take minutes to run them.
+    if arguments.no_seeds || system.name == engine::systems::servers::NAME {
         engine::search::fuzzing::seed_corpus::leave_out_built_in();
     }
-    let (system, bugs) = arguments.system.resolve()?;
     let (known, ignored) = (arguments.known.resolve(system)?, arguments.ignore.resolve(system)?);
     let mut targets = match (&arguments.scenario_file, arguments.targets.is_empty()) {
         (Some(path), _) => vec![Target::of_file(system, path)?],
