@@ -70,7 +70,9 @@ impl Machine {
                 };
                 Ok(self.memory().write(argument, &(count as u32).to_le_bytes()).map(|()| 0)?)
             }
-            libc::TCGETS | libc::TCGETS2 | libc::TIOCGWINSZ | libc::TIOCGPGRP | libc::FS_IOC_GETVERSION => Err(Errno::NOTTY.into()),
+            libc::TCGETS | libc::TCGETS2 | libc::TIOCGWINSZ | libc::TIOCGPGRP | libc::FS_IOC_GETVERSION => {
+                Err(Errno::NOTTY.into())
+            }
             _ => refused(format!(" with request {request:#x}")),
         }
     }

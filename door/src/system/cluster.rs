@@ -46,6 +46,8 @@ pub(crate) struct Settings {
     pub speed: u8,
     /// By so many milliseconds a timer may be late. A server that polls then wakes less often.
     pub slack: u16,
+    /// For so many milliseconds the nodes run before the scenario begins.
+    pub warm_up: u32,
     pub observations: Patterns,
     environment: BTreeMap<String, String>,
     files: BTreeMap<String, String>,
@@ -69,6 +71,7 @@ impl Default for Settings {
             timeout: 1000,
             speed: 1,
             slack: 0,
+            warm_up: 0,
             observations: Patterns::default(),
             environment,
             files,
@@ -114,6 +117,8 @@ impl Settings {
             ((1..=60_000).contains(timeout), "`timeout` must be between 1 and 60000 milliseconds"),
             ((1..=100).contains(speed), "`speed` must be between 1 and 100"),
             (settings.slack <= 100, "`slack` must be at most 100 milliseconds"),
+            (settings.warm_up <= 60_000, "`warm_up` must be at most 60000 milliseconds"),
+            (!*maelstrom || settings.warm_up == 0, "nodes that speak Maelstrom's protocol have no `warm_up`"),
             (!settings.member.contains("{members}"), "`member` cannot contain {members}"),
             (files.keys().all(is_plain), "a key of `files` must be the name of a file, without a folder"),
             (!environment.keys().any(is_own), "vopr needs LD_PRELOAD, LD_AUDIT and GLIBC_TUNABLES for itself"),

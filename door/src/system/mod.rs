@@ -9,8 +9,10 @@ mod observations;
 mod register;
 mod replica;
 mod runner;
+mod warm_up;
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 pub use cluster::Cluster;
@@ -33,6 +35,8 @@ fn chosen() -> &'static Cluster {
 struct Run {
     /// So many machines have a node.
     nodes: u8,
+    /// The machines that have warmed up, until the world starts them.
+    warm: BTreeMap<sim::ReplicaId, (Servers, Vec<crate::Effect>)>,
     ledger: ledger::Ledger,
     damage: damage::Damage,
     /// All calls, each with its machine and the time there, if somebody asks for them.

@@ -19,7 +19,7 @@ use sim::{
 use super::invariants::{OneLeader, OneLog};
 use super::ledger::Step;
 use super::register::{self, Outcome, Registers};
-use super::{CHOSEN, RUN, chosen, inside, refuse};
+use super::{CHOSEN, RUN, chosen, inside, refuse, warm_up};
 use crate::kernel::{Effect, Id, Machine, prepare};
 use crate::model::files::{Files, Sync};
 use crate::model::network::Packet;
@@ -130,15 +130,18 @@ impl System for Servers {
     fn boot(env: &mut Env<'_, Self>, id: ReplicaId, spec: &ClusterSpec, files: Option<Files>) -> Self {
         let (cluster, machines) = (chosen(), spec.cluster.replicas);
         let nodes = cluster.settings.nodes.min(machines);
-        RUN.with_borrow_mut(|run| run.nodes = nodes);
-        let mut files = files.unwrap_or_else(|| prepare(&cluster.files((id.0 % nodes, nodes))));
-        damage(env, id, &mut files);
-        files.reload();
-        let machine = Machine::new(id.0, machines, files, env.random());
-        let serving = if cluster.settings.maelstrom { nodes } else { machines };
-        let (node, clients, syncs, has_failed_sync, edges_due, last_words) = Default::default();
-        let mut this =
-            Servers { id, nodes, serving, machine, node, clients, syncs, has_failed_sync, edges_due, last_words };
+        let is_first = RUN.with_borrow_mut(|run| std::mem::replace(&mut run.nodes, nodes)) == 0;
+        if is_first && cluster.settings.warm_up > 0 {
+            Servers::warm_up(env, nodes, machines);
+        }
+        if let Some((mut this, effects)) = RUN.with_borrow_mut(|run| run.warm.remove(&id)) {
+            for effect in effects {
+                this.carry_out(env, effect);
+            }
+            this.handle(env, |_, _| {});
+            return this;
+        }
+        let mut this = Servers::new(env, id, nodes, machines, files);
         this.handle(env, |this, _| this.start_node());
         this
     }
@@ -213,6 +216,27 @@ fn damage(env: &mut Env<'_, Servers>, machine: ReplicaId, files: &mut Files) {
 }
 
 impl Servers {
+    fn new(env: &mut Env<'_, Self>, id: ReplicaId, nodes: u8, machines: u8, files: Option<Files>) -> Self {
+        let mut files = files.unwrap_or_else(|| prepare(&chosen().files((id.0 % nodes, nodes))));
+        damage(env, id, &mut files);
+        files.reload();
+        let machine = Machine::new(id.0, machines, files, env.random());
+        let serving = if chosen().settings.maelstrom { nodes } else { machines };
+        let (node, clients, syncs, has_failed_sync, edges_due, last_words) = Default::default();
+        Servers { id, nodes, serving, machine, node, clients, syncs, has_failed_sync, edges_due, last_words }
+    }
+
+    fn warm_up(env: &mut Env<'_, Self>, nodes: u8, machines: u8) {
+        let mut all: Vec<_> = (0..machines).map(|id| Servers::new(env, ReplicaId(id), nodes, machines, None)).collect();
+        all.iter_mut().for_each(Servers::start_node);
+        let mut machines: Vec<_> = all.iter_mut().map(|it| &mut it.machine).collect();
+        let settings = &chosen().settings;
+        let [span, slack] = [settings.warm_up, settings.slack.into()].map(|it| Time::from(it) * MILLISECOND);
+        let effects = warm_up::run(&mut machines, span, slack, [BOOTED, EPOCH + env.wall_clock()]);
+        let warm = all.into_iter().zip(effects.unwrap_or_else(|why| refuse(why))).map(|it| (it.0.id, it));
+        RUN.with_borrow_mut(|run| run.warm.extend(warm));
+    }
+
     fn start_node(&mut self) {
         let (cluster, id) = (chosen(), self.id.0);
         let start = || self.machine.start(&cluster.node((id, self.nodes))).unwrap_or_else(|why| refuse(why));
