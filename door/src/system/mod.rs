@@ -38,6 +38,7 @@ struct Run {
     /// The machines that have warmed up, until the world starts them.
     warm: BTreeMap<sim::ReplicaId, (Servers, Vec<crate::Effect>)>,
     ledger: ledger::Ledger,
+    latest: register::Latest,
     damage: damage::Damage,
     /// All calls, each with its machine and the time there, if somebody asks for them.
     calls: Option<Vec<(sim::ReplicaId, sim::Time, crate::Returned)>>,

@@ -9,9 +9,28 @@ use super::cluster::Kind;
 
 const READ: Code = Code(*b"read");
 const WRITE: Code = Code(*b"save");
-/// Its value has two digits: the expected value and the new one.
+/// Its value is the expected value times [`VALUES`], plus the new one.
 const CAS: Code = Code(*b"swap");
 const KEYS: u64 = 3;
+const VALUES: u64 = 1000;
+
+/// For each key, the last two values that answers have shown, the later one first.
+#[derive(Debug, Default)]
+pub(crate) struct Latest([[u64; 2]; KEYS as usize]);
+
+impl Latest {
+    pub fn answered(&mut self, operation: OperationKind, answer: u64) {
+        let (key, value) = match operation {
+            OperationKind::Own { code: READ, key, .. } => (key, answer % VALUES),
+            OperationKind::Own { code, key, value } if code == WRITE || answer == 1 => (key, value % VALUES),
+            _ => return,
+        };
+        let values = &mut self.0[usize::from(key)];
+        if values[0] != value {
+            *values = [value, values[0]];
+        }
+    }
+}
 
 /// The model. A key without a value reads as 0; a write answers 0, and a compare-and-set 1 if it took effect.
 #[derive(Clone, Debug, Default)]
@@ -22,14 +41,18 @@ impl Workload for Registers {
 
     fn operation(_: ClientId, below: &mut dyn FnMut(u64) -> u64) -> OperationKind {
         let kinds = &super::chosen().settings.operations;
-        // Only among few values does a compare-and-set ever succeed.
-        let values = if kinds.contains(&Kind::Cas) { 5 } else { 999 };
-        let (code, value) = match kinds[below(kinds.len() as u64) as usize] {
+        let (code, mut value) = match kinds[below(kinds.len() as u64) as usize] {
             Kind::Read => (READ, 0),
-            Kind::Write => (WRITE, 1 + below(values)),
-            Kind::Cas => (CAS, 10 * (1 + below(values)) + 1 + below(values)),
+            Kind::Write => (WRITE, 1 + below(VALUES - 1)),
+            Kind::Cas => (CAS, 1 + below(VALUES - 1)),
         };
-        OperationKind::Own { code, key: below(KEYS) as u16, value }
+        let key = below(KEYS) as u16;
+        if code == CAS {
+            // Mostly the latest value, so that clients race for it; otherwise the one before, which a stale node accepts.
+            let expected = super::RUN.with_borrow(|run| run.latest.0[usize::from(key)][usize::from(below(5) == 0)]);
+            value += VALUES * expected.max(1);
+        }
+        OperationKind::Own { code, key, value }
     }
 
     fn execute(&mut self, operation: &OperationKind) -> u64 {
@@ -38,7 +61,7 @@ impl Workload for Registers {
         match code {
             READ => held,
             WRITE => self.0.insert(key, value).map_or(0, |_| 0),
-            _ if held == value / 10 => self.0.insert(key, value % 10).map_or(1, |_| 1),
+            _ if held == value / VALUES => self.0.insert(key, value % VALUES).map_or(1, |_| 1),
             _ => 0,
         }
     }
@@ -64,7 +87,7 @@ pub(crate) fn body(operation: OperationKind) -> Value {
         OperationKind::Own { code: READ, key, .. } => json!({"type": "read", "key": key}),
         OperationKind::Own { code: WRITE, key, value } => json!({"type": "write", "key": key, "value": value}),
         OperationKind::Own { key, value, .. } => {
-            json!({"type": "cas", "key": key, "from": value / 10, "to": value % 10})
+            json!({"type": "cas", "key": key, "from": value / VALUES, "to": value % VALUES})
         }
         _ => Value::Null,
     }
@@ -93,6 +116,17 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_latest_values_are_those_that_answers_have_shown() {
+        let mut latest = Latest::default();
+        let steps = [(WRITE, 5, 0), (READ, 0, 5), (CAS, 4006, 0), (CAS, 5007, 1), (READ, 0, 8)];
+        let known = steps.map(|(code, value, answer)| {
+            latest.answered(OperationKind::Own { code, key: 1, value }, answer);
+            latest.0[1]
+        });
+        assert_eq!(known, [[5, 0], [5, 0], [5, 0], [7, 5], [8, 7]]);
+    }
+
+    #[test]
     fn a_reply_is_an_answer_a_failure_or_leaves_the_outcome_open() {
         for (code, reply, expected) in [
             (READ, json!({"type": "read_ok", "value": 7}), Some(Outcome::Answered(7))),
@@ -112,7 +146,7 @@ mod tests {
     #[test]
     fn a_compare_and_set_takes_effect_only_on_the_expected_value() {
         let mut model = Registers::default();
-        let steps = [(CAS, 12), (WRITE, 1), (CAS, 23), (CAS, 12), (READ, 0)];
+        let steps = [(CAS, 1002), (WRITE, 1), (CAS, 2003), (CAS, 1002), (READ, 0)];
         assert_eq!(
             steps.map(|(code, value)| model.execute(&OperationKind::Own { code, key: 0, value })),
             [0, 0, 0, 1, 2]

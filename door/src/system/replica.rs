@@ -392,7 +392,10 @@ impl Servers {
         let Some((request, operation, outcome, untried)) = ended else { return };
         env.observe(Observation::Custom { what: REPLY.with([request.client.0.into(), self.machine.digest()]) });
         match outcome {
-            Some(Outcome::Answered(value)) => self.answer(env, &request, value),
+            Some(Outcome::Answered(value)) => {
+                RUN.with_borrow_mut(|run| run.latest.answered(operation, value));
+                self.answer(env, &request, value);
+            }
             Some(outcome) => {
                 print(env, &format!("client: {reply}"));
                 // With a timeout for each follower, the faults would be over before a client has found the leader.
