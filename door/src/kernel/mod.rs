@@ -299,7 +299,13 @@ impl Machine {
             self.moment.1 += 1;
             if self.moment.1 > CALLS_MAX {
                 let [before, last] = [self.thread().previous, self.thread().call.number].map(name_of);
-                return Err(format!("a thread spins on `{before}` and `{last}`, which is not simulated"));
+                // It may be a bug of the server, and the lines of this instant reach no timeline.
+                let said = self.effects.iter().rev().find_map(|effect| match effect {
+                    Effect::Line(_, _, line) => Some(format!("; the last line was `{:.300}`", line.trim())),
+                    _ => None,
+                });
+                let said = said.unwrap_or_default();
+                return Err(format!("a thread spins on `{before}` and `{last}`, which is not simulated{said}"));
             }
             self.step()?;
             self.effects.extend(self.network.out.drain(..).map(|(target, packet)| Effect::Send(target, packet)));
