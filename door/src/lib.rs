@@ -17,4 +17,4 @@ mod system;
 
 pub use kernel::{Effect, Machine, Returned, prepare};
 pub use process::{Launch, Program};
-pub use system::{Cluster, Servers, choose, difference, world};
+pub use system::{Cluster, Servers, choose, difference, is_blind, world};

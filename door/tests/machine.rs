@@ -15,9 +15,12 @@ static PYTHON: LazyLock<PathBuf> = LazyLock::new(|| {
 
 /// Runs Python to its end. Returns what it printed and how it ended, or the refusal.
 fn simulated(arguments: &[&str], seed: u64) -> Result<Vec<String>, String> {
-    let arguments = ["-IS"].iter().chain(arguments).map(ToString::to_string).collect();
+    to_its_end(&PYTHON, ["-IS"].iter().chain(arguments).map(ToString::to_string).collect(), seed)
+}
+
+fn to_its_end(program: &Path, arguments: Vec<String>, seed: u64) -> Result<Vec<String>, String> {
     let mut machine = Machine::new(0, 2, prepare(&[]), seed);
-    machine.start(&Launch { program: Program::check(&PYTHON, &[])?, arguments, environment: Vec::new() })?;
+    machine.start(&Launch { program: Program::check(program, &[])?, arguments, environment: Vec::new() })?;
     let (mut now, mut lines) = (0, Vec::new());
     loop {
         machine.set_clocks(now, 1_000_000_000_000 + now);
@@ -89,6 +92,17 @@ print(id(threads), os.getpid(), time.time_ns())";
 }
 
 #[test]
+fn the_random_device_of_cpp_follows_from_the_seed() {
+    let folder = tempfile::tempdir().unwrap();
+    let source = "#include <cstdio>\n#include <random>\nint main() { printf(\"%u\", std::random_device()()); }";
+    std::fs::write(folder.path().join("main.cc"), source).unwrap();
+    assert!(Command::new("c++").arg("main.cc").current_dir(&folder).status().unwrap().success());
+    let [first, again, other] =
+        [1, 1, 2].map(|seed| to_its_end(&folder.path().join("a.out"), Vec::new(), seed).unwrap());
+    assert!(first == again && first != other, "{first:?} {again:?} {other:?}");
+}
+
+#[test]
 fn time_is_virtual_and_passes_for_a_thread_that_never_sleeps() {
     let text = "import select, time
 time.sleep(86400)
@@ -134,6 +148,7 @@ for call in [lambda: open('new', 'w'), lambda: open('old', 'a'), lambda: os.unli
 fn a_call_that_is_not_simulated_is_refused_by_its_name() {
     for (text, words) in [
         ("import os; os.fork()", "`clone` to start a process, which is not simulated"),
+        ("import os\nos.write(2, b'again\\n')\nwhile True: os.getppid()", "the last line was `again`"),
         ("import ctypes; ctypes.CDLL(None).syscall(425, 0, 0)", "`io_uring_setup`"),
         (
             "import mmap; f = open('a', 'wb+', 0); f.write(b'x'); mmap.mmap(f.fileno(), 1)",

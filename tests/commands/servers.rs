@@ -11,12 +11,16 @@ use crate::support::{directory, kmb_files, stdout, vopr};
 
 const NODE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../door/examples/maelstrom/node.py");
 
+/// The binary, since `python3` may be a script.
+fn python() -> String {
+    let python = Command::new("python3").args(["-c", "import sys; print(sys.executable)"]).output().expect("Python 3");
+    String::from_utf8(python.stdout).expect("text").trim().into()
+}
+
 /// Writes the file of a cluster whose nodes are Python with these arguments.
 fn cluster(folder: &Path, name: &str, arguments: &[&str]) {
-    // `python3` may be a script.
-    let python = Command::new("python3").args(["-c", "import sys; print(sys.executable)"]).output().expect("Python 3");
-    let python = String::from_utf8(python.stdout).expect("text");
-    let node = [&[python.trim(), "-IS"], arguments].concat();
+    let python = python();
+    let node = [&[&*python, "-IS"], arguments].concat();
     fs::write(folder.join(name), format!("node = {node:?}\nmaelstrom = true\ncrashes = false\n")).expect("a file");
 }
 
@@ -146,12 +150,16 @@ for line in sys.stdin:
 
 /// The report of a few runs of that node with these actions.
 fn store(wrong: &str, actions: &str, code: i32) -> String {
+    store_with("", wrong, actions, code)
+}
+
+fn store_with(more: &str, wrong: &str, actions: &str, code: i32) -> String {
     let here = directory();
     fs::write(here.path().join("node.py"), STORE).expect("a file");
     cluster(here.path(), "cluster.toml", &["{here}/node.py", wrong]);
     let file = here.path().join("cluster.toml");
     let settings = fs::read_to_string(&file).expect("a file").replace("crashes = false", "nodes = 1\nchecksums = true");
-    fs::write(&file, settings).expect("a file");
+    fs::write(&file, settings + more).expect("a file");
     let scenario = format!("name = 'own'\ndescription = 'd'\nactions = [{actions}]\n[workload]\nrequests = 30\n");
     fs::write(here.path().join("own.toml"), scenario).expect("a file");
     stdout(&mut vopr(here.path(), "run --system cluster.toml --scenario-file own.toml --iterations 8 --seed 1"), code)
@@ -164,6 +172,7 @@ fn a_crash_after_a_rename_shows_that_the_directory_was_not_synced() {
     let actions = format!("{{ when = {{ After = {{ watch = 'Renamed', count = 6, delay = '0ms' }} }}, {CRASH} }}");
     assert!(store("rename", &actions, 1).contains("no order explains the answers"));
     store("nothing", &actions, 0);
+    store_with("power_loss = false", "rename", &actions, 0);
 }
 
 #[test]
@@ -179,6 +188,71 @@ fn a_node_may_stop_at_a_damaged_file_and_may_not_use_it() {
 fn a_node_states_properties_in_lines() {
     let text = store("claim", "", 1);
     assert!(text.contains("property: a key is stored") && text.contains("details = key "), "{text}");
+}
+
+/// Nodes that stand for election one after the other. The winner commits its name, and it alone serves.
+const ELECTION: &str = "import json, socket, sys, threading, time
+role, me, members = sys.argv[1], sys.argv[2], sys.argv[3].split(',')
+port = socket.socket(type=socket.SOCK_DGRAM)
+def send(text, hosts):
+    for host in hosts: port.sendto(text.encode(), (host, 7))
+while role == 'client':
+    send(input(), [me])
+    print(port.recv(99).decode(), flush=True)
+start = time.monotonic()
+time.sleep(30 if role == 'slow' else 0.001)
+if role == 'punctual' and time.monotonic() > start + 0.002: sys.exit('woken late')
+port.bind((me, 7))
+threading.Timer(0.1 + 0.05 * members[::-1].index(me), send, ['ask', members]).start()
+voted, votes, values = False, 0, {}
+while True:
+    text, source = port.recvfrom(99)
+    if text == b'ask':
+        if not voted or role == 'votes-twice': send('vote', source[:1])
+        voted = True
+    elif text == b'vote':
+        votes += 1
+        if votes == len(members) // 2 + 1:
+            print('INFO elected (term 1)', flush=True)
+            send('commit', members)
+    elif text == b'commit':
+        print('INFO entry 1 is', socket.inet_aton(socket.gethostbyname(me) if role == 'keeps-its-entry' else source[0]).hex(), flush=True)
+    else:
+        request, reply = json.loads(text), {'type': 'error', 'code': 11}
+        if votes > len(members) // 2:
+            if request['type'] == 'write': values[request['key']] = request['value']
+            reply = {'type': request['type'] + '_ok', 'value': values.get(request['key'])}
+        port.sendto(json.dumps(reply).encode(), source)";
+
+/// The report of a run of those nodes without faults.
+fn election(role: &str, settings: &str, code: i32) -> String {
+    let (here, python) = (directory(), python());
+    fs::write(here.path().join("node.py"), ELECTION).expect("a file");
+    let [node, client] = [role, "client"].map(|role| [&*python, "-IS", "{here}/node.py", role, "n{id}", "{members}"]);
+    let text = format!("node = {node:?}\nclient = {client:?}\nmember = 'n{{id}}'\n{settings}");
+    fs::write(here.path().join("cluster.toml"), text).expect("a file");
+    stdout(&mut vopr(here.path(), "run --system cluster.toml --scenario baseline --iterations 1 --seed 1"), code)
+}
+
+#[test]
+fn observations_in_the_log_of_a_node_are_judged() {
+    let patterns = "[observations]\nleads = 'elected (term {term})'\ncommits = 'entry {index} is {entry}'";
+    assert!(election("correct", patterns, 0).contains("property, one_leader, one_log"));
+    assert!(election("votes-twice", patterns, 1).contains("one_leader: two leaders of one term"));
+    assert!(election("keeps-its-entry", patterns, 1).contains("one_log: two entries at one index"));
+    assert!(!election("keeps-its-entry", "", 0).contains("one_log"), "clients do not see it");
+}
+
+#[test]
+fn a_cluster_that_forms_slowly_serves_after_a_warm_up() {
+    assert!(election("slow", "timeout = 9000", 1).contains("requests are not answered"));
+    election("slow", "warm_up = 31000", 0);
+}
+
+#[test]
+fn timers_are_late_only_with_slack() {
+    election("punctual", "", 0);
+    assert!(election("punctual", "slack = 20", 1).contains("woken late"));
 }
 
 #[test]

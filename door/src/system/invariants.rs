@@ -8,6 +8,16 @@ use sim::{Config, Context, Invariant, Observation, ReplicaId, ReplicaSet, Violat
 
 use super::observations::{COMMITS, LEADS};
 
+/// Whether this invariant needs an observation that the file of the cluster does not name.
+pub fn is_blind(invariant: &str) -> bool {
+    let patterns = super::CHOSEN.get().map(|cluster| &cluster.settings.observations);
+    match invariant {
+        OneLeader::NAME => patterns.is_none_or(|it| it.leads.is_none()),
+        OneLog::NAME => patterns.is_none_or(|it| it.commits.is_none()),
+        _ => false,
+    }
+}
+
 /// The first leader of each term.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OneLeader(BTreeMap<u64, ReplicaId>);

@@ -16,6 +16,7 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 pub use cluster::Cluster;
+pub use invariants::is_blind;
 pub use replica::Servers;
 pub use runner::{difference, world};
 

@@ -1,4 +1,4 @@
-//! Observations in the lines that a node prints. The file of the cluster may say how the server's own log words them.
+//! Observations in the lines that a node prints. The file of the cluster says how the server's own log words them.
 
 use serde::Deserialize;
 use sim::base::random::prf;
@@ -8,23 +8,18 @@ pub(super) static LEADS: CustomKind<1> = CustomKind::new("leads", ["term"]);
 pub(super) static COMMITS: CustomKind<2> = CustomKind::new("commits", ["index", "entry"]);
 
 /// For each observation, the part of a line that states it, with its fields in braces.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct Patterns {
-    leads: String,
-    commits: String,
-}
-
-impl Default for Patterns {
-    fn default() -> Self {
-        Patterns { leads: "vopr leads {term}".into(), commits: "vopr commits {index} {entry}".into() }
-    }
+    pub leads: Option<String>,
+    pub commits: Option<String>,
 }
 
 impl Patterns {
     pub fn check(&self) -> Result<(), String> {
         let all = [("leads", &self.leads, &["{term}"][..]), ("commits", &self.commits, &["{index}", "{entry}"])];
         for (name, pattern, fields) in all {
+            let Some(pattern) = pattern else { continue };
             let is_sound = |field: &&str| pattern.matches(field).count() == 1 && !pattern.starts_with(field);
             if !fields.iter().all(is_sound) || pattern.contains("}{") {
                 return Err(format!("`{name}` needs {} once, with text before each field", fields.join(" and ")));
@@ -35,10 +30,10 @@ impl Patterns {
 
     /// What a line states, if anything.
     pub fn read(&self, line: &str) -> Option<Custom> {
-        if let Some([term]) = find(&self.leads, ["{term}"], line) {
+        if let Some([term]) = self.leads.as_ref().and_then(|leads| find(leads, ["{term}"], line)) {
             return Some(LEADS.with([term.parse().ok()?]));
         }
-        let [index, entry] = find(&self.commits, ["{index}", "{entry}"], line)?;
+        let [index, entry] = find(self.commits.as_ref()?, ["{index}", "{entry}"], line)?;
         let hash = |_| entry.bytes().fold(0, |hash, byte| prf(hash, byte.into(), 0, 0));
         Some(COMMITS.with([index.parse().ok()?, entry.parse().unwrap_or_else(hash)]))
     }
@@ -67,12 +62,15 @@ mod tests {
 
     #[test]
     fn a_pattern_is_found_anywhere_in_a_line() {
-        let own = Patterns { leads: "→ Leader (term {term})".into(), commits: "Entry { {entry} at {index}".into() };
+        let own = Patterns {
+            leads: Some("→ Leader (term {term})".into()),
+            commits: Some("Entry { {entry} at {index}".into()),
+        };
         assert_eq!(own.check(), Ok(()));
         assert_eq!(own.read("n1 → Candidate → Leader (term 12), at last"), Some(LEADS.with([12])));
         assert_eq!(own.read("INFO Entry { 7 at 3 }"), Some(COMMITS.with([3, 7])));
         assert_ne!(own.read("Entry { a7 at 3").unwrap(), own.read("Entry { b7 at 3").unwrap());
-        for other in ["→ Leader (term 12", "→ Leader (term x)", "Entry {  at 3", "vopr leads 1"] {
+        for other in ["→ Leader (term 12", "→ Leader (term x)", "Entry {  at 3"] {
             assert_eq!(own.read(other), None, "{other}");
         }
     }

@@ -125,7 +125,9 @@ impl SystemEntry {
     /// Those of them that are checked.
     pub fn judged_by(&self) -> impl Iterator<Item = &'static str> + '_ {
         let is_exempt = |name| self.exempt.iter().any(|(exempt, _)| stored_name(exempt) == name);
-        self.invariants().filter(move |name| self.profile.is_judged_by(name) && !is_exempt(*name))
+        self.invariants()
+            .filter(move |name| self.profile.is_judged_by(name) && !is_exempt(*name))
+            .filter(|name| !servers::is_blind(self.name, name))
     }
 
     /// Its words.

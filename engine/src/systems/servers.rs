@@ -21,6 +21,15 @@ pub fn try_out(system: &str) -> Result<(), Error> {
     })
 }
 
+/// Whether this is the system, and its nodes do not report what the invariant needs.
+pub(super) fn is_blind(system: &str, invariant: &str) -> bool {
+    #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+    let is_blind = door::is_blind;
+    #[cfg(not(all(feature = "servers", target_os = "linux", target_arch = "x86_64")))]
+    let is_blind = |_| false;
+    system == NAME && is_blind(invariant)
+}
+
 /// If this is a case of the system: the first system call at which two of its runs differ.
 pub fn difference(case: &sim::Case) -> Option<String> {
     #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]

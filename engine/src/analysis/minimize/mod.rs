@@ -218,7 +218,8 @@ impl Shrink<Work<'_, '_>> {
         let most = if self.best.system == servers::NAME { ALIKE_AT_ONCE / 2 } else { ALIKE_MAX };
         let (runs, events) = (self.test.runs + most, self.test.events + ALIKE_EVENTS);
         while self.test.runs < runs && self.test.events < events && !self.test.is_over() {
-            let alike = (0..ALIKE_AT_ONCE.min(most)).map(|_| reductions::alike(&sources[draw.below(2) as usize], &mut draw));
+            let alike =
+                (0..ALIKE_AT_ONCE.min(most)).map(|_| reductions::alike(&sources[draw.below(2) as usize], &mut draw));
             if self.keep(alike.filter(|case| limits::check(case).is_ok()).collect()) {
                 return true;
             }
