@@ -3,15 +3,20 @@
 mod cluster;
 mod damage;
 mod inside;
+mod invariants;
 mod ledger;
+mod observations;
 mod register;
 mod replica;
 mod runner;
+mod warm_up;
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 pub use cluster::Cluster;
+pub use invariants::is_blind;
 pub use replica::Servers;
 pub use runner::{difference, world};
 
@@ -31,7 +36,10 @@ fn chosen() -> &'static Cluster {
 struct Run {
     /// So many machines have a node.
     nodes: u8,
+    /// The machines that have warmed up, until the world starts them.
+    warm: BTreeMap<sim::ReplicaId, (Servers, Vec<crate::Effect>)>,
     ledger: ledger::Ledger,
+    latest: register::Latest,
     damage: damage::Damage,
     /// All calls, each with its machine and the time there, if somebody asks for them.
     calls: Option<Vec<(sim::ReplicaId, sim::Time, crate::Returned)>>,
