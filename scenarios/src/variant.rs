@@ -226,6 +226,10 @@ pub(crate) fn tune(actions: &[Action], profile: &Profile, cluster: &mut Cluster)
     if sizes == (3, 2, 2) && !cluster.reconfigures() && Draw::new(draws, "even").chance(20) {
         (cluster.replicas, cluster.replication_quorum, cluster.view_change_quorum) = (4, 3, 3);
     }
+    let is_plain = cluster.replicas > 3 && cluster.byzantine == 0 && !cluster.reconfigures();
+    if is_plain && profile.has(Feature::FlexibleQuorums) && Draw::new(draws, "quorums").chance(25) {
+        (cluster.replication_quorum, cluster.view_change_quorum) = (2, cluster.replicas - 1);
+    }
 }
 
 fn vary_options(seed: u64, cluster: &mut Cluster) {
