@@ -4,7 +4,8 @@
 use sim::plan::Target;
 use sim::protocol::observation::Fault;
 use sim::{
-    Action, ActionKind, DerivedLie, Feature, Field, How, Lie, Mark, MessageKind, Path, Profile, ReplicaSet, Way, When,
+    Action, ActionKind, DerivedLie, Feature, Field, How, Lie, Mark, MessageKind, Path, Profile, ReplicaId, ReplicaSet,
+    Way, When,
 };
 
 use crate::script::{Setup, at, once_serving};
@@ -101,13 +102,14 @@ pub(crate) fn restaged(script: &[Action], setup: &mut Setup<'_>, profile: &Profi
     let arm = |it: &Action| later(if it.when == When::At(0) { timeout / 2 } else { 4 * timeout }, it.what);
     let mut actions: Vec<Action> = lies.map(arm).collect();
     let begin = setup.draw.between(timeout, 2 * timeout);
+    let other = Target::Replica(ReplicaId(setup.liar.map_or(0, |it| it.0 + 1) % setup.replicas()));
     let steps = [
         // The center of a star gets the newest log, and only it can win an election.
         (0, ActionKind::Star { target: liar, duration: 9 * timeout }),
         (1, ActionKind::Isolate { target: Target::Primary, duration: 6 * timeout }),
         (11, ActionKind::Isolate { target: liar, duration: 3 * timeout }),
-        (14, setup.depose(Target::Primary)),
-        (18, setup.depose(Target::Primary)),
+        (14, ActionKind::Star { target: other, duration: 6 * timeout }),
+        (15, ActionKind::Isolate { target: Target::Primary, duration: 4 * timeout }),
     ];
     actions.extend(steps.map(|(timeouts, what)| later(begin + timeouts * timeout, what)));
     actions

@@ -54,7 +54,7 @@ const KEPT_MAX: u64 = 32;
 
 /// The op at an index.
 fn op(index: u64) -> u64 {
-    index + 1
+    index.saturating_add(1)
 }
 
 impl State {
@@ -271,6 +271,10 @@ impl State {
                 // After a restart this may be an old change, and it was a member again when it became the leader.
                 self.leads &= !matches!(report, Observation::Retired { .. }) || self.members.has_me(u64::MAX);
                 self.port.observe(report);
+            }
+            // A liar may name any index. Of the entries that the log lacks, only the first is reported.
+            if self.hash(op - 1) == 0 {
+                break;
             }
         }
     }

@@ -22,6 +22,8 @@ use tree::Value;
 
 /// How many of the messages that liars have sent or received are kept.
 const KNOWN_MAX: usize = 48;
+/// Once the liars of a run have looked at so many fields, they change no more. Their own work must not look like a hang of the system.
+const WORK_MAX: usize = 2_000_000;
 
 /// The structure of a message.
 #[derive(Clone, Debug, PartialEq)]
@@ -101,11 +103,12 @@ struct Known<M> {
 pub(crate) struct Falsifier<M> {
     armed: Vec<(ReplicaId, DerivedLie)>,
     known: VecDeque<Known<M>>,
+    work: usize,
 }
 
 impl<M: Clone> Falsifier<M> {
     pub fn new() -> Self {
-        Falsifier { armed: Vec::new(), known: VecDeque::new() }
+        Falsifier { armed: Vec::new(), known: VecDeque::new(), work: 0 }
     }
 
     pub fn arm(&mut self, liars: ReplicaSet, lie: DerivedLie) {
@@ -139,7 +142,7 @@ impl<M: Clone> Falsifier<M> {
             if *by != liar.id || lie.kind.is_some_and(|meant| meant != kind) || !lie.to.is_empty() && !lie.to.has(to) {
                 return true;
             }
-            let Some(told) = tell(how, lie, (liar, kind), &self.known, message) else { return true };
+            let Some(told) = tell(how, lie, (liar, kind), &self.known, &mut self.work, message) else { return true };
             all.push((told, lie.amount));
             let left = lie.count.checked_sub(1);
             lie.count = left.unwrap_or(0);
@@ -155,14 +158,18 @@ fn tell<M: Clone>(
     lie: &DerivedLie,
     (liar, kind): (&Liar, MessageKind),
     known: &VecDeque<Known<M>>,
+    work: &mut usize,
     message: &mut M,
 ) -> Option<Told> {
     let way = lie.way;
     if !way.changes() {
         return Some(Told { kind, path: Name::new(tree::ROOT), way, sent: Shown::Other, truth: Shown::Other });
     }
+    if *work > WORK_MAX {
+        return None;
+    }
     let Shape(mut whole) = (how.shape)(message);
-    let field = tree::choose(&mut whole, lie, |value| change::fits(way, value))?;
+    let field = tree::choose(&mut whole, lie, work, |value| change::fits(way, value))?;
     let with = |value: &Value| (how.build)(message, Shape(tree::replaced(&whole, field.place, value)));
     let gives = |known: &&Known<M>| match way {
         _ if known.liar != liar.id => false,
@@ -171,7 +178,7 @@ fn tell<M: Clone>(
         _ => true,
     };
     let others = known.iter().rev().filter(gives);
-    let others = others.flat_map(|known| tree::namesakes((how.shape)(&known.message).0, &field.path));
+    let others = others.flat_map(|known| tree::namesakes((how.shape)(&known.message).0, &field.path, work));
     let mut values = change::values(lie, &field.value, others, &|value| with(value).err());
     let (value, unsigned) = values.find_map(|value| with(&value).ok().map(|message| (value, message)))?;
     drop(values);

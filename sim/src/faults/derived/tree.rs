@@ -80,23 +80,26 @@ fn descend(path: &mut String, name: impl std::fmt::Display) {
     let _ = write!(path, "{dot}{name}");
 }
 
-fn numbered(whole: &mut Value, mut each: impl FnMut(usize, &str, &mut Value)) {
+/// Calls `each` with the number of each field, too. Returns how many there are.
+fn numbered(whole: &mut Value, mut each: impl FnMut(usize, &str, &mut Value)) -> usize {
     let mut next = 0;
     visit(whole, &mut String::new(), &mut |path, value| {
         each(next, path, value);
         next += 1;
     });
+    next
+}
+
+/// What a path has before these names, if it ends with them.
+fn before<'a>(path: &'a str, end: &str) -> Option<&'a str> {
+    path.strip_suffix(end).filter(|before| before.is_empty() || before.ends_with('.'))
 }
 
 /// How well a path matches, the least being the best; `None` if not at all. A new field changes no other's rank.
 fn rank(wanted: Path, path: &str) -> Option<(bool, u64)> {
     let hash = Path::hash_of(path);
     let matches = match wanted {
-        Path::Named(name) => {
-            let before =
-                path.strip_suffix(name.as_str()).filter(|before| before.is_empty() || before.ends_with('.'))?;
-            return Some((false, before.len() as u64));
-        }
+        Path::Named(name) => return Some((false, before(path, name.as_str())?.len() as u64)),
         Path::Like(words) => match words.as_str().split('|').position(|word| path.contains(word)) {
             Some(word) => return Some((false, (word << 16 | path.len()) as u64)),
             None => false,
@@ -106,11 +109,23 @@ fn rank(wanted: Path, path: &str) -> Option<(bool, u64)> {
     Some((!matches, prf(0, wanted.hash().into(), hash.into(), 0)))
 }
 
-/// The field that a lie means, among those that fit its way.
-pub(super) fn choose(whole: &mut Value, lie: &DerivedLie, fits: impl Fn(&Value) -> bool) -> Option<Field> {
-    let mut ranked = Vec::new();
-    numbered(whole, |place, path, value| {
-        ranked.extend(fits(value).then(|| rank(lie.field, path)).flatten().map(|rank| (rank, place)));
+/// The field that a lie means, among those that fit its way. Adds the number of all fields to `work`.
+pub(super) fn choose(
+    whole: &mut Value,
+    lie: &DerivedLie,
+    work: &mut usize,
+    fits: impl Fn(&Value) -> bool,
+) -> Option<Field> {
+    let (mut ranked, mut last) = (Vec::new(), (String::new(), None));
+    *work += numbered(whole, |place, path, value| {
+        if fits(value) {
+            // Most fields are the bytes of one list.
+            if last.0 != path {
+                path.clone_into(&mut last.0);
+                last.1 = rank(lie.field, path);
+            }
+            ranked.extend(last.1.map(|rank| (rank, place)));
+        }
     });
     let best = ranked.iter().min()?.0;
     ranked.retain(|(rank, _)| *rank == best);
@@ -135,17 +150,15 @@ pub(super) fn replaced(whole: &Value, meant: usize, with: &Value) -> Value {
 }
 
 /// The fields of a message whose paths end with the same name as this one.
-pub(super) fn namesakes(mut whole: Value, of: &str) -> Vec<Value> {
-    let mut found = Vec::new();
-    numbered(&mut whole, |_, path, value| {
-        found.extend((path.rsplit('.').next() == of.rsplit('.').next()).then(|| value.clone()));
+pub(super) fn namesakes(mut whole: Value, of: &str, work: &mut usize) -> Vec<Value> {
+    let (mut found, name) = (Vec::new(), of.rsplit('.').next().unwrap_or(of));
+    *work += numbered(&mut whole, |_, path, value| {
+        found.extend(before(path, name).map(|_| value.clone()));
     });
     found
 }
 
 /// The number of fields in a value, with itself.
 pub(super) fn size(value: &Value) -> usize {
-    let mut count = 0;
-    numbered(&mut value.clone(), |_, _, _| count += 1);
-    count
+    numbered(&mut value.clone(), |_, _, _| {})
 }
