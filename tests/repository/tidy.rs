@@ -24,6 +24,7 @@ pub(crate) const CRATES: &[&str] = &[
     "systems/async-host",
     "systems/openraft",
     "systems/malachite",
+    "systems/simplex",
     "scenarios",
     "engine",
     "vopr",
@@ -65,10 +66,11 @@ fn code_inside_a_run_uses_nothing_nondeterministic() {
         "f32",
         "f64",
     ];
-    // The names that the runtime trait of openraft and the repair budget of kimberlite demand.
+    // The names that the runtime traits of openraft and commonware and the repair budget of kimberlite demand.
     let demanded = |file: &Path, name: &str| {
         let takes_them = ["systems/openraft/src/runtime.rs", "systems/kimberlite/src/parts/repair.rs"];
         takes_them.iter().any(|it| file.ends_with(it)) && ["Instant", "thread_rng"].contains(&name)
+            || file.ends_with("systems/simplex/src/runtime.rs") && ["Instant", "SystemTime"].contains(&name)
     };
     let in_a_run = |krate: &&&str| krate.starts_with("systems/") || ["sim", "scenarios"].contains(*krate);
     for file in CRATES.iter().filter(in_a_run).flat_map(|krate| rust_files(&format!("{krate}/src"))) {
