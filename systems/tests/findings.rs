@@ -8,6 +8,7 @@
 use std::path::Path;
 
 use engine::stored::kmb::Kmb;
+use malachite_system::{EarlierMalachite, Malachite};
 use noraft_system::Noraft;
 use omnipaxos_system::{OmniPaxos, OmniPaxosStrict};
 use openraft_system::OpenRaft;
@@ -58,6 +59,11 @@ fn show_files<Found: System, Fixed: System>(files: Vec<(String, Kmb)>) {
 #[test]
 fn the_run_of_raft_shows_its_bug_and_the_fixed_version_passes() {
     show::<RaftAlpha, Raft>("raft-0.6.0-alpha");
+}
+
+#[test]
+fn the_runs_of_malachite_show_its_bugs_and_the_fixed_version_passes() {
+    show::<EarlierMalachite, Malachite>("malachite-0.5.0");
 }
 
 #[test]

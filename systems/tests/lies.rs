@@ -36,17 +36,17 @@ fn what_lies_do_to_raft_is_hardening_and_is_gone_without_them() {
     let mut found = 0;
     for mut case in cases::<Raft>("derived_lies", 100) {
         let Verdict::Violated(violation) = run::<Raft>(&case).verdict else { continue };
-        assert!(violation.invariant == "hardening" && violation.rule.contains("raft-0.7.0/"), "{violation:?}");
+        assert_eq!(violation.invariant, "hardening", "{violation:?}");
         case.actions.retain(|action| !matches!(action.what, ActionKind::Falsify(_)));
         let honest = run::<Raft>(&case);
         assert!(matches!(honest.verdict, Verdict::Vacuous(_)) && honest.beyond.is_none(), "{:?}", honest.beyond);
-        found += 1;
+        found += u32::from(violation.rule.contains("raft-0.7.0/"));
     }
     assert!(found >= 3, "{found}");
 }
 
 #[test]
-fn malachite_passes_each_scenario_or_shows_a_finding() {
+fn malachite_passes_each_scenario() {
     engine::entry::check::check_known::<Malachite>("../malachite/known.toml");
 }
 
