@@ -39,7 +39,11 @@ fn what_lies_do_to_raft_is_hardening_and_is_gone_without_them() {
         assert_eq!(violation.invariant, "hardening", "{violation:?}");
         case.actions.retain(|action| !matches!(action.what, ActionKind::Falsify(_)));
         let honest = run::<Raft>(&case);
-        assert!(matches!(honest.verdict, Verdict::Vacuous(_)) && honest.beyond.is_none(), "{:?}", honest.beyond);
+        assert!(
+            matches!(honest.verdict, Verdict::Vacuous(_)) && honest.beyond_the_promise.is_none(),
+            "{:?}",
+            honest.beyond_the_promise
+        );
         found += u32::from(violation.rule.contains("raft-0.7.0/"));
     }
     assert!(found >= 3, "{found}");
@@ -62,11 +66,11 @@ fn each_invariant_of_bft_consensus_catches_a_planted_bug() {
 fn twins_fork_the_chain_only_with_a_third_of_the_weight() {
     for mut case in cases::<Malachite>("bft_fork", 10) {
         let forked = run::<Malachite>(&case);
-        assert_eq!((forked.verdict, forked.beyond.map(|it| it.rule)), (Verdict::Passed, Some(FORK)));
+        assert_eq!((forked.verdict, forked.beyond_the_promise.map(|it| it.rule)), (Verdict::Passed, Some(FORK)));
         let weights = Weights::new((0..7).map(|id| if case.liars.has(sim::ReplicaId(id)) { 1 } else { 2 }));
         case.actions.insert(0, sim::Action { when: sim::When::At(0), what: ActionKind::Weigh { weights } });
         case.marks.clear();
         let light = run::<Malachite>(&case);
-        assert_eq!((light.verdict, light.beyond), (Verdict::Passed, None));
+        assert_eq!((light.verdict, light.beyond_the_promise), (Verdict::Passed, None));
     }
 }

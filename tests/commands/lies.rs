@@ -31,7 +31,7 @@ fn derived_lies_alone_find_the_historic_bugs_and_explain_names_the_field() {
         let story = stdout(&mut vopr(here.path(), &format!("explain {file}")), 0);
         assert!(story.contains(field) && story.contains(", lying, sends "), "{bug}: {story}");
         let events = stdout(&mut vopr(here.path(), &format!("show --events {file}")), 0);
-        assert!(events.contains("Falsified") && !events.contains("Lied"), "{bug}");
+        assert!(events.contains(" falsified (") && !events.contains(" lied ("), "{bug}");
     }
 }
 

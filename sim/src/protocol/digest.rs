@@ -125,8 +125,8 @@ words! {
     LieClass: |value| value as u64, [LieClass::FalseClaim, LieClass::Equivocation];
     &'static Property: |value| property_word(value), two_properties();
     Weights: |value| u64::from(value.0), [Weights(0), Weights(1)];
-    Vote: |it| prf(it.height, u64::from(it.round) << 3 | (it.stage as u64) << 1 | word(it.value.is_some()), it.value.unwrap_or(0), 0), votes();
-    Told: |it| prf(lie_word(it), shown_word(it.sent), shown_word(it.truth), 0), lies();
+    Vote: |it| prf(0, it.height, u64::from(it.round) << 3 | (it.stage as u64) << 1 | word(it.value.is_some()), it.value.unwrap_or(0)), votes();
+    Told: |it| prf(0, lie_word(it), shown_word(it.sent), shown_word(it.truth)), lies();
 }
 
 /// The message, the field and the way of a derived lie.

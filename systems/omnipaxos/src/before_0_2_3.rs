@@ -41,9 +41,9 @@ pub fn decided(library: &Library, from: u64) -> Vec<LogEntry<Command>> {
     library.read_decided_suffix(from).unwrap_or_default()
 }
 
-/// The entry after so many.
-pub fn read(library: &Library, index: u64) -> Option<LogEntry<Command>> {
-    library.read(index)
+/// No entry: these versions read the first undecided one as decided, and that would end most runs before their other faults.
+pub fn read(_: &Library, _: u64) -> Option<LogEntry<Command>> {
+    None
 }
 
 /// The settings that options choose: none, since no timer ends a batch in these versions.

@@ -101,7 +101,8 @@ fn the_numbers_of_all_entries_are_fixed() {
         NoNtp WrongNtp FlippedBits TruncatedRecord ShiftedRecord StaleRead
         Reconfigure Garble CrashMidway Throttle Twins Transfer
         Wipe Starve Branch Heal Link Star
-        Bridge Chain Kill Strand Tune"]]
+        Bridge Chain Kill Strand Tune Falsify
+        Amnesia Weigh"]]
     .assert_eq(&lines(&kinds));
     expect_test::expect![[r"
         Partition Isolate Cut Clog Loss Delay
@@ -111,7 +112,8 @@ fn the_numbers_of_all_entries_are_fixed() {
         NoNtp WrongNtp FlippedBits TruncatedRecord ShiftedRecord StaleRead
         Reconfigure Garble CrashMidway Throttle Twins Transfer
         Wipe Starve Branch Heal Link Star
-        Bridge Chain Kill Strand Tune"]]
+        Bridge Chain Kill Strand Tune Falsify
+        Amnesia Weigh"]]
     .assert_eq(&lines(&variants));
     expect_test::expect![[r"
         Sent(Prepare) Sent(PrepareOk) Sent(Commit) Sent(StartViewChange) Sent(DoViewChange) Sent(StartView)

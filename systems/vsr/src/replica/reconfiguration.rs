@@ -196,7 +196,9 @@ impl<P: Parts> Vsr<P> {
     /// Whether this replica does not hear a primary, and has an older configuration than the one of op `configuration`.
     fn has_missed(&self, configuration: u64) -> bool {
         let waits = self.status != Status::Normal || self.own_vote > self.view;
-        waits && configuration > self.configuration().op && !self.bugs.on(PlantedBug::MissedChangeIgnored)
+        // Where the members are fixed, only a liar names a change.
+        let is_newer = configuration > self.configuration().op && !self.membership.is_fixed();
+        waits && is_newer && !self.bugs.on(PlantedBug::MissedChangeIgnored)
     }
 
     /// Seconds the vote of `from`, if this replica may have become a member without knowing it, or has missed a change.
