@@ -191,6 +191,6 @@ mod tests {
         expect_test::expect!["952fa2df1e69c3cf"].assert_eq(&format!("{:016x}", digest(&votes)));
         let (lies, files): (Vec<Seen>, Vec<Seen>) = files.into_iter().partition(|seen| seen.what.kind() >= 78);
         expect_test::expect!["599f8bf51c961bbe"].assert_eq(&format!("{:016x}", digest(&files)));
-        expect_test::expect!["0"].assert_eq(&format!("{:016x}", digest(&lies)));
+        expect_test::expect!["97124c99a3cdb05e"].assert_eq(&format!("{:016x}", digest(&lies)));
     }
 }
