@@ -6,7 +6,8 @@ use sim::config::spec::{Cluster, Workload};
 use sim::plan::Target;
 use sim::protocol::observation::Fault;
 use sim::{
-    Action, ActionKind, Config, DerivedLie, Mark, MessageKind, Path, ReplicaId, ReplicaSet, Time, Trigger, Way, Weights,
+    Action, ActionKind, Config, DerivedLie, Field, How, Lie, Mark, MessageKind, Path, ReplicaId, ReplicaSet, Time,
+    Trigger, Way, Weights,
 };
 
 use crate::entry::{Entry, byzantine_config};
@@ -99,6 +100,16 @@ pub const SCENARIOS: &[Entry] = &[
         palette: Palette::faults(FAULTS),
         baseline: torn_log,
         marks: &[Mark::Committed(15), Mark::Injected(Fault::Crash, 1)],
+    },
+    Entry {
+        name: "bft_flood",
+        description: "The liar floods a validator with votes for a height or a round that is far ahead.",
+        faults: "hundreds of copies of false votes",
+        invariants: &["property", "progress"],
+        config: || config(4, 1),
+        palette: Palette::faults(FAULTS),
+        baseline: flood,
+        marks: &[Mark::Committed(15), Mark::Falsified],
     },
     Entry {
         name: "bft_validator_changes",
@@ -291,6 +302,16 @@ fn torn_log(setup: &mut Setup<'_>) -> Vec<Action> {
         actions.push(after(watch, setup.draw.between(1, 30), 0, what));
     }
     actions
+}
+
+fn flood(setup: &mut Setup<'_>) -> Vec<Action> {
+    let (victim, field) = (side(setup).iter().next(), setup.draw.pick(&["height", "height", "round"]));
+    let lies = |kind| {
+        let copies = Lie { kind, field: Field::Message, how: How::Flood, amount: u8::MAX, to: victim, count: 16 };
+        // With an even amount, all have the same number.
+        [ActionKind::Lie(copies), falsify(kind, field, Way::Huge, ReplicaSet::default(), 2)]
+    };
+    [Prevote, Precommit].into_iter().flat_map(lies).map(|lie| at(0, lie)).collect()
 }
 
 fn validator_changes(setup: &mut Setup<'_>) -> Vec<Action> {

@@ -11,6 +11,9 @@ use vopr::{BugSet, Observation, ReplicaId};
 use crate::bugs::Planted;
 use crate::message::{Decision, Keys, Message};
 
+/// The most inputs that a core may keep for one later height. Correct validators send two votes a round.
+pub const QUEUED_MAX: usize = 500;
+
 /// What does not change in a run.
 #[derive(Clone)]
 pub struct Setup {
@@ -20,6 +23,8 @@ pub struct Setup {
     pub keys: Keys,
     /// Whether blocks travel in messages of their own (`ProposalAndParts`). If not, the core takes each proposal for valid.
     pub has_parts: bool,
+    /// For how many heights a replica asks at once when it catches up.
+    pub parallel_requests: u64,
     /// The planted bugs.
     pub bugs: BugSet,
 }
@@ -123,4 +128,6 @@ pub trait Consensus: Sized + 'static {
     fn start(&mut self, height: u64, weights: [Weights; 2], log: Vec<Input>, outputs: &mut Outputs);
     /// Handles an input.
     fn handle(&mut self, input: Input, outputs: &mut Outputs);
+    /// How many inputs it keeps for a later height. This is rarely asked.
+    fn queued(&self, height: u64) -> usize;
 }

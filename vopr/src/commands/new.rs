@@ -111,7 +111,7 @@ impl Kind {
             Kind::Bft => Example {
                 replica: "Validator",
                 files: sources!("bft": "lib.rs" "bugs.rs" "consensus.rs" "message.rs" "current/mod.rs" "current/context.rs" "current/convert.rs"
-                    "current/effects.rs" "replica/mod.rs" "replica/catch_up.rs" "replica/timers.rs"),
+                    "current/effects.rs" "replica/mod.rs" "replica/catch_up.rs" "replica/duties.rs" "replica/timers.rs"),
                 dependencies: r#"async-trait = "0.1.92"
 malachite-consensus = { package = "arc-malachitebft-core-consensus", version = "=0.8.2", default-features = false }
 malachite-signing = { package = "arc-malachitebft-signing", version = "=0.8.2" }

@@ -16,8 +16,8 @@ use vopr::bft::{Stage, Weights};
 use vopr::{Observation, ReplicaId};
 use {malachite_consensus as library, malachite_types as types};
 
-use crate::consensus::{Consensus, Input, Output, Outputs, Setup};
-use crate::message::Message;
+use crate::consensus::{Consensus, Input, Output, Outputs, QUEUED_MAX, Setup};
+use crate::message::{Decision, Message};
 use context::{Ctx, Number, Validators, number};
 use effects::Effects;
 
@@ -37,13 +37,15 @@ macro_rules! additions {
 }
 use additions;
 
-/// For how many later heights inputs are kept, and how many for each.
-const QUEUE: (usize, usize) = (10, 500);
+/// For how many later heights inputs are kept.
+const QUEUE: usize = 10;
 
 /// The core.
 pub struct Core {
     setup: Setup,
     state: State<Ctx>,
+    /// Decisions of later heights, which the engine keeps from this core.
+    early: Vec<Decision>,
 }
 
 impl Core {
@@ -119,7 +121,8 @@ impl Consensus for Core {
         let (threshold_params, value_payload) = effects::settings(&setup);
         let params = Params { address: Number(setup.id.0), threshold_params, value_payload, enabled: true };
         Core {
-            state: State::new(Ctx, Number(height), Validators::new(&setup, weights), params, QUEUE.0, QUEUE.1),
+            state: State::new(Ctx, Number(height), Validators::new(&setup, weights), params, QUEUE, QUEUED_MAX),
+            early: Vec::new(),
             setup,
         }
     }
@@ -138,10 +141,21 @@ impl Consensus for Core {
             }
             self.state.reset_entries_index();
         }
+        let due = self.early.extract_if(.., |it| it.certificate.height <= height);
+        outputs.extend(due.map(|it| Output::Feed(Input::Message(Message::Decision(it)))));
     }
 
     fn handle(&mut self, input: Input, outputs: &mut Outputs) {
-        self.process(converted(input), outputs);
+        match input {
+            Input::Message(Message::Decision(it)) if it.certificate.height > self.state.height().0 => {
+                self.early.push(it)
+            }
+            input => self.process(converted(input), outputs),
+        }
+    }
+
+    fn queued(&self, height: u64) -> usize {
+        self.state.input_queue.clone().take(&Number(height)).count()
     }
 }
 

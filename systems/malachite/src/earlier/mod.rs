@@ -27,7 +27,7 @@ const QUEUE: usize = 10;
 pub struct Core {
     setup: Setup,
     state: State<Ctx>,
-    /// The height, with its validators and those of the next one. The application knows no later ones.
+    /// The height, with its validators and those of the next one. The application expects no change after that.
     weights: (u64, [Weights; 2]),
 }
 
@@ -57,8 +57,8 @@ fn answer(effects: &mut Effects<'_>, (first, weights): (u64, [Weights; 2]), effe
     match effect {
         Effect::ResetTimeouts(_) => Resume::Continue,
         Effect::GetValidatorSet(Number(height), _) => {
-            let weights = weights.get(height.wrapping_sub(first) as usize);
-            Resume::ValidatorSet(weights.map(|weights| Validators::new(effects.setup, *weights)))
+            let weights = height.checked_sub(first).map(|ahead| weights[usize::from(ahead > 0)]);
+            Resume::ValidatorSet(weights.map(|weights| Validators::new(effects.setup, weights)))
         }
         Effect::WalAppend(entry, _) => effects.log(match entry {
             WalEntry::ConsensusMsg(it) => Input::Message(convert::message(&it)),
@@ -115,6 +115,10 @@ impl Consensus for Core {
 
     fn handle(&mut self, input: Input, outputs: &mut Outputs) {
         self.process(self.converted(input), outputs, false);
+    }
+
+    fn queued(&self, height: u64) -> usize {
+        self.state.input_queue.clone().take(&Number(height)).count()
     }
 }
 

@@ -1,4 +1,6 @@
-//! Catching up, as malachite's sync actor does it: replicas tell their heights, and one that is behind asks one peer at a time.
+//! Catching up, as malachite's sync actor does it: replicas tell their heights, and one that is behind asks one peer for each height.
+
+use std::collections::BTreeMap;
 
 use vopr::{REPLICAS_MAX, ReplicaId};
 
@@ -6,8 +8,8 @@ use vopr::{REPLICAS_MAX, ReplicaId};
 pub struct CatchUp {
     /// The last height that each peer claims to have decided.
     tips: [u64; REPLICAS_MAX],
-    /// The open request.
-    asked: Option<(ReplicaId, u64)>,
+    /// The heights that were asked for, each with its peer until that answers.
+    asked: BTreeMap<u64, Option<ReplicaId>>,
 }
 
 impl CatchUp {
@@ -15,16 +17,22 @@ impl CatchUp {
         self.tips[peer.index()] = height;
     }
 
-    /// A peer that has decided this height. Any earlier request is given up.
-    pub fn ask(&mut self, height: u64, random: u64) -> Option<ReplicaId> {
-        let ahead = || (0..).map(ReplicaId).zip(self.tips).filter(|(_, tip)| *tip >= height);
-        let place = random.checked_rem(ahead().count() as u64);
-        self.asked = place.and_then(|place| ahead().nth(place as usize)).map(|(peer, _)| (peer, height));
-        self.asked.map(|(peer, _)| peer)
+    /// The requests for so many heights from this one on. An earlier request for the first is given up.
+    pub fn ask(&mut self, first: u64, count: u64, random: u64) -> Vec<(ReplicaId, u64)> {
+        self.asked.retain(|height, _| *height > first);
+        let request = |height: u64| {
+            let ahead = || (0..).map(ReplicaId).zip(self.tips).filter(|(_, tip)| *tip >= height);
+            let place = random.wrapping_add(height - first).checked_rem(ahead().count() as u64)?;
+            ahead().nth(place as usize).map(|(peer, _)| (peer, height))
+        };
+        let requests: Vec<_> =
+            (first..first + count).filter(|it| !self.asked.contains_key(it)).filter_map(request).collect();
+        self.asked.extend(requests.iter().map(|(peer, height)| (*height, Some(*peer))));
+        requests
     }
 
-    /// Whether this answers the open request.
+    /// Whether this answers an open request.
     pub fn is_answer(&mut self, peer: ReplicaId, height: u64) -> bool {
-        self.asked.take_if(|asked| *asked == (peer, height)).is_some()
+        self.asked.get_mut(&height).is_some_and(|asked| asked.take_if(|asked| *asked == peer).is_some())
     }
 }

@@ -4,6 +4,7 @@
 //! restart, and passes on the stored blocks of a round when that begins, as the engine's documentation demands.
 
 mod catch_up;
+mod duties;
 mod timers;
 
 use std::collections::VecDeque;
@@ -14,15 +15,17 @@ use vopr::bft::{Stage, Vote};
 use vopr::host::chain::{Block, Chain};
 use vopr::host::disk::{Disk, Progress};
 use vopr::host::machine::Machine;
+use vopr::properties::always_or_unreachable;
 use vopr::{
     Bug, Cluster, ClusterSpec, DerivedLies, Env, Feature, IoId, IoResult, MessageKind, Observation, Profile, ReplicaId,
     ReplicaSet, Request, System, TimerId,
 };
 
 use crate::bugs::{BUGS, Planted};
-use crate::consensus::{Consensus, Input, Judged, Output, Outputs, Setup, proposer};
+use crate::consensus::{Consensus, Input, Judged, Output, Outputs, QUEUED_MAX, Setup, proposer};
 use crate::message::{Decision, Message, Proposal, Signature, Statement};
 use catch_up::CatchUp;
+use duties::Duties;
 use timers::{Timer, Timers};
 
 /// A record on the disk.
@@ -53,6 +56,7 @@ pub struct Replica<C> {
     is_dirty: bool,
     /// `None` while the disk is read.
     core: Option<C>,
+    duties: Duties,
     height: u64,
     inbox: VecDeque<Event>,
     outputs: Outputs,
@@ -97,13 +101,18 @@ impl<C: Consensus> Replica<C> {
         self.blocks.retain(|block| block.height >= height);
         let weights = [height, height + 1].map(|height| env.weights(height));
         let core = self.core.get_or_insert_with(|| C::new(self.setup.clone(), height, weights[0]));
+        self.duties.start(height, weights[0]);
+        for input in &log {
+            self.duties.gets(input);
+        }
         core.start(height, weights, log, &mut self.outputs);
+        self.duties.judge(self.outputs.iter());
         self.ask(env);
     }
 
     fn ask(&mut self, env: &mut Env<'_, Self>) {
-        if let Some(peer) = self.catch_up.ask(self.height, env.random()) {
-            env.send(peer, Message::DecisionRequest { height: self.height });
+        for (peer, height) in self.catch_up.ask(self.height, self.setup.parallel_requests, env.random()) {
+            env.send(peer, Message::DecisionRequest { height });
         }
     }
 
@@ -133,8 +142,17 @@ impl<C: Consensus> Replica<C> {
         }
     }
 
+    /// No output waits, so all that wait afterwards are those of this input.
     fn feed(&mut self, input: Input) {
-        self.core.as_mut().expect("the disk is read").handle(input, &mut self.outputs);
+        let core = self.core.as_mut().expect("the disk is read");
+        let flooded = self.duties.flooded(&input);
+        self.duties.gets(&input);
+        core.handle(input, &mut self.outputs);
+        self.duties.judge(self.outputs.iter());
+        if let Some(height) = flooded {
+            let kept = core.queued(height);
+            always_or_unreachable!(kept <= QUEUED_MAX, "a flood of votes for a later height is dropped", height, kept);
+        }
     }
 
     fn receive(&mut self, env: &mut Env<'_, Self>, from: ReplicaId, message: Message) {
@@ -318,9 +336,13 @@ impl<C: Consensus> System for Replica<C> {
     const DERIVED_LIES: Option<DerivedLies<Message>> = Some(DerivedLies::new().signed(Message::sign_as));
 
     fn boot(env: &mut Env<'_, Self>, id: ReplicaId, spec: &ClusterSpec, (): ()) -> Self {
+        // All replicas need the same mode, and the keys are drawn for each run.
+        let [.., requests, mode] = spec.keys[0];
+        let (has_parts, parallel_requests) = (!mode.is_multiple_of(4), if requests.is_multiple_of(2) { 5 } else { 1 });
+        let setup = Setup { id, keys: spec.keys, has_parts, parallel_requests, bugs: spec.bugs };
         Replica {
-            // All replicas need the same mode, and the keys are drawn for each run.
-            setup: Setup { id, keys: spec.keys, has_parts: !spec.keys[0][31].is_multiple_of(4), bugs: spec.bugs },
+            duties: Duties::new(setup.clone()),
+            setup,
             cluster: spec.cluster.clone(),
             disk: Disk::open(env, false),
             is_dirty: false,
@@ -366,6 +388,7 @@ impl<C: Consensus> System for Replica<C> {
     fn forget(&mut self, env: &mut Env<'_, Self>) {
         if self.core.take().is_some() {
             self.write(env, &Record::Forgotten);
+            self.duties = Duties::new(self.setup.clone());
             self.outputs.clear();
             self.blocks.clear();
             self.execute(env);

@@ -1,0 +1,1 @@
+../../../../systems/malachite/src/replica/duties.rs
