@@ -102,3 +102,12 @@ fn a_path_in_a_file_is_short_and_plain() {
         assert!(Path::try_from(wrong.to_string()).is_err(), "{wrong}");
     }
 }
+
+#[test]
+fn liars_that_have_done_their_work_change_no_more_fields() {
+    let mut falsifier = Falsifier::new();
+    falsifier.arm(ReplicaSet(1 << LIAR.0), lie("Ack.0", Way::Zero));
+    falsifier.work = WORK_MAX;
+    let lied = [(); 2].map(|()| !sends(&mut falsifier, 0, Message::Ack(1, 101)).1.is_empty());
+    assert_eq!(lied, [true, false]);
+}
