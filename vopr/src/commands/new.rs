@@ -119,7 +119,7 @@ malachite-types = { package = "arc-malachitebft-core-types", version = "=0.8.2" 
 postcard = { version = "1.1.3", default-features = false, features = ["alloc"] }
 serde = { version = "1.0.229", features = ["derive", "rc"] }
 "#,
-                profiles: "[profile.dev.package.vopr-host]\nopt-level = 1\n",
+                profiles: "[profile.dev.package.vopr-host]\nopt-level = 1\n[profile.dev.package.arc-malachitebft-core-types]\noverflow-checks = false\n",
                 campaign: "bft_amnesia --bug lock-ignored",
                 known: Some(include_str!("../../templates/bft/known.toml")),
             },
