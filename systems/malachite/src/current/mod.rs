@@ -148,7 +148,7 @@ impl Consensus for Core {
     fn handle(&mut self, input: Input, outputs: &mut Outputs) {
         match input {
             Input::Message(Message::Decision(it)) if it.certificate.height > self.state.height().0 => {
-                self.early.push(it)
+                self.early.push(it);
             }
             input => self.process(converted(input), outputs),
         }

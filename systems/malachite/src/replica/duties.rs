@@ -127,7 +127,7 @@ impl Duties {
                 }
             }
             Input::Built(height, round, block) if *round == self.round => {
-                self.verdict(*height, *round, block.id(), true)
+                self.verdict(*height, *round, block.id(), true);
             }
             Input::Built(..) | Input::Timeout(..) => {}
         }
@@ -196,7 +196,7 @@ impl Duties {
                 Output::Round(round) => self.round = *round,
                 Output::Decide(_) => self.is_decided = true,
                 Output::Schedule(wait, round) if *wait != Wait::Rebroadcast => {
-                    self.at(height, *round).timeouts.push(*wait)
+                    self.at(height, *round).timeouts.push(*wait);
                 }
                 Output::Observe(Observation::Certified { vote, .. }) if vote.height == height => {
                     let round = self.at(height, vote.round);
