@@ -65,10 +65,10 @@ impl Round {
         self.values.len() <= VALUES
     }
 
-    /// The weight behind these votes. A certificate stands for all of it.
-    fn weight(&self, weights: Weights, wanted: impl Fn(&Tally) -> bool) -> u64 {
+    /// The signers of these votes. A certificate stands for all validators.
+    fn signers(&self, wanted: impl Fn(&Tally) -> bool) -> ReplicaSet {
         let signers = |it: &Tally| if it.is_certified { ReplicaSet(u8::MAX) } else { it.counted };
-        weights.sum(self.tallies.iter().filter(|it| wanted(it)).map(signers).fold(ReplicaSet(0), ReplicaSet::or))
+        self.tallies.iter().filter(|it| wanted(it)).map(signers).fold(ReplicaSet(0), ReplicaSet::or)
     }
 }
 
@@ -186,7 +186,7 @@ impl Duties {
         }
     }
 
-    /// The core has handled its inputs, with these outputs. Reports the first step that it still owes.
+    /// The core has handled its inputs, with these outputs. Reports the steps that it still owes.
     pub fn judge<'a>(&mut self, outputs: impl Iterator<Item = &'a Output>) {
         let height = self.height;
         // A vote leaves after all that follows from it, so the lock comes last.
@@ -241,9 +241,7 @@ impl Duties {
     }
 
     fn has_quorum(&self, round: u32, wanted: impl Fn(&Tally) -> bool) -> bool {
-        self.rounds
-            .get(&(self.height, round))
-            .is_some_and(|it| 3 * it.weight(self.weights, wanted) > 2 * self.weights.total())
+        self.rounds.get(&(self.height, round)).is_some_and(|it| self.weights.is_quorum(it.signers(wanted)))
     }
 
     fn has_quorum_for(&self, round: u32, stage: Stage, value: Option<u64>) -> bool {
@@ -263,7 +261,7 @@ impl Duties {
                 .any(|(it, is_valid)| is_valid && self.has_quorum_for(round, Stage::Precommit, Some(it.value)))
             {
                 neglected!("does not decide a proposal with a quorum's precommits", height, round);
-            } else if round > self.round && 3 * known.weight(self.weights, |_| true) > self.weights.total() {
+            } else if round > self.round && 3 * self.weights.sum(known.signers(|_| true)) > self.weights.total() {
                 neglected!("does not follow a third of the weight into a later round", height, round);
             }
         }
