@@ -51,7 +51,7 @@ fn what_lies_do_to_raft_is_hardening_and_is_gone_without_them() {
 
 #[test]
 fn malachite_passes_each_scenario() {
-    engine::entry::check::check_known::<Malachite>("../malachite/known.toml");
+    engine::entry::check::check::<Malachite>();
 }
 
 #[test]

@@ -26,7 +26,7 @@ planted! {
     QuorumOfHalf "quorum-of-half": "more than half of the weight is a quorum",
         caught by ["locking", "certificate"] in "bft_twins";
     WeightsIgnored "weights-ignored": "each validator has one vote",
-        caught by ["locking", "certificate", "property"] in "bft_validator_changes";
+        caught by ["locking", "certificate"] in "bft_validator_changes";
     CertificatesUnchecked "certificates-unchecked": "each certificate counts as valid",
         caught by ["certificate"] in "bft_false_certificates";
     BlocksUnchecked "blocks-unchecked": "each block counts as valid", caught by ["decision"] in "bft_equivocation";

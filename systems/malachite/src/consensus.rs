@@ -30,6 +30,14 @@ pub struct Setup {
 }
 
 impl Setup {
+    /// The weights that the core is told.
+    pub fn told(&self, weights: Weights) -> Weights {
+        if Planted::WeightsIgnored.is_in(self.bugs) {
+            return Weights::new(Vec::from(weights).into_iter().map(|weight| weight.min(1)));
+        }
+        weights
+    }
+
     /// The application's verdict on a block.
     pub fn accepts(&self, block: &Block, height: u64) -> bool {
         block.is_valid(height) || Planted::BlocksUnchecked.is_in(self.bugs)

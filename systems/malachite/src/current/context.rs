@@ -7,7 +7,6 @@ use vopr::bft::{Stage, Weights};
 use vopr::host::chain::Block;
 
 use super::types::{self, NilOrVal, Round, SignedExtension, VoteType};
-use crate::bugs::Planted;
 use crate::consensus::{Setup, proposer};
 use crate::message::Statement;
 
@@ -186,11 +185,11 @@ pub struct Validators(Weights, Arc<[Validator]>);
 
 impl Validators {
     pub fn new(setup: &Setup, weights: Weights) -> Self {
-        let most = if Planted::WeightsIgnored.is_in(setup.bugs) { 1 } else { u64::MAX };
+        let weights = setup.told(weights);
         let validator = |id: vopr::ReplicaId| Validator {
             address: Number(id.0),
             key: setup.keys[id.index()],
-            weight: weights.of(id).min(most),
+            weight: weights.of(id),
         };
         Validators(weights, weights.validators().map(validator).collect())
     }

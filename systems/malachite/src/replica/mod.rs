@@ -101,7 +101,7 @@ impl<C: Consensus> Replica<C> {
         self.blocks.retain(|block| block.height >= height);
         let weights = [height, height + 1].map(|height| env.weights(height));
         let core = self.core.get_or_insert_with(|| C::new(self.setup.clone(), height, weights[0]));
-        self.duties.start(height, weights[0]);
+        self.duties.start(height, self.setup.told(weights[0]));
         for input in &log {
             self.duties.gets(input);
         }
