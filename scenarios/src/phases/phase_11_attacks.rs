@@ -305,7 +305,7 @@ fn torn_log(setup: &mut Setup<'_>) -> Vec<Action> {
 }
 
 fn flood(setup: &mut Setup<'_>) -> Vec<Action> {
-    let (victim, field) = (side(setup).iter().next(), setup.draw.pick(&["height", "height", "round"]));
+    let (victim, field) = (side(setup).iter().next(), setup.draw.pick(&["height|view", "height|view", "round|view"]));
     let lies = |kind| {
         let copies = Lie { kind, field: Field::Message, how: How::Flood, amount: u8::MAX, to: victim, count: 16 };
         // With an even amount, all have the same number.

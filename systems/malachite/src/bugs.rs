@@ -33,6 +33,7 @@ planted! {
     ProposerAccused "proposer-accused": "evidence is held against the first proposer of its height",
         caught by ["accountability"] in "bft_twins";
     NoCatchingUp "no-catching-up": "nobody asks for missed decisions", caught by ["progress"] in "bft_withheld_proposals";
+    QueueUnbounded "queue-unbounded": "all votes for a later height are kept", caught by ["property"] in "bft_flood";
 }
 
 impl Planted {

@@ -16,6 +16,7 @@ use vopr::bft::{Stage, Weights};
 use vopr::{Observation, ReplicaId};
 use {malachite_consensus as library, malachite_types as types};
 
+use crate::bugs::Planted;
 use crate::consensus::{Consensus, Input, Output, Outputs, QUEUED_MAX, Setup};
 use crate::message::{Decision, Message};
 use context::{Ctx, Number, Validators, number};
@@ -120,8 +121,9 @@ impl Consensus for Core {
     fn new(setup: Setup, height: u64, weights: Weights) -> Self {
         let (threshold_params, value_payload) = effects::settings(&setup);
         let params = Params { address: Number(setup.id.0), threshold_params, value_payload, enabled: true };
+        let most = if Planted::QueueUnbounded.is_in(setup.bugs) { usize::MAX } else { QUEUED_MAX };
         Core {
-            state: State::new(Ctx, Number(height), Validators::new(&setup, weights), params, QUEUE, QUEUED_MAX),
+            state: State::new(Ctx, Number(height), Validators::new(&setup, weights), params, QUEUE, most),
             early: Vec::new(),
             setup,
         }
