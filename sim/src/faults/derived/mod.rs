@@ -7,6 +7,7 @@ mod change;
 mod tests;
 mod tree;
 
+use std::cell::Cell;
 use std::collections::VecDeque;
 
 use serde::Serialize;
@@ -24,6 +25,8 @@ use tree::Value;
 const KNOWN_MAX: usize = 48;
 /// Once the liars of a run have looked at so many fields, they change no more. Their own work must not look like a hang of the system.
 const WORK_MAX: usize = 2_000_000;
+/// How many values a lie tries. Each costs a copy of the message, and a field may have thousands of namesakes that its type refuses.
+const TRIES_MAX: usize = 64;
 
 /// The structure of a message.
 #[derive(Clone, Debug, PartialEq)]
@@ -103,12 +106,12 @@ struct Known<M> {
 pub(crate) struct Falsifier<M> {
     armed: Vec<(ReplicaId, DerivedLie)>,
     known: VecDeque<Known<M>>,
-    work: usize,
+    work: Cell<usize>,
 }
 
 impl<M: Clone> Falsifier<M> {
     pub fn new() -> Self {
-        Falsifier { armed: Vec::new(), known: VecDeque::new(), work: 0 }
+        Falsifier { armed: Vec::new(), known: VecDeque::new(), work: Cell::new(0) }
     }
 
     pub fn arm(&mut self, liars: ReplicaSet, lie: DerivedLie) {
@@ -142,7 +145,7 @@ impl<M: Clone> Falsifier<M> {
             if *by != liar.id || lie.kind.is_some_and(|meant| meant != kind) || !lie.to.is_empty() && !lie.to.has(to) {
                 return true;
             }
-            let Some(told) = tell(how, lie, (liar, kind), &self.known, &mut self.work, message) else { return true };
+            let Some(told) = tell(how, lie, (liar, kind), &self.known, &self.work, message) else { return true };
             all.push((told, lie.amount));
             let left = lie.count.checked_sub(1);
             lie.count = left.unwrap_or(0);
@@ -158,19 +161,19 @@ fn tell<M: Clone>(
     lie: &DerivedLie,
     (liar, kind): (&Liar, MessageKind),
     known: &VecDeque<Known<M>>,
-    work: &mut usize,
+    work: &Cell<usize>,
     message: &mut M,
 ) -> Option<Told> {
     let way = lie.way;
     if !way.changes() {
         return Some(Told { kind, path: Name::new(tree::ROOT), way, sent: Shown::Other, truth: Shown::Other });
     }
-    if *work > WORK_MAX {
+    if work.get() > WORK_MAX {
         return None;
     }
     let Shape(mut whole) = (how.shape)(message);
     let field = tree::choose(&mut whole, lie, work, |value| change::fits(way, value))?;
-    let with = |value: &Value| (how.build)(message, Shape(tree::replaced(&whole, field.place, value)));
+    let with = |value: &Value| (how.build)(message, Shape(tree::replaced(&whole, field.place, value, work)));
     let gives = |known: &&Known<M>| match way {
         _ if known.liar != liar.id => false,
         Way::Earlier => known.sent.is_some_and(|(_, sent)| sent == kind),
@@ -179,9 +182,8 @@ fn tell<M: Clone>(
     };
     let others = known.iter().rev().filter(gives);
     let others = others.flat_map(|known| tree::namesakes((how.shape)(&known.message).0, &field.path, work));
-    let mut values = change::values(lie, &field.value, others, &|value| with(value).err());
-    let (value, unsigned) = values.find_map(|value| with(&value).ok().map(|message| (value, message)))?;
-    drop(values);
+    let values = change::values(lie, &field.value, others, &|value| with(value).err());
+    let (value, unsigned) = values.take(TRIES_MAX).find_map(|value| with(&value).ok().map(|it| (value, it)))?;
     let mut signed = unsigned.clone();
     (how.sign)(&mut signed, liar);
     // A lie about the signature itself has to stay.

@@ -107,7 +107,18 @@ fn a_path_in_a_file_is_short_and_plain() {
 fn liars_that_have_done_their_work_change_no_more_fields() {
     let mut falsifier = Falsifier::new();
     falsifier.arm(ReplicaSet(1 << LIAR.0), lie("Ack.0", Way::Zero));
-    falsifier.work = WORK_MAX;
+    falsifier.work.set(WORK_MAX);
     let lied = [(); 2].map(|()| !sends(&mut falsifier, 0, Message::Ack(1, 101)).1.is_empty());
     assert_eq!(lied, [true, false]);
+}
+
+#[test]
+fn a_lie_gives_up_on_values_that_the_type_refuses_and_counts_them_as_work() {
+    let refusing = DerivedLies::<Vec<Vec<u16>>>::through(Shape::of, |_, _| Err("no such value".into()));
+    let mut message: Vec<_> = (0..1_000).map(|number| vec![number]).collect();
+    let mut falsifier = Falsifier::new();
+    falsifier.remember(LIAR, None, &message);
+    falsifier.arm(ReplicaSet(1 << LIAR.0), lie("[]", Way::Extend));
+    assert!(falsifier.falsify(&refusing, (&Liar::new(LIAR, 3, [0; 32]), ReplicaId(0), KIND), &mut message).is_empty());
+    assert_eq!(falsifier.work.get() / 2_000, TRIES_MAX + 2, "passes over the message");
 }

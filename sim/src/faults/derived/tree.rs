@@ -1,5 +1,6 @@
 //! The fields of a message that is taken apart, and their paths.
 
+use std::cell::Cell;
 use std::fmt::Write;
 
 use serde_content::Data;
@@ -113,11 +114,11 @@ fn rank(wanted: Path, path: &str) -> Option<(bool, u64)> {
 pub(super) fn choose(
     whole: &mut Value,
     lie: &DerivedLie,
-    work: &mut usize,
+    work: &Cell<usize>,
     fits: impl Fn(&Value) -> bool,
 ) -> Option<Field> {
     let (mut ranked, mut last) = (Vec::new(), (String::new(), None));
-    *work += numbered(whole, |place, path, value| {
+    let fields = numbered(whole, |place, path, value| {
         if fits(value) {
             // Most fields are the bytes of one list.
             if last.0 != path {
@@ -127,6 +128,7 @@ pub(super) fn choose(
             ranked.extend(last.1.map(|rank| (rank, place)));
         }
     });
+    work.update(|work| work + fields);
     let best = ranked.iter().min()?.0;
     ranked.retain(|(rank, _)| *rank == best);
     let (meant, mut field) = (ranked[ranked.len() - 1 - usize::from(lie.item) % ranked.len()].1, None);
@@ -139,22 +141,24 @@ pub(super) fn choose(
 }
 
 /// A message with another value in one place.
-pub(super) fn replaced(whole: &Value, meant: usize, with: &Value) -> Value {
+pub(super) fn replaced(whole: &Value, meant: usize, with: &Value, work: &Cell<usize>) -> Value {
     let mut whole = whole.clone();
-    numbered(&mut whole, |place, _, value| {
+    let fields = numbered(&mut whole, |place, _, value| {
         if place == meant {
             value.clone_from(with);
         }
     });
+    work.update(|work| work + fields);
     whole
 }
 
 /// The fields of a message whose paths end with the same name as this one.
-pub(super) fn namesakes(mut whole: Value, of: &str, work: &mut usize) -> Vec<Value> {
+pub(super) fn namesakes(mut whole: Value, of: &str, work: &Cell<usize>) -> Vec<Value> {
     let (mut found, name) = (Vec::new(), of.rsplit('.').next().unwrap_or(of));
-    *work += numbered(&mut whole, |_, path, value| {
+    let fields = numbered(&mut whole, |_, path, value| {
         found.extend(before(path, name).map(|_| value.clone()));
     });
+    work.update(|work| work + fields);
     found
 }
 
