@@ -48,6 +48,7 @@ impl Properties {
         });
         let met = &mut self.met[place];
         if report.is_broken() {
+            met.reached = true;
             return Some(Observation::PropertyBroken { property });
         }
         let far = match property.kind {
@@ -121,6 +122,8 @@ mod tests {
         assert!(properties.met().iter().all(|met| met.reached));
         properties.reset();
         assert!(properties.met().is_empty());
+        properties.take_in(&report(always, 0));
+        assert!(properties.met()[0].reached, "a run that breaks a property has come to it");
     }
 
     #[test]
