@@ -147,6 +147,12 @@ impl SystemArguments {
         defaults::is_system_named() || self.system != default_system().name
     }
 
+    /// What the option names, if that is neither the default nor this system.
+    pub fn other_than(&self, system: &str) -> Option<String> {
+        let named = SystemEntry::find(&self.system).map_or(self.system.as_str(), |it| it.name);
+        (named != system && named != default_system().name).then(|| engine::base::format::printable(named))
+    }
+
     /// Looks up the system and the bugs. An unknown name is an error.
     pub fn resolve(&self) -> Result<(&'static SystemEntry, Vec<String>), Error> {
         let system = SystemEntry::find(&self.system)?;

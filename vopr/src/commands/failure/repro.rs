@@ -174,6 +174,10 @@ fn read(arguments: &Arguments, file: &Path) -> Result<KmbFile, Error> {
         Some(target) => read_raw(arguments, target, file)?,
         None => read_kmb(file)?,
     };
+    if let Some(named) = arguments.system.other_than(&kmb.case.system) {
+        let (file, own) = (format::path(file), format::printable(&kmb.case.system));
+        terminal::tell(&format!("warning: {file} is replayed on its own system, {own}, and not on {named}"));
+    }
     Engine::for_case(&kmb.case).map(|_| kmb)
 }
 
