@@ -3,7 +3,7 @@
 use vopr::{Bug, BugSet};
 
 macro_rules! planted {
-    ($($variant:ident $name:literal: $breaks:literal, caught by $invariants:tt in $scenario:literal;)*) => {
+    ($($variant:ident $name:literal: $breaks:literal, caught by $invariants:tt in $scenario:literal $(and $more:literal)*;)*) => {
         #[derive(Clone, Copy)]
         pub enum Planted {
             $($variant,)*
@@ -15,7 +15,7 @@ macro_rules! planted {
             caught_by: &$invariants,
             origin: "a mistake of a user",
             target: $scenario,
-            scenarios: &[$scenario],
+            scenarios: &[$scenario $(, $more)*],
         },)*];
     };
 }
@@ -24,7 +24,7 @@ planted! {
     LogNotSynced "log-not-synced": "votes leave before the log is durable", caught by ["double_signing"] in "bft_torn_log";
     LockIgnored "lock-ignored": "a validator prevotes each valid proposal", caught by ["locking"] in "bft_amnesia";
     QuorumOfHalf "quorum-of-half": "more than half of the weight is a quorum",
-        caught by ["locking", "certificate"] in "bft_twins";
+        caught by ["locking", "certificate"] in "bft_twins" and "bft_collusion" and "bft_fork";
     WeightsIgnored "weights-ignored": "each validator has one vote",
         caught by ["locking", "certificate"] in "bft_validator_changes";
     CertificatesUnchecked "certificates-unchecked": "each certificate counts as valid",
@@ -33,6 +33,8 @@ planted! {
     ProposerAccused "proposer-accused": "evidence is held against the first proposer of its height",
         caught by ["accountability"] in "bft_twins";
     NoCatchingUp "no-catching-up": "nobody asks for missed decisions", caught by ["progress"] in "bft_withheld_proposals";
+    RejectionWithheld "rejection-withheld": "the core is not told that a block is invalid",
+        caught by ["property"] in "bft_equivocation";
     QueueUnbounded "queue-unbounded": "all votes for a later height are kept", caught by ["property"] in "bft_flood";
 }
 

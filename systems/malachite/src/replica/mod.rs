@@ -147,7 +147,10 @@ impl<C: Consensus> Replica<C> {
         let core = self.core.as_mut().expect("the disk is read");
         let flooded = self.duties.flooded(&input);
         self.duties.gets(&input);
-        core.handle(input, &mut self.outputs);
+        match input {
+            Input::Judged(it) if !it.is_valid && Planted::RejectionWithheld.is_in(self.setup.bugs) => {}
+            input => core.handle(input, &mut self.outputs),
+        }
         self.duties.judge(self.outputs.iter());
         if let Some(height) = flooded {
             let kept = core.queued(height);
