@@ -1,10 +1,14 @@
 """System calls whose results Linux and the model must agree on: calls.py GROUP. Each prints a line; sockets stay on loopback."""
 
+import ctypes
 import errno
+import mmap
 import os
 import random
 import select
+import signal
 import socket
+import sqlite3
 import sys
 import threading
 import time
@@ -159,4 +163,96 @@ def polling() -> None:
         show(*call)
 
 
-{"files": files, "tcp": tcp, "udp": udp, "polling": polling}[sys.argv[1]]()
+def mapped() -> None:
+    """Stores and writes see each other, whatever their order."""
+    draw, fd, size = random.Random(3), os.open("a", os.O_CREAT | os.O_RDWR), 5 * 4096 + 7
+    os.pwrite(fd, b"end", size - 3)
+    shared, seen = mmap.mmap(fd, size), mmap.mmap(os.open("a", os.O_RDONLY), size, prot=mmap.PROT_READ)
+
+    def regrow(length: int) -> None:
+        os.ftruncate(fd, length)
+        os.ftruncate(fd, size)
+
+    for _ in range(600):
+        at, data = draw.randrange(1, 6) * 4096 - draw.randrange(9), draw.randbytes(4)
+        calls: list[tuple[Any, ...]] = [
+            (shared.__setitem__, slice(at, at + 4), data), (os.pwrite, fd, data, at), (os.pread, fd, 9, at),
+            (seen.__getitem__, slice(at, at + 9)),
+        ]  # fmt: skip
+        show(*draw.choice(calls * 9 + [(shared.flush,), (regrow, at)]))
+    mmap.mmap(fd, size, mmap.MAP_PRIVATE).write(b"private")
+    show(os.pread, fd, 9, 0)
+    for mode in [os.O_RDONLY, os.O_WRONLY]:
+        show(mmap.mmap, os.open("a", mode), size)
+    # More files than are mapped at a time.
+    for number in range(99):
+        fd = os.open(str(number), os.O_CREAT | os.O_RDWR)
+        os.ftruncate(fd, 2)
+        mmap.mmap(fd, 2).write(b"%2d" % number)
+    print([os.read(os.open(str(number), os.O_RDONLY), 9) for number in range(99)])
+    writer, reader = (sqlite3.connect("base", isolation_level=None) for _ in range(2))
+    writer.executescript("pragma journal_mode = wal; create table t(a); insert into t values (7)")
+    print(reader.execute("select * from t").fetchall(), os.path.exists("base-shm"))
+
+
+def local() -> None:
+    for name in ["socket", f"\0vopr-test-{os.getpid()}"]:
+        listener, other, near, late = (socket.socket(socket.AF_UNIX) for _ in range(4))
+        for call in [near.connect, listener.bind, other.bind, near.connect]:
+            show(call, name)
+        listener.listen()
+        ready(listener)
+        show(near.connect, name)
+        show(near.send, b"early")
+        ready(listener)
+        far, address = listener.accept()
+        print(repr(address), listener.getsockname() in [name, name.encode()])
+        show(far.getsockopt, socket.SOL_SOCKET, socket.SO_DOMAIN)
+        show(far.setsockopt, socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        show(far.recv, 9)
+        far.close()
+        show(near.recv, 9)
+        late.connect(name)
+        listener.close()
+        show(late.send, b"x")
+        show(other.connect, name)
+        show(other.bind, name)
+
+
+def words(*numbers: int) -> Any:
+    return (ctypes.c_uint64 * len(numbers))(*numbers)
+
+
+def timers() -> None:
+    libc, epoll = ctypes.CDLL(None), select.epoll()
+    timer, old = libc.timerfd_create(time.CLOCK_REALTIME, os.O_NONBLOCK), words(0, 0, 0, 0)
+    epoll.register(timer, select.EPOLLIN | select.EPOLLET)
+    # Soon, late, never, and periodic from long ago.
+    past = int(time.time()) - 750
+    for absolute, new, patience in [(0, (0, 0, 0, 9), 99), (0, (0, 0, 550, 0), 0), (0, (0,) * 4, 0), (1, (300, 0, past, 0), 99)]:
+        print(libc.timerfd_settime(timer, absolute, words(*new), old), old[0], old[2] // 100)
+        print(len(epoll.poll(patience)), len(epoll.poll(0)))
+        for length in [4, 8, 8]:
+            show(os.read, timer, length)
+    print(libc.timerfd_gettime(timer, old), old[0], old[2] // 100)
+    show(os.read, libc.signalfd(-1, words(*[0] * 16), os.O_NONBLOCK), 128)
+    show(signal.sigtimedwait, [signal.SIGUSR1], 0.01)
+
+
+def batches() -> None:
+    near, far = (socket.socket(type=socket.SOCK_DGRAM | socket.SOCK_NONBLOCK) for _ in range(2))
+    far.bind(("127.0.0.1", 0))
+    near.connect(far.getsockname())
+    buffers = [ctypes.create_string_buffer(text, 4) for text in [b"one", b"two", b"six"]]
+    parts = [words(ctypes.addressof(buffer), 4) for buffer in buffers]
+    headers = words(*[word for part in parts for word in [0, 0, ctypes.addressof(part), 1, 0, 0, 0, 0]])
+    for count in range(4):
+        show(near.sendmsg, [b"%d" % count], [(socket.IPPROTO_IP, socket.IP_TOS, b"\2")])
+        show(ctypes.CDLL(None).sendmmsg, near.fileno(), headers, count, 0)
+        ready(far)
+        for _ in range(2):
+            show(ctypes.CDLL(None).recvmmsg, far.fileno(), headers, 3, 0, None)
+            print([buffer.raw for buffer in buffers], headers[7::8])
+
+
+{group.__name__: group for group in [files, tcp, udp, polling, mapped, local, timers, batches]}[sys.argv[1]]()

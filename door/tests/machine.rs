@@ -1,6 +1,7 @@
 //! Real programs on one machine: the model answers as Linux does, repeats exactly, and lets nothing out.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
@@ -19,7 +20,10 @@ fn simulated(arguments: &[&str], seed: u64) -> Result<Vec<String>, String> {
 }
 
 fn to_its_end(program: &Path, arguments: Vec<String>, seed: u64) -> Result<Vec<String>, String> {
-    let mut machine = Machine::new(0, 2, prepare(&[]), seed);
+    on(&mut Machine::new(0, 2, prepare(&[]), seed), program, arguments)
+}
+
+fn on(machine: &mut Machine, program: &Path, arguments: Vec<String>) -> Result<Vec<String>, String> {
     machine.start(&Launch { program: Program::check(program, &[])?, arguments, environment: Vec::new() })?;
     let (mut now, mut lines) = (0, Vec::new());
     loop {
@@ -76,6 +80,39 @@ fn pipes_and_epoll_agree_with_linux() {
 }
 
 #[test]
+fn mapped_files_agree_with_linux() {
+    agrees_with_linux("mapped");
+}
+
+#[test]
+fn unix_sockets_agree_with_linux() {
+    agrees_with_linux("local");
+}
+
+#[test]
+fn timers_agree_with_linux() {
+    agrees_with_linux("timers");
+}
+
+#[test]
+fn batches_of_datagrams_agree_with_linux() {
+    agrees_with_linux("batches");
+}
+
+#[test]
+fn a_crash_keeps_the_stores_that_were_synced_and_may_keep_the_others() {
+    let python = |machine: &mut Machine, text: &str| on(machine, &PYTHON, vec!["-ISc".into(), text.into()]).unwrap();
+    let fate = |seed| {
+        let mut machine = Machine::new(0, 1, prepare(&[("a".into(), "..".into())]), seed);
+        let stores =
+            "import mmap; f = open('a', 'r+'); m = mmap.mmap(f.fileno(), 2); m[0] = 120; m.flush(); m[1] = 121";
+        python(&mut machine, stores);
+        python(&mut Machine::new(0, 1, machine.crash(), seed), "print(open('a').read())").remove(0)
+    };
+    assert_eq!(Vec::from_iter((0..12).map(fate).collect::<BTreeSet<_>>()), ["x.", "xy"]);
+}
+
+#[test]
 fn threads_clocks_addresses_and_random_numbers_follow_from_the_seed() {
     let text = "import os, threading, time
 def count(name):
@@ -89,6 +126,14 @@ print(id(threads), os.getpid(), time.time_ns())";
     let [first, again, other] = [1, 1, 2].map(|seed| simulated(&["-c", text], seed).unwrap());
     assert_eq!(first, again);
     assert!(first[0].len() == 27 && first[0] != other[0] && first[1] != other[1], "{first:?} {other:?}");
+}
+
+#[test]
+fn the_random_bytes_of_a_new_process_follow_from_the_seed() {
+    let text =
+        "import ctypes as c; get = c.CDLL(None).getauxval; get.restype = c.c_void_p; print(c.string_at(get(25), 16))";
+    let [first, again, other] = [1, 1, 2].map(|seed| simulated(&["-c", text], seed).unwrap());
+    assert!(first == again && first != other, "{first:?} {again:?} {other:?}");
 }
 
 #[test]
@@ -151,8 +196,8 @@ fn a_call_that_is_not_simulated_is_refused_by_its_name() {
         ("import os\nos.write(2, b'again\\n')\nwhile True: os.getppid()", "the last line was `again`"),
         ("import ctypes; ctypes.CDLL(None).syscall(425, 0, 0)", "`io_uring_setup`"),
         (
-            "import mmap; f = open('a', 'wb+', 0); f.write(b'x'); mmap.mmap(f.fileno(), 1)",
-            "`mmap` for a simulated file",
+            "import mmap; all = [f.write(b'x') and mmap.mmap(f.fileno(), 1) for n in range(99) if (f := open(str(n), 'wb+', 0))]",
+            "`mmap` for more than 64 files",
         ),
     ] {
         let refusal = script(text).unwrap_err();

@@ -16,7 +16,8 @@
 use core::arch::{asm, naked_asm};
 use core::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
-/// The number of the first trapped call, which no Linux has. Its argument is the address of [`CLOCKS`].
+/// The number of the first trapped call, which no Linux has. Its arguments are the addresses of [`CLOCKS`] and of the
+/// 16 random bytes that Linux gives each process, which vopr replaces.
 const HELLO: usize = 0x766f;
 /// The same for the call that says where the flags of a program's edges begin and end.
 const EDGES: usize = 0x7670;
@@ -59,7 +60,7 @@ unsafe extern "C" fn start(_count: i32, _arguments: *const usize, environment: *
         // RLIMIT_CORE: a limit of one byte also stops dumps to a program. RLIMIT_DATA. A lower limit stays.
         real(call::SETRLIMIT, 4, [1_u64; 2].as_ptr() as usize, 0, 0);
         real(call::SETRLIMIT, 2, [DATA_MAX; 2].as_ptr() as usize, 0, 0);
-        let mut entry = environment;
+        let (mut entry, mut random) = (environment, 0);
         while *entry != 0 {
             entry = entry.add(1);
         }
@@ -67,7 +68,7 @@ unsafe extern "C" fn start(_count: i32, _arguments: *const usize, environment: *
         while *entry != 0 {
             match *entry {
                 // AT_RANDOM.
-                25 => (*entry.add(1) as *mut [u64; 2]).write_unaligned([0x766f_7072; 2]),
+                25 => random = *entry.add(1),
                 // AT_SYSINFO_EHDR.
                 33 => redirect_vdso(*entry.add(1)),
                 _ => {}
@@ -75,7 +76,7 @@ unsafe extern "C" fn start(_count: i32, _arguments: *const usize, environment: *
             entry = entry.add(2);
         }
         hand_over(install_filter());
-        trapped(HELLO, CLOCKS.as_ptr() as usize, 0, 0);
+        trapped(HELLO, CLOCKS.as_ptr() as usize, random, 0);
     }
 }
 

@@ -1,4 +1,4 @@
-//! Calls about descriptors themselves, and those that make pipes and eventfds.
+//! Calls about descriptors themselves, and those that make pipes, eventfds and signalfds.
 
 use libc::{O_APPEND, O_CLOEXEC, O_NONBLOCK, O_RDONLY, O_RDWR, O_WRONLY};
 use rustix::io::Errno;
@@ -85,6 +85,10 @@ impl Machine {
         let first = self.install(Kind::Pipe { reads: forth, writes: back }, flags | reader)?;
         let second = self.install(Kind::Pipe { reads: back, writes: forth }, flags | writer)?;
         Ok(self.memory().write_words(into, &[(first | second << 32) as u64]).map(|()| 0)?)
+    }
+
+    pub(super) fn signalfd(&mut self, fd: i32, flags: i32) -> Answer {
+        if fd >= 0 { Ok(fd.into()) } else { self.install(Kind::Signals, flags & (O_NONBLOCK | O_CLOEXEC) | O_RDWR) }
     }
 
     pub(super) fn eventfd(&mut self, value: u32, flags: i32) -> Answer {

@@ -6,7 +6,7 @@ use syscalls::Sysno as S;
 
 use super::transfer::Transfer;
 use super::{Answer, Machine, refused};
-use crate::process::Call;
+use crate::process::{Call, TICKS};
 
 impl Machine {
     #[allow(
@@ -18,6 +18,9 @@ impl Machine {
         let [a, b, c, d, e, f] = call.arguments;
         if call.number == super::edges::ANNOUNCEMENT {
             return self.announce_edges(a, b);
+        } else if call.number == TICKS {
+            // Machines that start at the same time must not draw the same numbers.
+            return Ok((self.clocks[0] + (self.seed >> 32)) as i64);
         }
         let Some(name) = S::new(call.number as usize) else { return refused("") };
         // Most calls begin with a descriptor.
@@ -36,6 +39,9 @@ impl Machine {
             S::sched_yield => self.give_way(),
             S::kill | S::tkill => self.signal(b as i32),
             S::tgkill => self.signal(c as i32),
+            S::pause | S::rt_sigsuspend => self.await_signal(0),
+            S::rt_sigtimedwait => self.await_signal(c),
+            S::signalfd4 => self.signalfd(fd, d as i32),
 
             S::read => self.read(fd, &one()),
             S::write => self.write(fd, &one()),
@@ -55,6 +61,9 @@ impl Machine {
             S::pipe2 => self.pipe(a, b as i32, false),
             S::socketpair if b as i32 & 0xF == libc::SOCK_STREAM => self.pipe(d, b as i32, true),
             S::eventfd2 => self.eventfd(a as u32, b as i32),
+            S::timerfd_create => self.timer_create(a as i32, b as i32),
+            S::timerfd_settime => self.timer_set(fd, b as i32, c, d),
+            S::timerfd_gettime => self.timer_get(fd, b),
 
             S::epoll_create => self.epoll_create(0),
             S::epoll_create1 => self.epoll_create(a as i32),
@@ -67,6 +76,11 @@ impl Machine {
             S::pselect6 => self.select(a, [b, c, d], self.span(e, 1)?),
 
             S::socket => self.socket(a as i32, b as i32),
+            S::bind if self.is_local(fd) => self.bind_local(fd, b, c),
+            S::listen if self.is_local(fd) => self.listen_local(fd),
+            S::accept if self.is_local(fd) => self.accept_local(fd, b, c, 0),
+            S::accept4 if self.is_local(fd) => self.accept_local(fd, b, c, d as i32),
+            S::connect if self.is_local(fd) => self.connect_local(fd, b, c),
             S::bind => self.bind(fd, b, c),
             S::listen => self.listen(fd),
             S::accept => self.accept(fd, b, c, 0),
@@ -80,6 +94,8 @@ impl Machine {
             S::recvfrom => self.read(fd, &one().with(d, e, f)?),
             S::sendmsg => self.send_message(fd, b, c),
             S::recvmsg => self.receive_message(fd, b, c),
+            S::sendmmsg => self.send_messages(fd, b, c as u32, d),
+            S::recvmmsg => self.receive_messages(fd, b, c as u32, d),
 
             S::open => self.open(AT_FDCWD, a, b as i32),
             S::creat => self.open(AT_FDCWD, a, libc::O_CREAT | libc::O_WRONLY | libc::O_TRUNC),
@@ -119,9 +135,10 @@ impl Machine {
             S::fallocate => Err(Errno::OPNOTSUPP.into()),
             S::fsync | S::fdatasync => self.sync(fd, 0),
             S::mmap => self.map(call),
+            S::msync => self.sync_mapped(a, c as i32),
 
             // Libraries try these, and use older calls where Linux lacks them.
-            S::clone3 | S::statx | S::rseq | S::openat2 | S::close_range | S::copy_file_range => {
+            S::clone3 | S::statx | S::rseq | S::openat2 | S::close_range | S::copy_file_range | S::pkey_alloc => {
                 Err(Errno::NOSYS.into())
             }
             _ => self.identity(name, call.arguments),

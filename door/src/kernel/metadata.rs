@@ -52,9 +52,9 @@ impl Machine {
             Kind::Directory { .. } => (S_IFDIR, 0),
             Kind::Text(text) => (S_IFREG, text.len() as u64),
             Kind::Null | Kind::Random => (S_IFCHR, 0),
-            Kind::Socket(_) | Kind::Local | Kind::Pipe { reads: Some(_), writes: Some(_) } => (S_IFSOCK, 0),
+            Kind::Socket(_) | Kind::Local(_) | Kind::Pipe { reads: Some(_), writes: Some(_) } => (S_IFSOCK, 0),
             Kind::Pipe { .. } | Kind::Output(_) => (S_IFIFO, 0),
-            Kind::Counter { .. } | Kind::Epoll(_) => (0, 0),
+            Kind::Counter { .. } | Kind::Epoll(_) | Kind::Timer(_) | Kind::Signals => (0, 0),
         };
         Ok(Status { links: 1, mode: mode | 0o644, size, ..Status::default() })
     }

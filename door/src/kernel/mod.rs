@@ -9,12 +9,16 @@ mod descriptors;
 mod dispatch;
 mod edges;
 mod identity;
+mod local;
+mod mapping;
+mod messages;
 mod metadata;
 mod open;
 mod paths;
 mod polling;
 mod sockets;
 mod threads;
+mod timers;
 mod transfer;
 
 use std::collections::BTreeMap;
@@ -25,7 +29,7 @@ use sim::Time;
 use sim::base::random::{below, prf};
 use syscalls::Sysno;
 
-use crate::model::files::{Files, Sync};
+use crate::model::files::{Files, Inode, Sync};
 use crate::model::network::{Network, Packet};
 use crate::process::{Call, Launch, Next, Process};
 use open::{Kind, Open, OpenId, Pipe};
@@ -178,6 +182,7 @@ pub struct Machine {
     /// Numbers open files and pipes.
     last_object: u64,
     files: Files,
+    mirrors: BTreeMap<Inode, mapping::Mirror>,
     /// How many bytes its files have taken.
     stored: usize,
     network: Network,
@@ -203,6 +208,7 @@ impl Machine {
             pipes: BTreeMap::new(),
             last_object: 0,
             files,
+            mirrors: BTreeMap::new(),
             stored: 0,
             network: Network::new(number, machines, seed),
             effects: Vec::new(),
@@ -215,6 +221,8 @@ impl Machine {
     pub fn start(&mut self, launch: &Launch) -> Result<Id, String> {
         let (process, hello) = Process::start(launch)?;
         let (id, input) = (self.last_id + 1, self.new_pipe());
+        let random = [0, 1].map(|word| prf(!self.seed, id.into(), word, 1));
+        process.write_words(hello.arguments[1], &random).map_err(|error| format!("cannot seed a process: {error}"))?;
         let kinds = [Kind::Pipe { reads: Some(input), writes: None }, Kind::Output(1), Kind::Output(2)];
         let modes = [libc::O_RDONLY, libc::O_WRONLY, libc::O_WRONLY];
         let descriptors =
@@ -269,7 +277,12 @@ impl Machine {
 
     /// The next time of the monotonic clock at which it has to be run.
     pub fn deadline(&self) -> Option<Time> {
-        self.threads.values().filter_map(|thread| thread.deadline).chain(self.network.deadline()).min()
+        self.threads
+            .values()
+            .filter_map(|thread| thread.deadline)
+            .chain(self.network.deadline())
+            .chain(self.next_expiry())
+            .min()
     }
 
     /// A hash of all that its threads have written, in order.
@@ -284,6 +297,7 @@ impl Machine {
 
     /// The power fails. Returns what is left of the files.
     pub fn crash(mut self) -> Files {
+        self.unmap_all();
         self.files.crash(|[a, b], bound| below(prf(self.seed, a, b, u64::MAX), bound as u64) as usize);
         self.files
     }

@@ -6,6 +6,8 @@ use std::net::SocketAddrV4;
 
 use rustix::io::Errno;
 
+use super::local::Local;
+use super::timers::Timer;
 use super::{Answer, Machine};
 use crate::model::files::Inode;
 use crate::model::network::{End, Protocol};
@@ -55,8 +57,10 @@ pub(super) enum Kind {
         inode: Option<Inode>,
         entries: Vec<(Vec<u8>, u8)>,
     },
-    /// A Unix socket, which finds nobody to connect to.
-    Local,
+    Local(Local),
+    Timer(Timer),
+    /// A signalfd. No signal ever comes.
+    Signals,
 }
 
 #[derive(Default)]
@@ -149,6 +153,11 @@ impl Machine {
         }
         match open.kind {
             Kind::Pipe { reads, writes } => self.end_pipes(reads, writes),
+            Kind::Local(local) => {
+                for [reads, writes] in local.waiting.into_iter().flatten() {
+                    self.end_pipes(Some(reads), Some(writes));
+                }
+            }
             Kind::Socket(Socket { protocol, port, end, .. }) => {
                 if let Some(end) = end {
                     self.network.with(end, Connection::close);
@@ -173,7 +182,11 @@ impl Machine {
     /// The conditions that hold for a file, and a number that grows whenever Linux would wake those who wait for it.
     pub(super) fn ready(&self, id: OpenId) -> (u32, u64) {
         match self.opens.get(&id).map(|open| &open.kind) {
-            None => (0, 0),
+            None | Some(Kind::Signals) => (0, 0),
+            Some(Kind::Timer(it)) => (ready::of([(it.has_expired(self.clocks[0]), IN)]), it.edges),
+            Some(Kind::Local(Local { waiting, edges, .. })) => {
+                (waiting.as_ref().map_or(OUT | HUNG_UP, |waiting| ready::of([(!waiting.is_empty(), IN)])), *edges)
+            }
             Some(Kind::Pipe { reads, writes }) => {
                 let [reads, writes] = [reads, writes].map(|pipe| pipe.map(|pipe| &self.pipes[&pipe]));
                 let (is_pair, has_ended) = (reads.and(writes).is_some(), reads.is_some_and(|pipe| pipe.lacks_writer));

@@ -58,7 +58,10 @@ fn names(path: &[u8]) -> Vec<&[u8]> {
 impl Machine {
     /// The absolute form of the path at an address.
     pub(super) fn absolute(&mut self, directory: i32, address: u64) -> Answer<Vec<u8>> {
-        let path = self.memory().text(address)?;
+        self.below(directory, self.memory().text(address)?)
+    }
+
+    pub(super) fn below(&mut self, directory: i32, path: Vec<u8>) -> Answer<Vec<u8>> {
         let base = match path.first() {
             None => return Err(Errno::NOENT.into()),
             Some(b'/') => return Ok(path),
@@ -106,7 +109,11 @@ impl Machine {
     /// A path on the disk, for a call that changes it.
     fn changed(&mut self, (directory, address): (i32, u64)) -> Answer<(Vec<Vec<u8>>, Name)> {
         let path = self.absolute(directory, address)?;
-        let Place::Disk(names) = self.place(&path)? else { return self.read_only(&path) };
+        self.on_disk(&path)
+    }
+
+    pub(super) fn on_disk(&mut self, path: &[u8]) -> Answer<(Vec<Vec<u8>>, Name)> {
+        let Place::Disk(names) = self.place(path)? else { return self.read_only(path) };
         let name = self.files.name(&names)?;
         Ok((names, name))
     }
@@ -126,6 +133,7 @@ impl Machine {
                 }
                 Ok(inode) => {
                     if writes && flags & O_TRUNC != 0 {
+                        self.reflect(inode, |mirror| mirror.set_len(0))?;
                         self.files.resize(inode, 0);
                     }
                     Kind::File(inode)

@@ -8,6 +8,7 @@ use rustix::io::Errno;
 use sim::Time;
 use sim::base::time::{MICROSECOND, SECOND};
 
+use super::local::Local;
 use super::open::{Kind, Socket};
 use super::{Answer, Machine, Wait, refused};
 use crate::model::network::Protocol;
@@ -22,7 +23,7 @@ impl Machine {
         let socket = match (family, kind & 0xF) {
             (libc::AF_INET, libc::SOCK_STREAM) => new(Protocol::Tcp),
             (libc::AF_INET, libc::SOCK_DGRAM) => new(Protocol::Udp),
-            (libc::AF_UNIX, _) => Kind::Local,
+            (libc::AF_UNIX, kind) => Kind::Local(Local::new(kind == libc::SOCK_STREAM)),
             // The C library asks for both, and does without.
             (libc::AF_INET6 | libc::AF_NETLINK, _) => return Err(Errno::AFNOSUPPORT.into()),
             (_, kind) => return refused(format!(" with family {family} and type {kind}")),
@@ -33,7 +34,7 @@ impl Machine {
     fn socket_of(&mut self, fd: i32) -> Answer<&mut Socket> {
         match &mut self.open_of(fd)?.kind {
             Kind::Socket(socket) => Ok(socket),
-            Kind::Local | Kind::Pipe { reads: Some(_), writes: Some(_) } => refused(" for a Unix socket"),
+            Kind::Local(_) | Kind::Pipe { reads: Some(_), writes: Some(_) } => refused(" for a Unix socket"),
             _ => Err(Errno::NOTSOCK.into()),
         }
     }
@@ -47,7 +48,7 @@ impl Machine {
     }
 
     /// Fills in a buffer whose length is at another address, unless the caller wants none.
-    fn report_sized(&self, into: u64, length: u64, bytes: &[u8]) -> Answer {
+    pub(super) fn report_sized(&self, into: u64, length: u64, bytes: &[u8]) -> Answer {
         if into != 0 {
             let room = self.memory().integer(length)? as usize;
             self.memory().write(into, &bytes[..room.min(bytes.len())])?;
@@ -111,9 +112,6 @@ impl Machine {
     }
 
     pub(super) fn connect(&mut self, fd: i32, address: u64, length: u64) -> Answer {
-        if let Kind::Local = self.open_of(fd)?.kind {
-            return Err(Errno::NOENT.into());
-        }
         let (target, is_new) = (self.address(address, length)?, self.socket_of(fd)?.end.is_none());
         if is_new {
             let (protocol, port) = self.port_of(fd)?;
@@ -165,8 +163,12 @@ impl Machine {
     }
 
     pub(super) fn socket_name(&mut self, fd: i32, into: u64, length: u64, of_peer: bool) -> Answer {
-        if let Kind::Local | Kind::Pipe { reads: Some(_), writes: Some(_) } = self.open_of(fd)?.kind {
-            return self.report_sized(into, length, &[libc::AF_UNIX as u8, 0]);
+        let id = self.id_of(fd)?;
+        match &self.opens[&id].kind {
+            Kind::Local(_) if of_peer => return Err(Errno::NOTCONN.into()),
+            Kind::Local(local) => return self.report_local(into, length, &local.path),
+            Kind::Pipe { reads: Some(_), writes: Some(_) } => return self.report_local(into, length, &[]),
+            _ => {}
         }
         let Socket { protocol, port, end, .. } = *self.socket_of(fd)?;
         let port = port.map(|port| &self.network.ports[&(protocol, port)]);
@@ -179,7 +181,19 @@ impl Machine {
         self.report_address(into, length, Some(address.ok_or(Errno::NOTCONN)?))
     }
 
+    fn is_unix(&mut self, fd: i32) -> Answer<bool> {
+        Ok(matches!(self.open_of(fd)?.kind, Kind::Local(_) | Kind::Pipe { reads: Some(_), writes: Some(_) }))
+    }
+
     pub(super) fn set_option(&mut self, fd: i32, name: (i32, i32), value: u64, length: u64) -> Answer {
+        match name {
+            (SOL_SOCKET, libc::SO_RCVTIMEO | libc::SO_SNDTIMEO) => {}
+            (SOL_SOCKET, _) if self.is_unix(fd)? => return Ok(0),
+            _ if self.is_unix(fd)? => return Err(Errno::OPNOTSUPP.into()),
+            // As on a Linux that cannot split and join datagrams.
+            (libc::SOL_UDP, libc::UDP_SEGMENT | libc::UDP_GRO) => return Err(Errno::NOPROTOOPT.into()),
+            _ => {}
+        }
         let value = self.memory().read(value, (length as u32).min(256) as usize)?;
         let options = &mut self.socket_of(fd)?.options;
         if options.len() > 256 {
@@ -190,8 +204,13 @@ impl Machine {
     }
 
     pub(super) fn option(&mut self, fd: i32, name: (i32, i32), into: u64, length: u64) -> Answer {
-        let Socket { protocol, end, ref options, .. } = *self.socket_of(fd)?;
-        if let Some(value) = options.get(&name).cloned() {
+        let is_unix = self.is_unix(fd)?;
+        let (protocol, end, value) = if is_unix {
+            (Protocol::Tcp, None, None)
+        } else {
+            self.socket_of(fd).map(|it| (it.protocol, it.end, it.options.get(&name).cloned()))?
+        };
+        if let Some(value) = value {
             return self.report_sized(into, length, &value);
         }
         let number = match name {
@@ -200,6 +219,15 @@ impl Machine {
             }
             (SOL_SOCKET, libc::SO_TYPE) if protocol == Protocol::Tcp => libc::SOCK_STREAM,
             (SOL_SOCKET, libc::SO_TYPE) => libc::SOCK_DGRAM,
+            (SOL_SOCKET, libc::SO_LINGER) => return self.report_sized(into, length, &[0; 8]),
+            (libc::IPPROTO_TCP, libc::TCP_QUICKACK) => 1,
+            (libc::IPPROTO_TCP, libc::TCP_KEEPIDLE) => 7200,
+            (libc::IPPROTO_TCP, libc::TCP_KEEPINTVL) => 75,
+            (libc::IPPROTO_TCP, libc::TCP_KEEPCNT) => 9,
+            (SOL_SOCKET, libc::SO_INCOMING_NAPI_ID) | (libc::SOL_UDP, libc::UDP_SEGMENT | libc::UDP_GRO) => {
+                return Err(Errno::NOPROTOOPT.into());
+            }
+            (SOL_SOCKET, libc::SO_DOMAIN) if is_unix => libc::AF_UNIX,
             (SOL_SOCKET, libc::SO_DOMAIN) => libc::AF_INET,
             (SOL_SOCKET, libc::SO_SNDBUF | libc::SO_RCVBUF) => BUFFER as i32,
             (SOL_SOCKET, libc::SO_RCVTIMEO | libc::SO_SNDTIMEO) => return self.report_sized(into, length, &[0; 16]),

@@ -49,9 +49,16 @@ impl Machine {
                 self.end(name.into());
                 Err(Stop::Gone)
             }
-            None if signal == 0 => Ok(0),
+            // Go asks a thread to yield by SIGURG, and also by a flag that its functions test.
+            None if signal == 0 || signal == libc::SIGURG => Ok(0),
             None => refused(format!(" with signal {signal}")),
         }
+    }
+
+    /// No signal ever comes.
+    pub(super) fn await_signal(&mut self, timeout: u64) -> Answer {
+        self.wait(Wait::Deadline, self.span(timeout, 1)?)?;
+        Err(Errno::AGAIN.into())
     }
 
     /// Makes the call wait for at most `span`, counted from its first attempt. Returns once that has passed.

@@ -1,20 +1,20 @@
 //! Reading and writing, for every kind of file, and the calls that change or sync a file's content.
 //!
-//! Left out: SIGPIPE (a write only fails), control messages, and `MSG_WAITALL`.
+//! Left out: SIGPIPE (a write only fails), and `MSG_WAITALL`.
 
 use std::net::SocketAddrV4;
-use std::os::fd::AsFd;
 use std::os::unix::fs::FileExt;
 
 use libc::{MSG_DONTWAIT, MSG_PEEK, O_ACCMODE, O_NONBLOCK, O_RDONLY, O_WRONLY};
 use rustix::io::Errno;
 use sim::base::random::prf;
 
+use super::mapping::WHOLE;
 use super::open::{Kind, PIPE_BYTES, Socket};
 use super::{Answer, Effect, Machine, Stop, Wait, refused};
+use crate::model::files::Inode;
 use crate::model::network::Protocol;
 use crate::model::ready::{IN, OUT};
-use crate::process::Call;
 
 /// The most bytes that one attempt of a call moves.
 const TRANSFER_MAX: usize = 16 << 20;
@@ -68,20 +68,6 @@ impl Machine {
         Ok(Transfer::of(parts.map(|part| (part as u64, (part >> 64) as u64)).collect()))
     }
 
-    pub(super) fn send_message(&mut self, fd: i32, header: u64, flags: u64) -> Answer {
-        let [peer, length, parts, count, _, 0] = self.memory().words(header)? else {
-            return refused(" with a control message");
-        };
-        self.write(fd, &self.vector(parts, count)?.with(flags, peer, length)?)
-    }
-
-    pub(super) fn receive_message(&mut self, fd: i32, header: u64, flags: u64) -> Answer {
-        let [peer, _, parts, count] = self.memory().words(header)?;
-        let count = self.read(fd, &self.vector(parts, count)?.with(flags, peer, header + 8)?)?;
-        // No control message and no flags.
-        self.report(header + 40, &[0, 0]).map(|_| count)
-    }
-
     pub(super) fn read(&mut self, fd: i32, transfer: &Transfer) -> Answer {
         let (bytes, source) = match self.take(fd, transfer) {
             Err(Stop::Error(Errno::AGAIN)) => return self.block(fd, IN, transfer.flags & MSG_DONTWAIT != 0),
@@ -100,15 +86,15 @@ impl Machine {
     /// The bytes of a read that does not wait, and the sender of a datagram.
     fn take(&mut self, fd: i32, transfer: &Transfer) -> Answer<(Vec<u8>, Option<SocketAddrV4>)> {
         let (id, most, peeks) = (self.id_of(fd)?, transfer.length().min(TRANSFER_MAX), transfer.flags & MSG_PEEK != 0);
+        let start = transfer.offset.unwrap_or(self.opens[&id].position);
+        if let Kind::File(inode) = self.opens[&id].kind {
+            self.take_stores(inode, start as usize..most.saturating_add(start as usize))?;
+        }
         let open = self.opens.get_mut(&id).expect("a descriptor names an open file");
-        let start = transfer.offset.unwrap_or(open.position);
-        let cut = |content: &[u8]| {
-            content.get(start as usize..).map_or(Vec::new(), |rest| rest[..rest.len().min(most)].into())
-        };
         let bytes = match &mut open.kind {
             _ if open.flags & O_ACCMODE == O_WRONLY => return Err(Errno::BADF.into()),
-            Kind::File(inode) => cut(self.files.content(*inode)),
-            Kind::Text(text) => cut(text),
+            Kind::File(inode) => self.files.content(*inode).read(start as usize, most),
+            Kind::Text(text) => text.iter().skip(start as usize).take(most).copied().collect(),
             Kind::Host(file) => {
                 let mut bytes = vec![0; most];
                 let count = file.read_at(&mut bytes, start).map_err(|_| Errno::IO)?;
@@ -119,8 +105,9 @@ impl Machine {
             Kind::Random => self.random(most),
             Kind::Directory { .. } => return Err(Errno::ISDIR.into()),
             _ if transfer.offset.is_some() => return Err(Errno::SPIPE.into()),
-            Kind::Counter { .. } if most < 8 => return Err(Errno::INVAL.into()),
-            Kind::Counter { value: 0, .. } => return Err(Errno::AGAIN.into()),
+            Kind::Counter { .. } | Kind::Timer(_) if most < 8 => return Err(Errno::INVAL.into()),
+            Kind::Timer(timer) => timer.take(self.clocks[0]).ok_or(Errno::AGAIN)?.to_le_bytes().into(),
+            Kind::Counter { value: 0, .. } | Kind::Signals => return Err(Errno::AGAIN.into()),
             Kind::Counter { value, is_semaphore, .. } => {
                 let taken = if *is_semaphore { 1 } else { *value };
                 *value -= taken;
@@ -145,7 +132,7 @@ impl Machine {
                 bytes.truncate(most);
                 return Ok((bytes, Some(source)));
             }
-            Kind::Socket(_) | Kind::Local => return Err(Errno::NOTCONN.into()),
+            Kind::Socket(_) | Kind::Local(_) => return Err(Errno::NOTCONN.into()),
             _ => return Err(Errno::INVAL.into()),
         };
         if transfer.offset.is_none() {
@@ -206,6 +193,7 @@ impl Machine {
                 let start = transfer.offset.map_or(position, |offset| offset.saturating_add(written)) as usize;
                 let start = if flags & libc::O_APPEND == 0 { start } else { length };
                 self.store(start.saturating_sub(length).saturating_add(bytes.len()))?;
+                self.reflect(inode, |mirror| mirror.write_all_at(bytes, start as u64))?;
                 self.files.write(inode, start, bytes.into());
                 if transfer.offset.is_none() {
                     self.open_of(fd)?.position = (start + bytes.len()) as u64;
@@ -243,7 +231,7 @@ impl Machine {
                 };
                 self.network.send_datagram(self.bound(port.0, port.1), target, bytes.into())?;
             }
-            Kind::Socket(_) | Kind::Local => return Err(Errno::PIPE.into()),
+            Kind::Socket(_) | Kind::Local(_) => return Err(Errno::PIPE.into()),
             _ => return Err(Errno::INVAL.into()),
         }
         Ok(bytes.len())
@@ -265,7 +253,7 @@ impl Machine {
     }
 
     /// Accounts for a change of a file that takes so many bytes of memory.
-    fn store(&mut self, bytes: usize) -> Answer<()> {
+    pub(super) fn store(&mut self, bytes: usize) -> Answer<()> {
         self.stored = self.stored.saturating_add(bytes);
         self.effects.push(Effect::Wrote);
         if self.stored > STORED_MAX {
@@ -284,28 +272,23 @@ impl Machine {
         let old = self.files.content(inode).len();
         let new = new(old as u64) as usize;
         self.store(new.saturating_sub(old))?;
+        self.reflect(inode, |mirror| mirror.set_len(new as u64))?;
         self.files.resize(inode, new);
         Ok(0)
     }
 
+    pub(super) fn sync_inode(&mut self, inode: Inode, result: i64) -> Answer {
+        self.take_stores(inode, WHOLE)?;
+        let sync = self.files.begin_sync(inode);
+        self.effects.push(Effect::Sync(sync));
+        Err(Stop::Wait(Wait::Sync(sync, result)))
+    }
+
     pub(super) fn sync(&mut self, fd: i32, result: i64) -> Answer {
         match self.open_of(fd)?.kind {
-            Kind::File(inode) | Kind::Directory { inode: Some(inode), .. } => {
-                let sync = self.files.begin_sync(inode);
-                self.effects.push(Effect::Sync(sync));
-                Err(Stop::Wait(Wait::Sync(sync, result)))
-            }
+            Kind::File(inode) | Kind::Directory { inode: Some(inode), .. } => self.sync_inode(inode, result),
             Kind::Host(_) | Kind::Directory { .. } => Ok(result),
             _ => Err(Errno::INVAL.into()),
         }
-    }
-
-    /// Linux maps a file of the host, which is how libraries are loaded. The descriptor is open for reading only.
-    pub(super) fn map(&mut self, call: &Call) -> Answer {
-        let fd = call.arguments[4] as i32;
-        let id = self.id_of(fd)?;
-        let Kind::Host(file) = &self.opens[&id].kind else { return refused(" for a simulated file") };
-        self.memory().lend(call, file.as_fd(), fd as u32).or_else(|why| refused(format!(" ({why})")))?;
-        Err(Stop::Native)
     }
 }

@@ -1,11 +1,14 @@
 //! A real process under the preloaded library. Each of its threads is suspended in a system call until that is answered, so
 //! whoever answers one call at a time runs one thread at a time. It ends with its [`Process`], and with the thread that started it.
 
+mod maps;
 mod program;
 mod raw;
+mod ticks;
 
 use std::io::{IoSliceMut, Read};
 use std::mem::MaybeUninit;
+use std::ops::Range;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::{CommandExt, ExitStatusExt};
@@ -19,6 +22,7 @@ use rustix::process::{Pid, PidfdFlags, pidfd_open};
 
 pub use program::Program;
 pub(crate) use raw::Call;
+pub(crate) use ticks::TICKS;
 
 /// The number of the first call of the preloaded library.
 const HELLO: i64 = 0x766f;
@@ -86,6 +90,9 @@ impl Process {
         process.clocks.0 = hello.arguments[0];
         raw::read(process.child.0.id(), process.clocks.0, &mut [0])
             .map_err(|error| cannot(&format!("its memory cannot be read: {error}")))?;
+        if let Some(ticks) = &launch.program.ticks {
+            ticks.replace(process.child.0.id()).map_err(|error| cannot(&error))?;
+        }
         Ok((process, hello))
     }
 
@@ -135,8 +142,14 @@ impl Process {
     }
 
     /// Gives it a real descriptor with this number, for a call that Linux is to carry out.
-    pub fn lend(&self, call: &Call, file: BorrowedFd<'_>, number: u32) -> Result<(), String> {
-        raw::lend(self.listener.as_fd(), call.id, file, number).map_err(|error| format!("cannot map a file: {error}"))
+    pub fn lend(&self, call: &Call, file: BorrowedFd<'_>, number: u32) -> std::io::Result<()> {
+        raw::lend(self.listener.as_fd(), call.id, file, number)
+    }
+
+    /// Where it has mapped files in memory whose names are this prefix and a number, with that number.
+    pub fn mapped(&self, prefix: &str) -> std::io::Result<Vec<(Range<u64>, u64)>> {
+        let number = |file: &str| file.strip_prefix("/memfd:")?.strip_prefix(prefix)?.split(' ').next()?.parse().ok();
+        Ok(maps::of(self.child.0.id())?.into_iter().filter_map(|it| Some((it.range, number(&it.file)?))).collect())
     }
 
     /// Reads its memory. The caller bounds the length.

@@ -9,12 +9,15 @@ use std::sync::OnceLock;
 
 use rustix::fs::{MemfdFlags, memfd_create};
 
+use super::ticks::Ticks;
+
 /// A program that was checked.
 #[derive(Clone, Debug)]
 pub struct Program {
     pub(crate) path: PathBuf,
     /// It is started by way of its loader, which then never drops the preloaded library for a set-user-id bit.
     pub(super) loader: PathBuf,
+    pub(super) ticks: Option<Ticks>,
 }
 
 impl Program {
@@ -23,12 +26,20 @@ impl Program {
     /// # Errors
     /// One line that says why it cannot be run.
     pub fn check(path: &Path, environment: &[(String, String)]) -> Result<Program, String> {
+        // A link may tell a program what to be, as for Redis, or keep the loader from the libraries beside it, as for Java.
+        Program::at(path, environment).or_else(|error| {
+            path.canonicalize().ok().and_then(|target| Program::at(&target, environment).ok()).ok_or(error)
+        })
+    }
+
+    fn at(path: &Path, environment: &[(String, String)]) -> Result<Program, String> {
         let wrong = |why: &str| format!("{} {why}", path.display());
         if !path.is_file() {
             return Err(wrong("is no file"));
         }
-        let file = File::open(path).map_err(|error| wrong(&format!("cannot be read: {error}")))?;
-        let program = Program { path: path.to_path_buf(), loader: loader(&file).map_err(wrong)? };
+        let unreadable = |error| wrong(&format!("cannot be read: {error}"));
+        let (file, ticks) = (File::open(path).map_err(unreadable)?, Ticks::find(path).map_err(unreadable)?);
+        let program = Program { path: path.to_path_buf(), loader: loader(&file).map_err(wrong)?, ticks };
         // A loader that cannot preload a library only warns, and the program would run on the real machine.
         let mut list = Command::new(&program.loader);
         list.arg("--list").arg(path).env_clear().envs(environment.iter().cloned());

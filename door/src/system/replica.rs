@@ -149,6 +149,7 @@ impl System for Servers {
     fn crash(mut self) -> Option<Files> {
         RUN.with_borrow_mut(|run| run.ledger.running(|it| it.machine == self.id).for_each(|entry| entry.end(None)));
         if !chosen().settings.power_loss {
+            self.machine.unmap_all();
             self.machine.files().settle();
         }
         Some(self.machine.crash())

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use sim::ActionKind;
 
-use super::{Files, Sync};
+use super::{Content, Files, Sync};
 
 /// So many of the last writes can be damaged.
 const RECORDS_MAX: usize = 64;
@@ -24,9 +24,9 @@ pub(super) struct Records(VecDeque<Record>);
 
 impl Records {
     /// This place of a file is about to be overwritten.
-    pub fn add(&mut self, sync: Sync, place: Range<usize>, content: &[u8]) {
+    pub fn add(&mut self, sync: Sync, place: Range<usize>, content: &Content) {
         if !place.is_empty() {
-            let before = content.iter().skip(place.start).take(place.len()).copied().collect();
+            let before = content.read(place.start, place.len());
             self.0.truncate(RECORDS_MAX - 1);
             self.0.push_front(Record { sync, place, before });
         }
@@ -81,7 +81,7 @@ impl Files {
     }
 
     fn bytes_of(&mut self, record: &Record) -> &mut [u8] {
-        &mut self.nodes.entry(record.sync.inode).or_default().durable[record.place.clone()]
+        self.nodes.entry(record.sync.inode).or_default().durable.part(record.place.clone())
     }
 
     /// Forgets the cache, which must have no changes.
@@ -110,7 +110,7 @@ mod tests {
             files.end_sync(files.begin_sync(inode), true);
         }
         assert!(files.damage(what, spares_last));
-        let text = |files: &Files| String::from_utf8_lossy(files.content(inode)).replace('\0', ".");
+        let text = |files: &Files| String::from_utf8_lossy(&files.content(inode).read(0, 99)).replace('\0', ".");
         let cached = text(&files);
         files.reload();
         [cached, text(&files)]

@@ -9,12 +9,14 @@
 //!
 //! Left out: symbolic links, owners and permissions.
 
+mod content;
 mod damage;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use rustix::io::Errno;
 
+pub(crate) use content::Content;
 use damage::Records;
 
 /// The number of a file or a directory.
@@ -34,14 +36,13 @@ enum Change {
 }
 
 impl Change {
-    fn apply(&self, content: &mut Vec<u8>) {
+    fn apply(&self, content: &mut Content) {
         match self {
             Change::Write(start, bytes) if !bytes.is_empty() => {
-                content.resize(content.len().max(start + bytes.len()), 0);
-                content[*start..][..bytes.len()].copy_from_slice(bytes);
+                content.part(*start..start + bytes.len()).copy_from_slice(bytes);
             }
             Change::Write(..) => {}
-            Change::Resize(length) => content.resize(*length, 0),
+            Change::Resize(length) => content.resize(*length),
         }
     }
 }
@@ -49,8 +50,8 @@ impl Change {
 #[derive(Clone, Debug, Default)]
 struct Node {
     is_directory: bool,
-    cached: Vec<u8>,
-    durable: Vec<u8>,
+    cached: Content,
+    durable: Content,
     /// The changes that are not durable, with their numbers.
     pending: Vec<(u64, Change)>,
 }
@@ -112,7 +113,7 @@ impl Files {
         self.nodes[&inode].is_directory
     }
 
-    pub(crate) fn content(&self, inode: Inode) -> &[u8] {
+    pub(crate) fn content(&self, inode: Inode) -> &Content {
         &self.nodes[&inode].cached
     }
 
@@ -276,7 +277,9 @@ mod tests {
         let fate = |seed| {
             let mut files = files.clone();
             files.crash(|[a, b], bound| below(prf(seed, a, b, 0), bound as u64) as usize);
-            files.get(&name("a")).map_or("none".into(), |inode| files.content(inode).escape_ascii().to_string())
+            files
+                .get(&name("a"))
+                .map_or("none".into(), |inode| files.content(inode).read(0, 9999).escape_ascii().to_string())
         };
         (0..500).map(fate).collect::<BTreeSet<_>>().into_iter().collect()
     }
@@ -323,6 +326,6 @@ mod tests {
         files.write(inode, 1, b"y".into());
         files.end_sync(files.begin_sync(inode), false);
         sync(&mut files, inode);
-        assert_eq!((files.content(inode), fates(&files)), (&b"xy"[..], vec!["x".to_string()]));
+        assert_eq!((&*files.content(inode).read(0, 9), fates(&files)), (&b"xy"[..], vec!["x".to_string()]));
     }
 }

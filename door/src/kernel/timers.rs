@@ -1,0 +1,71 @@
+//! timerfd. Left out: steps of the wall clock while a timer runs.
+
+use libc::{O_CLOEXEC, O_NONBLOCK, O_RDWR};
+use rustix::io::Errno;
+use sim::Time;
+use sim::base::time::SECOND;
+
+use super::identity::is_wall;
+use super::open::Kind;
+use super::{Answer, Machine};
+
+#[derive(Clone, Copy, Default)]
+pub(super) struct Timer {
+    is_wall: bool,
+    /// Its first expiry that was not read, by the monotonic clock. It may lie before that began.
+    due: Option<i128>,
+    period: Time,
+    /// How often it was set or read.
+    pub edges: u64,
+}
+
+impl Timer {
+    pub fn has_expired(&self, now: Time) -> bool {
+        self.due.is_some_and(|due| due <= now.into())
+    }
+
+    /// How often it has expired since the last call, if at all.
+    pub fn take(&mut self, now: Time) -> Option<u64> {
+        let (now, period) = (i128::from(now), i128::from(self.period));
+        let due = self.due.take_if(|due| *due <= now)?;
+        let count = 1 + (now - due).checked_div(period).unwrap_or(0);
+        self.due = (period > 0).then_some(due + count * period);
+        self.edges += 1;
+        Some(count as u64)
+    }
+}
+
+impl Machine {
+    pub(super) fn timer_create(&mut self, clock: i32, flags: i32) -> Answer {
+        let timer = Timer { is_wall: is_wall(clock), ..Timer::default() };
+        self.install(Kind::Timer(timer), flags & (O_NONBLOCK | O_CLOEXEC) | O_RDWR)
+    }
+
+    fn timer_of(&mut self, fd: i32) -> Answer<&mut Timer> {
+        if let Kind::Timer(timer) = &mut self.open_of(fd)?.kind { Ok(timer) } else { Err(Errno::INVAL.into()) }
+    }
+
+    pub(super) fn timer_get(&mut self, fd: i32, into: u64) -> Answer {
+        let (mut timer, now) = (*self.timer_of(fd)?, self.clocks[0]);
+        timer.take(now);
+        let left = timer.due.map_or(0, |due| (due - i128::from(now)) as Time);
+        self.report(into, &[timer.period / SECOND, timer.period % SECOND, left / SECOND, left % SECOND])
+    }
+
+    pub(super) fn timer_set(&mut self, fd: i32, flags: i32, new: u64, old: u64) -> Answer {
+        let period = self.span(new, 1)?.ok_or(Errno::FAULT)?;
+        let first = self.span(new + 16, 1)?.filter(|first| *first > 0);
+        self.timer_get(fd, old)?;
+        let (clocks, timer) = (self.clocks, self.timer_of(fd)?);
+        let since = if flags & libc::TFD_TIMER_ABSTIME == 0 { 0 } else { clocks[usize::from(timer.is_wall)] };
+        timer.due = first.map(|first| i128::from(clocks[0]) + i128::from(first) - i128::from(since));
+        (timer.period, timer.edges) = (period, timer.edges + 1);
+        Ok(0)
+    }
+
+    /// When the next timer becomes readable.
+    pub(super) fn next_expiry(&self) -> Option<Time> {
+        let all = self.opens.values().filter_map(|open| if let Kind::Timer(it) = open.kind { it.due } else { None });
+        all.filter_map(|due| Time::try_from(due).ok()).filter(|due| *due > self.clocks[0]).min()
+    }
+}
