@@ -158,6 +158,17 @@ print(int(time.time()), int(time.monotonic()))";
 }
 
 #[test]
+fn the_signal_of_java_ends_a_wait_for_a_file() {
+    let text = "import ctypes, os, signal, threading, time
+read = ctypes.CDLL(None, use_errno=True).read
+reader = threading.Thread(target=lambda: print(read(os.pipe()[0], bytes(2), 1), ctypes.get_errno()))
+reader.start()
+time.sleep(1)
+signal.pthread_kill(reader.ident, signal.SIGRTMAX - 2)";
+    assert_eq!(script(text).unwrap(), ["-1 4", "exit code 0"]);
+}
+
+#[test]
 fn names_are_those_of_the_machines() {
     let text =
         "import socket; print(socket.gethostname(), socket.gethostbyname('n1'), socket.gethostbyname('localhost'))";

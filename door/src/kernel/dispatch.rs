@@ -4,6 +4,7 @@ use libc::{AT_EMPTY_PATH, AT_FDCWD, AT_REMOVEDIR, AT_SYMLINK_NOFOLLOW};
 use rustix::io::Errno;
 use syscalls::Sysno as S;
 
+use super::threads::INTERRUPT;
 use super::transfer::Transfer;
 use super::{Answer, Machine, refused};
 use crate::process::{Call, TICKS};
@@ -38,6 +39,7 @@ impl Machine {
             S::clock_nanosleep => self.sleep(a as i32, b as i32, c),
             S::sched_yield => self.give_way(),
             S::kill | S::tkill => self.signal(b as i32),
+            S::tgkill if c as i32 == INTERRUPT => self.interrupt(b as u32),
             S::tgkill => self.signal(c as i32),
             S::pause | S::rt_sigsuspend => self.await_signal(0),
             S::rt_sigtimedwait => self.await_signal(c),

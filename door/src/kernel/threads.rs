@@ -14,6 +14,8 @@ use crate::process::fatal_signal;
 const THREADS_MAX: u32 = 2_000;
 /// A thread that finds nothing to do so often in a row is polling. Time has to pass for it, ever more of it.
 const IDLE_MAX: u32 = 32;
+/// The signal by which Java wakes a thread whose socket it closes. Its handler is empty.
+pub(super) const INTERRUPT: i32 = 62;
 
 impl Machine {
     pub(super) fn clone_thread(&mut self, flags: u64) -> Answer {
@@ -53,6 +55,15 @@ impl Machine {
             None if signal == 0 || signal == libc::SIGURG => Ok(0),
             None => refused(format!(" with signal {signal}")),
         }
+    }
+
+    /// Ends a thread's wait for a file. The C library knows a thread by the id that Linux has for it.
+    pub(super) fn interrupt(&mut self, real: u32) -> Answer {
+        let thread = self.threads.values_mut().find(|thread| thread.call.thread == real).ok_or(Errno::SRCH)?;
+        if let Wait::Ready(_) = thread.wait {
+            thread.wait = Wait::Return(-i64::from(libc::EINTR));
+        }
+        Ok(0)
     }
 
     /// No signal ever comes.
