@@ -130,3 +130,10 @@ fn a_bug_option_is_rejected_for_a_failure_file() {
     let file = files[0].display();
     check(&format!("repro {file} --bug {bug}"), 2, "--target");
 }
+
+#[test]
+fn repro_says_that_a_failure_file_keeps_its_system() {
+    let here = directory();
+    let replayed = vopr(here.path(), "repro --system raft").arg(&failing().files[0]).assert().code(1);
+    replayed.stderr(predicates::str::contains("is replayed on its own system, vsr, and not on raft"));
+}
