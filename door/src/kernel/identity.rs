@@ -16,7 +16,8 @@ impl Machine {
             S::gettid => Ok(self.current.into()),
             S::getppid => Ok(1),
             S::getuid | S::geteuid | S::getgid | S::getegid => Ok(USER),
-            S::capget => self.report(second, &[0; 3]),
+            // Version 3 of its structure, without any capability.
+            S::capget if self.memory().integer(first)? == 0x2008_0522 => self.report(second, &[0; 3]),
             S::umask => Ok(0o22),
             S::getpriority => Ok(20),
             S::getrandom => {

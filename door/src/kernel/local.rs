@@ -2,40 +2,13 @@
 //!
 //! Left out: datagrams, credentials, options, and the type of the socket's file, which is an empty regular one.
 
-use std::collections::VecDeque;
-
 use libc::{AT_FDCWD, O_CLOEXEC, O_NONBLOCK, O_RDWR};
 use rustix::io::Errno;
 
-use super::open::Kind;
+use super::open::{Kind, Local, Name};
 use super::paths::Place;
 use super::{Answer, Machine, refused};
-use crate::model::files::Inode;
 use crate::model::ready::IN;
-
-#[derive(PartialEq)]
-enum Name {
-    Abstract(Vec<u8>),
-    File(Inode),
-}
-
-/// A Unix socket that is not connected.
-#[derive(Default)]
-pub(super) struct Local {
-    is_stream: bool,
-    name: Option<Name>,
-    /// Its `sockaddr_un`, from the path on.
-    pub path: Vec<u8>,
-    /// If it listens: the pipes to read and to write of the connections that wait.
-    pub waiting: Option<VecDeque<[u64; 2]>>,
-    pub edges: u64,
-}
-
-impl Local {
-    pub fn new(is_stream: bool) -> Self {
-        Local { is_stream, ..Local::default() }
-    }
-}
 
 impl Machine {
     pub(super) fn is_local(&mut self, fd: i32) -> bool {

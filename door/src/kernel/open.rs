@@ -6,13 +6,12 @@ use std::net::SocketAddrV4;
 
 use rustix::io::Errno;
 
-use super::local::Local;
-use super::timers::Timer;
 use super::{Answer, Machine};
 use crate::model::files::Inode;
 use crate::model::network::{End, Protocol};
 use crate::model::ready::{self, ERROR, HUNG_UP, IN, OUT, PEER_DONE};
 use crate::model::tcp::Connection;
+use crate::model::timer::Timer;
 
 pub(super) const DESCRIPTORS_MAX: i32 = 16_384;
 pub(super) const PIPE_BYTES: usize = 64 << 10;
@@ -90,6 +89,25 @@ pub(super) struct Socket {
     pub end: Option<End>,
     /// The values that were set, by level and name.
     pub options: BTreeMap<(i32, i32), Vec<u8>>,
+}
+
+/// What a Unix socket is bound to.
+#[derive(PartialEq)]
+pub(super) enum Name {
+    Abstract(Vec<u8>),
+    File(Inode),
+}
+
+/// A Unix socket that is not connected.
+#[derive(Default)]
+pub(super) struct Local {
+    pub is_stream: bool,
+    pub name: Option<Name>,
+    /// Its `sockaddr_un`, from the path on.
+    pub path: Vec<u8>,
+    /// If it listens: the pipes to read and to write of the connections that wait.
+    pub waiting: Option<VecDeque<[u64; 2]>>,
+    pub edges: u64,
 }
 
 impl Machine {

@@ -8,8 +8,7 @@ use rustix::io::Errno;
 use sim::Time;
 use sim::base::time::{MICROSECOND, SECOND};
 
-use super::local::Local;
-use super::open::{Kind, Socket};
+use super::open::{Kind, Local, Socket};
 use super::{Answer, Machine, Wait, refused};
 use crate::model::network::Protocol;
 use crate::model::ready::{ERROR, HUNG_UP, IN, OUT};
@@ -23,7 +22,7 @@ impl Machine {
         let socket = match (family, kind & 0xF) {
             (libc::AF_INET, libc::SOCK_STREAM) => new(Protocol::Tcp),
             (libc::AF_INET, libc::SOCK_DGRAM) => new(Protocol::Udp),
-            (libc::AF_UNIX, kind) => Kind::Local(Local::new(kind == libc::SOCK_STREAM)),
+            (libc::AF_UNIX, kind) => Kind::Local(Local { is_stream: kind == libc::SOCK_STREAM, ..Local::default() }),
             // The C library asks for both, and does without.
             (libc::AF_INET6 | libc::AF_NETLINK, _) => return Err(Errno::AFNOSUPPORT.into()),
             (_, kind) => return refused(format!(" with family {family} and type {kind}")),

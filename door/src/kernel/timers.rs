@@ -8,32 +8,7 @@ use sim::base::time::SECOND;
 use super::identity::is_wall;
 use super::open::Kind;
 use super::{Answer, Machine};
-
-#[derive(Clone, Copy, Default)]
-pub(super) struct Timer {
-    is_wall: bool,
-    /// Its first expiry that was not read, by the monotonic clock. It may lie before that began.
-    due: Option<i128>,
-    period: Time,
-    /// How often it was set or read.
-    pub edges: u64,
-}
-
-impl Timer {
-    pub fn has_expired(&self, now: Time) -> bool {
-        self.due.is_some_and(|due| due <= now.into())
-    }
-
-    /// How often it has expired since the last call, if at all.
-    pub fn take(&mut self, now: Time) -> Option<u64> {
-        let (now, period) = (i128::from(now), i128::from(self.period));
-        let due = self.due.take_if(|due| *due <= now)?;
-        let count = 1 + (now - due).checked_div(period).unwrap_or(0);
-        self.due = (period > 0).then_some(due + count * period);
-        self.edges += 1;
-        Some(count as u64)
-    }
-}
+use crate::model::timer::Timer;
 
 impl Machine {
     pub(super) fn timer_create(&mut self, clock: i32, flags: i32) -> Answer {

@@ -3,6 +3,7 @@
 pub(crate) mod files;
 pub(crate) mod network;
 pub(crate) mod tcp;
+pub(crate) mod timer;
 
 /// Bits of `poll` and `epoll`.
 pub(crate) mod ready {

@@ -1,4 +1,4 @@
-//! Go's runtime reads the processor's clock in one function, and before 1.22 seeds maps and `select` from it. In the memory of a
+//! Go's runtime reads the processor's clock in one function, and may seed maps and `select` from it. In the memory of a
 //! process, that instruction is replaced by a system call.
 
 use std::fs::File;
@@ -10,7 +10,7 @@ use super::maps;
 
 /// The number of that call, which no Linux has.
 pub(crate) const TICKS: i64 = 0x7671;
-/// `runtime.cputicks` since Go 1.18: `rdtscp; shl rdx, 32; add rax, rdx; mov [rsp + 8], rax; ret`.
+/// `runtime.cputicks` of Go 1.19: `rdtscp; shl rdx, 32; add rax, rdx; mov [rsp + 8], rax; ret`.
 const ORIGINAL: &[u8] = b"\x0f\x01\xf9\x48\xc1\xe2\x20\x48\x01\xd0\x48\x89\x44\x24\x08\xc3";
 /// For its first three instructions: `mov eax, TICKS; syscall; nop`. The function may overwrite any register.
 const REPLACEMENT: [u8; 10] = [0xb8, TICKS as u8, (TICKS >> 8) as u8, 0, 0, 0x0f, 0x05, 0x0f, 0x1f, 0];
