@@ -266,9 +266,6 @@ impl Harness for Worker {
         saw(&mut self.mutator, input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
         if self.mutator.was_new() {
             counters::publish(self.engine.reached());
-            if self.inbox.as_mut().is_some_and(|inbox| inbox.favors(input)) {
-                self.mutator.favor(input);
-            }
         }
         for slot in self.engine.reached() {
             if self.runs > self.seeds {

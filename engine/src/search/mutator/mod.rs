@@ -174,8 +174,6 @@ const SAME_SWARM: u64 = 30;
 const RESEEDED: u64 = 20;
 /// The percentage of changes that are immediately followed by another change.
 const FOLLOWED: u64 = 40;
-/// A favored input is changed so many times as often as others.
-const FAVORED: usize = 16;
 
 /// Mutates inputs of one fuzz target.
 pub struct Mutator {
@@ -229,13 +227,6 @@ impl Mutator {
     /// Whether the last input was the first to reach some slot. libFuzzer need not read the counters of any other.
     pub(crate) fn was_new(&self) -> bool {
         self.was_new
-    }
-
-    /// Favors the input that was run last, if it was kept.
-    pub(crate) fn favor(&mut self, input: &[u8]) {
-        if let Some(last) = self.inputs.last().filter(|last| ***last == *input) {
-            self.inputs.extend(std::iter::repeat_n(last.clone(), FAVORED - 1));
-        }
     }
 
     /// An input that reached a new state: mostly one of the newest.

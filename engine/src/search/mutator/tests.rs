@@ -205,14 +205,3 @@ fn a_plan_goes_on_from_its_place_and_not_from_a_later_branch_or_heal_phase() {
     let actions = Mutator::new(&choice()).continued(&later, 100, &mut Draw::new(0, "on")).actions;
     assert_eq!(actions[1].when, When::At(201 * MILLISECOND + TIME_UNIT), "where its heal phase began");
 }
-
-#[test]
-fn a_favored_input_is_changed_more_often_than_later_ones() {
-    let (mut mutator, mut draw) = (Mutator::new(&choice()), Draw::new(1, "favored"));
-    for slot in 0..5 {
-        mutator.saw(&[slot], &[slot.into()], &[Moment::default()], 1);
-        mutator.favor(&[0]);
-    }
-    let picked = (0..1_000).filter(|_| mutator.known(&mut draw) == Some(&[0])).count();
-    assert!((550..750).contains(&picked), "{picked}");
-}

@@ -12,8 +12,6 @@ use crate::search::sharing::layout;
 use crate::search::summary::Slots;
 use crate::stored::packed::Packed;
 
-/// The runs of a worker for each input that is sent or received. With more inputs, campaigns all search the same places.
-pub const RUNS_OF_AN_INPUT: usize = 40;
 /// The interval at which a worker looks for a batch.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
@@ -60,15 +58,13 @@ pub struct Inbox {
     handed: Option<Vec<u8>>,
     slots: Slots,
     news: News,
-    /// The runs for which no input was favored.
-    credit: usize,
 }
 
 impl Inbox {
     /// The state of a worker with this system and these bugs.
     pub fn new(system: &str, bugs: &[String], folder: Option<PathBuf>) -> Self {
         let (group, slots, news) = (layout::group(system, bugs), Slots::default(), News::default());
-        Inbox { group, folder, looked: None, taken: 0, batch: None, handed: None, slots, news, credit: 0 }
+        Inbox { group, folder, looked: None, taken: 0, batch: None, handed: None, slots, news }
     }
 
     /// The name of the file in which a finding of this cause arrives in the data directory.
@@ -108,20 +104,12 @@ impl Inbox {
         self.handed.as_deref() == Some(input)
     }
 
-    /// Whether the search is to favor this input. In a round, others send only their best. A whole corpus is no such choice.
-    pub fn favors(&mut self, input: &[u8]) -> bool {
-        let favors = self.has_handed(input) && self.credit >= RUNS_OF_AN_INPUT;
-        self.credit -= usize::from(favors) * RUNS_OF_AN_INPUT;
-        favors
-    }
-
     /// Notes the slots that a run reached.
     pub fn saw(&mut self, input: &[u8], reached: &[u32]) {
         let added = |slots: &mut Slots| {
             let slots: Vec<u32> = reached.iter().copied().filter(|slot| slots.insert(*slot)).collect();
             (!slots.is_empty()).then(|| Reach { input: input.to_vec(), slots })
         };
-        self.credit += 1;
         self.news.runs += usize::from(self.folder.is_some());
         let (own, has_arrived) = (added(&mut self.slots), self.has_handed(input));
         match &mut self.batch {

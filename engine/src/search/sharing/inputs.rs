@@ -15,7 +15,7 @@ use std::time::Duration;
 use crate::base::files;
 use crate::cases::seeds;
 use crate::search::corpus::hash_name;
-use crate::search::sharing::inbox::{News, RUNS_OF_AN_INPUT};
+use crate::search::sharing::inbox::News;
 use crate::search::sharing::layout::Inputs;
 use crate::search::sharing::ledger::Ledger;
 use crate::search::sharing::skipped::Skipped;
@@ -24,6 +24,8 @@ use crate::stored::packed::Packed;
 
 /// The number of packs from one base to the next.
 pub const BASE_EVERY: u64 = 64;
+/// The runs of a worker for each input that is sent or received. With more inputs, a fleet reaches fewer states together.
+pub const RUNS_OF_AN_INPUT: usize = 40;
 /// While inputs have to wait, no smaller pack is sent: each costs every campaign a request.
 const PACK_INPUTS_MIN: usize = 16;
 /// A campaign may send while this many packs have come since it read. More would let the same states be sent more often.

@@ -9,8 +9,8 @@ use tempfile::{TempDir, tempdir};
 
 use super::findings::Findings;
 use super::fleet::Fleet;
-use super::inbox::{Inbox, News, RUNS_OF_AN_INPUT};
-use super::inputs::{BASE_EVERY, Exchange};
+use super::inbox::{Inbox, News};
+use super::inputs::{BASE_EVERY, Exchange, RUNS_OF_AN_INPUT};
 use super::layout::{self, FINDINGS, Inputs, LOGS, ROOT};
 use super::short_log::ShortLog;
 use super::skipped::Skipped;
@@ -18,7 +18,7 @@ use super::store::Store;
 use crate::campaigns::campaign_log::{Counted, Line, Progress, Record, Started};
 use crate::campaigns::data_dir::{Directory, Sums};
 use crate::stored::kmb::KmbFile;
-use crate::stored::packed::{Packed, is_plain_name};
+use crate::stored::packed::is_plain_name;
 
 const FOLDER: &str = "vopr-1/inputs/group/target";
 
@@ -315,15 +315,4 @@ fn the_copy_of_a_store_has_short_logs_of_all_campaigns_and_no_damaged_one() {
     logs.iter().skip(1).for_each(|name| store.delete(&format!("{LOGS}/{name}")).unwrap());
     assert!(fleet.refresh().unwrap().is_empty());
     assert!(Directory::read(fleet.directory()).unwrap().campaigns.len() < 2);
-}
-
-#[test]
-fn only_as_many_inputs_are_favored_as_rounds_would_bring() {
-    let folder = tempdir().unwrap();
-    let batch = Packed { inputs: (0..9).map(|byte| (format!("input-{byte}"), vec![byte])).collect() };
-    fs::write(folder.path().join("1"), batch.encode().unwrap()).unwrap();
-    let (mut inbox, mut data) = (Inbox::new("vsr", &[], Some(folder.path().into())), [0]);
-    (0..3 * RUNS_OF_AN_INPUT).for_each(|_| inbox.saw(b"own", &[]));
-    assert!(!inbox.favors(b"own"));
-    assert_eq!((0..9).filter(|_| inbox.next(&mut data).is_some() && inbox.favors(&data)).count(), 3);
 }
