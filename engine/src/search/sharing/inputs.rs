@@ -24,7 +24,7 @@ use crate::stored::packed::Packed;
 
 /// The number of packs from one base to the next.
 pub const BASE_EVERY: u64 = 64;
-/// The runs of a worker for each input that is sent or received. With more inputs, a fleet reaches fewer states together.
+/// The runs of a worker for each input that is sent or received.
 pub const RUNS_OF_AN_INPUT: usize = 40;
 /// While inputs have to wait, no smaller pack is sent: each costs every campaign a request.
 const PACK_INPUTS_MIN: usize = 16;
