@@ -234,6 +234,7 @@ def timers() -> None:
         print(len(epoll.poll(patience)), len(epoll.poll(0)))
         for length in [4, 8, 8]:
             show(os.read, timer, length)
+    print("a timer ends a wait", time.time() < past + 750 + 90)
     print(libc.timerfd_gettime(timer, old), old[0], old[2] // 100)
     show(os.read, libc.signalfd(-1, words(*[0] * 16), os.O_NONBLOCK), 128)
     show(signal.sigtimedwait, [signal.SIGUSR1], 0.01)
