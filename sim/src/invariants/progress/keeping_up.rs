@@ -78,7 +78,8 @@ impl Invariant for KeepingUp {
                 *late = (*late).max(seen.at + me.delay);
             }
             self.goals[id.index()] = None;
-            if cluster_view.primary == Some(id) {
+            // Another may lead just now, and this one again before that commits.
+            if self.primary == Some(id) || cluster_view.primary == Some(id) {
                 self.goals = Default::default();
             }
             return None;
@@ -217,6 +218,23 @@ mod tests {
         script.wait(6 * round_trip);
         let rule = "a replica without faults does not follow";
         script.caught(0, O::Committed { op: 3, entry: crate::invariants::harness::entry(3) }, NAME, rule);
+    }
+
+    #[test]
+    fn a_link_that_breaks_between_two_views_of_one_primary_counts() {
+        let mut script = behind();
+        let enter = |script: &mut Script, view, primary| {
+            for id in 0..3 {
+                script.ok(id, O::StatusChanged { status: Status::Normal, view, primary: id == primary });
+            }
+        };
+        enter(&mut script, 1, 1);
+        script.ok(0, O::Conditions { hears: ReplicaSet(0b011), sound: true, delay: 0 });
+        enter(&mut script, 3, 0);
+        script.commit(0, 2..=2);
+        script.commit(1, 1..=2);
+        script.wait(2 * bound());
+        script.commit(0, 3..=3);
     }
 
     #[test]
