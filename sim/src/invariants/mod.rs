@@ -493,9 +493,9 @@ impl Checkers {
     }
 
     /// A client's request reaches a replica of a Raft or a Paxos.
-    pub(crate) fn asked(&mut self, id: ReplicaId, request: &Request, at: Time) {
+    pub(crate) fn asked(&mut self, id: ReplicaId, request: &Request, at: Time, cluster_view: &ClusterView) {
         if self.history.is_open(request.client, request.session, request.number) {
-            self.evidence.iter_mut().for_each(|evidence| evidence.asked(id, at));
+            self.evidence.iter_mut().for_each(|evidence| evidence.asked(id, at, cluster_view));
         }
     }
 

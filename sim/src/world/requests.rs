@@ -116,7 +116,7 @@ impl<S: System> Core<S> {
         }
         self.observe(Who::Replica(to), Observation::Delivered { from: to, kind: MessageKind::Request });
         if const { S::PROFILE.family().is_some() } {
-            self.checkers.asked(to, &request, self.now);
+            self.checkers.asked(to, &request, self.now, &self.cluster_view);
         }
         Some(request)
     }

@@ -146,8 +146,8 @@ impl Evidence {
     }
 
     /// A request that is not executed yet reaches a replica.
-    pub fn asked(&mut self, id: ReplicaId, at: Time) {
-        self.requests.asked(id, at);
+    pub fn asked(&mut self, id: ReplicaId, at: Time, cluster_view: &ClusterView) {
+        self.requests.asked(id, at, cluster_view);
     }
 
     /// A replica sends the next message.

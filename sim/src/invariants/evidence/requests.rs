@@ -1,7 +1,8 @@
 //! A backup asks its primary for what clients ask of it (`liveness`), in a system with `Feature::Forwarding`.
 //!
 //! A client that gets no answer asks every replica, so it is served even if nothing is forwarded. The rule is owed by a backup
-//! without a fault that goes on to acknowledge entries in its view, for requests that are not executed anywhere.
+//! without a fault that goes on to acknowledge entries in its view, for requests that are not executed anywhere. Only entries
+//! that are newer than the requests count: these may wait in a queue behind older ones.
 
 use crate::base::ids::{REPLICAS_MAX, ReplicaId};
 use crate::base::time::Time;
@@ -9,6 +10,7 @@ use crate::base::words::time;
 use crate::config::spec::Config;
 use crate::invariants::progress::liveness::NAME;
 use crate::invariants::support::{Context, Violation};
+use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::Observation;
 use crate::protocol::profile::{Feature, Profile};
 
@@ -23,8 +25,8 @@ struct Silence {
     heard: Time,
     /// The requests that have reached it.
     requests: u32,
-    /// When they became too many.
-    since: Option<Time>,
+    /// When they became too many, and the last op of the primary then.
+    since: Option<(Time, u64)>,
 }
 
 #[derive(Clone, Debug)]
@@ -44,12 +46,13 @@ impl Requests {
     }
 
     /// A request that is not executed yet reaches a replica.
-    pub fn asked(&mut self, id: ReplicaId, at: Time) {
+    pub fn asked(&mut self, id: ReplicaId, at: Time, cluster_view: &ClusterView) {
         if let (Some(bound), Some(silence)) = (self.bound, &mut self.silences[id.index()])
             && at - silence.heard <= bound / 4
         {
             silence.requests += 1;
-            silence.since = silence.since.or((silence.requests >= KEPT_MAX).then_some(at));
+            let last = cluster_view.primary.map_or(0, |primary| cluster_view.replicas[primary.index()].op());
+            silence.since = silence.since.or((silence.requests >= KEPT_MAX).then_some((at, last)));
         }
     }
 
@@ -61,12 +64,15 @@ impl Requests {
         let Context { id, me, cluster_view, seen, .. } = *context;
         let (bound, silence) = (self.bound?, &mut self.silences[id.index()]);
         match seen.what {
-            Observation::Acknowledged { view, .. } if me.sound && !me.primary && cluster_view.primary_view == view => {
+            Observation::Acknowledged { view, op, .. }
+                if me.sound && !me.primary && cluster_view.primary_view == view =>
+            {
                 let begun = Silence { view, heard: seen.at, requests: 0, since: None };
                 let open = silence.filter(|open| open.view == view).unwrap_or(begun);
                 *silence = Some(Silence { heard: seen.at, ..open });
-                let waited = seen.at - open.since?;
-                (waited > bound).then_some(())?;
+                let (since, last) = open.since?;
+                let waited = seen.at - since;
+                (waited > bound && op > last).then_some(())?;
                 context.violation(
                     NAME,
                     "a backup forwards no request",
