@@ -185,7 +185,7 @@ impl Workers<'_, '_> {
             if number == 0 {
                 option("inbox", sharing.inbox(self.turn.index).as_ref());
             }
-            arguments.push("--fleet".into());
+            option("focus", sharing.focus().as_ref());
         }
         if campaign.jobs > 1 {
             arguments.push("--shared".into());

@@ -312,6 +312,7 @@ impl Harness for Worker {
             let status = Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties };
             let undecided = std::mem::take(&mut self.undecided);
             send(Said { known, undecided, news: self.inbox.as_mut().map(Inbox::take_news), ..status.into() });
+            self.inbox.iter().for_each(|inbox| self.mutator.focus_on(inbox.focus()));
         }
         if over {
             send(Message::Done);

@@ -16,6 +16,8 @@ use sim::observers::coverage::{
     GOAL, MAP_SIZE, MET, Moment, REGIONS, STEPS, WAYPOINTS_MAX, slot_of_waypoint, waypoint,
 };
 
+use super::focus::Focus;
+
 /// How many plans in a row go on from one place.
 const STAY: u32 = 8;
 /// Of a trail, so many places are drawn at random, and the one that was reached least is taken.
@@ -82,6 +84,8 @@ pub struct Frontier {
     slots: Vec<Slot>,
     trails: [Trail; REGIONS.len() + WAYPOINTS_MAX],
     current: Option<Current>,
+    /// The trails that are followed most.
+    pub focus: Focus,
 }
 
 impl Default for Frontier {
@@ -90,6 +94,7 @@ impl Default for Frontier {
             slots: vec![Slot::default(); MAP_SIZE],
             trails: std::array::from_fn(|_| Trail::default()),
             current: None,
+            focus: Focus::default(),
         }
     }
 }
@@ -146,6 +151,9 @@ impl Frontier {
         }
         let mut weights = self.trails.each_ref().map(Trail::weight);
         weights[trail(STEPS.start)] *= STEPS_WEIGHT;
+        for (number, weight) in weights.iter_mut().enumerate() {
+            *weight *= self.focus.weight(REGIONS.get(number));
+        }
         let all = weights.iter().sum();
         if all == 0 {
             return None;
@@ -269,6 +277,22 @@ mod tests {
         };
         let (open, met) = (toward_goal(MET / 2), toward_goal(MET));
         assert!((80..140).contains(&open) && met < 50, "{open} and {met} of 200");
+    }
+
+    #[test]
+    fn the_trails_in_focus_are_followed_most_and_others_if_they_are_empty() {
+        let stays = |part| {
+            let mut frontier = Frontier { focus: Focus::of(part..part + 1, 4), ..Frontier::default() };
+            saw(&mut frontier, b"a cluster state and a waypoint", &[0, slots(1)], &[0, 1]);
+            let (mut draw, mut plans) = (scenarios::Draw::new(1, "focus"), [0; 2]);
+            for _ in 0..200 * STAY {
+                plans[frontier.pick(|count| draw.below(count)).expect("a place").moment.at as usize] += 1;
+            }
+            plans.map(|plans| plans / STAY)
+        };
+        let [clusters, logs, rest] = [0, 1, 3].map(stays);
+        assert!((170..200).contains(&clusters[0]) && (170..200).contains(&rest[1]), "{clusters:?}, {rest:?}");
+        assert!((70..130).contains(&logs[0]), "{logs:?}");
     }
 
     #[test]

@@ -12,7 +12,7 @@
 //! In the target `swarm`, fresh plans have a cluster of their own and few kinds of faults (`stage.rs`).
 //! `vopr bench --without` measures what a part gains.
 //!
-//! The output is a pure function of the bytes, libFuzzer's seed, and the earlier inputs and mutations.
+//! The output is a pure function of the bytes, libFuzzer's seed, the focus (`focus.rs`), and the earlier inputs and mutations.
 
 use std::rc::Rc;
 
@@ -26,11 +26,13 @@ use sim::{Action, ActionKind, Plan, Time, When};
 
 use crate::cases::action_changes::{retarget, shift, step};
 
+use focus::Focus;
 use frontier::{Frontier, Place};
 use stage::Stage;
 use ways::{Way, Ways};
 
 mod aimed;
+pub(crate) mod focus;
 mod fresh;
 mod frontier;
 mod lying;
@@ -207,6 +209,11 @@ impl Mutator {
     #[must_use]
     pub fn without(self, without: &[Change]) -> Self {
         Mutator { without: without.to_vec(), ..self }
+    }
+
+    /// Leaves the states outside of this focus to other campaigns.
+    pub(crate) fn focus_on(&mut self, focus: Focus) {
+        self.frontier.focus = focus;
     }
 
     /// Records that an input was run and reached these slots of the coverage map at these moments. `events` were simulated.

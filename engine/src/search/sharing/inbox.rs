@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
+use crate::search::mutator::focus::Focus;
 use crate::search::sharing::layout;
 use crate::search::summary::Slots;
 use crate::stored::packed::Packed;
@@ -50,6 +51,8 @@ pub struct Inbox {
     group: String,
     /// Where the campaign puts one batch at a time, in a file that is named by its number. Only one worker has it.
     folder: Option<PathBuf>,
+    /// The file with the campaign's focus.
+    focus: Option<PathBuf>,
     looked: Option<Instant>,
     /// The number of the last batch that was taken.
     taken: u64,
@@ -64,7 +67,19 @@ impl Inbox {
     /// The state of a worker with this system and these bugs.
     pub fn new(system: &str, bugs: &[String], folder: Option<PathBuf>) -> Self {
         let (group, slots, news) = (layout::group(system, bugs), Slots::default(), News::default());
-        Inbox { group, folder, looked: None, taken: 0, batch: None, handed: None, slots, news }
+        Inbox { group, folder, focus: None, looked: None, taken: 0, batch: None, handed: None, slots, news }
+    }
+
+    /// Takes the campaign's focus from this file.
+    #[must_use]
+    pub fn with_focus(self, file: PathBuf) -> Self {
+        Inbox { focus: Some(file), ..self }
+    }
+
+    /// The campaign's focus now. There is no file as long as it has been alone.
+    pub(crate) fn focus(&self) -> Focus {
+        let read = |file| serde_json::from_slice(&std::fs::read(file).ok()?).ok();
+        self.focus.as_ref().and_then(read).unwrap_or_default()
     }
 
     /// The name of the file in which a finding of this cause arrives in the data directory.

@@ -2,6 +2,8 @@
 //!
 //! A name from a listing is parsed, and is used as a key or a file name only if vopr could have made it.
 
+use std::num::NonZeroU16;
+
 use crate::campaigns::campaign_log::parse_name;
 use crate::search::targets::Target;
 use crate::stored::kmb::KmbFile;
@@ -37,9 +39,9 @@ pub fn group(system: &str, bugs: &[String]) -> String {
     label(system, &bugs.join(","))
 }
 
-/// The folder of a target's inputs. `scenario_file` is the text of the file that the target is read from.
-pub fn inputs(group: &str, target: &Target, scenario_file: &str) -> String {
-    format!("{ROOT}/inputs/{group}/{}", label(&target.name, scenario_file))
+/// The folders of a target's inputs and of its seats. `scenario_file` is the text of the file that the target is read from.
+pub fn folders(group: &str, target: &Target, scenario_file: &str) -> [String; 2] {
+    ["inputs", "seats"].map(|kind| format!("{ROOT}/{kind}/{group}/{}", label(&target.name, scenario_file)))
 }
 
 /// The name of the finding of this cause.
@@ -102,5 +104,31 @@ impl Inputs {
         // The bound leaves room for sums.
         let number = name.split('.').next()?.parse().ok().filter(|number| (1..1 << 62).contains(number))?;
         [Inputs::Pack(number), Inputs::Base(number)].into_iter().find(|object| object.name() == name)
+    }
+}
+
+/// An object which says that a campaign works on a target.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Seat {
+    /// Tells campaigns apart, and orders them.
+    pub random: u64,
+    /// The campaign's workers.
+    pub jobs: NonZeroU16,
+    /// The seconds between its rounds.
+    pub every: u16,
+}
+
+impl Seat {
+    /// Its name.
+    pub fn name(self) -> String {
+        format!("{:016x}-{}-{}", self.random, self.jobs, self.every)
+    }
+
+    /// The seat of this name.
+    pub fn parse(name: &str) -> Option<Self> {
+        let mut numbers = name.split('-');
+        let random = u64::from_str_radix(numbers.next()?, 16).ok()?;
+        let seat = Seat { random, jobs: numbers.next()?.parse().ok()?, every: numbers.next()?.parse().ok()? };
+        (seat.name() == name).then_some(seat)
     }
 }

@@ -2,7 +2,8 @@
 //! another.
 //!
 //! In a round (`rounds.rs`), a campaign exchanges findings (`findings.rs`) and inputs (`inputs.rs`, `ledger.rs`), and replaces its
-//! log (`short_log.rs`). A worker runs what arrives (`inbox.rs`). `fleet.rs` copies findings and logs for those who watch.
+//! log (`short_log.rs`) and its seat (`seats.rs`). A worker runs what arrives (`inbox.rs`). `fleet.rs` copies findings and logs for
+//! those who watch.
 //!
 //! The store is untrusted. Its inputs and cases run only in workers, under their limits.
 
@@ -21,6 +22,7 @@ use findings::Findings;
 use inbox::News;
 use inputs::Exchange;
 use rounds::{Event, Rounds};
+use seats::Seats;
 use short_log::ShortLog;
 use skipped::Skipped;
 use store::Store;
@@ -32,6 +34,7 @@ mod inputs;
 mod layout;
 mod ledger;
 mod rounds;
+mod seats;
 mod short_log;
 mod skipped;
 mod store;
@@ -40,6 +43,8 @@ mod store;
 const FIRST_ROUND_MAX: Duration = Duration::from_secs(3);
 /// How long a campaign waits for its last round. Kubernetes kills a pod 30 s after it has asked it to end.
 const LAST_ROUND_MAX: Duration = Duration::from_secs(25);
+/// The name of the file with the focus.
+const FOCUS: &str = "focus";
 
 /// A campaign, as far as sharing depends on it.
 pub struct Member<'a> {
@@ -55,6 +60,8 @@ pub struct Member<'a> {
     pub scenario_file: Option<&'a Path>,
     /// The data directory.
     pub directory: &'a Path,
+    /// The number of workers.
+    pub jobs: usize,
 }
 
 /// A campaign's connection to the others.
@@ -64,7 +71,7 @@ pub struct Sharing {
     events: Sender<Event>,
     lines: Sender<Vec<u8>>,
     told: std::sync::Mutex<Receiver<String>>,
-    /// Has the inbox of each target.
+    /// Has the inbox of each target, and the focus.
     scratch: TempDir,
 }
 
@@ -90,11 +97,13 @@ impl Sharing {
         let scratch = files::temporary().tempdir_in(&temporary).map_err(no_room)?;
         let group = layout::group(member.system, member.bugs);
         let text = member.scenario_file.map(|file| files::read_toml(file, "a scenario file")).transpose()?;
-        let mut exchanges = Vec::new();
+        let (mut exchanges, mut folders) = (Vec::new(), Vec::new());
         for (index, target) in member.targets.iter().enumerate() {
             let inbox = scratch.path().join(index.to_string());
             std::fs::create_dir(&inbox).map_err(no_room)?;
-            exchanges.push(Exchange::new(layout::inputs(&group, target, text.as_deref().unwrap_or_default()), inbox));
+            let [inputs, seats] = layout::folders(&group, target, text.as_deref().unwrap_or_default());
+            exchanges.push(Exchange::new(inputs, inbox));
+            folders.push(seats);
         }
         let ((events, heard), (lines, written), (teller, told)) = (channel(), channel(), channel());
         let directory = member.directory.to_path_buf();
@@ -102,6 +111,7 @@ impl Sharing {
             store,
             every,
             exchanges,
+            seats: Seats::new(member.jobs, every, folders, scratch.path().join(FOCUS)),
             findings: Findings::new(directory.clone(), group.clone()),
             log: ShortLog::new(member.name, &directory, every),
             lines: written,
@@ -123,6 +133,11 @@ impl Sharing {
     /// The folder in which a worker finds the inputs that arrive for a target.
     pub(crate) fn inbox(&self, target: usize) -> PathBuf {
         self.scratch.path().join(target.to_string())
+    }
+
+    /// The file in which workers find the campaign's focus.
+    pub(crate) fn focus(&self) -> PathBuf {
+        self.scratch.path().join(FOCUS)
     }
 
     /// Whether a file of the data directory is a finding of another campaign.

@@ -13,6 +13,7 @@ use crate::cases::seeds;
 use crate::search::sharing::findings::Findings;
 use crate::search::sharing::inbox::News;
 use crate::search::sharing::inputs::{Exchange, Tally};
+use crate::search::sharing::seats::Seats;
 use crate::search::sharing::short_log::ShortLog;
 use crate::search::sharing::skipped::Skipped;
 use crate::search::sharing::store::Store;
@@ -46,6 +47,7 @@ pub struct Rounds {
     pub every: Duration,
     /// One for each target.
     pub exchanges: Vec<Exchange>,
+    pub seats: Seats,
     pub findings: Findings,
     pub log: ShortLog,
     /// The lines that the campaign writes to its log.
@@ -122,13 +124,16 @@ impl Rounds {
 
     fn round(&mut self, index: usize) {
         self.exchanges[index].begin_round();
-        self.exchange(|rounds| rounds.go_on(index));
+        self.exchange(|rounds| rounds.go_on(index).and(rounds.seats.round(index, &rounds.store, &mut rounds.skipped)));
     }
 
     fn last_round(&mut self) {
         self.exchange(|Rounds { exchanges, store, skipped, .. }| {
             exchanges.iter_mut().try_for_each(|exchange| exchange.last_round(store, skipped))
         });
+        if !self.is_away {
+            self.seats.leave(&self.store);
+        }
     }
 
     /// A round, in the order of importance. A part that fails does not keep the others from being tried.

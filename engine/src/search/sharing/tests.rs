@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use tempfile::{TempDir, tempdir};
 
@@ -12,11 +12,13 @@ use super::fleet::Fleet;
 use super::inbox::{Inbox, News};
 use super::inputs::{BASE_EVERY, Exchange, RUNS_OF_AN_INPUT};
 use super::layout::{self, FINDINGS, Inputs, LOGS, ROOT};
+use super::seats::{SEATS_MAX, Seats};
 use super::short_log::ShortLog;
 use super::skipped::Skipped;
 use super::store::Store;
 use crate::campaigns::campaign_log::{Counted, Line, Progress, Record, Started};
 use crate::campaigns::data_dir::{Directory, Sums};
+use crate::search::mutator::focus::Focus;
 use crate::stored::kmb::KmbFile;
 use crate::stored::packed::is_plain_name;
 
@@ -212,6 +214,78 @@ fn names_are_plain_and_tell_systems_and_bugs_apart() {
         assert_eq!((Inputs::parse(name), layout::campaign_of(name), layout::is_finding(name)), (None, None, false));
     }
     assert_eq!(layout::campaign_of(&layout::fresh_log("a-b")).as_deref(), Some("a-b"));
+}
+
+const SEATS: [&str; 2] = ["vopr-1/seats/group/first", "vopr-1/seats/group/second"];
+
+/// A campaign with two targets, as far as its seat goes.
+struct Seated {
+    seats: Seats,
+    worker: Inbox,
+    skipped: Skipped,
+    _scratch: TempDir,
+}
+
+impl Seated {
+    fn new(jobs: usize) -> Self {
+        let scratch = tempdir().unwrap();
+        let file = scratch.path().join("focus");
+        let seats = Seats::new(jobs, Duration::from_mins(5), SEATS.map(String::from).into(), file.clone());
+        let worker = Inbox::new("vsr", &[], None).with_focus(file);
+        Seated { seats, worker, skipped: Skipped::default(), _scratch: scratch }
+    }
+
+    fn round(&mut self, target: usize, store: &Store) -> Focus {
+        self.seats.round(target, store, &mut self.skipped).unwrap();
+        self.worker.focus()
+    }
+}
+
+/// How many campaigns have each of so many equal shares, once all have seen each other.
+fn division(fleet: &mut [Seated], shares: u64, store: &Store) -> Vec<usize> {
+    let [.., last] = [(); 3].map(|()| fleet.iter_mut().map(|it| it.round(0, store)).collect::<Vec<_>>());
+    (0..shares).map(|share| last.iter().filter(|it| **it == Focus::of(share..share + 1, shares)).count()).collect()
+}
+
+#[test]
+fn campaigns_divide_the_search_and_take_over_from_those_that_go() {
+    let root = tempdir().unwrap();
+    let (store, mut fleet) = (store(&root), [2; 4].map(Seated::new));
+    assert_eq!(division(&mut fleet, 4, &store), [1; 4]);
+    fleet[3].seats.leave(&store);
+    assert_eq!(fleet[2].round(1, &store), Focus::default(), "it is alone at the other target");
+    assert_eq!(division(&mut fleet[..2], 2, &store), [1; 2]);
+    assert_eq!(Seated::new(64).round(0, &store), Focus::default(), "it leaves nothing to much smaller ones");
+    // All but the first are killed.
+    let folder = root.path().join(SEATS[0]);
+    for name in names(&folder) {
+        let file = fs::File::options().write(true).open(folder.join(name)).unwrap();
+        file.set_modified(SystemTime::now() - Duration::from_mins(11)).unwrap();
+    }
+    assert_eq!((fleet[0].round(0, &store), names(&folder).len()), (Focus::default(), 1));
+}
+
+#[test]
+fn a_large_fleet_has_few_seats_and_covers_all_parts() {
+    let root = tempdir().unwrap();
+    let counts = division(&mut [1; 2 * SEATS_MAX].map(Seated::new), 4, &store(&root));
+    assert!(counts.iter().all(|count| *count >= SEATS_MAX / 4), "{counts:?}");
+    assert_eq!((counts.iter().sum(), names(&root.path().join(SEATS[0])).len()), (2 * SEATS_MAX, SEATS_MAX));
+}
+
+#[test]
+fn nothing_is_left_to_wrong_seats_or_to_a_store_that_is_away() {
+    let root = tempdir().unwrap();
+    let (store, mut campaign) = (store(&root), Seated::new(1));
+    let put = |name: &str| store.put(&format!("{}/{name}", SEATS[0]), b"").unwrap();
+    ["0-1-60", "0000000000000000-0-60", "0000000000000000-1-99999999999"].into_iter().for_each(put);
+    assert_eq!(campaign.round(0, &store), Focus::default());
+    assert!(campaign.skipped.warning("here").unwrap().contains("3 objects"));
+    put("0000000000000000-3-60");
+    assert_eq!(campaign.round(0, &store), Focus::of(3..4, 4));
+    fs::remove_dir_all(root.path().join(ROOT)).unwrap();
+    assert!(campaign.seats.round(0, &store, &mut campaign.skipped).is_err());
+    assert_eq!(campaign.worker.focus(), Focus::default());
 }
 
 /// A data directory with the findings of a campaign.

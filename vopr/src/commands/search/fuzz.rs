@@ -132,6 +132,7 @@ fn member(campaign: &Campaign) -> Member<'_> {
         targets: &campaign.targets,
         scenario_file: campaign.scenario_file.as_deref(),
         directory: &campaign.output_directory,
+        jobs: campaign.jobs,
     }
 }
 

@@ -54,9 +54,9 @@ pub(crate) struct Arguments {
     /// Whether others add to the corpus at the same time
     #[arg(long)]
     shared: bool,
-    /// Whether the campaign shares a store
+    /// The file with the campaign's part of the search, if it shares a store
     #[arg(long)]
-    fleet: bool,
+    focus: Option<PathBuf>,
     /// Where the store's inputs arrive
     #[arg(long)]
     inbox: Option<PathBuf>,
@@ -78,7 +78,7 @@ pub(crate) fn run(arguments: Arguments) -> Result<u8, Error> {
     let Arguments { seed, runs, milliseconds, shared, found, megabytes, ignore: ignored, toward, .. } = arguments;
     let known = std::fs::read(&arguments.causes).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
     let known = known.ok_or_else(|| Error::usage("`vopr fuzz` starts this command"))?;
-    let inbox = arguments.fleet.then(|| Inbox::new(system.name, &bugs, arguments.inbox));
+    let inbox = arguments.focus.map(|file| Inbox::new(system.name, &bugs, arguments.inbox).with_focus(file));
     let options = Options {
         target,
         scenario_file,
