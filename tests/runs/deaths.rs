@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 #[cfg(unix)]
 use std::time::{Duration, Instant};
 
-#[cfg(unix)]
+#[cfg(all(unix, feature = "dashboard"))]
 use crate::interfaces::dashboard::Dashboard;
 #[cfg(unix)]
 use crate::interfaces::tui::Terminal;
@@ -195,7 +195,7 @@ const ENDS: [(&str, &str); 4] = [
 #[cfg(unix)]
 const BOUND: Duration = Duration::from_mins(1);
 
-#[cfg(unix)]
+#[cfg(all(unix, feature = "dashboard"))]
 #[test]
 fn no_failure_kills_the_dashboard_and_its_page_reports_how_it_ended() {
     let here = deadly_directory();
