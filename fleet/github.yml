@@ -42,7 +42,7 @@ jobs:
           path: target/release
       - run: chmod +x "target/release/$PROGRAM"
       - run: >-
-          "target/release/$PROGRAM" fuzz combined --share "$STORE" --time 1h --jobs "$(nproc)"
+          "target/release/$PROGRAM" fuzz --share "$STORE" --time 1h --jobs "$(nproc)"
           --campaign "run-$GITHUB_RUN_NUMBER-${{ matrix.runner }}" --output-dir failures
         env:
           AWS_ACCESS_KEY_ID: ${{ secrets.AWS_ACCESS_KEY_ID }}

@@ -42,7 +42,6 @@ spec:
           image: REGISTRY/vopr:TAG
           args:
             - fuzz
-            - combined
             - --share=s3://BUCKET/vopr
             - --time=8h
             - --jobs=4
