@@ -1,5 +1,6 @@
 //! `--share` with a folder. scripts/sharing does the same with an S3 server.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
@@ -36,6 +37,23 @@ fn inputs_reach_the_campaigns_of_the_same_system_bugs_and_target() {
     for other in ["clock", "combined --bug crash-loop-wipes-disk"] {
         fuzz(&format!("{other} --runs 5 --output-dir c")).assert().code(0).stderr(contains("received 0 inputs"));
     }
+}
+
+#[test]
+fn a_campaign_searches_elsewhere_only_while_another_has_a_seat() {
+    let here = directory();
+    let corpus = |name: &str, more: &str| {
+        vopr(here.path(), &format!("fuzz --no-seeds --runs 200 --seed 1 --output-dir {name}{more}")).assert().code(0);
+        let inputs = files(&here.path().join(name).join("corpus/swarm"));
+        inputs.iter().map(|path| fs::read(path).expect("a file")).collect::<BTreeSet<_>>()
+    };
+    let alone = corpus("a", "");
+    assert!(corpus("b", " --share store") == alone);
+    let seats = files(&files(&here.path().join("store/vopr-1/seats"))[0]).remove(0);
+    assert!(files(&seats).is_empty(), "it gives up its seat at the end");
+    fs::remove_dir_all(here.path().join("store/vopr-1/inputs")).expect("removed");
+    fs::write(seats.join("ffffffffffffffff-3-600"), "").expect("written");
+    assert!(corpus("c", " --share store") != alone);
 }
 
 #[test]

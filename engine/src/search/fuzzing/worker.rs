@@ -152,7 +152,7 @@ pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, d
     let seeds = corpora(options).map(|corpus| files_in(corpus) as u64).sum();
     let mut engine = Engine::for_search(system);
     options.toward.iter().for_each(|goal| engine.search_toward(goal.clone()));
-    let worker = Worker {
+    let mut worker = Worker {
         engine,
         mutator: Mutator::new(&target.choice),
         target,
@@ -182,6 +182,7 @@ pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, d
         told: Instant::now(),
         inbox,
     };
+    worker.refocus();
     let (arguments, harness) = (libfuzzer_arguments(options, judging.megabytes), Box::new(worker));
     let code = match seeds {
         0 => opening::search(&arguments, driver, harness, options.seed, &options.corpus),
@@ -312,7 +313,7 @@ impl Harness for Worker {
             let status = Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties };
             let undecided = std::mem::take(&mut self.undecided);
             send(Said { known, undecided, news: self.inbox.as_mut().map(Inbox::take_news), ..status.into() });
-            self.inbox.iter().for_each(|inbox| self.mutator.focus_on(inbox.focus()));
+            self.refocus();
         }
         if over {
             send(Message::Done);
@@ -323,6 +324,11 @@ impl Harness for Worker {
 }
 
 impl Worker {
+    /// Takes the campaign's part of the search, which changes as other campaigns come and go.
+    fn refocus(&mut self) {
+        self.inbox.iter().for_each(|inbox| self.mutator.focus_on(inbox.focus()));
+    }
+
     fn kmb(&self, case: &Case, input: &[u8], outcome: &Stepped) -> KmbFile {
         let origin = Origin::Fuzz { target: self.target.name.clone(), input: input.to_vec() };
         KmbFile::new(case.clone(), self.engine.system().version, origin, Some(outcome))
