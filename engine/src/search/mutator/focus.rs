@@ -1,8 +1,7 @@
 //! The kinds of states from which one of several campaigns mostly goes on.
 //!
 //! A deep state is reached by a chain of continuations, each from the one before. Campaigns that all follow every trail of the
-//! frontier build the same short chains. With a quarter of the trails each, their chains grow as fast as in one campaign that has
-//! the time of four.
+//! frontier build the same short chains. With a quarter of the trails each, they build longer ones.
 
 use std::ops::Range;
 
