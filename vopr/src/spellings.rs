@@ -63,7 +63,7 @@ pub(crate) fn accept(mut command: Command, mut line: Vec<OsString>) -> (Command,
         if line[place] == "--list-scenarios" {
             line[place] = "scenarios".into();
         } else if line[place].as_encoded_bytes().starts_with(b"-") {
-            line.insert(place, "run".into());
+            line.splice(place..place, ["run".into(), "--skip-elsewhere".into()]);
         }
     }
     let no_faults = line.iter().any(|word| word == "--no-faults");

@@ -28,6 +28,7 @@ impl<'a> Results<'a> {
         };
         Results {
             command: "fuzz",
+            kimberlite: None,
             system: (campaign.system.name, campaign.system.version),
             bugs: campaign.bugs.clone(),
             seed: campaign.seed.to_string(),

@@ -44,6 +44,8 @@ struct Run<'a> {
     scenarios: &'a [ScenarioReport],
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     known: &'a [KnownReport],
+    #[serde(flatten)]
+    kimberlite: Option<&'a super::kimberlite::Keys>,
 }
 
 impl<'a> Run<'a> {
@@ -64,6 +66,7 @@ impl<'a> Run<'a> {
             interrupted: results.interrupted,
             scenarios,
             known: &results.known,
+            kimberlite: results.kimberlite.as_ref(),
         }
     }
 }

@@ -22,6 +22,7 @@ mod compact;
 mod human;
 mod json;
 mod junit;
+pub(crate) mod kimberlite;
 pub(crate) mod known;
 pub(crate) mod notes;
 pub(crate) mod results;

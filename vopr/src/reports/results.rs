@@ -54,6 +54,8 @@ pub(crate) struct Results<'a> {
     pub own: Own<'a>,
     /// The known causes.
     pub known: Vec<KnownReport>,
+    /// More keys of the JSON format, for Kimberlite's scripts.
+    pub kimberlite: Option<super::kimberlite::Keys>,
 }
 
 impl Results<'_> {

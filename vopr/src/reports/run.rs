@@ -41,6 +41,7 @@ impl<'a> Results<'a> {
         };
         Results {
             command: "run",
+            kimberlite: None,
             system: (exploration.system.name, exploration.system.version),
             bugs: exploration.bugs.clone(),
             seed: exploration.seed.to_string(),

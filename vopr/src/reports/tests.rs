@@ -41,6 +41,7 @@ fn results() -> Results<'static> {
     died.deaths.push(("with signal 6".to_string(), Some("vopr repro x.kmb".to_string())));
     Results {
         command: "run",
+        kimberlite: None,
         system: ("vsr", "1.0.0"),
         bugs: vec!["a-bug".to_string()],
         seed: "7".to_string(),

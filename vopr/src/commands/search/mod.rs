@@ -5,6 +5,7 @@ mod bench_blind;
 pub(crate) mod bench_trial;
 pub(crate) mod corpus;
 pub(crate) mod digests;
+mod elsewhere;
 pub(crate) mod fuzz;
 pub(crate) mod fuzz_worker;
 pub(crate) mod matrix;

@@ -10,14 +10,16 @@ use scenarios::Scenario;
 use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{
-    Common, IgnoreArguments, OutputDirectory, ScenarioArguments, SystemArguments, stop_at_interrupt,
+    Common, Format, IgnoreArguments, OutputDirectory, ScenarioArguments, SystemArguments, stop_at_interrupt,
 };
+use crate::commands::search::elsewhere;
 use crate::reports::ReportArguments;
+use crate::reports::kimberlite::Keys;
 use crate::reports::results::Results;
 use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun};
 use engine::analysis::minimize;
 use engine::base::error::Error;
-use engine::base::terminal::{Progress, grouped};
+use engine::base::terminal::{Progress, grouped, tell};
 use engine::cases::cause::Cause;
 use engine::cases::fault_classes::FaultClass;
 use engine::cases::seeds;
@@ -76,6 +78,10 @@ pub(crate) struct Arguments {
     limits: LimitArguments,
     #[command(flatten)]
     system: SystemArguments,
+    /// Exit with 0 if the scenarios run only on another system of Kimberlite. A command line without a command has this,
+    /// since their justfile runs the scenarios one by one and stops at the first other exit code
+    #[arg(long, hide = true)]
+    skip_elsewhere: bool,
 }
 
 /// The default number of jobs: one per core.
@@ -158,7 +164,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         }
     }
     drop(progress);
-    let results = Results::of_run(
+    let mut results = Results::of_run(
         &exploration,
         &tolerance,
         &selection,
@@ -166,6 +172,13 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         stop.load(Ordering::Relaxed),
         directory.map(|directory| &*directory.path),
     );
+    if let Some(commands) = elsewhere::commands(system, &selection, exploration.iterations) {
+        tell(&commands.join("\n"));
+        results.fails &= !arguments.skip_elsewhere;
+    }
+    if common.format == Format::Json {
+        results.kimberlite = Keys::of(&exploration, &selection, &scenarios);
+    }
     arguments.reports.conclude(common.format, &results, failed)
 }
 
