@@ -20,6 +20,10 @@ pub fn command(program: &Path, directory: &Path, arguments: &str) -> Command {
     }
     // Most tests are about what a search finds by itself.
     command.env("VOPR_NO_SEEDS", "true");
+    // These call Cargo for their lock files. Without a registry, it gives up at once.
+    if matches!(arguments.split_whitespace().next(), Some("new" | "init")) {
+        command.env("CARGO_NET_OFFLINE", "true").env("CARGO_HOME", concat!(env!("CARGO_TARGET_TMPDIR"), "/cargo-home"));
+    }
     command.current_dir(directory).args(arguments.split_whitespace());
     command
 }

@@ -24,7 +24,7 @@ fn a_new_crate_has_the_name_of_its_folder_and_replaces_nothing() {
         assert!(read("src/main.rs").contains(&format!("{}::{replica}", name.replace('-', "_"))));
         assert!(!read("src/lib.rs").contains("Runner"), "only its program runs cases");
         assert!(read("src/lib.rs").contains("CARGO_PKG_NAME"), "the system has the name, too");
-        assert_eq!(read("Cargo.toml").matches("path = ").count(), 1, "it depends on one crate of vopr");
+        assert_eq!(read("Cargo.toml").matches("\nvopr = ").count(), 1, "it depends on one crate of vopr");
         assert!(read("Cargo.lock").contains("name = \"blake3\""));
         assert_eq!(
             read("tests/scenarios.rs").contains("known.toml"),

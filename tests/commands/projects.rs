@@ -126,17 +126,115 @@ fn a_project_gets_the_compilers_wrapper_and_keeps_its_configuration() {
     assert!(config("mine").contains_key("include") && config("mine")["build"].get("rustflags").is_some());
     command(&here.path().join("mine/.cargo/edges"), here.path(), "true").assert().code(0);
 
-    // The wrapper stays away from fuzz targets that are not vopr's.
-    write(here.path(), "theirs/Cargo.toml", "");
-    write(here.path(), "theirs/fuzz/Cargo.toml", "");
-    vopr(here.path(), "init theirs").assert().code(0).stdout(contains("cd vopr && cargo fuzz run combined"));
-    assert!(config("theirs/vopr").contains_key("include") && !here.path().join("theirs/.cargo").exists());
+    // The wrapper stays away from the builds of a product, and from fuzz targets that are not vopr's.
+    for (folder, files) in [("plain", &["Cargo.toml"][..]), ("theirs", &["Cargo.toml", "fuzz/Cargo.toml"])] {
+        for file in files {
+            write(&here.path().join(folder), file, "");
+        }
+        let done = vopr(here.path(), &format!("init {folder}")).assert().code(0);
+        done.stdout(contains("cd vopr && cargo fuzz run combined\n"))
+            .stdout(contains("None of your files was changed"));
+        assert!(config(&format!("{folder}/vopr")).contains_key("include"));
+        assert!(!here.path().join(folder).join(".cargo").exists());
+    }
+
+    // A crate that is an adapter may be the product, too.
+    for (file, text) in
+        [("Cargo.toml", "package.name = 'a'"), ("src/lib.rs", ""), ("src/main.rs", "vopr::main_with::<a::B>()")]
+    {
+        write(&here.path().join("adapter"), file, text);
+    }
+    vopr(here.path(), "init adapter").assert().code(0).stdout(contains("cd fuzz && cargo fuzz run combined"));
+    assert!(config("adapter/fuzz").contains_key("include") && !here.path().join("adapter/.cargo").exists());
 
     write(here.path(), "configured/Cargo.toml", "");
-    write(here.path(), "configured/.cargo/config.toml", "");
+    write(here.path(), "configured/vopr/.cargo/config.toml", "");
     let advice = stdout(&mut vopr(here.path(), "init configured"), 0);
     assert!(advice.contains("run -s none combined") && advice.contains("config.toml with: include = ["), "{advice}");
-    assert!(config("configured").is_empty());
+    assert!(config("configured/vopr").is_empty());
+}
+
+#[test]
+fn the_manifests_name_the_source_of_vopr_and_an_incomplete_lock_file_is_reported() {
+    let here = directory();
+    let read = |file: &str| fs::read_to_string(here.path().join(file)).expect("it is there");
+    // Cargo is offline in tests.
+    let new = vopr(here.path(), "new far --vopr-git https://me:secret@example.invalid/vopr --vopr-rev 0a1b").assert();
+    new.code(0)
+        .stderr(contains("note: Cargo.lock is not complete"))
+        .stderr(contains("fuzz/Cargo.lock is not complete"));
+    for manifest in ["far/Cargo.toml", "far/fuzz/Cargo.toml"] {
+        assert!(read(manifest).contains("vopr = { git = \"https://example.invalid/vopr\", rev = \"0a1b\","));
+    }
+    vopr(here.path(), "new lost --vopr-path .").assert().code(2).stderr(contains("is not a checkout of vopr"));
+    assert!(!here.path().join("lost").exists());
+
+    // With arguments that the helper does not see, Cargo has its registry.
+    let new = vopr(here.path(), "").args(["new", "near", "--vopr-path"]).arg(crate::repository::tidy::root()).assert();
+    new.code(0).stderr(contains("other machines do not have"));
+    for folder in ["near", "near/fuzz"] {
+        let mut cargo =
+            command(Path::new(env!("CARGO")), &here.path().join(folder), "update --workspace --locked --offline");
+        cargo.assert().code(0);
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn the_workflow_replays_fixed_failures_and_seeds_what_judges_a_change() {
+    let here = directory();
+    vopr(here.path(), "new mine").assert().code(0);
+    let project = here.path().join("mine");
+    let workflow = fs::read_to_string(project.join(".github/workflows/vopr.yml")).expect("it is there");
+    let step = |name: &str| workflow.split("\n      - ").find(|step| step.contains(name)).expect(name);
+    for change in [step("Run every scenario"), step("Search with a fixed seed")] {
+        assert!(change.contains("--seed 1") && !change.contains("--time"), "{change}");
+    }
+    assert!(step("cache/save").contains("always()") && step("an hour").contains("-- fuzz --time 1h"));
+
+    // This program and its system stand in for the project's.
+    fs::remove_file(project.join("vopr.toml")).expect("removed");
+    let script = step("Replay").split_once("run: |\n").expect("its script").1.replace("cargo run --", "\"$0\"");
+    let replay = || command(Path::new("bash"), &project, "-e -c").args([&script, env!("CARGO_BIN_EXE_vopr")]).assert();
+    replay().code(0);
+    vopr(&project, &format!("{FAILING} --save-failures --no-minimize --output-dir regressions")).assert().code(1);
+    replay().code(1);
+}
+
+#[cfg(all(feature = "kimberlite", target_os = "linux"))]
+#[test]
+fn a_scenario_of_another_system_of_kimberlite_names_its_command_and_does_not_stop_their_justfile() {
+    let here = directory();
+    for (scenario, named) in [
+        ("bit-flip", "--system one.toml --scenario corruption_bit_flip"),
+        (
+            "silent-disk-failure",
+            "run --system kimberlite+parts --known built-in --scenario corruption_silent_disk_failure",
+        ),
+    ] {
+        let line = format!("--system kimberlite --scenario {scenario} -n 1");
+        vopr(here.path(), &line).assert().code(0).stderr(contains("was NOT run")).stderr(contains(named));
+        vopr(here.path(), &format!("run {line}")).assert().code(1).stderr(contains(named));
+    }
+}
+
+#[cfg(all(feature = "kimberlite", target_os = "linux"))]
+#[test]
+fn the_json_of_kimberlite_has_the_keys_that_their_scripts_read() {
+    let here = directory();
+    let line = "--system kimberlite --scenario crash-view-change -n 3 -s 1 --json";
+    let text = stdout(&mut vopr(here.path(), line), 1);
+    assert!(text.contains("\"result\":\"Violated\""), "their workflow searches for this text");
+    let red: Value = serde_json::from_str(&text).expect("JSON");
+    assert!(red["violations"][0]["seed"].is_string());
+    assert_eq!(red["violations"][0]["seed"], red["scenarios"][0]["failures"][0]["seed"]);
+    let coverage = &red["coverage"];
+    assert!(coverage["fault_point_coverage"].as_f64().is_some_and(|share| share > 0.0 && share <= 1.0), "{coverage}");
+    assert!(coverage["invariant_executions"].as_array().expect("a list").contains(&"vsr_agreement".into()));
+    assert!(coverage["view_changes"].is_u64() && coverage["runs"] == 3);
+
+    let green = json(&mut vopr(here.path(), "--system kimberlite --no-faults -n 1 -s 1 --known built-in --json"), 0);
+    assert_eq!((&green["result"], &green["violations"]), (&"NoViolation".into(), &serde_json::json!([])));
 }
 
 #[test]
@@ -156,13 +254,14 @@ fn in_a_checkout_of_kimberlite_only_the_launcher_joins_the_workspace() {
     let manifest =
         "[workspace]\r\nmembers = [\r\n    \"crates/a\", # ours\r\n]\r\ndefault-members = [\"crates/a\"]\r\n";
     write(here.path(), "Cargo.toml", manifest);
+    write(here.path(), "Cargo.lock", "version = 4\n");
     write(here.path(), "crates/kimberlite-vsr/Cargo.toml", "");
     vopr(here.path(), "init").assert().code(2).stderr(contains("has no crates/kimberlite-crypto"));
     for name in ["crypto", "kernel", "properties", "types"] {
         write(here.path(), &format!("crates/kimberlite-{name}/Cargo.toml"), "");
     }
-    for _ in 0..2 {
-        vopr(here.path(), "init").assert().code(0);
+    for changed in ["only Cargo.toml and Cargo.lock changed", "None of your files was changed"] {
+        vopr(here.path(), "init").assert().code(0).stdout(contains(changed));
         assert_eq!(
             fs::read_to_string(here.path().join("Cargo.toml")).expect("it is there"),
             "[workspace]\r\nmembers = [\r\n    \"crates/vopr-launcher\",\r\n    \"crates/a\", # ours\r\n]\r\n\
@@ -171,7 +270,9 @@ fn in_a_checkout_of_kimberlite_only_the_launcher_joins_the_workspace() {
     }
     let patched = contents(here.path()).into_iter().filter(|(_, text)| text.contains("[patch.crates-io]\n"));
     let patched: Vec<_> = patched.map(|(path, _)| path).collect();
-    assert_eq!(patched, ["fuzz/Cargo.toml", "vopr/Cargo.toml"].map(|file| here.path().join(file)));
+    assert_eq!(patched, ["vopr/Cargo.toml", "vopr/fuzz/Cargo.toml"].map(|file| here.path().join(file)));
+    assert!(contents(here.path())[&here.path().join("Cargo.lock")].contains("name = \"vopr-launcher\""));
+    assert!(!here.path().join(".cargo").exists());
 }
 
 #[cfg(unix)]

@@ -53,8 +53,7 @@ fn try_commands(page: &Path) -> usize {
     let vopr = Path::new(env!("CARGO_BIN_EXE_vopr"));
     // The guide's own crate begins as the black box.
     let black_box = example("black_box_program");
-    let programs =
-        [("vopr ", vopr), ("cargo run --release --bin vopr -- ", vopr), ("cargo run --release -- ", &*black_box)];
+    let programs = [("vopr ", vopr), ("cargo run --release --bin vopr -- ", vopr), ("cargo run -- ", &*black_box)];
     let blocks = text.split("```console\n").skip(1).filter_map(|rest| rest.split("```").next());
     let mut ran = 0;
     for line in blocks.flat_map(str::lines).map(|line| line.trim_start_matches("$ ")) {
@@ -65,7 +64,8 @@ fn try_commands(page: &Path) -> usize {
         let is_the_readers =
             |word: &String| word.starts_with("failures/") || NOT_RUN.iter().any(|it| word.contains(it));
         if !words.iter().any(is_the_readers) {
-            let output = command(program, here.path(), "").args(bounded(&words)).output().expect("it runs");
+            let output =
+                command(program, here.path(), &words[0]).args(&bounded(&words)[1..]).output().expect("it runs");
             assert!(matches!(output.status.code(), Some(0 | 1)), "{}: {line}: {output:?}", page.display());
             ran += 1;
         }

@@ -118,15 +118,3 @@ fn every_file_begins_with_a_module_comment() {
         }
     }
 }
-
-/// Otherwise a new crate would compile every package again, also with vopr's own target folder.
-#[test]
-fn a_new_crate_has_the_release_profile_of_the_workspace() {
-    let profile = |file: &str| {
-        let manifest: toml::Table = fs::read_to_string(root().join(file)).expect("text").parse().expect("TOML");
-        manifest["profile"]["release"]["package"].as_table().expect("a table").clone()
-    };
-    let mut own = profile("Cargo.toml");
-    own.remove("vopr-vsr");
-    assert_eq!(own, profile("vopr/templates/profile.toml"));
-}

@@ -161,6 +161,10 @@ fn start(is_own: bool) -> ExitCode {
     let arguments = match parse(command, line) {
         Ok(arguments) => arguments,
         Err(error) => {
+            if let Some(error) = left_out(&error) {
+                terminal::tell_error(&error);
+                return ExitCode::from(error.exit_code());
+            }
             // Help and version arrive here as well. clap selects the stream for each.
             let _ = error.print();
             return ExitCode::from(if error.use_stderr() { exit::USAGE } else { exit::CLEAN });
@@ -180,6 +184,15 @@ fn start(is_own: bool) -> ExitCode {
         error.exit_code()
     });
     ExitCode::from(if here { exit_code_here(code) } else { code })
+}
+
+/// The error for a command that needs a feature which this build lacks.
+fn left_out(error: &clap::Error) -> Option<Error> {
+    let name = error.get(clap::error::ContextKind::InvalidSubcommand)?.to_string();
+    let is_left_out =
+        name == "dashboard" && cfg!(not(feature = "dashboard")) || name == "tui" && cfg!(not(feature = "tui"));
+    is_left_out
+        .then(|| Error::usage(format!("this build lacks `{name}`; `cargo run --features {name} -- {name}` has it")))
 }
 
 /// Reads the command line. A program with a system of its own says so in its version.

@@ -127,7 +127,7 @@ fn check_all(system: &'static SystemEntry, ignored: Vec<String>, file: Option<&P
             let [expected, seen] = [expected, seen].map(|text| system.wording().of(&cause.invariant, &text));
             let cause = system.wording().cause(&cause);
             let replay = match kmb.write_new(Path::new(FAILURES)) {
-                Ok(file) => format!("cargo run --release -- repro {}", text::path_argument(&file)),
+                Ok(file) => format!("cargo run --profile test -- repro {}", text::path_argument(&file)),
                 Err(error) => format!("no failure file: {error}"),
             };
             panic!("{cause}, in {}\n  expected {expected}\n  saw {seen}\n  {replay}", scenario.name);

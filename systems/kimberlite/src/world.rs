@@ -33,6 +33,7 @@ pub fn world() -> Box<dyn Runner> {
 }
 
 /// A world of the reference protocol with [`KimberliteParts`].
+#[cfg_attr(feature = "inline-parts", inline)]
 pub fn parts_world() -> Box<dyn Runner> {
     isolated::<Vsr<KimberliteParts>, Hermetic<false>>()
 }

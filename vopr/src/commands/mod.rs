@@ -3,8 +3,10 @@
 pub(crate) mod failure;
 pub(crate) mod init;
 pub(crate) mod known;
+mod lock_file;
 pub(crate) mod new;
 mod origin;
 pub(crate) mod overview;
+mod profiles;
 mod scaffold;
 pub(crate) mod search;

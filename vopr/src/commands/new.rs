@@ -3,13 +3,13 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 
 use clap::{Args, ValueEnum};
 
 use crate::arguments::{Common, Format};
-use crate::commands::origin::dependency;
-use crate::commands::scaffold::{self, Files, NO_KNOWN, RELEASE_PROFILE, Scaffold, root_from};
+use crate::commands::origin::{Origin, OriginArguments};
+use crate::commands::scaffold::{self, FEATURES, Files, NO_KNOWN, Scaffold, root_from, within};
+use crate::commands::{lock_file, profiles};
 use engine::base::error::Error;
 use engine::base::{exit, terminal, text};
 
@@ -28,6 +28,8 @@ pub(crate) struct Arguments {
     /// What you have
     #[arg(long, value_enum, default_value_t = Kind::StateMachine)]
     kind: Kind,
+    #[command(flatten)]
+    origin: OriginArguments,
 }
 
 /// What is to be tested.
@@ -51,8 +53,6 @@ struct Example {
     replica: &'static str,
     files: &'static [(&'static str, &'static str)],
     dependencies: &'static str,
-    /// More of the manifest.
-    profiles: &'static str,
     /// What finds its planted bug.
     campaign: &'static str,
     /// The known causes of the library.
@@ -72,7 +72,6 @@ impl Kind {
                 replica: "Replica",
                 files: sources!("black-box": "lib.rs"),
                 dependencies: "",
-                profiles: "",
                 campaign: "gray_network --bug stale-reads",
                 known: None,
             },
@@ -80,7 +79,6 @@ impl Kind {
                 replica: "PrimaryBackup",
                 files: sources!("state-machine": "lib.rs" "counted_on.rs" "locks.rs" "record.rs" "replica.rs"),
                 dependencies: "blake3 = { version = \"1.8.7\", default-features = false }\ncrc32fast = \"1.5.5\"\n",
-                profiles: "",
                 campaign: "crash_recovery --bug ship-before-durable",
                 known: None,
             },
@@ -89,8 +87,6 @@ impl Kind {
                 files: sources!("library": "lib.rs" "adapter.rs" "duties.rs" "links.rs" "storage.rs" "version.rs"),
                 dependencies: "omnipaxos = { version = \"0.2.4\", default-features = false, features = [\"serde\"] }\n\
                                serde = { version = \"1.0.229\", features = [\"derive\", \"rc\"] }\n",
-                profiles: "# One of its debug assertions fails, and its users run it without.\n\
-                           [profile.dev.package.omnipaxos]\ndebug-assertions = false\n",
                 campaign: "crash_recovery --bug sync-left-out",
                 known: Some(include_str!("../../templates/library/known.toml")),
             },
@@ -102,9 +98,6 @@ impl Kind {
                                rand = { version = \"0.8.5\", default-features = false }\n\
                                serde = { version = \"1.0.229\", features = [\"derive\", \"rc\"] }\n\
                                tokio = { version = \"1.54.1\", default-features = false, features = [\"sync\"] }\n",
-                profiles: "[profile.dev.package.openraft]\nopt-level = 1\n\
-                           [profile.dev.package.vopr-host]\nopt-level = 1\n\
-                           [profile.dev.package.vopr-async-host]\nopt-level = 1\n",
                 campaign: "crash_recovery --bug answered-before-durable",
                 known: Some(include_str!("../../templates/async/known.toml")),
             },
@@ -119,7 +112,6 @@ malachite-types = { package = "arc-malachitebft-core-types", version = "=0.8.2" 
 postcard = { version = "1.1.3", default-features = false, features = ["alloc"] }
 serde = { version = "1.0.229", features = ["derive", "rc"] }
 "#,
-                profiles: "[profile.dev.package.vopr-host]\nopt-level = 1\n[profile.dev.package.arc-malachitebft-core-types]\noverflow-checks = false\n",
                 campaign: "bft_amnesia --bug lock-ignored",
                 known: Some(include_str!("../../templates/bft/known.toml")),
             },
@@ -132,17 +124,20 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let folder = text::not_an_option(&arguments.folder);
     let name = folder.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     check_name(name)?;
+    let origin = arguments.origin.resolve()?;
     fs::create_dir_all(folder.parent().unwrap_or(Path::new(".")))
         .and_then(|()| fs::create_dir(&folder))
         .map_err(|error| Error::io("create", &folder, &error, "choose a new folder"))?;
-    let (files, scaffold) = example(".", name, arguments.kind, "fuzz");
-    scaffold::write(&folder, scaffold.files(files))?;
-    complete_lock_file(&folder);
+    let (files, scaffold) = example(&origin, ".", name, arguments.kind, "fuzz");
+    let (written, _) = scaffold::write(&folder, scaffold.files(files))?;
+    for note in origin.warning().into_iter().chain(lock_file::complete(&folder, &written)) {
+        terminal::tell(&format!("note: {note}"));
+    }
     let example = arguments.kind.example();
     let replica = example.replica;
     let commands = [
         format!("cd {}", text::path_argument(&folder)),
-        format!("cargo run --release -- fuzz {} --time 60s", example.campaign),
+        format!("{} fuzz {} --time 60s", scaffold.command, example.campaign),
         "cargo test".to_string(),
     ];
     match common.format {
@@ -161,22 +156,20 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     Ok(exit::CLEAN)
 }
 
-/// The lock file is that of vopr itself, so the crate gets the versions that vopr was tested with. Cargo trims it to what the crate
-/// needs: now if it can do so offline, and otherwise at the first build.
-fn complete_lock_file(folder: &Path) {
-    let mut cargo = Command::new("cargo");
-    cargo.args(["update", "--workspace", "--offline"]).current_dir(folder);
-    let _ = cargo.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).status();
-}
-
 /// The files of a crate with an example, in this folder of a project, and what the project's other files depend on.
-pub(crate) fn example(folder: &str, name: &str, kind: Kind, fuzz: &'static str) -> (Files, Scaffold) {
+pub(crate) fn example(
+    origin: &Origin,
+    folder: &'static str,
+    name: &str,
+    kind: Kind,
+    fuzz: &'static str,
+) -> (Files, Scaffold) {
     let example = kind.example();
     let (library, replica) = (name.replace('-', "_"), example.replica);
     let mut files = vec![
-        ("Cargo.toml".to_string(), manifest(name, kind, &example)),
-        ("Cargo.lock".to_string(), include_str!("../../templates/workspace.lock").to_string()),
-        (".gitignore".to_string(), "/target/\n/failures/\n".to_string()),
+        ("Cargo.toml".to_string(), manifest(origin, name, kind, &example)),
+        ("Cargo.lock".to_string(), lock_file::of_vopr()),
+        (".gitignore".to_string(), "/target/\n/failures/\n!/Cargo.lock\n".to_string()),
         ("known.toml".to_string(), example.known.unwrap_or(NO_KNOWN).to_string()),
         ("src/main.rs".to_string(), main_file(&library, replica)),
         ("tests/scenarios.rs".to_string(), test_file(&library, replica)),
@@ -186,30 +179,42 @@ pub(crate) fn example(folder: &str, name: &str, kind: Kind, fuzz: &'static str) 
         let flags = "# Lets vopr seed `tokio::select!`.\n[build]\nrustflags = [\"--cfg\", \"tokio_unstable\"]\n";
         files.push((".cargo/config.toml".to_string(), flags.to_string()));
     }
-    let mut scaffold = scaffold(folder, name, &format!("{library}::{replica}"), fuzz);
+    let mut scaffold = scaffold(origin, folder, name, &format!("{library}::{replica}"), fuzz);
+    // Cargo reads the configuration of the current folder, and not that of the manifest's.
+    let needs_flags = kind == Kind::Async && folder != ".";
+    let config = if needs_flags { format!(" --config {folder}/.cargo/config.toml") } else { String::new() };
+    (scaffold.command, scaffold.wrapped) = (cargo_run(folder, &config), folder);
     scaffold.system = Some(name.to_string());
     scaffold.targets.push("crash_recovery".to_string());
     (files.into_iter().map(|(file, content)| (within(folder, &file), content)).collect(), scaffold)
 }
 
-/// A project whose system is `replica`, of the package in this folder.
-pub(crate) fn scaffold(folder: &str, package: &str, replica: &str, fuzz: &'static str) -> Scaffold {
-    let (vopr, path) = (dependency(&[]), root_from(fuzz) + &within(folder, ""));
-    let manifest = if folder == "." { String::new() } else { format!(" --manifest-path {folder}/Cargo.toml") };
+/// A project whose system is `replica`, of the package in this folder, which may have any profiles.
+pub(crate) fn scaffold(
+    origin: &Origin,
+    folder: &'static str,
+    package: &str,
+    replica: &str,
+    fuzz: &'static str,
+) -> Scaffold {
+    let (vopr, path) = (origin.dependency(&[]), root_from(fuzz) + &within(folder, ""));
     Scaffold {
         system: None,
-        command: format!("cargo run --release{manifest} --"),
-        known: within(folder, "known.toml"),
+        command: cargo_run(folder, " --release"),
+        program: folder,
+        wrapped: if fuzz == "fuzz" { fuzz } else { "vopr" },
         fuzz,
         targets: vec!["combined".to_string()],
         setup: format!("FuzzSetup::of::<{replica}>()"),
         package: String::new(),
-        dependencies: format!("{vopr}{package} = {{ path = \"{path}\" }}\n"),
+        dependencies: format!("{vopr}{package} = {{ path = \"{path}\" }}\n\n{}", profiles::of_targets(false)),
     }
 }
 
-fn within(folder: &str, file: &str) -> String {
-    if folder == "." { file.to_string() } else { format!("{folder}/{file}") }
+/// The command that starts the program in this folder, from the root of the project.
+fn cargo_run(folder: &str, options: &str) -> String {
+    let manifest = if folder == "." { String::new() } else { format!(" --manifest-path {folder}/Cargo.toml") };
+    format!("cargo run{options}{manifest} --")
 }
 
 /// Checks what Cargo and a `.kmb` file demand of a name.
@@ -224,8 +229,9 @@ pub(crate) fn check_name(name: &str) -> Result<(), Error> {
     )))
 }
 
-fn manifest(name: &str, kind: Kind, Example { dependencies, profiles, .. }: &Example) -> String {
-    let vopr = dependency(if kind == Kind::Async { &["async", "dashboard", "tui"] } else { &["dashboard", "tui"] });
+fn manifest(origin: &Origin, name: &str, kind: Kind, example: &Example) -> String {
+    let vopr = origin.dependency(if kind == Kind::Async { &["async"] } else { &[] });
+    let (dependencies, profiles) = (example.dependencies, profiles::of_adapter());
     format!(
         r#"[package]
 name = "{name}"
@@ -234,19 +240,16 @@ edition = "2024"
 
 [dependencies]
 {dependencies}{vopr}
-# A test makes thousands of runs.
-[profile.dev]
-opt-level = 1
-[profile.dev.package."*"]
-opt-level = 0
-[profile.dev.package.vopr-sim]
-opt-level = 1
-[profile.dev.package.blake3]
-opt-level = 1
-{profiles}
-{RELEASE_PROFILE}
+[features]
+{FEATURES}
+[[bin]]
+name = "{name}"
+path = "src/main.rs"
+test = false
+
 [workspace]
-"#
+
+{profiles}"#
     )
 }
 

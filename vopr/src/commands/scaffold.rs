@@ -5,11 +5,16 @@ use std::fmt::Write;
 use std::fs;
 use std::path::Path;
 
+use crate::commands::lock_file;
 use engine::base::error::Error;
 use engine::base::files;
 
-/// The profile of a program that contains vopr.
-pub(crate) const RELEASE_PROFILE: &str = include_str!("../../templates/profile.toml");
+/// The features of a program that contains vopr, in its manifest.
+pub(crate) const FEATURES: &str = "\
+# These commands add a fifth to the first build, so they are off until you ask for them.
+dashboard = [\"vopr/dashboard\"]
+tui = [\"vopr/tui\"]
+";
 
 /// A list of known causes that has none yet.
 pub(crate) const NO_KNOWN: &str =
@@ -27,8 +32,10 @@ pub(crate) struct Scaffold {
     pub system: Option<String>,
     /// What starts the program.
     pub command: String,
-    /// The file of known causes.
-    pub known: String,
+    /// The folder of the program's crate: `.` or `vopr`.
+    pub program: &'static str,
+    /// The folder whose builds go through the compiler's wrapper. It contains no code that the user ships.
+    pub wrapped: &'static str,
     /// The folder of the targets: `fuzz`, or `vopr/fuzz`.
     pub fuzz: &'static str,
     pub targets: Vec<String>,
@@ -36,16 +43,29 @@ pub(crate) struct Scaffold {
     pub setup: String,
     /// More keys of the package of the targets.
     pub package: String,
-    /// Its dependencies besides libFuzzer, and more tables.
+    /// Its dependencies besides libFuzzer, and more tables, such as its profile.
     pub dependencies: String,
 }
 
 impl Scaffold {
+    /// The file of known causes.
+    pub fn known(&self) -> String {
+        within(self.program, "known.toml")
+    }
+
     /// The files, after those of the program.
     pub fn files(&self, mut files: Files) -> Files {
-        let Scaffold { command, known, fuzz, setup, .. } = self;
+        let Scaffold { command, program, fuzz, setup, .. } = self;
+        let (known, regressions) = (self.known(), within(program, "regressions"));
         let system = self.system.as_ref().map_or(String::new(), |system| format!("system = {}\n", string(system)));
-        let filled = |text: &str| text.replace("@COMMAND@", command).replace("@KNOWN@", known).replace("@FUZZ@", fuzz);
+        let places = [
+            ("@COMMAND@", command.as_str()),
+            ("@KNOWN@", &known),
+            ("@FUZZ@", fuzz),
+            ("@PROGRAM@", program),
+            ("@REGRESSIONS@", &regressions),
+        ];
+        let filled = |text: &str| places.iter().fold(text.to_string(), |text, (place, with)| text.replace(place, with));
         let project = format!(
             "# Every command of vopr reads this file. Options and variables outrank it.
 {system}known = \"{known}\"
@@ -70,8 +90,11 @@ pub fn setup() -> FuzzSetup {{
         files.extend([
             ("vopr.toml".into(), project),
             (format!("{fuzz}/Cargo.toml"), self.manifest()),
-            (format!("{fuzz}/.gitignore"), "/target/\n/corpus/\n/artifacts/\n/coverage/\n".into()),
+            (format!("{fuzz}/Cargo.lock"), lock_file::of_vopr()),
+            (format!("{fuzz}/.gitignore"), "/target/\n/corpus/\n/artifacts/\n/coverage/\n!/Cargo.lock\n".into()),
             (format!("{fuzz}/src/lib.rs"), library),
+            (format!("{regressions}/README.md"), filled(include_str!("../../templates/project/regressions.md"))),
+            (format!("{regressions}/.gitignore"), "# Whatever the folders above ignore.\n!*.kmb\n".into()),
             (".clusterfuzzlite/project.yaml".into(), "language: rust\n".into()),
             (".clusterfuzzlite/Dockerfile".into(), include_str!("../../templates/project/Dockerfile").into()),
             (".clusterfuzzlite/build.sh".into(), filled(include_str!("../../templates/project/build.sh"))),
@@ -88,9 +111,9 @@ pub fn setup() -> FuzzSetup {{
         files
     }
 
-    /// The file of Cargo's configuration. It is beside the folder of the targets, so that no other targets get the wrapper.
+    /// The file of Cargo's configuration. It switches the wrapper on.
     pub fn cargo_config(&self) -> String {
-        format!("{}.cargo/config.toml", self.fuzz.trim_end_matches("fuzz"))
+        within(self.wrapped, ".cargo/config.toml")
     }
 
     fn add_wrapper(&self, files: &mut Files) {
@@ -136,6 +159,11 @@ libfuzzer-sys = "0.4.13"
         }
         manifest
     }
+}
+
+/// The path of a file in a folder, which may be `.`.
+pub(crate) fn within(folder: &str, file: &str) -> String {
+    if folder == "." { file.to_string() } else { format!("{folder}/{file}") }
 }
 
 /// The way from a folder back to the root, such as `../../`.

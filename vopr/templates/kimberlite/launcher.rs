@@ -3,6 +3,7 @@
 //! That program is a workspace of its own: its signatures are a keyed hash, which no build of this workspace may contain.
 
 use std::env;
+use std::ffi::OsString;
 use std::path::{self, Path, PathBuf};
 use std::process::{Command, ExitCode};
 
@@ -18,14 +19,27 @@ fn run() -> Result<ExitCode, Box<dyn std::error::Error>> {
     let target = env::var_os("CARGO_TARGET_DIR");
     let target = path::absolute(target.map_or(folder.join("target"), PathBuf::from))?;
     let mut build = Command::new("cargo");
-    build.args(["build", "--release", "--target-dir"]);
+    build.args(["build", "--release"]);
+    // What only a few commands need is built when one of them asks for it.
+    let arguments: Vec<_> = env::args_os().skip(1).collect();
+    for command in ["dashboard", "tui"] {
+        if arguments.iter().any(|argument| argument == command) {
+            build.args(["--features", command]);
+        }
+    }
+    let is_parts = |word: &OsString| word.to_string_lossy().ends_with("kimberlite+parts");
+    if arguments.iter().chain(&env::var_os("VOPR_SYSTEM")).any(is_parts) {
+        let optimized = "profile.release.package.vopr-vsr.opt-level=3";
+        build.args(["--no-default-features", "--config", optimized]);
+    }
     // Rustup has set the variable to the toolchain of this workspace; `vopr/` names its own.
-    build.arg(&target).env_remove("RUSTUP_TOOLCHAIN");
+    build.env_remove("RUSTUP_TOOLCHAIN");
+    build.arg("--target-dir").arg(&target);
     if !build.current_dir(&folder).status()?.success() {
         return Err("the program in vopr/ cannot be built".into());
     }
     let mut program = Command::new(target.join("release/vopr-checkout"));
-    program.args(env::args_os().skip(1));
+    program.args(arguments);
     // In the place of this process, so that signals reach it.
     #[cfg(unix)]
     {

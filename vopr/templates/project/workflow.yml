@@ -1,4 +1,7 @@
 # vopr as a gate. It fails at a cause that @KNOWN@ does not list.
+#
+# A change gets fixed seeds, fixed numbers of runs and no corpus, so the same code always gets the same verdict. The search at night
+# has a fresh seed, and continues from the night before.
 name: vopr
 on:
   push:
@@ -13,25 +16,59 @@ jobs:
   vopr:
     runs-on: ubuntu-latest
     timeout-minutes: 120
+    env:
+      # This outranks a rust-toolchain.toml, which may name an older Rust than vopr needs.
+      RUSTUP_TOOLCHAIN: stable
+      NIGHT: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
     steps:
       - uses: actions/checkout@v6
-      - run: rustup toolchain install stable --profile minimal && rustup default stable
-      # A campaign continues from the corpus of the last one.
-      - uses: actions/cache@v5
+      - run: rustup toolchain install stable --profile minimal
+      - uses: Swatinem/rust-cache@v2
         with:
-          path: failures/corpus
-          key: vopr-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: vopr-
-      - run: @COMMAND@ run --scenario all --iterations 100 --seed 1 --save-failures
-      - run: @COMMAND@ fuzz combined --jobs 4 --time ${{ github.event_name == 'schedule' && '1h' || '2m' }}
+          workspaces: @PROGRAM@
+          cache-on-failure: true
+      - name: Check the lock file
+        run: cargo fetch --locked
+        working-directory: @PROGRAM@
+      - name: Build
+        id: build
+        run: @COMMAND@ --version
+      - name: Replay the failures that were fixed
+        run: |
+          [ -z "$(find @REGRESSIONS@ -name '*.kmb')" ] || @COMMAND@ repro @REGRESSIONS@
+      - name: Run every scenario
+        if: env.NIGHT != 'true'
+        run: @COMMAND@ run --scenario all --iterations 100 --seed 1 --save-failures
+      - name: Search with a fixed seed
+        if: env.NIGHT != 'true'
+        run: @COMMAND@ fuzz combined --runs 5000 --seed 1
+      - name: Restore the corpus and the findings
+        id: restore
+        if: ${{ !cancelled() && env.NIGHT == 'true' && steps.build.outcome == 'success' }}
+        uses: actions/cache/restore@v5
+        with:
+          path: failures
+          key: vopr-corpus-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: vopr-corpus-
+      - name: Search for an hour
+        if: ${{ !cancelled() && steps.restore.outcome == 'success' }}
+        run: @COMMAND@ fuzz --time 1h --jobs 4
+      # Plain `actions/cache` would save nothing after a finding.
+      - name: Save the corpus and the findings
+        if: always() && steps.restore.outcome == 'success'
+        uses: actions/cache/save@v5
+        with:
+          path: failures
+          key: vopr-corpus-${{ github.run_id }}-${{ github.run_attempt }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
           name: vopr-failures
           path: failures/*.kmb
           if-no-files-found: ignore
+  # Its search has no fixed seed, so it does not judge pull requests.
   clusterfuzzlite:
-    if: github.event_name == 'pull_request'
+    if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
     permissions:
       contents: read
@@ -47,5 +84,5 @@ jobs:
         with:
           github-token: ${{ secrets.GITHUB_TOKEN }}
           fuzz-seconds: 600
-          mode: code-change
+          mode: batch
           sanitizer: address

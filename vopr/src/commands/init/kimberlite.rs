@@ -5,13 +5,15 @@
 //! workspace, to make `cargo run --bin vopr` work.
 
 use std::fmt::Write;
+use std::fs;
 use std::path::Path;
 
 use serde::Deserialize;
 use toml::Spanned;
 
-use crate::commands::origin::dependency;
-use crate::commands::scaffold::{Files, RELEASE_PROFILE, Scaffold, root_from};
+use crate::commands::origin::Origin;
+use crate::commands::scaffold::{FEATURES, Files, Scaffold, root_from};
+use crate::commands::{lock_file, profiles};
 use engine::base::error::Error;
 use engine::base::text;
 use engine::search::targets::Target;
@@ -22,6 +24,9 @@ const CRATES: [&str; 5] =
     ["kimberlite-crypto", "kimberlite-kernel", "kimberlite-properties", "kimberlite-types", "kimberlite-vsr"];
 
 const LAUNCHER: &str = "crates/vopr-launcher";
+
+/// Makes the recipes of their justfile start the launcher. Its other programs, such as `vopr-dpor`, stay in `kimberlite-sim`.
+const RECIPES: &str = r"sed -i -E 's/-p kimberlite-sim( .*--bin vopr( |$))/-p vopr-launcher\1/' justfile";
 
 macro_rules! template {
     ($file:literal) => {
@@ -34,11 +39,11 @@ pub(super) fn is_checkout(root: &Path) -> bool {
 }
 
 /// The files of the program and the launcher, and what the others depend on.
-pub(super) fn files(root: &Path, fuzz: &'static str) -> Result<(Files, Scaffold), Error> {
+pub(super) fn files(origin: &Origin, root: &Path, fuzz: &'static str) -> Result<(Files, Scaffold), Error> {
     if let Some(name) = CRATES.iter().find(|name| !root.join("crates").join(name).join("Cargo.toml").is_file()) {
         return Err(Error::usage(format!("this checkout of Kimberlite has no crates/{name}, which the adapter needs")));
     }
-    let vopr = dependency(&["dashboard", "kimberlite", "tui"]);
+    let vopr = origin.dependency(&["kimberlite"]);
     let manifest = format!(
         r#"# vopr with the crates of this checkout. A workspace of its own, so that its patches reach no other build.
 [package]
@@ -49,12 +54,17 @@ publish = false
 
 [dependencies]
 {vopr}
+[features]
+default = ["slow-parts"]
+# The system kimberlite+parts is not optimized. The launcher switches this off for a command that names that system.
+slow-parts = ["vopr/kimberlite-slow-parts"]
+{FEATURES}
 {}
 [workspace]
 
 {}"#,
         patches("../"),
-        RELEASE_PROFILE
+        profiles::of_kimberlite()
     );
     let main = "//! vopr with the crates of this checkout.\n\nfn main() -> std::process::ExitCode {\n    vopr::main_of_project()\n}\n";
     let toolchain = "# vopr needs a newer Rust than the product may.\n[toolchain]\nchannel = \"stable\"\n";
@@ -62,6 +72,7 @@ publish = false
                   [profile.release]\nlto = false\ncodegen-units = 16\n";
     let files = vec![
         ("vopr/Cargo.toml".into(), manifest),
+        ("vopr/Cargo.lock".into(), lock_file::of_vopr()),
         ("vopr/src/main.rs".into(), main.into()),
         ("vopr/build.rs".into(), template!("build.rs")),
         ("vopr/known.toml".into(), template!("known.toml")),
@@ -69,25 +80,47 @@ publish = false
         ("vopr/mac/src/lib.rs".into(), template!("mac.rs")),
         ("vopr/rust-toolchain.toml".into(), toolchain.into()),
         ("vopr/.cargo/config.toml".into(), config.into()),
-        ("vopr/.gitignore".into(), "/target/\n".into()),
+        ("vopr/.gitignore".into(), "/target/\n!/Cargo.lock\n".into()),
         (format!("{LAUNCHER}/Cargo.toml"), template!("launcher.toml")),
         (format!("{LAUNCHER}/src/main.rs"), template!("launcher.rs")),
     ];
     // A build without the system cannot tell which targets apply to it.
     let targets = SystemEntry::find("kimberlite").and_then(|system| Target::several(system, &["all".to_string()]));
     let targets = targets.map_or(vec!["combined".into()], |all| all.into_iter().map(|target| target.name).collect());
-    let (root, vopr) = (root_from(fuzz), dependency(&["kimberlite"]));
+    let (root, vopr) = (root_from(fuzz), origin.dependency(&["kimberlite-slow-parts"]));
     let scaffold = Scaffold {
         system: Some("kimberlite".into()),
         command: "cargo run --bin vopr --".into(),
-        known: "vopr/known.toml".into(),
+        program: "vopr",
+        wrapped: "vopr",
         fuzz,
         targets,
         setup: "FuzzSetup::built_in(\"kimberlite\")".into(),
         package: format!("build = \"{root}vopr/build.rs\"\n"),
-        dependencies: format!("{vopr}\n{}", patches(&root)),
+        dependencies: format!("{vopr}\n{}\n{}", patches(&root), profiles::of_targets(true)),
     };
     Ok((files, scaffold))
+}
+
+/// What the maintainers have to do, or to know, that `init` does not do for them.
+pub(super) fn notes(root: &Path) -> Vec<String> {
+    let read = |file: &str| fs::read_to_string(root.join(file)).unwrap_or_default();
+    let mut notes = Vec::new();
+    if read("justfile").contains("-p kimberlite-sim --bin vopr ") {
+        notes.push(format!(
+            "the recipes of the justfile still start the vopr of kimberlite-sim; this changes them:\n    {RECIPES}"
+        ));
+    }
+    let manifest = read("Cargo.toml").parse::<toml::Table>().unwrap_or_default();
+    let version = manifest.get("workspace").and_then(|workspace| workspace.get("package")?.get("version")?.as_str());
+    let numbers = |version: &str| version.split('.').map(|part| part.parse().unwrap_or(u64::MAX)).collect::<Vec<_>>();
+    if let Some(version) = version.filter(|version| numbers(version) < vec![0, 9, 1]) {
+        let version = text::printable(version);
+        notes.push(format!(
+            "this checkout has version {version}; the program builds only with 0.9.1 or later, so update it"
+        ));
+    }
+    notes
 }
 
 fn patches(root: &str) -> String {

@@ -10,9 +10,12 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use crate::arguments::{Common, Printed};
+use crate::commands::lock_file;
 use crate::commands::new::{self, Kind};
+use crate::commands::origin::OriginArguments;
 use crate::commands::scaffold::{self, Files, INCLUDE, NO_KNOWN, Scaffold};
 use engine::base::error::Error;
+use engine::base::project::{self, Project};
 use engine::base::{exit, files, terminal, text};
 
 /// The folder of the program, where the workspace has none yet.
@@ -23,7 +26,10 @@ const FOLDER: &str = "vopr";
 #[command(after_help = "\
 Examples:
   vopr init                      in a checkout of Kimberlite, or in a crate that calls `vopr::main_with`
-  vopr init --kind library       in the workspace of a consensus library: with an example of an adapter in vopr/")]
+  vopr init --kind library       in the workspace of a consensus library: with an example of an adapter in vopr/
+
+It adds files and replaces none. Only in a checkout of Kimberlite does it change any: Cargo.toml and Cargo.lock get the member
+crates/vopr-launcher. Your own builds keep their compiler, flags and dependencies.")]
 pub(crate) struct Arguments {
     /// The root of the workspace
     #[arg(default_value = ".")]
@@ -31,6 +37,8 @@ pub(crate) struct Arguments {
     /// What the workspace has, if it needs an adapter [default: state-machine]
     #[arg(long, value_enum)]
     kind: Option<Kind>,
+    #[command(flatten)]
+    origin: OriginArguments,
 }
 
 /// What was done.
@@ -56,37 +64,66 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             "there is no Cargo.toml in {root}; name a workspace, or begin one with {new}"
         )));
     }
-    // The targets of a project have other flags and dependencies than these, so they stay apart.
-    let is_ours = fs::read_to_string(root.join("fuzz/Cargo.toml")).is_ok_and(|text| text.contains("vopr-targets"));
-    let fuzz = if is_ours || !root.join("fuzz").exists() { "fuzz" } else { "vopr/fuzz" };
-    let mut done = Done::default();
-    let mut longer_manifest = None;
+    let origin = arguments.origin.resolve()?;
+    let (mut done, mut longer) = (Done::default(), Vec::new());
     let (all, scaffold) = if kimberlite::is_checkout(root) {
         no_kind(arguments, "vopr has the adapter of Kimberlite")?;
-        longer_manifest = kimberlite::with_launcher(&files::read_toml(&manifest, "a manifest")?, &manifest)?;
+        let with_launcher = kimberlite::with_launcher(&files::read_toml(&manifest, "a manifest")?, &manifest)?;
+        // Their builds with --locked would fail if the lock file lacked the new member.
+        let lock = fs::read_to_string(root.join("Cargo.lock")).ok();
+        let lock = lock.and_then(|lock| lock_file::with_member(&lock, "vopr-launcher"));
+        longer = vec![("Cargo.toml", with_launcher), ("Cargo.lock", lock)];
         done.subject = "The crates of this checkout of Kimberlite are tested.".to_string();
-        kimberlite::files(root, fuzz)?
+        done.notes = kimberlite::notes(root);
+        kimberlite::files(&origin, root, fuzz_folder(root, FOLDER))?
     } else if let Some(adapter) = Adapter::find(root)? {
         if adapter.folder == "." {
             no_kind(arguments, "this crate is an adapter already")?;
         }
         done.subject = format!("The system is {}.", text::printable(&adapter.replica));
         let Adapter { folder, package, replica } = adapter;
-        let scaffold = new::scaffold(folder, &package, &replica, fuzz);
-        (vec![(scaffold.known.clone(), NO_KNOWN.to_string())], scaffold)
+        let mut scaffold = new::scaffold(&origin, folder, &package, &replica, fuzz_folder(root, folder));
+        // A crate of `vopr new` has the wrapper already.
+        if folder == FOLDER || scaffold.fuzz == "fuzz" && has_wrapper(&root.join(".cargo/config.toml")) {
+            scaffold.wrapped = folder;
+        }
+        if let Some(command) = own_command(root) {
+            scaffold.command = command;
+        }
+        (vec![(scaffold.known(), NO_KNOWN.to_string())], scaffold)
     } else {
         done.subject =
             format!("{FOLDER}/src/lib.rs is a working example, to be replaced by the adapter of your system.");
-        new::example(FOLDER, &name_of(root), arguments.kind.unwrap_or(Kind::StateMachine), fuzz)
+        let kind = arguments.kind.unwrap_or(Kind::StateMachine);
+        new::example(&origin, FOLDER, &name_of(root), kind, fuzz_folder(root, FOLDER))
     };
     done.write(root, scaffold.files(all))?;
-    if let Some(text) = longer_manifest {
-        let written = fs::write(&manifest, text);
-        written.map_err(|error| Error::io("write", &manifest, &error, "make it writable, and run this again"))?;
-        done.extended.push("Cargo.toml".to_string());
+    for (name, text) in longer.into_iter().filter_map(|(name, text)| Some((name, text?))) {
+        let path = root.join(name);
+        fs::write(&path, text)
+            .map_err(|error| Error::io("write", &path, &error, "make it writable, and run this again"))?;
+        done.extended.push(name.to_string());
     }
+    if done.written.iter().any(|file| file.ends_with("Cargo.toml")) {
+        done.notes.extend(origin.warning());
+    }
+    done.notes.extend(lock_file::complete(root, &done.written));
     done.advise(root, &scaffold);
     done.print(common.format).map(|()| exit::CLEAN)
+}
+
+/// Where the targets for cargo-fuzz go: beside the program in this folder. They have other flags and dependencies than the user's
+/// own targets, so they never join those. Targets that an earlier `init` wrote stay where they are.
+fn fuzz_folder(root: &Path, program: &str) -> &'static str {
+    let is_ours = fs::read_to_string(root.join("fuzz/Cargo.toml")).is_ok_and(|text| text.contains("vopr-targets"));
+    if is_ours || program == "." && !root.join("fuzz").exists() { "fuzz" } else { "vopr/fuzz" }
+}
+
+/// The command in the project's `vopr.toml`, if it can stand in a workflow as it is.
+fn own_command(root: &Path) -> Option<String> {
+    let path = root.join(project::FILE);
+    let command = Project::parse(&fs::read_to_string(&path).ok()?, &path).ok()?.command?;
+    command.chars().all(|symbol| symbol.is_ascii_alphanumeric() || " -_./+=".contains(symbol)).then_some(command)
 }
 
 fn no_kind(arguments: &Arguments, why: &str) -> Result<(), Error> {
@@ -147,30 +184,39 @@ impl Done {
     }
 
     fn advise(&mut self, root: &Path, scaffold: &Scaffold) {
-        let (Scaffold { command, fuzz, targets, .. }, config) = (scaffold, scaffold.cargo_config());
-        let has_wrapper = fs::read_to_string(root.join(&config)).is_ok_and(|text| text.contains("edges-on.toml"));
+        let (Scaffold { command, wrapped, fuzz, targets, .. }, config) = (scaffold, scaffold.cargo_config());
+        let has_wrapper = has_wrapper(&root.join(&config));
         if !has_wrapper && cfg!(unix) {
             let line = INCLUDE.lines().last().unwrap_or_default();
             self.notes.push(format!("for a faster cargo-fuzz and for --vopr-edges, begin {config} with: {line}"));
         }
+        if *wrapped != "." && self::has_wrapper(&root.join(".cargo/config.toml")) {
+            self.notes.push(
+                "every build of this workspace goes through .cargo/edges, which vopr no longer needs there; \
+                 remove that file, .cargo/edges-*.toml, and the `include` in .cargo/config.toml"
+                    .to_string(),
+            );
+        }
+        // The program in a checkout of Kimberlite names its own toolchain.
         let has_toolchain = ["rust-toolchain", "rust-toolchain.toml"].iter().any(|file| root.join(file).exists());
-        let cargo = if has_toolchain { "cargo +stable" } else { "cargo" };
-        let run = format!("fuzz run {}{}", if has_wrapper { "" } else { "-s none " }, targets[0]);
+        let cargo = if has_toolchain && !kimberlite::is_checkout(root) { "cargo +stable" } else { "cargo" };
+        let run = format!("{cargo} fuzz run {}{}", if has_wrapper { "" } else { "-s none " }, targets[0]);
         self.next = vec![
             format!("{command} run --scenario all --iterations 100"),
             format!("{command} fuzz combined --time 60s"),
-            match *fuzz {
-                "fuzz" => format!("{cargo} {run}"),
-                _ if kimberlite::is_checkout(root) => format!("cd {FOLDER} && cargo {run}"),
-                _ => format!("cd {FOLDER} && {cargo} {run} --fuzz-dir fuzz"),
+            match (*wrapped, *fuzz) {
+                (".", _) => run,
+                (FOLDER, "fuzz") => format!("cd {FOLDER} && {run} --fuzz-dir ../fuzz"),
+                (FOLDER, _) if scaffold.program != FOLDER => format!("cd {FOLDER} && {run} --fuzz-dir fuzz"),
+                _ => format!("cd {wrapped} && {run}"),
             },
         ];
-        if let Some(checkout) = crate::commands::origin::checkout() {
-            let checkout = text::path(&checkout);
-            self.notes
-                .push(format!("the manifests take vopr from {checkout}; for CI, name a version or a Git repository"));
-        }
     }
+}
+
+/// Whether this file of Cargo's configuration switches the compiler's wrapper on.
+fn has_wrapper(config: &Path) -> bool {
+    fs::read_to_string(config).is_ok_and(|text| text.contains("edges-on.toml"))
 }
 
 impl Printed for Done {
@@ -181,7 +227,11 @@ impl Printed for Done {
                 let _ = writeln!(text, "{verb:>8} {file}");
             }
         }
-        let _ = writeln!(text, "\n{}\n\n    {}", self.subject, self.next.join("\n    "));
+        let changed = match self.extended.join(" and ") {
+            none if none.is_empty() => "None of your files was changed.".to_string(),
+            files => format!("Of your files, only {files} changed, by the new member crates/vopr-launcher."),
+        };
+        let _ = writeln!(text, "\n{changed}\n{}\n\n    {}", self.subject, self.next.join("\n    "));
         if !self.notes.is_empty() {
             let _ = writeln!(text, "\nnote: {}", self.notes.join("\nnote: "));
         }
