@@ -47,7 +47,11 @@ pub fn bug_options(bugs: &[String]) -> String {
 
 /// The options that ignore these violations, each with a space before it.
 pub fn ignore_options(entries: &[String]) -> String {
-    entries.iter().flat_map(|entry| [" --ignore ".to_string(), quoted(entry)]).collect()
+    let option = |entry: &String| match entry.strip_prefix(sim::invariants::ignored::ONLY) {
+        Some(checked) => format!(" --only {}", quoted(checked)),
+        None => format!(" --ignore {}", quoted(entry)),
+    };
+    entries.iter().map(option).collect()
 }
 
 /// Formats an action: when, and what.

@@ -55,6 +55,7 @@ pub fn check_stored(case: &Case) -> Result<(), String> {
 
 /// Whether an ignored violation is an invariant, or an invariant and a rule.
 pub fn check_ignored(entry: &str) -> Result<(), String> {
+    let entry = entry.strip_prefix(sim::invariants::ignored::ONLY).unwrap_or(entry);
     let (invariant, rule) = entry.split_once(": ").unwrap_or((entry, ""));
     check_name("invariant", invariant)?;
     check_sentence("rule", rule)

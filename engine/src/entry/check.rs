@@ -11,7 +11,7 @@ use sim::{Action, ActionKind, System, Verdict, Violation, When};
 
 use crate::base::text;
 use crate::cases::seeds;
-use crate::search::vacuity;
+use crate::search::{past_known, vacuity};
 use crate::stored::ignored;
 use crate::stored::kmb::{KmbFile, Origin};
 use crate::stored::known::Known;
@@ -59,6 +59,8 @@ impl Runs<'_> {
             let mut case = scenario.random_case(system.name, self.bugs, seed);
             case.ignored.clone_from(&self.ignored);
             let outcome = self.engine.run_with_step(&case, false);
+            let behind = past_known::violation_behind(&mut self.engine, &case, &outcome, &self.known);
+            let (case, outcome) = behind.unwrap_or((case, outcome));
             if self.known.ends(&outcome).is_some() {
                 return None;
             }

@@ -19,8 +19,8 @@ use crate::cases::cause::Stepped;
 use crate::cases::fault_classes::{FaultClass, restrict};
 use crate::cases::seeds;
 use crate::search::fuzzing::last_input::LastInput;
-use crate::search::idle;
 use crate::search::summary::Tally;
+use crate::search::{idle, past_known};
 use crate::stored::known::Known;
 use crate::systems::{Engine, SystemEntry};
 
@@ -153,7 +153,7 @@ impl Exploration {
             // A panic of a replica is a finding and is caught by the simulator. A panic that arrives here is a bug of
             // vopr itself.
             let run = AssertUnwindSafe(|| {
-                let outcome = self.run_one(&mut engine, scenario, seed, &mut tally);
+                let outcome = self.run_one(&mut engine, scenario, seed, known, &mut tally);
                 tally.add_unless_known(iteration, seed, outcome, known);
             });
             if catch_unwind(run).is_err() {
@@ -166,7 +166,14 @@ impl Exploration {
         Ok(tally)
     }
 
-    fn run_one(&self, engine: &mut Engine, scenario: &Scenario, seed: u64, tally: &mut Tally) -> Stepped {
+    fn run_one(
+        &self,
+        engine: &mut Engine,
+        scenario: &Scenario,
+        seed: u64,
+        known: &Known,
+        tally: &mut Tally,
+    ) -> Stepped {
         let case = self.case(scenario, seed);
         let outcome = engine.run_with_step(&case, false);
         tally.fates.add(scenario, &case, engine);
@@ -183,7 +190,10 @@ impl Exploration {
                 tally.unstable.push((seed, self.difference(&case)));
             }
         }
-        outcome
+        let behind = past_known::violation_behind(engine, &case, &outcome, known);
+        tally.reached_situation += u64::from(engine.reached_its_situation());
+        tally.behind_known.extend(behind.as_ref().map(|_| seed));
+        behind.map_or(outcome, |(_, outcome)| outcome)
     }
 
     /// Where two traces of the same case part, in one line.

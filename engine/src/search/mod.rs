@@ -8,6 +8,7 @@ pub mod formats;
 pub mod fuzzing;
 pub mod idle;
 pub mod mutator;
+pub mod past_known;
 pub mod regress;
 pub mod sharing;
 pub mod summary;

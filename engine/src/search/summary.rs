@@ -1,7 +1,7 @@
 //! Totals over the runs of one scenario. Merging the tallies of parallel workers gives the same total in any order, so
 //! a report does not depend on the number of jobs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use sim::observers::coverage::MAP_SIZE;
@@ -87,6 +87,10 @@ pub struct Tally {
     pub known: Counts,
     /// The first run that ended at each of these.
     pub first_known: BTreeMap<String, (Cause, Failure)>,
+    /// The seeds of the runs that broke an invariant [after a known cause](crate::search::past_known).
+    pub behind_known: BTreeSet<u64>,
+    /// How many runs reached the situation that the scenario tests, however they ended.
+    pub reached_situation: u64,
     /// How many runs missed each mark.
     pub missing: BTreeMap<String, u64>,
     /// The first vacuous run: its index and its seed.
@@ -185,6 +189,8 @@ impl Tally {
         self.vacuous += other.vacuous;
         other.first_vacuous.into_iter().for_each(|run| self.met_vacuous(run, other.first_vacuous_digest));
         self.violated += other.violated;
+        self.behind_known.extend(other.behind_known);
+        self.reached_situation += other.reached_situation;
         self.events += other.events;
         self.committed += other.committed;
         self.service.merge(&other.service);

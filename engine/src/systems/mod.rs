@@ -43,6 +43,7 @@ pub struct SystemEntry {
     pub workload: Option<OwnWorkload>,
     exempt: &'static [(&'static str, &'static str)],
     own_invariants: &'static [OwnInvariant],
+    local_rules: &'static [&'static str],
     /// The type of its replicas, with the crates that it is made of.
     replica: fn() -> &'static str,
     scenario: fn(Scenario) -> Scenario,
@@ -73,6 +74,7 @@ impl SystemEntry {
             workload: S::WORKLOAD,
             exempt: S::EXEMPT,
             own_invariants: S::INVARIANTS,
+            local_rules: S::LOCAL_RULES,
             replica: std::any::type_name::<S>,
             scenario: Scenario::of_system::<S>,
             not_applicable: Scenario::not_applicable::<S>,
@@ -140,6 +142,11 @@ impl SystemEntry {
         self.invariants()
             .filter(move |name| self.profile.is_judged_by(name) && !is_exempt(*name))
             .filter(|name| *name != HARDENING && !servers::is_blind(self.name, name))
+    }
+
+    /// The rules that runs still check after a known cause, see [`System::LOCAL_RULES`]; in the words of stored files.
+    pub fn local_rules(&self) -> Vec<String> {
+        self.local_rules.iter().map(|rule| self.wording().stored_rule(rule)).collect()
     }
 
     /// Its words.
@@ -379,6 +386,11 @@ impl Engine {
         self.simulated = outcome.events.saturating_sub(self.runner.resumed());
         ENDED.fetch_add(1, Ordering::Relaxed);
         outcome
+    }
+
+    /// Whether the last run reached the situation that its scenario tests.
+    pub fn reached_its_situation(&self) -> bool {
+        self.runner.trace().reached_its_situation()
     }
 
     /// The coverage slots that the last run reached, each once.

@@ -1,32 +1,81 @@
-//! The known violations that a run ignores: it goes on as if they had not happened, and says which it saw.
+//! The violations that a run ignores: it goes on as if they had not happened, and says which it saw.
 //!
-//! An entry is an invariant (`liveness`) or one rule of it (`liveness: requests are not answered`). A panic still ends the run,
-//! since its call cannot be resumed; the verdict then depends on what was observed until then.
+//! An entry is an invariant (`liveness`), one rule of it (`liveness: requests are not answered`), or a rule at one step
+//! (`view_monotonic: a view decreased, on State while recovering`). If some entries begin with [`ONLY`], the run ignores every
+//! violation that none of those entries names.
+//!
+//! A panic ends the run, since its call cannot be resumed; the verdict then depends on what was observed until then. A run
+//! that checks only some rules goes on without the replica instead.
 
 use crate::invariants::process::no_panic;
 use crate::invariants::support::Violation;
+use crate::protocol::step::Step;
+
+/// The prefix of an entry that names what the run still checks.
+pub const ONLY: &str = "only: ";
+/// An entry that lets a run end early. A broken cluster may never converge, or change views without end.
+pub const BRIEF: &str = "brief-run";
+/// Separates a rule from its step.
+const ON: &str = ", on ";
 
 /// The entries, and which of them the run has seen.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Ignored {
     entries: Vec<(String, bool)>,
+    /// The entries with the prefix [`ONLY`], without that prefix.
+    only: Vec<String>,
 }
 
 impl Ignored {
     /// Begins a new run.
     pub(crate) fn reset(&mut self, entries: &[String]) {
         self.entries.clear();
-        self.entries.extend(entries.iter().map(|entry| (entry.clone(), false)));
+        self.only.clear();
+        for entry in entries {
+            match entry.strip_prefix(ONLY) {
+                Some(checked) => self.only.push(checked.to_string()),
+                None => self.entries.push((entry.clone(), false)),
+            }
+        }
     }
 
-    /// Whether the violation is known; notes that it was seen.
+    /// Whether the run checks only some rules.
+    pub(crate) fn is_selective(&self) -> bool {
+        !self.only.is_empty()
+    }
+
+    /// Whether the run has the entry [`BRIEF`].
+    pub(crate) fn is_brief(&self) -> bool {
+        self.entries.iter().any(|(entry, _)| entry == BRIEF)
+    }
+
+    /// Whether the violation is ignored at every step; notes that it was seen.
     #[cold]
     pub(crate) fn covers(&mut self, violation: &Violation) -> bool {
-        let known = self.entries.iter_mut().find(|(entry, _)| covers(entry, violation.invariant, violation.rule));
-        known.map(|(_, seen)| *seen = true).is_some()
+        let is_named =
+            |entry: &String| covers(entry, violation.invariant, violation.rule) || step_in(entry, violation).is_some();
+        self.note(|entry| covers(entry, violation.invariant, violation.rule))
+            || self.is_selective() && !self.only.iter().any(is_named)
     }
 
-    /// The violation, unless it is known.
+    /// Whether the violation is ignored at this step; notes that it was seen.
+    #[cold]
+    pub(crate) fn covers_at(&mut self, violation: &Violation, step: Option<Step>) -> bool {
+        if self.covers(violation) {
+            return true;
+        }
+        let step = step.map(|step| step.to_string());
+        let is_at_step = |entry: &str| step.is_some() && step_in(entry, violation) == step.as_deref();
+        let is_named = |entry: &String| covers(entry, violation.invariant, violation.rule) || is_at_step(entry);
+        self.note(is_at_step) || self.is_selective() && !self.only.iter().any(is_named)
+    }
+
+    /// Marks the first entry that matches as seen. Returns whether there is one.
+    fn note(&mut self, matches: impl Fn(&str) -> bool) -> bool {
+        self.entries.iter_mut().find(|(entry, _)| matches(entry)).map(|(_, seen)| *seen = true).is_some()
+    }
+
+    /// The violation, unless it is ignored at every step.
     #[inline]
     pub(crate) fn unless_known(&mut self, violation: Option<Box<Violation>>) -> Option<Box<Violation>> {
         violation.filter(|violation| !self.covers(violation))
@@ -36,6 +85,11 @@ impl Ignored {
     pub(crate) fn seen(&self) -> Vec<String> {
         self.entries.iter().filter(|(_, seen)| *seen).map(|(entry, _)| entry.clone()).collect()
     }
+}
+
+/// The step in an entry that names the rule of this violation at one step.
+fn step_in<'a>(entry: &'a str, violation: &Violation) -> Option<&'a str> {
+    entry.strip_prefix(violation.invariant)?.strip_prefix(": ")?.strip_prefix(violation.rule)?.strip_prefix(ON)
 }
 
 /// Whether an entry is about this rule of this invariant.
@@ -51,8 +105,10 @@ pub fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::base::ids::ReplicaSet;
     use crate::invariants::harness::Script;
-    use crate::protocol::observation::Observation;
+    use crate::protocol::observation::{Observation, Status};
+    use crate::protocol::step::Handling;
 
     #[test]
     fn an_entry_is_an_invariant_or_one_rule_of_it() {
@@ -62,6 +118,31 @@ mod tests {
         assert!(!covers("live", "liveness", "any") && !covers("liveness: any", "durability", "any"));
         let (panic, moved) = ("panicked at a/src/b.rs:7: x", "panicked at a/src/b.rs:9: x");
         assert!(covers(&format!("no_panic: {panic}"), "no_panic", moved), "lines move");
+    }
+
+    #[test]
+    fn entries_can_name_a_step_and_what_is_still_checked() {
+        let violation = |rule| Violation {
+            invariant: "durability",
+            rule,
+            at: 0,
+            event: 0,
+            replicas: ReplicaSet(1),
+            expected: String::new(),
+            seen: String::new(),
+        };
+        let is_ignored = |entries: &[&str], rule, handling| {
+            let mut ignored = Ignored::default();
+            ignored.reset(&entries.iter().map(ToString::to_string).collect::<Vec<_>>());
+            ignored.covers_at(&violation(rule), Some(Step { handling, status: Status::Normal }))
+        };
+        let at_start = ["durability: lost, on a start"];
+        assert!(is_ignored(&at_start, "lost", Handling::Start) && !is_ignored(&at_start, "lost", Handling::Timer));
+        let only = ["only: durability: lost", at_start[0]];
+        assert!(is_ignored(&only, "gone", Handling::Timer) && is_ignored(&only, "lost", Handling::Start));
+        assert!(!is_ignored(&only, "lost", Handling::Timer));
+        let only = ["only: durability: lost, on a start"];
+        assert!(is_ignored(&only, "lost", Handling::Timer) && !is_ignored(&only, "lost", Handling::Start));
     }
 
     /// One observation breaks two invariants: the known one does not hide the other.

@@ -38,11 +38,21 @@ pub struct Trace {
     recorded: Vec<Seen>,
     notes: Vec<Note>,
     pub(crate) wrong_step: Option<Step>,
+    pub(crate) reached_its_situation: bool,
 }
 
 impl Default for Trace {
     fn default() -> Self {
-        Trace { a: LANE_A, b: LANE_B, len: 0, record: false, recorded: Vec::new(), notes: Vec::new(), wrong_step: None }
+        Trace {
+            a: LANE_A,
+            b: LANE_B,
+            len: 0,
+            record: false,
+            recorded: Vec::new(),
+            notes: Vec::new(),
+            wrong_step: None,
+            reached_its_situation: false,
+        }
     }
 }
 
@@ -58,6 +68,12 @@ impl Trace {
     /// for what fails to happen, and for what only a client sees.
     pub fn wrong_step(&self) -> Option<Step> {
         self.wrong_step
+    }
+
+    /// Whether the run reached the situation that its scenario tests before it ended, even if it ended at a violation: it showed
+    /// all marks of the scenario, except perhaps a number of commits.
+    pub fn reached_its_situation(&self) -> bool {
+        self.reached_its_situation
     }
 
     /// Adds one observation, with all of its fields, to the digest.

@@ -466,13 +466,15 @@ impl<S: System> Core<S> {
         let is_exempt = |name: &str| {
             S::EXEMPT.iter().any(|(exempt, _)| stored_name(exempt) == name) || needs::exempts(S::PROFILE.missed(), name)
         };
-        if is_exempt(violation.invariant) || is_exempt(violation.rule) || self.checkers.ignored.covers(&violation) {
+        let is_stall = violation.invariant == invariants::liveness::NAME;
+        let step = self.step.filter(|_| is_stall || invariants::is_broken_by_a_step(violation.invariant));
+        let is_exempt = is_exempt(violation.invariant) || is_exempt(violation.rule);
+        if is_exempt || self.checkers.ignored.covers_at(&violation, step) {
             return;
         }
         let enforced = guarantees::enforced(violation.invariant, self.owed);
-        let is_stall = violation.invariant == invariants::liveness::NAME;
-        if enforced && self.violation.is_none() && (is_stall || invariants::is_broken_by_a_step(violation.invariant)) {
-            self.wrong_step = self.step;
+        if enforced && self.violation.is_none() {
+            self.wrong_step = step;
         }
         let place = if enforced { &mut self.violation } else { &mut self.beyond };
         place.get_or_insert(violation);

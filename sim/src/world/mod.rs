@@ -62,6 +62,8 @@ use crate::world::twins::Twin;
 
 /// The interval of the checks for convergence in the heal phase.
 const CHECK_INTERVAL: Time = 50 * MILLISECOND;
+/// After so many events, a [brief run](crate::invariants::ignored::BRIEF) checks again whether it can end.
+const BRIEF_CHECK_EVENTS: u64 = 256;
 /// With more waiting events than this, the run is stopped as a runaway.
 const QUEUE_MAX: usize = 1 << 20;
 
@@ -85,7 +87,7 @@ pub struct World<S: System> {
 enum Ending {
     /// The cluster converged, or the heal phase ended.
     Healed,
-    /// An invariant that is owed was broken, or the run had no end.
+    /// An invariant that is owed was broken, the run had no end, or a brief run is over.
     Broken,
 }
 
@@ -121,26 +123,34 @@ impl<S: System> World<S> {
         }
         #[cfg(vopr_edges)]
         self.core.coverage.forget_edges();
-        match panics::caught(|| self.live(branch)) {
-            Ok(Ending::Healed) => {
-                self.core.step = self.core.stall();
-                let Core { now, event, checkers, cluster_view, .. } = &mut self.core;
-                match checkers.finish(*now, *event, cluster_view) {
-                    Some(violation) => self.core.broken(*violation),
-                    None => self.audit_disks(),
+        let mut branch = branch;
+        loop {
+            match panics::caught(|| self.live(branch)) {
+                Ok(Ending::Healed) => {
+                    self.core.step = self.core.stall();
+                    let Core { now, event, checkers, cluster_view, .. } = &mut self.core;
+                    match checkers.finish(*now, *event, cluster_view) {
+                        Some(violation) => self.core.broken(*violation),
+                        None => self.audit_disks(),
+                    }
+                }
+                Ok(Ending::Broken) => {}
+                Err(payload) => {
+                    let heard = simulation::end();
+                    // A panic of an observer or of the world itself is no violation.
+                    let culprit = if self.core.observing { None } else { self.core.running };
+                    let Some(culprit) = culprit else { std::panic::resume_unwind(payload) };
+                    if heard {
+                        self.core.judge_properties(culprit);
+                    }
+                    self.panicked(culprit, &panics::words(&*payload), &panics::last_place());
+                    if self.goes_on_without(culprit) {
+                        branch = branch.filter(|branch| branch.after >= self.core.event);
+                        continue;
+                    }
                 }
             }
-            Ok(Ending::Broken) => {}
-            Err(payload) => {
-                let heard = simulation::end();
-                // A panic of an observer or of the world itself is no violation.
-                let culprit = if self.core.observing { None } else { self.core.running };
-                let Some(culprit) = culprit else { std::panic::resume_unwind(payload) };
-                if heard {
-                    self.core.judge_properties(culprit);
-                }
-                self.panicked(culprit, &panics::words(&*payload), &panics::last_place());
-            }
+            break;
         }
         let outcome = self.outcome();
         debug_assert!(self.is_whole(case, &outcome), "a copy of a replica goes on differently: see `System::copy`");
@@ -235,11 +245,15 @@ impl<S: System> World<S> {
             Some(Branch { after, .. }) => stop = stop.min(after),
             None => {}
         }
-        if let Some((event, pause)) = self.pause {
+        if let Some((event, pause)) = self.pause.filter(|(event, _)| *event > self.core.event || self.core.event == 0) {
             match event.checked_sub(1) {
                 Some(before @ 1..) => stop = stop.min(before),
                 _ => pause(),
             }
+        }
+        let is_brief = self.core.checkers.ignored.is_brief() && branch.is_none() && self.pause.is_none();
+        if is_brief {
+            stop = self.core.event + BRIEF_CHECK_EVENTS;
         }
         while let Some((now, slot)) = self.core.queue.next_due() {
             debug_assert!(self.core.now <= now, "time goes forward");
@@ -267,7 +281,10 @@ impl<S: System> World<S> {
                 if let Some((_, pause)) = self.pause {
                     pause();
                 }
-                stop = events_max + 1;
+                if is_brief && self.core.has_run_long_enough() {
+                    return Ending::Broken;
+                }
+                stop = if is_brief { self.core.event + BRIEF_CHECK_EVENTS } else { events_max + 1 };
             }
             if self.core.violation.is_some() {
                 return Ending::Broken;
@@ -553,6 +570,21 @@ impl<S: System> World<S> {
         self.core.observe(Who::Replica(id), Observation::Panicked);
     }
 
+    /// In a run that checks only some rules, a replica that has panicked stays down. Returns whether the run goes on.
+    #[cold]
+    fn goes_on_without(&mut self, id: ReplicaId) -> bool {
+        let core = &mut self.core;
+        // The two instances of a liar may have swapped their places.
+        if !core.checkers.ignored.is_selective() || core.violation.is_some() || core.split.is_some() {
+            return false;
+        }
+        (core.running, core.exit, core.effects_left) = (None, None, ALL_EFFECTS);
+        core.nodes[id.index()].killed = true;
+        self.replicas[id.index()] = None;
+        self.crash(id, self.core.now);
+        true
+    }
+
     fn outcome(&mut self) -> Outcome {
         let core = &mut self.core;
         let committed = core.cluster_view.committed.len() as u64;
@@ -572,6 +604,7 @@ impl<S: System> World<S> {
             if missing.is_empty() { Verdict::Passed } else { Verdict::Vacuous(missing) }
         };
         core.trace.wrong_step = core.wrong_step;
+        core.trace.reached_its_situation = core.has_reached_its_situation();
         Outcome {
             verdict,
             digest: core.trace.digest(),
@@ -589,6 +622,20 @@ impl<S: System> World<S> {
 }
 
 impl<S: System> Core<S> {
+    fn has_reached_its_situation(&self) -> bool {
+        self.marks.missing().iter().all(|mark| matches!(mark, Mark::Committed(_)))
+    }
+
+    /// Whether a brief run can end: soon after the faults, or after more events than a correct cluster needs for them. A run that
+    /// has not reached the situation of its scenario gets three times as many events.
+    #[cold]
+    fn has_run_long_enough(&self) -> bool {
+        let enough = self.config.events_expected() / 32;
+        self.now > self.config.heal_at + self.config.heal_max / 16
+            || self.event > 3 * enough
+            || (self.healed || self.event > enough) && self.has_reached_its_situation()
+    }
+
     /// What the replicas know of the cluster.
     fn spec(&self) -> ClusterSpec {
         ClusterSpec { cluster: self.config.cluster.clone(), keys: *self.keys.replicas(), bugs: self.bugs }

@@ -115,6 +115,10 @@ pub trait System: Sized + 'static {
     /// ([`crate::Violation::rule`]). They are not checked.
     const EXEMPT: &'static [(&'static str, &'static str)] = &[];
 
+    /// The rules, each as `invariant: rule`, that judge one step of a replica only by what that replica holds and has received.
+    /// A known bug elsewhere in the cluster cannot break such a rule, so runs go on past known causes and check these rules.
+    const LOCAL_RULES: &'static [&'static str] = &[];
+
     /// Whether a leader can answer reads that have no entry in the log (`Cluster::reads_past_log`).
     #[doc(hidden)]
     const READS_PAST_LOG: bool = Self::PROFILE.has(Feature::Reads);

@@ -426,6 +426,7 @@ impl System for Kimberlite {
     const LIES: &'static [LieRule] = own_lies::LIES;
     const EXEMPT: &'static [(&'static str, &'static str)] = applicable::EXEMPT;
     const INVARIANTS: &'static [OwnInvariant] = steps::INVARIANTS;
+    const LOCAL_RULES: &'static [&'static str] = rules::LOCAL;
     #[cfg(feature = "planted")]
     const BUGS: &'static [sim::Bug] = crate::planted::BUGS;
 

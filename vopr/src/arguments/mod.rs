@@ -170,6 +170,9 @@ pub(crate) struct IgnoreArguments {
     /// The same for each rule in a TOML file, which has a reason for each and a day on which it expires; docs/guides/known-bugs.md
     #[arg(long, value_name = "FILE")]
     ignore_file: Vec<PathBuf>,
+    /// Check only this invariant, rule or cause, and go on after every other violation (repeatable)
+    #[arg(long, value_name = "RULE")]
+    only: Vec<String>,
 }
 
 impl IgnoreArguments {
@@ -177,6 +180,11 @@ impl IgnoreArguments {
     pub fn resolve(&self, system: &SystemEntry) -> Result<Vec<String>, Error> {
         let mut all: Vec<_> = self.ignore.iter().map(|entry| system.wording().stored_rule(entry)).collect();
         all.iter().try_for_each(|entry| ignored::check(system, entry))?;
+        for entry in &self.only {
+            let entry = system.wording().stored_rule(entry);
+            ignored::check(system, &entry)?;
+            all.push(format!("{}{entry}", sim::invariants::ignored::ONLY));
+        }
         for file in &self.ignore_file {
             all.extend(ignored::read(system, file)?);
         }

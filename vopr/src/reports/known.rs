@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 
 use serde::Serialize;
 
-use engine::base::terminal::{DOUBTFUL, count, styled};
+use crate::reports::results::Results;
+use engine::base::terminal::{DOUBTFUL, count, grouped, styled};
 use engine::base::{format, text};
 use engine::campaigns::counts::Counts;
 use engine::stored::known::{Entry, Known};
@@ -32,21 +33,40 @@ pub(crate) fn reports(known: &Known, runs: &Counts, directory: Option<&Path>) ->
     known.counted(runs).map(report).collect()
 }
 
+/// Without `--verbose`, the causes that were met are listed only if they are at most so many.
+const LISTED_MAX: usize = 2;
+
 /// How many of the causes were met, by how many runs.
 pub(super) fn totals(reports: &[KnownReport]) -> String {
     let met = reports.iter().filter(|report| report.runs > 0).count();
-    let runs = count(reports.iter().map(|report| report.runs).sum::<u64>() as usize, "run", "runs");
+    let runs = count(runs(reports) as usize, "run", "runs");
     format!("{met} of {} met, by {runs}", count(reports.len(), "known cause", "known causes"))
 }
 
-/// A paragraph for each reason whose causes were met, and a line for each cause that was not.
-pub(super) fn text(reports: &[KnownReport]) -> String {
+/// How many runs met a known cause.
+fn runs(reports: &[KnownReport]) -> u64 {
+    reports.iter().map(|report| report.runs).sum()
+}
+
+/// The part of the summary line that says how much of a green result ended at known bugs; empty without a list.
+pub(super) fn share(results: &Results) -> String {
+    if results.known.is_empty() {
+        return String::new();
+    }
+    let (known, all) = (runs(&results.known), results.parts.iter().map(|part| part.runs).sum::<u64>());
+    let percent = known * 100 / all.max(1);
+    format!("; {} of {} ({percent} %) met a known bug", grouped(known), count(all as usize, "run", "runs"))
+}
+
+/// The totals. With `verbose`, also a paragraph for each reason whose causes were met, and a line for each cause that was not.
+pub(super) fn text(reports: &[KnownReport], verbose: bool) -> String {
     let mut text = String::new();
     let (met, others): (Vec<_>, Vec<_>) = reports.iter().partition(|report| report.runs > 0);
-    for KnownReport { entry, .. } in others {
+    for KnownReport { entry, .. } in others.iter().filter(|_| verbose) {
         let _ = writeln!(text, "known, but not met: {}", format::printable(&entry.to_string()));
     }
-    for same in met.chunk_by(|one, other| one.entry.reason == other.entry.reason) {
+    let lists_met = verbose || met.len() <= LISTED_MAX;
+    for same in met.chunk_by(|one, other| one.entry.reason == other.entry.reason).filter(|_| lists_met) {
         let _ = writeln!(text, "{} {}", styled(DOUBTFUL, "known:"), format::printable(&same[0].entry.reason));
         for KnownReport { entry, runs, file } in same {
             let runs = count(*runs as usize, "run", "runs");
@@ -57,7 +77,12 @@ pub(super) fn text(reports: &[KnownReport]) -> String {
         }
     }
     if !reports.is_empty() {
-        let _ = writeln!(text, "{}", totals(reports));
+        text.push_str(&totals(reports));
+        if let Some(folder) = met.iter().find_map(|report| report.file.as_deref()?.parent()).filter(|_| !lists_met) {
+            let _ = write!(text, "; {} has a file to replay for each", format::path(folder));
+        }
+        let is_complete = verbose || lists_met && others.is_empty();
+        text.push_str(if is_complete { "\n" } else { "; --verbose lists all causes\n" });
     }
     text
 }

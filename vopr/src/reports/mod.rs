@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use crate::arguments::Format;
+use crate::arguments::{Common, Format};
 use engine::base::error::Error;
 use engine::base::files;
 use engine::base::terminal;
@@ -75,9 +75,9 @@ impl Report {
 }
 
 /// Prints the results in a format of `--format`.
-fn print(format: Format, results: &Results) -> Result<(), Error> {
-    terminal::print(&match format {
-        Format::Human => human::text(results),
+fn print(common: &Common, results: &Results) -> Result<(), Error> {
+    terminal::print(&match common.format {
+        Format::Human => human::text(results, common.verbose),
         Format::Json => json::text(results)?,
         Format::Compact => compact::text(results),
     })
@@ -113,9 +113,9 @@ impl ReportArguments {
 
     /// Writes the requested reports and prints the results. What cannot be written keeps nothing else from being written.
     /// Returns the exit code. `failed` is the error that ended the command early.
-    pub fn conclude(&self, format: Format, results: &Results, failed: Option<Error>) -> Result<u8, Error> {
+    pub fn conclude(&self, common: &Common, results: &Results, failed: Option<Error>) -> Result<u8, Error> {
         let mut written = self.write(results);
-        written.extend([print(format, results), failed.map_or(Ok(()), Err)]);
+        written.extend([print(common, results), failed.map_or(Ok(()), Err)]);
         terminal::exit_code(results.fails, written)
     }
 

@@ -27,6 +27,18 @@ pub(crate) fn ignored<'a>(seen: &Counts, found: impl Iterator<Item = &'a BrokenR
     seen.iter().map(line).collect()
 }
 
+/// Without `--verbose`, the properties are listed only if they are at most so many.
+const PROPERTIES_LISTED_MAX: usize = 8;
+
+/// The list of [`properties`], or one line in the place of a long list.
+pub(super) fn properties_briefly(reached: &Counts, verbose: bool) -> String {
+    if verbose || reached.len() <= PROPERTIES_LISTED_MAX {
+        return properties(reached);
+    }
+    let met = reached.values().filter(|runs| **runs > 0).count();
+    format!("{met} of {} properties of the system were reached; --verbose lists them\n", reached.len())
+}
+
 /// A line for each property with the number of runs that reached it; empty if there are none.
 pub(crate) fn properties(reached: &Counts) -> String {
     let line = |(name, runs): (&String, &u64)| {

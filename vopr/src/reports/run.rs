@@ -5,6 +5,7 @@ use std::path::Path;
 
 use clap::ValueEnum;
 use scenarios::Scenario;
+use sim::invariants::ignored::ONLY;
 
 use crate::reports::known;
 use crate::reports::results::{Ending, Found, Own, Part, Results};
@@ -81,12 +82,11 @@ fn part(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: 
         let saved = failure.file.as_ref().and_then(|file| Found::saved(file, failure.minimized.as_ref()));
         saved.or_else(|| {
             let case = exploration.case(scenario, failure.seed.parse().ok()?);
-            Some(Found::new(
-                &case,
-                failure.violation.clone(),
-                failure.step.clone(),
-                command(exploration, limits, scenario, &failure.seed),
-            ))
+            let mut replay = command(exploration, limits, scenario, &failure.seed);
+            if failure.behind_known {
+                replay.push_str(&format::ignore_options(&[format!("{ONLY}{}", failure.cause())]));
+            }
+            Some(Found::new(&case, failure.violation.clone(), failure.step.clone(), replay))
         })
     };
     let findings: Vec<Found> = report.failures.iter().filter_map(found).collect();

@@ -13,6 +13,7 @@ use engine::base::terminal::rate;
 use engine::base::text;
 use engine::campaigns::counts::Counts;
 use engine::campaigns::finding::Smaller;
+use engine::cases::cause::Cause;
 use engine::cases::violation::Violation;
 use engine::search::explore::Exploration;
 use engine::search::summary::Tally;
@@ -106,6 +107,9 @@ pub(crate) struct FailureReport {
     /// The step that broke it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub step: Option<String>,
+    /// Whether the run had met a known cause before.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub behind_known: bool,
     /// The digest of its trace.
     pub digest: String,
     /// Where it was saved.
@@ -114,6 +118,13 @@ pub(crate) struct FailureReport {
     /// The smaller case beside it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minimized: Option<Smaller>,
+}
+
+impl FailureReport {
+    /// The cause of the violation.
+    pub fn cause(&self) -> Cause {
+        Cause::new(&self.violation.invariant, &self.violation.rule, self.step.clone())
+    }
 }
 
 /// The death of the process that ran a scenario.
@@ -158,6 +169,8 @@ pub(crate) struct ScenarioReport {
     pub vacuous: u64,
     /// How many broke an invariant.
     pub violated: u64,
+    /// How many reached the situation that the scenario tests, however they ended.
+    pub reached_situation: u64,
     /// How many runs broke each invariant.
     pub violations: BTreeMap<String, u64>,
     /// How often each mark was missing.
@@ -242,6 +255,7 @@ impl ScenarioReport {
             passed: tally.passed,
             vacuous: tally.vacuous,
             violated: tally.violated,
+            reached_situation: tally.reached_situation,
             vacuous_run: None,
             marks: shares(&scenario.marks, &tally),
             violations: tally.violations,

@@ -18,7 +18,8 @@ const TEXT_MAX: usize = 2_000;
 /// The summary.
 pub(super) fn markdown(results: &Results) -> String {
     let Results { command, system: (system, version), seed, verdict, .. } = results;
-    let mut text = format!("## vopr {command}: {verdict}\n\nSystem {system} {version}, seed {seed}");
+    let mut text =
+        format!("## vopr {command}: {verdict}{}\n\nSystem {system} {version}, seed {seed}", known::share(results));
     if !results.bugs.is_empty() {
         let _ = write!(text, ", planted bugs: {}", results.bugs.join(", "));
     }
@@ -40,7 +41,7 @@ pub(super) fn markdown(results: &Results) -> String {
             known::totals(&results.known)
         );
     }
-    for report in &results.known {
+    for report in results.known.iter().filter(|report| report.runs > 0) {
         let _ = writeln!(
             text,
             "| {} | {} | {} |",

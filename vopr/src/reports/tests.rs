@@ -117,8 +117,16 @@ fn the_json_of_a_run_is_pinned() {
     let violation = KmbFile::read(&regression()).unwrap().kmb.expected.unwrap();
     let (seed, digest) = ("7".to_string(), "00".to_string());
     let minimized = Some(Smaller { file: "b".into(), actions: 1, actions_before: 2 });
-    let failure =
-        FailureReport { iteration: 1, seed, violation, step: None, digest, file: Some("a".into()), minimized };
+    let failure = FailureReport {
+        iteration: 1,
+        seed,
+        violation,
+        step: None,
+        behind_known: false,
+        digest,
+        file: Some("a".into()),
+        minimized,
+    };
     let kind = scenarios::ScenarioType::ALL[0].create_scenario();
     let exploration = Exploration { coverage: true, ..Exploration::new(&engine::systems::SYSTEMS[0], 7) };
     let report = ScenarioReport::new(&kind, Tally::default(), Duration::from_millis(500), &exploration, vec![failure]);
@@ -129,10 +137,10 @@ fn the_json_of_a_run_is_pinned() {
     assert_eq!(
         keys(&text),
         "version command system bugs seed iterations verdict interrupted scenarios \
-         name phase verdict runs passed vacuous violated violations missing_marks marks Committed(40) beyond_the_promise events committed \
+         name phase verdict runs passed vacuous violated reached_situation violations missing_marks marks Committed(40) beyond_the_promise events committed \
          requests_per_second latency_median latency_p99 outage_median seconds runs_per_second events_per_second states digest unstable_seeds failures \
          iteration seed invariant rule at event replicas expected seen digest file minimized file actions actions_before \
-         name phase verdict reason runs passed vacuous violated violations missing_marks marks Committed(40) beyond_the_promise events \
+         name phase verdict reason runs passed vacuous violated reached_situation violations missing_marks marks Committed(40) beyond_the_promise events \
          committed requests_per_second latency_median latency_p99 outage_median seconds runs_per_second events_per_second digest unstable_seeds failures"
     );
     assert!(text.contains("\"seconds\":0.5,") && text.contains("\"verdict\":\"not_applicable\""), "{text}");

@@ -24,6 +24,7 @@ use crate::base::{format, terminal};
 use crate::cases::cause::{Cause, Stepped};
 use crate::search::fuzzing::SAVED_OF_A_RULE;
 use crate::search::mutator::{MutateBytes, Mutator};
+use crate::search::past_known;
 use crate::search::targets::Target;
 use crate::search::{counters, formats};
 use crate::stored::description;
@@ -230,15 +231,21 @@ impl Entry {
     }
 
     fn minimize(&mut self, input: Vec<u8>) {
-        let outcome = self.engine.run_with_step(&self.target.case(&self.settings.bugs, &input), false);
+        let (_, outcome) = self.run_past_known(&input, |_| ());
         self.minimized = Some((input, Cause::of(&outcome)));
+    }
+
+    /// Runs an input, and once more past the known cause at which it may end. Only the first run steers the fuzzer.
+    fn run_past_known(&mut self, input: &[u8], publish: fn(&[u32])) -> (Case, Stepped) {
+        let case = self.target.case(&self.settings.bugs, input);
+        let outcome = self.engine.run_with_step(&case, false);
+        publish(self.engine.reached());
+        past_known::violation_behind(&mut self.engine, &case, &outcome, &self.settings.known).unwrap_or((case, outcome))
     }
 
     /// Returns whether the run ended at a cause that is no crash.
     fn run(&mut self, input: &[u8], publish: fn(&[u32])) -> bool {
-        let case = self.target.case(&self.settings.bugs, input);
-        let outcome = self.engine.run_with_step(&case, false);
-        publish(self.engine.reached());
+        let (case, outcome) = self.run_past_known(input, publish);
         let Some(broken) = Cause::of(&outcome) else { return false };
         let is_another = self.minimized.as_ref().is_some_and(|(_, wanted)| wanted.as_ref() != Some(&broken));
         if is_another || self.settings.known.ends(&outcome).is_some() {

@@ -24,6 +24,7 @@ use crate::search::fuzzing::last_input::{Hashes, LastInput, hash, read_hashes};
 use crate::search::fuzzing::opening;
 use crate::search::fuzzing::{Driver, Harness, INPUT_BYTES_MAX, Message, Next, SAVED_OF_A_RULE, Said};
 use crate::search::mutator::{MutateBytes, Mutator};
+use crate::search::past_known;
 use crate::search::sharing::inbox::Inbox;
 use crate::search::targets::Target;
 use crate::stored::kmb::{KmbFile, Origin};
@@ -32,6 +33,8 @@ use crate::systems::{Engine, SystemEntry};
 
 /// The interval at which the worker reports its progress to the parent.
 pub(super) const STATUS_EVERY: Duration = Duration::from_millis(500);
+/// Of the inputs that reach no new state, one in so many is run past its known cause. Such a run takes several times as long.
+const PAST_KNOWN_ONE_IN: u8 = 8;
 /// The default memory limit of a worker. An engine takes about ten megabytes, and so does libFuzzer with its corpus.
 pub const MEMORY_MEGABYTES_MAX: u64 = 2048;
 
@@ -89,6 +92,8 @@ pub use crate::released::run;
 
 struct Worker {
     engine: Engine,
+    /// Runs cases past known causes. The states of a broken cluster do not steer the search.
+    engine_past_known: Engine,
     target: Target,
     mutator: Mutator,
     bugs: Vec<String>,
@@ -154,6 +159,7 @@ pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, d
     options.toward.iter().for_each(|goal| engine.search_toward(goal.clone()));
     let mut worker = Worker {
         engine,
+        engine_past_known: Engine::without_coverage(system),
         mutator: Mutator::new(&target.choice),
         target,
         bugs,
@@ -262,7 +268,6 @@ impl Harness for Worker {
         let case = self.target.case(&self.bugs, input);
         let outcome = self.engine.run_with_step(&case, false);
         self.inbox.iter_mut().for_each(|inbox| inbox.saw(input, self.engine.reached()));
-        let known = self.known.ends(&outcome).cloned();
         let saw = if self.known.is_met_by(&outcome) { Mutator::saw_known } else { Mutator::saw };
         saw(&mut self.mutator, input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
         if self.mutator.was_new() {
@@ -290,7 +295,11 @@ impl Harness for Worker {
             self.goal_open = false;
             self.save_goal(&case, input, &outcome);
         }
-        let saved = match known {
+        let goes_past = self.mutator.was_new() || hash(input)[0].is_multiple_of(PAST_KNOWN_ONE_IN);
+        let engine = &mut self.engine_past_known;
+        let behind = goes_past.then(|| past_known::violation_behind(engine, &case, &outcome, &self.known));
+        let (case, outcome) = behind.flatten().unwrap_or((case, outcome));
+        let saved = match self.known.ends(&outcome).cloned() {
             Some(entry) => self.ended_at_known(&entry, &case, input, &outcome),
             None => self.judge(&case, input, &outcome),
         };

@@ -10,6 +10,8 @@ use sim::{Config, Context, CustomKind, Invariant, Observation, ReplicaSet, Viola
 /// A rule for single steps.
 pub struct Rule {
     invariant: &'static str,
+    /// The invariant and the rule, as `invariant: rule`.
+    name: &'static str,
     /// The observation that it is broken, with the replica's numbers after the step.
     broken: CustomKind<4>,
     /// What a correct replica does.
@@ -36,6 +38,7 @@ macro_rules! rules {
             #[doc = $rule]
             pub static $name: Rule = Rule {
                 invariant: stringify!($invariant),
+                name: concat!(stringify!($invariant), ": ", $rule),
                 broken: CustomKind::new($rule, ["view", "op", "commit", "entries"]),
                 expected: $expected,
             };
@@ -123,6 +126,34 @@ rules! {
     // The crate keeps its state across a crash, even of a step that nobody has seen.
     BEFORE_CRASH steps "has broken a rule in the step in which it crashed", "follows the rules of `steps` to its crash";
 }
+
+/// The rules that hold even in a cluster that a known bug has broken. The others assume that logs are consistent with their op
+/// numbers, or with each other.
+pub const LOCAL: &[&str] = &[
+    SIGNATURE.name,
+    NOT_LEADER.name,
+    EARLIER_VIEW.name,
+    LATER_VIEW.name,
+    UNASKED.name,
+    CHECKSUM.name,
+    COMMAND.name,
+    ENTRY_OP.name,
+    ENTRY_VIEW.name,
+    OVERSIZED.name,
+    TAIL_HASH.name,
+    EMPTY_RANGE.name,
+    EARLY_VOTE.name,
+    FEW_VOTES.name,
+    UNTOLD_COMMIT.name,
+    NOT_NORMAL.name,
+    PREPARED_AGAIN.name,
+    REPAIRS.name,
+    FEW_ANSWERS.name,
+    RECOVERING.name,
+    "vsr_agreement: a committed entry was truncated",
+    "vsr_view_change_safety: a primary dropped a committed entry",
+    "view_monotonic: a view was left for itself",
+];
 
 /// The rule that an observation is about, and its numbers.
 fn read(observation: Observation) -> Option<(&'static Rule, &'static str, [u64; 4])> {

@@ -215,5 +215,5 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     sharing.into_iter().for_each(Sharing::leave);
     let failed = summary.failed.take();
     let results = Results::of_campaign(&campaign, &tolerance.known, &summary);
-    arguments.reports.conclude(common.format, &results, failed)
+    arguments.reports.conclude(common, &results, failed)
 }

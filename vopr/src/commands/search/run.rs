@@ -25,6 +25,7 @@ use engine::cases::fault_classes::FaultClass;
 use engine::cases::seeds;
 use engine::search::explore::{Exploration, Explored};
 use engine::search::explore_process::Death;
+use engine::search::past_known;
 use engine::search::summary::{Failure, Tally};
 use engine::search::tolerance::Tolerance;
 use engine::stored::kmb::{Kmb, KmbFile, Origin};
@@ -146,11 +147,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         // One failure of each cause is enough.
         for failure in report.failures.iter_mut().filter(|_| !arguments.no_minimize && !stop.load(Ordering::Relaxed)) {
             if let Some(file) = &failure.file
-                && minimized.insert(Cause::new(
-                    &failure.violation.invariant,
-                    &failure.violation.rule,
-                    failure.step.clone(),
-                ))
+                && minimized.insert(failure.cause())
             {
                 failure.minimized = minimize::beside(file, arguments.jobs, &stop);
             }
@@ -179,7 +176,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     if common.format == Format::Json {
         results.kimberlite = Keys::of(&exploration, &selection, &scenarios);
     }
-    arguments.reports.conclude(common.format, &results, failed)
+    arguments.reports.conclude(common, &results, failed)
 }
 
 /// The report of a scenario. Its failures are on the disk before they are reported. One that cannot be written is reported
@@ -201,7 +198,11 @@ fn report(
         }
     };
     let of_failure = |cause: &Cause, Failure { seed, digest, violation, .. }: &Failure| {
-        KmbFile::of_this_revision(Kmb { expected: Some(violation.clone()), ..kmb(*seed, *digest) }, cause.step.clone())
+        let mut kmb = Kmb { expected: Some(violation.clone()), ..kmb(*seed, *digest) };
+        if tally.behind_known.contains(seed) {
+            kmb.case = past_known::checking_only(&kmb.case, &cause.to_string());
+        }
+        KmbFile::of_this_revision(kmb, cause.step.clone())
     };
     let mut failures = Vec::new();
     for (cause, failure) in tally.failures_with_causes() {
@@ -210,6 +211,7 @@ fn report(
             seed: failure.seed.to_string(),
             violation: failure.violation.clone(),
             step: cause.step.clone(),
+            behind_known: tally.behind_known.contains(&failure.seed),
             digest: format!("{:016x}", failure.digest),
             file: directory.and_then(|directory| save(&of_failure(cause, failure), directory, failed)),
             minimized: None,

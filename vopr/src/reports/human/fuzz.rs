@@ -17,7 +17,7 @@ use engine::systems::Wording;
 use sim::observers::coverage::{GOAL, MET};
 
 /// The text.
-pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary) -> String {
+pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, verbose: bool) -> String {
     let mut text = heading(campaign, summary);
     if summary.interrupted {
         text.push_str("interrupted: the corpus and all findings are kept\n");
@@ -31,12 +31,12 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary) ->
         text.push_str(&goal(target, share));
     }
     text.push_str(&notes::ignored(&ignored, summary.findings.iter().map(|finding| &finding.rule)));
-    text.push_str(&notes::properties(&reached));
+    text.push_str(&notes::properties_briefly(&reached, verbose));
     if let undecided @ 1.. = summary.shares.iter().map(|share| share.undecided).sum() {
         let why = "too many operations were open at once to check linearizability";
         let _ = writeln!(text, "{}: {}; {why}", styled(DOUBTFUL, "undecided"), runs(undecided));
     }
-    text.push_str(&known::text(&results.known));
+    text.push_str(&known::text(&results.known, verbose));
     let groups = summary.groups();
     for group in &groups {
         found(summary, group, campaign.system.wording(), &mut text);
@@ -58,7 +58,9 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary) ->
     text.push_str(results.whose_code());
     let runs = runs(summary.violated());
     let _ = match (groups.len() + summary.again.len(), summary.fails()) {
-        (0, false) if !summary.known().is_empty() => writeln!(text, "{}", styled(GOOD, "nothing new found")),
+        (0, false) if !summary.known().is_empty() => {
+            writeln!(text, "{}{}", styled(GOOD, "nothing new found"), known::share(results))
+        }
         (0, false) => writeln!(text, "{}", styled(GOOD, "nothing found")),
         (0, true) => writeln!(text, "{}", styled(BAD, "the system, or vopr, died")),
         (1, _) => writeln!(text, "{}, in {runs}", styled(BAD, "1 kind of violation")),

@@ -6,9 +6,9 @@ mod fuzz;
 mod run;
 
 /// The text.
-pub(super) fn text(results: &Results) -> String {
+pub(super) fn text(results: &Results, verbose: bool) -> String {
     match results.own {
-        Own::Run { verdict, scenarios, .. } => run::text(results, verdict, scenarios),
-        Own::Fuzz { campaign, summary } => fuzz::text(results, campaign, summary),
+        Own::Run { verdict, scenarios, .. } => run::text(results, verdict, scenarios, verbose),
+        Own::Fuzz { campaign, summary } => fuzz::text(results, campaign, summary, verbose),
     }
 }

@@ -16,13 +16,14 @@ use engine::cases::cause::Cause;
 use engine::systems::{SystemEntry, Wording, wording};
 
 /// The text.
-pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[ScenarioReport]) -> String {
+pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[ScenarioReport], verbose: bool) -> String {
     let mut text = format!("system {}, base seed {}", results.system.0, results.seed);
     if !results.bugs.is_empty() {
         let _ = write!(text, ", planted bugs: {}", results.bugs.join(", "));
     }
     let _ = writeln!(text, "\n{}", table(scenarios, wording(results.system.0)));
-    text.push_str(&known::text(&results.known));
+    text.push_str(&known::text(&results.known, verbose));
+    text.push_str(&mostly_untested(scenarios));
     found(results, &mut text);
     let mut reasons: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for (part, scenario) in results.parts.iter().zip(scenarios) {
@@ -41,7 +42,7 @@ pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[Sce
     }
     let rules: Vec<_> = results.parts.iter().flat_map(|part| &part.findings).map(|it| it.violation.broken()).collect();
     text.push_str(&notes::ignored(&ignored, rules.iter()));
-    text.push_str(&notes::properties(&reached));
+    text.push_str(&notes::properties_briefly(&reached, verbose));
     if results.interrupted {
         let _ = writeln!(text, "interrupted: the table holds the runs that were done");
     }
@@ -58,8 +59,25 @@ pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[Sce
         | ScenarioVerdict::Interrupted => DOUBTFUL,
         ScenarioVerdict::Violated | ScenarioVerdict::Died | ScenarioVerdict::Unstable | ScenarioVerdict::Vacuous => BAD,
     };
-    let _ = writeln!(text, "{}", styled(style, verdict.word()));
+    let word = styled(style, verdict.word());
+    let _ = if results.known.iter().any(|cause| cause.runs > 0) {
+        let reached = grouped(scenarios.iter().map(|scenario| scenario.reached_situation).sum());
+        writeln!(text, "{word}{}, and {reached} reached the situation that their scenario tests", known::share(results))
+    } else {
+        writeln!(text, "{word}")
+    };
     text
+}
+
+/// A line with the scenarios in which known bugs keep most runs from the situation that the scenario tests.
+fn mostly_untested(scenarios: &[ScenarioReport]) -> String {
+    let is_hidden = |it: &&ScenarioReport| !it.known.is_empty() && 2 * it.reached_situation < it.runs;
+    let names: Vec<_> = scenarios.iter().filter(is_hidden).map(|scenario| scenario.name).collect();
+    if names.is_empty() {
+        return String::new();
+    }
+    let label = styled(DOUBTFUL, "hardly tested:");
+    format!("{label} known bugs keep most runs of {} from the situation that they test\n", names.join(", "))
 }
 
 /// The violations, one paragraph for each cause: the first of them in full, the others by their scenarios.
@@ -88,7 +106,7 @@ fn table(scenarios: &[ScenarioReport], wording: Wording) -> Table {
     let coverage = scenarios.iter().any(|scenario| scenario.states.is_some());
     let known = scenarios.iter().any(|scenario| !scenario.known.is_empty());
     let mut headers = vec!["scenario", "runs", "vacuous", "violations", "beyond"];
-    headers.extend(known.then_some("known"));
+    headers.extend(["known", "reached"].into_iter().filter(|_| known));
     headers.extend(["requests/s", "p50", "p99", "outage", "runs/s"]);
     headers.extend(coverage.then_some("states"));
     headers.push("verdict");
@@ -102,7 +120,7 @@ fn table(scenarios: &[ScenarioReport], wording: Wording) -> Table {
             wording.text(&scenario::counts(&scenario.violations)),
             wording.text(&scenario::counts(&scenario.beyond_the_promise)),
         ];
-        row.extend(known.then(|| grouped(scenario.known.values().sum())));
+        row.extend(known_cells(scenario).map(grouped).into_iter().filter(|_| known));
         row.extend([
             grouped(scenario.requests_per_second),
             milliseconds(scenario.latency_median),
@@ -115,10 +133,15 @@ fn table(scenarios: &[ScenarioReport], wording: Wording) -> Table {
         table.add_row(row);
     }
     if shown().nth(1).is_some() {
-        let ended = known.then(|| grouped(shown().flat_map(|scenario| scenario.known.values()).sum()));
-        table.add_row(total(&shown()).into_iter().chain(ended).collect::<Vec<_>>());
+        let sums = [0, 1].map(|cell| grouped(shown().map(|scenario| known_cells(scenario)[cell]).sum()));
+        table.add_row(total(&shown()).into_iter().chain(sums.into_iter().filter(|_| known)).collect::<Vec<_>>());
     }
     table
+}
+
+/// How many runs met a known cause, and how many reached the situation that the scenario tests.
+fn known_cells(scenario: &ScenarioReport) -> [u64; 2] {
+    [scenario.known.values().sum(), scenario.reached_situation]
 }
 
 /// The last row: the sums of the first columns.

@@ -1,0 +1,71 @@
+//! Looks for new bugs behind a known one.
+//!
+//! A known bug leaves the cluster broken, so most of what the invariants report afterwards is only its consequence. The system's
+//! [local rules](sim::System::LOCAL_RULES) are the exception. So a case that ends at a known cause is run a second time: that run
+//! checks only the local rules that are not known, and goes on after every other violation.
+
+use sim::Case;
+use sim::invariants::ignored::{BRIEF, ONLY, covers};
+use sim::invariants::liveness;
+
+use crate::cases::cause::{Cause, Stepped};
+use crate::stored::known::Known;
+use crate::systems::{Engine, SystemEntry};
+
+/// If a run ended at a known cause, runs its case past that cause. Returns the violation of a local rule that follows, with a case
+/// that shows this violation without the list of known causes.
+pub fn violation_behind(engine: &mut Engine, case: &Case, outcome: &Stepped, known: &Known) -> Option<(Case, Stepped)> {
+    known.ends(outcome)?;
+    let mut past = case_past(engine.system(), case, &Cause::of(outcome)?, known)?;
+    let cause = loop {
+        let cause = Cause::of(&engine.run_with_step(&past, false))?;
+        // An entry that names a cause by its id is recognized only now.
+        match cause.to_string() {
+            _ if !known.covers(&cause) => break cause,
+            entry if past.ignored.contains(&entry) => return None,
+            entry => past.ignored.push(entry),
+        }
+    };
+    let showing = checking_only(case, &cause.to_string());
+    let outcome = engine.run_with_step(&showing, false);
+    Some((showing, outcome))
+}
+
+/// The case that goes on after `ended_at` and checks the local rules that are not known. `None` if that would check nothing more.
+pub(crate) fn case_past(system: &SystemEntry, case: &Case, ended_at: &Cause, known: &Known) -> Option<Case> {
+    // Liveness is checked when the run is over.
+    if ended_at.invariant == liveness::NAME || is_selective(case) {
+        return None;
+    }
+    let mut past = brief(case.clone());
+    for local in system.local_rules() {
+        let (invariant, rule) = local.split_once(": ").unwrap_or((&local, ""));
+        let entries = known.entries().iter().filter(|entry| covers(&entry.rule, invariant, rule));
+        // `None` if the rule is known at every step.
+        let known_steps: Option<Vec<&String>> = entries.map(|entry| entry.step.as_ref()).collect();
+        if let Some(steps) = known_steps {
+            past.ignored.extend(steps.into_iter().map(|step| format!("{local}, on {step}")));
+            past.ignored.push(format!("{ONLY}{local}"));
+        }
+    }
+    is_selective(&past).then_some(past)
+}
+
+/// The case that checks only this rule or cause.
+pub fn checking_only(case: &Case, checked: &str) -> Case {
+    let mut case = case.clone();
+    case.ignored.retain(|entry| !entry.starts_with(ONLY) && entry != BRIEF);
+    case.ignored.push(format!("{ONLY}{checked}"));
+    case
+}
+
+/// The same case, ended soon after its faults. Up to then, its run is the same.
+pub(crate) fn brief(mut case: Case) -> Case {
+    case.ignored.push(BRIEF.to_string());
+    case
+}
+
+/// Whether the case checks only some rules.
+pub fn is_selective(case: &Case) -> bool {
+    case.ignored.iter().any(|entry| entry.starts_with(ONLY))
+}
