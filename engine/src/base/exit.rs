@@ -8,5 +8,7 @@ pub const VIOLATION: u8 = 1;
 pub const USAGE: u8 = 2;
 /// A file could not be read or written.
 pub const IO: u8 = 3;
+/// A comparison of two builds met a failure that may be a regression as well as an older bug.
+pub const UNDECIDED: u8 = 6;
 /// A bug of vopr itself. This is the exit code of every Rust program that panics.
 pub const INTERNAL: u8 = 101;

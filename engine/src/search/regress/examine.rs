@@ -1,27 +1,26 @@
 //! The second part of a comparison: is a flipped case the change's doing, or chance?
 //!
 //! The case is minimized while it stays flipped. Its plan then runs under fresh seeds in both builds, and a sign test compares the
-//! seeds that only one build survives (the exact form of the test of `McNemar`). The fresh seeds had no part in choosing the case.
+//! seeds that only one build survives. The fresh seeds had no part in choosing the case.
 
 use serde::Serialize;
 use sim::Case;
-use statrs::distribution::{Binomial, DiscreteCDF};
 
-use super::survey::{Counts, Flip};
-use super::{Builds, Difference, Kind, Regress, Side};
+use super::signs::{Signs, gets_further};
+use super::survey::{Flip, Survey};
+use super::{Basis, Builds, Difference, Kind, Regress, Side};
 use crate::analysis::minimize::Strategy;
 use crate::analysis::minimize::shrink::{Shrink, Test};
 use crate::base::error::Error;
 use crate::cases::seeds;
 use crate::process::judge::{Ended, Judged};
+use crate::search::past_known::is_selective;
 
 /// The minimization of a case tries at most so many others.
 const CANDIDATES_MAX: u32 = 80;
 /// Fresh seeds are run in batches, until the result is clear.
 const BATCH: u64 = 30;
 const BATCHES_MAX: u64 = 8;
-/// The chance that one test calls two builds different that are not. A comparison makes some tens of tests.
-const CHANCE_MAX: f64 = 1e-5;
 
 /// How often a plan fails under fresh seeds.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
@@ -32,27 +31,6 @@ pub struct Rates {
     pub before: u64,
     /// Under how many this build fails.
     pub now: u64,
-}
-
-/// The seeds under which one build does worse than the other, and those under which it does better.
-#[derive(Clone, Copy, Default)]
-struct Signs(u64, u64);
-
-impl Signs {
-    fn add(&mut self, worse: bool, better: bool) {
-        *self = Signs(self.0 + u64::from(worse), self.1 + u64::from(better));
-    }
-
-    /// Whether the first number is larger than chance explains.
-    fn is_significant(self) -> bool {
-        let Signs(worse, better) = self;
-        worse > better && Binomial::new(0.5, worse + better).is_ok_and(|coin| coin.sf(worse - 1) < CHANCE_MAX)
-    }
-
-    /// Whether more seeds could make it so.
-    fn is_promising(self) -> bool {
-        self.0 > 2 * self.1
-    }
 }
 
 /// Tests whether a smaller case flips as the first one did.
@@ -90,53 +68,59 @@ impl Test for Flips<'_, '_> {
 }
 
 impl Regress<'_> {
-    /// Examines a case that fails on this side. `cases` flipped in the same way.
+    /// Examines the first of the cases that fail on this side, all in the same way.
     pub(super) fn examine(
         &self,
         builds: &mut Builds<'_>,
+        survey: &Survey,
         side: Side,
-        flip: &Flip,
-        cases: usize,
-        counts: &Counts,
-    ) -> Result<Difference, Error> {
+        flips: &[&Flip],
+    ) -> Result<(Difference, Basis), Error> {
+        let flip = flips[0];
         let (here, there) = side.first(&flip.results);
+        let is_own = self.is_own(builds, side, &here.ended);
         let (case, results, rates, is_worse) = if matches!(here.ended, Ended::Died(_)) {
             // Each further run might hang.
-            (
-                flip.case.clone(),
-                flip.results.clone(),
-                Rates::default(),
-                there.is_clean && self.is_own(builds, side, &here.ended),
-            )
+            (flip.case.clone(), flip.results.clone(), Rates::default(), there.is_clean && is_own)
         } else {
             let (case, results) = minimize(builds, side, flip)?;
-            let (rates, is_worse) = self.compare(builds, side, &case, &here.ended, counts)?;
+            let (rates, is_worse) = self.compare(builds, survey, side, &case, &here.ended)?;
             (case, results, rates, is_worse)
         };
+        let basis = match side {
+            _ if is_worse => Basis::Rates,
+            Side::Now if is_own => self.judge_new_cause(builds, survey, flips, &case)?,
+            Side::Now => {
+                survey.sooner(&here.ended).map_or(Basis::Rates, |Signs(now, before)| Basis::Sooner { now, before })
+            }
+            Side::Before => Basis::Rates,
+        };
         // If the other build never failed, it has no bug that could have become visible.
-        let kind = match side {
-            _ if !is_worse && !side.first(&builds.seen).1.is_empty() => Kind::NewlyVisible,
-            Side::Now => Kind::Regression,
-            Side::Before => Kind::Fix,
+        let is_chance = !is_worse && !side.first(&builds.seen).1.is_empty();
+        let kind = match (&basis, side) {
+            (Basis::HiddenBefore(_), _) => Kind::NewlyVisible,
+            (Basis::Rates, _) if is_chance => Kind::NewlyVisible,
+            (_, Side::Now) => Kind::Regression,
+            (_, Side::Before) => Kind::Fix,
         };
         let kmb = side.first(&results).0.kmb(builds.case(side, &case), self.system.version, flip.origin.clone());
-        Ok(Difference { kind, ended: here.ended.clone(), cases, kmb, rates })
+        Ok((Difference { kind, ended: here.ended.clone(), cases: flips.len(), kmb, rates }, basis))
     }
 
     /// Runs a plan under fresh seeds. Returns whether the build of this side does worse.
     fn compare(
         &self,
         builds: &mut Builds<'_>,
+        survey: &Survey,
         side: Side,
         case: &Case,
         ended: &Ended,
-        counts: &Counts,
     ) -> Result<(Rates, bool), Error> {
-        // How many random runs fail only in the earlier build, and only in this one.
-        let only = [counts.at_random.1, counts.at_random.0];
-        let (&worse, &better) = side.first(&only);
+        let is_own = self.is_own(builds, side, ended);
         // Runs that a fix lets get further reach older bugs, some of them under every seed.
-        let is_expected = Signs(better, worse).is_significant() && !self.is_own(builds, side, ended);
+        let is_expected = survey.gets_further(side) && !is_own;
+        // A new cause also counts in runs that the earlier build fails later, for another cause.
+        let is_new = side == Side::Now && is_own;
         let (mut rates, mut signs) = (Rates::default(), Signs::default());
         for _ in 0..BATCHES_MAX {
             for _ in 0..BATCH {
@@ -146,11 +130,16 @@ impl Regress<'_> {
                 rates.before += u64::from(results[0].failed());
                 rates.now += u64::from(results[1].failed());
                 let (here, there) = side.first(&results);
-                signs.add(here.failed() && there.is_clean, there.failed() && here.is_clean);
+                if is_new {
+                    signs.add(here.ended == *ended && gets_further(there, here), gets_further(here, there));
+                } else {
+                    signs.add(here.failed() && there.is_clean, there.failed() && here.is_clean);
+                }
             }
             // A plan that mostly failed anyway has not been broken by the change.
-            let is_doubled = side == Side::Before || rates.now > 2 * rates.before;
-            if is_expected || !is_doubled || !signs.is_promising() {
+            let is_doubled = side == Side::Before || is_new || rates.now > 2 * rates.before;
+            // Behind a known cause, a fix also changes which plans reach an older bug, so the rates decide nothing.
+            if is_expected || !is_doubled || !signs.is_promising() || is_selective(case) {
                 break;
             }
             if signs.is_significant() {
@@ -169,15 +158,4 @@ fn minimize(builds: &mut Builds<'_>, side: Side, flip: &Flip) -> Result<(Case, [
     shrink.fewer_actions();
     shrink.smaller_configuration();
     shrink.test.failed.map_or(Ok((shrink.best, shrink.test.results)), Err)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_clear_excess_is_significant() {
-        assert!(Signs(17, 0).is_significant() && Signs(60, 15).is_significant());
-        assert!(![Signs(0, 0), Signs(16, 0), Signs(60, 40), Signs(0, 17)].iter().any(|signs| signs.is_significant()));
-    }
 }

@@ -2,8 +2,10 @@
 //!
 //! In code with bugs, a case that passed before and fails now proves nothing: any change, a correct one too, leads some runs into
 //! bugs that were there all along. So `survey.rs` only collects the cases whose result flipped. `examine.rs` minimizes one of each
-//! cause, and compares both builds on that small plan under fresh seeds.
+//! cause, and compares both builds on that small plan under fresh seeds. `new_cause.rs` decides on a cause that the earlier
+//! build has not shown at all.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -13,12 +15,15 @@ use sim::Case;
 use crate::base::error::Error;
 use crate::process::judge::{Ended, Judge, Judged};
 use crate::process::subprocess::Limits;
+use crate::search::past_known::{brief, is_selective};
 use crate::search::targets::Target;
 use crate::stored::kmb::KmbFile;
 use crate::stored::known::Known;
 use crate::systems::SystemEntry;
 
 mod examine;
+mod new_cause;
+mod signs;
 mod survey;
 
 pub use examine::Rates;
@@ -58,11 +63,11 @@ pub struct Regress<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
-    /// The change makes a plan fail.
+    /// The change makes a plan fail, or that [cannot be ruled out](Basis::is_undecided).
     Regression,
     /// The change makes a plan pass.
     Fix,
-    /// A case fails in a way in which it did not before, but its plan does not fail more often.
+    /// A case fails at a bug that the earlier build has, too, and its plan does not fail more often.
     NewlyVisible,
 }
 
@@ -78,6 +83,41 @@ pub struct Difference {
     pub kmb: KmbFile,
     /// How often its plan fails under fresh seeds.
     pub rates: Rates,
+}
+
+/// Why a difference is of its kind.
+#[non_exhaustive]
+pub enum Basis {
+    /// How often its plan fails under fresh seeds.
+    Rates,
+    /// Both builds have the cause, but it ends significantly more random runs first in this build.
+    Sooner {
+        /// The runs that it ends in this build while those of the earlier build are still correct.
+        now: u64,
+        /// The runs in which it is the other way round.
+        before: u64,
+    },
+    /// The earlier build is still correct where this build fails, and never shows the cause.
+    NeverBefore {
+        /// The number of runs of the earlier build that went on past all other violations to look for the cause.
+        runs: u64,
+    },
+    /// Undecided: the earlier build never shows the cause, but fails sooner in each case that does.
+    NotReachedBefore {
+        /// The number of runs of the earlier build that went on past all other violations to look for the cause.
+        runs: u64,
+    },
+    /// The earlier build shows the cause in this run, which goes on past other violations.
+    HiddenBefore(Box<KmbFile>),
+    /// Undecided: the earlier build breaks the rule in this run, but perhaps only as a consequence of other violations.
+    PerhapsAConsequence(Box<KmbFile>),
+}
+
+impl Basis {
+    /// Whether the failure may be a regression as well as an older bug.
+    pub fn is_undecided(&self) -> bool {
+        matches!(self, Basis::NotReachedBefore { .. } | Basis::PerhapsAConsequence(_))
+    }
 }
 
 /// One of the two builds.
@@ -99,10 +139,13 @@ impl Side {
 
 /// Both builds, the earlier one first.
 struct Builds<'a> {
+    system: &'static SystemEntry,
     judges: [Judge; 2],
     bugs: &'a [Vec<String>; 2],
-    /// The ways in which the runs of each have failed so far.
+    /// The ways in which the runs of each have failed so far, at their first violation.
     seen: [BTreeSet<Ended>; 2],
+    /// Whether a regression has been established.
+    has_regression: bool,
 }
 
 impl Builds<'_> {
@@ -114,10 +157,12 @@ impl Builds<'_> {
     /// Runs a case in both at the same time; `with_coverage` is about this build.
     fn run(&mut self, case: &Case, with_coverage: bool) -> Result<[Judged; 2], Error> {
         let [before, now] = [Side::Before, Side::Now].map(|side| self.case(side, case));
+        let [before, now] = [before, now].map(|case| if is_selective(&case) { brief(case) } else { case });
         self.judges[0].begin(&before, false)?;
         self.judges[1].begin(&now, with_coverage)?;
         let results = [self.judges[0].finish()?, self.judges[1].finish()?];
-        for (seen, result) in self.seen.iter_mut().zip(&results).filter(|(_, result)| result.failed()) {
+        for (seen, result) in self.seen.iter_mut().zip(&results).filter(|(_, run)| run.failed() && !is_selective(case))
+        {
             seen.insert(result.ended.clone());
         }
         Ok(results)
@@ -126,29 +171,37 @@ impl Builds<'_> {
 
 impl Regress<'_> {
     /// Compares the builds. `progress` is told what is being done, and `found` each difference as soon as it is established.
-    pub fn run(
+    pub fn compare_builds(
         &self,
         progress: &mut dyn FnMut(&str),
-        found: &mut dyn FnMut(Difference) -> Result<(), Error>,
+        found: &mut dyn FnMut(Difference, Basis) -> Result<(), Error>,
     ) -> Result<Counts, Error> {
         let judges = [Judge::of(self.before, self.limits)?, Judge::of_this_program(self.limits)?];
-        let mut builds = Builds { judges, bugs: &self.bugs, seen: Default::default() };
+        let (system, bugs) = (self.system, &self.bugs);
+        let mut builds = Builds { system, judges, bugs, seen: Default::default(), has_regression: false };
         let survey = Survey::of(self, &mut builds, progress)?;
         for side in [Side::Now, Side::Before] {
             let mut open = self.flips(side, &survey, &builds);
             let (mut settled, mut visible) = (false, BTreeMap::new());
             for number in 0..TRIES {
-                for (ended, flips) in std::mem::take(&mut open) {
-                    let Some(flip) = flips.get(number) else { continue };
+                for (ended, mut flips) in std::mem::take(&mut open) {
+                    if number >= flips.len() {
+                        continue;
+                    }
+                    flips.swap(0, number);
                     progress(&format!("examining {ended}"));
-                    let difference = self.examine(&mut builds, side, flip, flips.len(), &survey.counts)?;
+                    let (difference, basis) = self.examine(&mut builds, &survey, side, &flips)?;
                     if difference.kind == Kind::NewlyVisible {
-                        visible.entry(ended).or_insert(difference);
-                        open.insert(ended, flips);
+                        // Another case of the cause may fail more often.
+                        if matches!(basis, Basis::Rates) {
+                            open.push((ended, flips));
+                        }
+                        visible.entry(ended).or_insert((difference, basis));
                     } else {
-                        settled = true;
+                        settled |= !basis.is_undecided();
+                        builds.has_regression = settled;
                         visible.remove(ended);
-                        found(difference)?;
+                        found(difference, basis)?;
                     }
                 }
                 if settled {
@@ -156,9 +209,21 @@ impl Regress<'_> {
                 }
             }
             // A case that passes now by chance is of no interest.
-            visible.into_values().filter(|_| side == Side::Now).try_for_each(&mut *found)?;
+            visible
+                .into_values()
+                .filter(|_| side == Side::Now)
+                .try_for_each(|(difference, basis)| found(difference, basis))?;
         }
         Ok(survey.counts)
+    }
+
+    #[doc(hidden)]
+    pub fn run(
+        &self,
+        progress: &mut dyn FnMut(&str),
+        found: &mut dyn FnMut(Difference) -> Result<(), Error>,
+    ) -> Result<Counts, Error> {
+        self.compare_builds(progress, &mut |difference, _| found(difference))
     }
 
     /// Whether only the build of this side is known to fail so.
@@ -167,22 +232,31 @@ impl Regress<'_> {
         !is_known && !side.first(&builds.seen).1.contains(ended)
     }
 
-    /// The cases that fail on this side and pass on the other, or fail in a way that the other never shows. They are grouped
-    /// by how they end; the most promising of a group come first.
-    fn flips<'s>(&self, side: Side, survey: &'s Survey, builds: &Builds<'_>) -> BTreeMap<&'s Ended, Vec<&'s Flip>> {
+    /// The cases that fail on this side and pass on the other, or fail in a way that the other shows never or less often. They
+    /// are grouped by how they end. The largest group of a new cause comes first, and in each group the most promising case.
+    fn flips<'s>(&self, side: Side, survey: &'s Survey, builds: &Builds<'_>) -> Vec<(&'s Ended, Vec<&'s Flip>)> {
         let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for flip in &survey.flips {
             let (here, there) = side.first(&flip.results);
-            if here.failed() && (there.is_clean || self.is_own(builds, side, &here.ended)) {
+            let is_own = self.is_own(builds, side, &here.ended);
+            let counts = match side {
+                _ if is_selective(&flip.case) => side == Side::Now && is_own,
+                Side::Now => there.is_clean || is_own || survey.sooner(&here.ended).is_some(),
+                Side::Before => there.is_clean || is_own,
+            };
+            if here.failed() && counts {
                 groups.entry(&here.ended).or_default().push(flip);
             }
         }
-        for flips in groups.values_mut() {
+        let mut groups: Vec<_> = groups.into_iter().collect();
+        for (_, flips) in &mut groups {
             flips.sort_by_key(|flip| {
                 let (here, there) = side.first(&flip.results);
-                (!there.is_clean, flip.case.actions.len(), here.events)
+                let doubts = (is_selective(&flip.case), !there.is_clean, !signs::gets_further(there, here));
+                (doubts, flip.case.actions.len(), here.events)
             });
         }
+        groups.sort_by_key(|(ended, flips)| (!self.is_own(builds, side, ended), Reverse(flips.len())));
         groups
     }
 }

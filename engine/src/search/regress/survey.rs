@@ -1,16 +1,22 @@
-//! The first part of a comparison: both builds run the scenarios, the kept corpus and a short search.
+//! The first part of a comparison: both builds run the scenarios, the kept corpus and a short search. A case that ends at a bug of
+//! the earlier build in both is also run [past that bug](crate::search::past_known).
+
+use std::collections::BTreeMap;
 
 use serde::Serialize;
 use sim::Case;
 
-use super::{Builds, Regress};
+use super::signs::{Signs, gets_further, wrong_at};
+use super::{Builds, Regress, Side};
 use crate::base::error::Error;
 use crate::cases::seeds;
 use crate::process::judge::{Ended, Judged};
 use crate::search::fuzzing::INPUT_BYTES_MAX;
 use crate::search::mutator::Mutator;
+use crate::search::past_known::{case_past, checking_only};
 use crate::search::targets::Target;
-use crate::stored::kmb::Origin;
+use crate::stored::kmb::{KmbFile, Origin};
+use crate::stored::known::{Entry, Known};
 
 /// The survey ends after so many deaths of this build, since a run that hangs takes as long as a thousand others.
 const DEATHS_MAX: u64 = 3;
@@ -20,10 +26,23 @@ pub(super) struct Flip {
     pub case: Case,
     pub origin: Origin,
     pub results: [Judged; 2],
+    /// The runs of the case up to their first violations. They differ from `results` if the case goes on past known causes.
+    first: [Judged; 2],
+}
+
+impl Flip {
+    /// Whether the change may only have uncovered this failure: the earlier build had failed or stalled before.
+    pub fn is_unmasked(&self, builds: &Builds<'_>) -> bool {
+        let [before, now] = &self.first;
+        let is_same_step = wrong_at(before).is_some() && wrong_at(before) == wrong_at(now);
+        // One step can break two rules, and only the first is reported.
+        !gets_further(before, now) && (!is_same_step || !builds.seen[1].contains(&before.ended))
+    }
 }
 
 /// How many cases were compared, and how they differ.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
+#[non_exhaustive]
 pub struct Counts {
     /// All of them.
     pub cases: u64,
@@ -33,11 +52,12 @@ pub struct Counts {
     pub worse: u64,
     /// Those that failed before and pass now.
     pub better: u64,
-    /// The same two among the random runs of the scenarios, which nobody chose for their results.
-    #[serde(skip)]
-    pub(super) at_random: (u64, u64),
     /// Those at which this build died.
     pub deaths: u64,
+    /// Those that were also run past a bug of the earlier build.
+    pub past_known: u64,
+    /// Whether the earlier build cannot do that, since its vopr is too old.
+    pub stops_at_known: bool,
 }
 
 /// The results of the first part.
@@ -45,20 +65,33 @@ pub struct Counts {
 pub(super) struct Survey {
     pub flips: Vec<Flip>,
     pub counts: Counts,
+    /// The causes that the earlier build showed only after another cause, each with a run that does.
+    pub hidden: BTreeMap<Ended, KmbFile>,
+    /// The listed causes, and all that the earlier build has shown.
+    older: Known,
+    /// The random runs of the scenarios, which nobody chose for their results: how many this build fails sooner, and how many
+    /// later. In all, and by how the run that fails sooner ends.
+    at_random: Signs,
+    at_random_by_end: BTreeMap<Ended, Signs>,
 }
 
 impl Survey {
     pub fn of(regress: &Regress<'_>, builds: &mut Builds<'_>, progress: &mut dyn FnMut(&str)) -> Result<Self, Error> {
-        let mut survey = Survey::default();
+        let mut survey = Survey { older: regress.known.clone(), ..Survey::default() };
         for scenario in &regress.scenarios {
             progress(scenario.name);
             for iteration in 0..regress.iterations {
                 let seed = seeds::of_iteration(regress.seed, scenario.name, iteration);
                 let origin = Origin::Run { seed, scenario: scenario.name.to_string() };
-                survey.add(builds, scenario.random_case(regress.system.name, &[], seed), origin, false)?;
+                let case = scenario.random_case(regress.system.name, &[], seed);
+                if let Some([before, now]) = survey.add(builds, case, origin, false)? {
+                    let (worse, better) = (gets_further(&before, &now), gets_further(&now, &before));
+                    survey.at_random.add(worse, better);
+                    let sooner = if worse { now.ended } else { before.ended };
+                    survey.at_random_by_end.entry(sooner).or_default().add(worse, better);
+                }
             }
         }
-        survey.counts.at_random = (survey.counts.worse, survey.counts.better);
         let mut mutator = Mutator::new(&regress.target.choice);
         for (target, inputs) in &regress.corpora {
             progress(&format!("the corpus of {}", target.name));
@@ -75,6 +108,18 @@ impl Survey {
             survey.add_input(builds, &regress.target, &data[..size], Some(&mut mutator))?;
         }
         Ok(survey)
+    }
+
+    /// Whether significantly more random runs get further in the build of this side than in the other.
+    pub fn gets_further(&self, side: Side) -> bool {
+        side.first(&[self.at_random, self.at_random.reversed()]).0.is_significant()
+    }
+
+    /// If random runs of this build end so significantly more often while those of the earlier build are still correct: how many
+    /// do, and how many the other way round.
+    pub fn sooner(&self, ended: &Ended) -> Option<Signs> {
+        let signs = *self.at_random_by_end.get(ended)?;
+        (signs.is_significant() && self.at_random.is_significant()).then_some(signs)
     }
 
     /// Runs an input. The mutator is steered toward inputs that the earlier build passes, since only those can flip.
@@ -113,11 +158,55 @@ impl Survey {
         counts.worse += u64::from(now.failed() && before.is_clean);
         counts.better += u64::from(before.failed() && now.is_clean);
         counts.deaths += u64::from(matches!(now.ended, Ended::Died(_)));
+        let first = results.each_ref().map(|it| Judged { reached: Vec::new(), moments: Vec::new(), ..it.clone() });
+        self.note_older(before);
+        self.add_past_known(builds, &case, &origin, &first)?;
         if before.ended != now.ended {
-            let results =
-                results.each_ref().map(|it| Judged { reached: Vec::new(), moments: Vec::new(), ..it.clone() });
-            self.flips.push(Flip { case, origin, results });
+            self.flips.push(Flip { case, origin, results: first.clone(), first });
         }
         Ok(Some(results))
+    }
+
+    fn note_older(&mut self, before: &Judged) {
+        if let Ended::Violated(cause) = &before.ended {
+            self.older.add(Entry::of(cause, ""));
+        }
+    }
+
+    /// If this build ends a case at a bug of the earlier build, runs the case past all such bugs in both.
+    fn add_past_known(
+        &mut self,
+        builds: &mut Builds<'_>,
+        case: &Case,
+        origin: &Origin,
+        first: &[Judged; 2],
+    ) -> Result<(), Error> {
+        let Ended::Violated(cause) = &first[1].ended else { return Ok(()) };
+        let past = case_past(builds.system, case, cause, &self.older);
+        let Some(past) = past.filter(|_| self.older.covers(cause) && !self.counts.stops_at_known) else {
+            return Ok(());
+        };
+        let results = builds.run(&past, false)?;
+        let [before, now] = &results;
+        if matches!(before.ended, Ended::Violated(_)) && before.ended == first[0].ended {
+            self.counts.stops_at_known = true;
+            return Ok(());
+        }
+        self.counts.past_known += 1;
+        self.counts.changed += u64::from(first[0].digest == first[1].digest && before.digest != now.digest);
+        self.counts.deaths += u64::from(matches!(now.ended, Ended::Died(_)));
+        let showing = |run: &Judged| match &run.ended {
+            Ended::Violated(cause) => checking_only(case, &cause.to_string()),
+            _ => past.clone(),
+        };
+        if before.failed() && !self.hidden.contains_key(&before.ended) {
+            let case = builds.case(Side::Before, &showing(before));
+            self.hidden.insert(before.ended.clone(), before.kmb(case, builds.system.version, origin.clone()));
+        }
+        self.note_older(before);
+        if now.failed() && now.ended != before.ended {
+            self.flips.push(Flip { case: showing(now), origin: origin.clone(), results, first: first.clone() });
+        }
+        Ok(())
     }
 }

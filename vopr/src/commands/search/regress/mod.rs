@@ -1,0 +1,141 @@
+//! `vopr regress`: compares this build with the one before a change.
+
+mod report;
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use crate::arguments::known::KnownArguments;
+use crate::arguments::limits::LimitArguments;
+use crate::arguments::{Common, OutputDirectory, Printed, ScenarioArguments, SystemArguments};
+use engine::base::error::Error;
+use engine::base::terminal::{DOUBTFUL, Progress, grouped, styled, tell};
+use engine::base::{exit, format, terminal};
+use engine::cases::seeds;
+use engine::search::corpus;
+use engine::search::fuzzing::seed_corpus;
+use engine::search::regress::Regress;
+use engine::search::targets::Target;
+use engine::systems::SystemEntry;
+use report::{Report, Saved, Verdict};
+
+/// The arguments of `vopr regress`.
+#[derive(Args)]
+#[command(after_help = "\
+Examples:
+  vopr regress --before ./vopr-of-main
+  vopr regress --before ./vopr-of-main --iterations 100 --runs 10000    a longer look")]
+pub(crate) struct Arguments {
+    /// This program as it was built before the change
+    #[arg(long, value_name = "PROGRAM")]
+    before: PathBuf,
+    /// Switch a planted bug on in that program; --bug does so in this one (repeatable)
+    #[arg(long, value_name = "NAME")]
+    before_bug: Vec<String>,
+    #[command(flatten)]
+    scenarios: ScenarioArguments,
+    /// How many runs of each scenario
+    #[arg(long, env = "VOPR_ITERATIONS", value_name = "N", default_value_t = 20)]
+    iterations: u64,
+    /// The folder with a corpus for each target [default: <output-dir>/corpus]
+    #[arg(long, value_name = "DIR")]
+    corpus: Option<PathBuf>,
+    /// At most so many of its inputs are run, the shortest of each target
+    #[arg(long, value_name = "N", default_value_t = 300)]
+    inputs: usize,
+    /// The fuzz target of the search
+    #[arg(long, value_name = "NAME", default_value = "combined")]
+    target: String,
+    /// How many runs the search makes
+    #[arg(long, value_name = "N", default_value_t = 400)]
+    runs: u64,
+    /// The seed from which all other seeds are derived; random if not given
+    #[arg(long, env = "VOPR_SEED", value_name = "S")]
+    seed: Option<u64>,
+    #[command(flatten)]
+    output_directory: OutputDirectory,
+    #[command(flatten)]
+    known: KnownArguments,
+    #[command(flatten)]
+    limits: LimitArguments,
+    #[command(flatten)]
+    system: SystemArguments,
+}
+
+/// Runs the command.
+pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
+    let (system, bugs) = arguments.system.resolve()?;
+    let mut scenarios = arguments.scenarios.resolve(system)?;
+    scenarios.retain(|scenario| system.not_applicable(scenario).is_none());
+    let regress = Regress {
+        system,
+        before: &arguments.before,
+        bugs: [system.normalized_bugs(&arguments.before_bug)?, bugs],
+        known: arguments.known.resolve(system)?,
+        scenarios,
+        iterations: arguments.iterations,
+        corpora: corpora(system, arguments)?,
+        target: Target::find(system, &arguments.target, None)?,
+        runs: arguments.runs,
+        seed: arguments.seed.unwrap_or_else(seeds::fresh),
+        limits: arguments.limits.of_a_run(),
+    };
+    arguments.output_directory.prepare()?;
+    let folder = arguments.output_directory.path.join("regress");
+    let (mut progress, mut differences) = (Progress::new(0), Vec::new());
+    let counts = regress.compare_builds(
+        &mut |doing| progress.set(0, || format::printable(doing)),
+        &mut |difference, basis| {
+            differences.push(Saved::new(difference, basis, &folder)?);
+            Ok(())
+        },
+    )?;
+    drop(progress);
+    if counts.cases == 0 {
+        return Err(Error::usage("there is no case to compare; allow some with --iterations or --runs"));
+    }
+    differences.sort_by_key(|saved| saved.verdict);
+    let report = Report { regress: &regress, counts, differences };
+    let code = terminal::exit_code(report.of(Verdict::Regression) > 0, [report.print(common.format)])?;
+    Ok(if code == exit::CLEAN && report.of(Verdict::Undecided) > 0 { exit::UNDECIDED } else { code })
+}
+
+/// A target and its inputs.
+type Corpus = (Target, Vec<Vec<u8>>);
+
+/// The kept inputs of each target, and its seed corpus. The targets share the limit.
+fn corpora(system: &'static SystemEntry, arguments: &Arguments) -> Result<Vec<Corpus>, Error> {
+    if let Some(folder) = &arguments.corpus {
+        folder.read_dir().map_err(|error| Error::io("read", folder, &error, "check the path"))?;
+    }
+    let folder = arguments.corpus.clone().unwrap_or_else(|| arguments.output_directory.path.join("corpus"));
+    let mut corpora = Vec::new();
+    for target in Target::several(system, &["all".to_string(), arguments.target.clone()])? {
+        let mut paths = vec![folder.join(&target.name)];
+        paths.retain(|path| path.exists());
+        let found = corpus::read(&paths)?;
+        for line in &found.skipped {
+            tell(&format!("{} left out: {}", styled(DOUBTFUL, "warning:"), format::printable(line)));
+        }
+        let mut inputs: Vec<_> = found.inputs.into_iter().map(|input| input.bytes).collect();
+        inputs.extend(seed_corpus::packed(&target.name)?.into_iter().flat_map(|seeds| seeds.inputs.into_values()));
+        inputs.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
+        corpora.push((target, inputs));
+    }
+    // What a small corpus does not use of its share goes to the larger ones.
+    corpora.sort_by_key(|(_, inputs)| inputs.len());
+    let (all, mut left) = (corpora.iter().map(|(_, inputs)| inputs.len()).sum::<usize>(), arguments.inputs);
+    for (others, (_, inputs)) in (1..=corpora.len()).rev().zip(&mut corpora) {
+        inputs.truncate(left / others);
+        left -= inputs.len();
+    }
+    if all > arguments.inputs {
+        tell(&format!(
+            "{} of {} kept inputs are run; --inputs allows more",
+            grouped(arguments.inputs as u64),
+            grouped(all as u64)
+        ));
+    }
+    Ok(corpora)
+}
