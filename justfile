@@ -85,9 +85,9 @@ fuzz-corpus target:
 corrected *arguments:
     systems/kimberlite/corrected/build {{ arguments }}
 
-# The corrections as a series of patches for the crate's maintainers: `just corrected-patches > corrections.patch`.
+# The corrections as a series of patches for the crate's maintainers: `just corrected-patches --checkout ~/kimberlite > corrections.patch`.
 corrected-patches *arguments:
-    @scripts/edit-crate systems/kimberlite/corrected/corrections --patches {{ arguments }}
+    @systems/kimberlite/corrected/series.py {{ arguments }}
 
 # After a deliberate change of the traces: stores the new ones in the kept failure files, and lists what each shows. Needs libraft-dev.
 renew:
