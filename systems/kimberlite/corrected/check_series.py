@@ -24,6 +24,8 @@ ENVIRONMENT = {
     "CARGO_PROFILE_DEV_DEBUG": "0",
     "CARGO_TERM_COLOR": "never",
     "RUST_BACKTRACE": "0",
+    # The tests of the crate's metrics share global gauges, and race if they run in parallel.
+    "RUST_TEST_THREADS": "1",
     "PROPTEST_CASES": "8",
     "PROPTEST_RNG_SEED": "1",
 }
