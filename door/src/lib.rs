@@ -17,4 +17,4 @@ mod system;
 
 pub use kernel::{Effect, Machine, Returned, prepare};
 pub use process::{Launch, Program};
-pub use system::{Cluster, Servers, choose, difference, is_blind, world};
+pub use system::{Cluster, Servers, choose, difference, is_blind, why_no_data, world};

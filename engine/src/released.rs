@@ -123,3 +123,44 @@ impl Data {
         causes
     }
 }
+
+/// The rules that came with revision 3.
+const ADDED: &[&str] = &[
+    "availability: a quorum that could serve does not",
+    "commit_quorum: committed an entry of an earlier view by its copies alone",
+    "commit_quorum: committed before the acknowledgements had arrived",
+    "corruption_detection: a copy is missing",
+    "corruption_detection: damage that a start has read is never repaired",
+    "linearizability: a new primary answered a read before it had committed its log",
+    "linearizability: a read was answered before a quorum had confirmed the primary",
+    "liveness: a backup forwards no request",
+    "liveness: a backup takes entries and learns of no commit",
+    "liveness: a new primary waits for a request before it commits its log",
+    "liveness: a transfer has no effect",
+    "log_consistency: a primary removed entries of its own view",
+    "log_consistency: acknowledges what its primary does not hold",
+    "message_authentication: a spoiled proof is accepted",
+    "needless_view_change: left a primary that it hears",
+    "needless_view_change: stepped down although a quorum answers",
+    "needless_view_change: voted against a primary that it hears",
+    "primary_abdication: leads on without a quorum",
+    "property: a leader decides in time what a quorum has accepted",
+    "property: a node does what an event demands",
+    "property: a server does what an event demands",
+    "property: a snapshot replaces the decided entries",
+    "reconfiguration_safety: changed the members before it had committed in its view",
+    "state_transfer: takes no snapshot",
+    "view_quorum: a candidate does not ask a member",
+    "view_quorum: a view started on votes that its primary had not received",
+    "view_quorum: voted for two candidates in one view",
+    "vsr_recovery_safety: dropped an entry that it had acknowledged in this view",
+    "vsr_recovery_safety: recovered without its vote",
+    "vsr_view_change_safety: a view started without the newest log of its votes",
+    "vsr_view_change_safety: voted for a candidate with an older log",
+];
+
+/// The rules that did not judge a system when a file of this revision was written. They may end its run before the
+/// violation that it shows.
+pub fn added_since(revision: Option<u32>) -> &'static [&'static str] {
+    if revision < Some(3) { ADDED } else { &[] }
+}

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use predicates::str::contains;
 
-use crate::support::{directory, kmb_files, stdout, vopr};
+use crate::support::{directory, json, kmb_files, stdout, vopr};
 
 const NODE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../door/examples/maelstrom/node.py");
 
@@ -78,7 +78,7 @@ fn a_node_that_ends_is_a_finding_with_its_last_words_unless_it_restarts() {
 }
 
 #[test]
-fn a_call_that_is_not_simulated_ends_a_later_run_without_a_finding() {
+fn a_call_that_is_not_simulated_cuts_a_later_run_off_and_fails_the_command() {
     let here = directory();
     // Only a run with faults sends anything again.
     let text =
@@ -87,14 +87,57 @@ fn a_call_that_is_not_simulated_ends_a_later_run_without_a_finding() {
     cluster(here.path(), "late.toml", &["{here}/node.py"]);
     let run =
         "run --system late.toml --scenario swizzle_clogging --seed 813274733079728634 --iterations 1 --save-failures";
-    let output = vopr(here.path(), run).output().expect("it runs");
-    let [text, warning] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
-    assert!(warning.contains("warning: ") && warning.contains("`clone`") && text.contains("1 (100.0 %)"), "{output:?}");
-    assert!(text.contains("VACUOUS") && !text.contains("VIOLATED"), "{text}");
-    // The vacuous run is saved.
-    let [file] = &kmb_files(&here.path().join("failures"))[..] else { panic!("{text}") };
-    let shown = stdout(vopr(here.path(), "show --system late.toml --format json").arg(file), 0);
-    assert!(serde_json::from_str::<serde_json::Value>(&shown).expect("JSON")["violation"].is_null(), "{shown}");
+    let text = stdout(&mut vopr(here.path(), run), 1);
+    assert!(text.contains("1 run was cut off: ") && text.contains("`clone`") && text.contains("1 (100.0 %)"), "{text}");
+    assert!(text.contains("CUT OFF") && !text.contains("VIOLATED"), "{text}");
+    let [file] = &kmb_files(&here.path().join("failures/cut-off"))[..] else { panic!("{text}") };
+    let replayed = json(vopr(here.path(), "repro --system late.toml --format json").arg(file), 5);
+    assert!(replayed["violation"].is_null() && replayed["result"] == "cut_off", "{replayed}");
+}
+
+/// One node, which keeps its keys in a file. Once it has found that file at its start, it does what its argument says.
+const AFTER_A_CRASH: &str = "import json, os, sys
+file = os.open('keys', os.O_CREAT | os.O_RDWR)
+stored = os.read(file, 99)
+wrong, values = stored and sys.argv[1], json.loads(stored or '[null, null, null]')
+if wrong == 'forks': os.fork()
+if wrong == 'forgets': values = [None] * 3
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message['body']
+    if body['type'] == 'write':
+        values[body['key']] = body['value']
+        os.pwrite(file, json.dumps(values).ljust(99).encode(), 0)
+        os.fsync(file)
+    value = 'garbage' if wrong == 'garbage' else values[body.get('key', 0)]
+    reply = {'type': body['type'] + '_ok', 'value': value, 'in_reply_to': body['msg_id']}
+    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)";
+
+#[test]
+fn a_node_that_misbehaves_after_a_crash_is_never_a_pass_and_fixes_nothing() {
+    let here = directory();
+    fs::write(here.path().join("node.py"), AFTER_A_CRASH).expect("a file");
+    let crash = "{ when = { After = { watch = 'Synced', count = 4, delay = '9ms' } }, what = { PowerLoss = { down = '5ms' } } }";
+    let scenario = format!("name = 'own'\ndescription = 'd'\nactions = [{crash}]\n[workload]\nrequests = 30\n");
+    fs::write(here.path().join("own.toml"), scenario).expect("a file");
+    let with = |wrong: &str, arguments: &str, code| {
+        let (python, name) = (python(), format!("{wrong}.toml"));
+        let node = [&*python, "-IS", "{here}/node.py", wrong];
+        fs::write(here.path().join(&name), format!("node = {node:?}\nmaelstrom = true\nnodes = 1\n")).expect("a file");
+        stdout(&mut vopr(here.path(), &format!("{arguments} --system {name}")), code)
+    };
+    let fuzz = "fuzz --scenario-file own.toml --runs 3 --seed 1 --no-minimize";
+    assert!(with("garbage", &format!("{fuzz} --output-dir garbage"), 1).contains("valid_messages: "));
+    let text = with("forks", &format!("{fuzz} --output-dir forks"), 1);
+    assert!(
+        text.contains("cut off: ") && text.contains("repro forks/cut-off/") && !text.contains("nothing found"),
+        "{text}"
+    );
+
+    with("forgets", "run --scenario-file own.toml --iterations 4 --seed 1 --save-failures --no-minimize", 1);
+    assert!(with("garbage", "repro failures", 1).contains("another violation"));
+    assert!(!with("forks", "repro failures", 5).contains("fixed"));
+    assert!(with("nothing", "repro failures", 0).contains("fixed"));
 }
 
 #[test]
@@ -237,7 +280,9 @@ fn election(role: &str, settings: &str, code: i32) -> String {
 #[test]
 fn observations_in_the_log_of_a_node_are_judged() {
     let patterns = "[observations]\nleads = 'elected (term {term})'\ncommits = 'entry {index} is {entry}'";
-    assert!(election("correct", patterns, 0).contains("property, one_leader, one_log"));
+    assert!(election("correct", patterns, 0).contains("no_panic, one_leader, one_log"));
+    let text = election("correct", &patterns.replace("elected", "chosen"), 0);
+    assert!(text.contains("no_panic, one_log\n") && text.contains("no line matched the pattern `leads`"), "{text}");
     assert!(election("votes-twice", patterns, 1).contains("one_leader: two leaders of one term"));
     assert!(election("keeps-its-entry", patterns, 1).contains("one_log: two entries at one index"));
     assert!(!election("keeps-its-entry", "", 0).contains("one_log"), "clients do not see it");

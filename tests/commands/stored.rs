@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use engine::stored::kmb::KmbFile;
+use engine::stored::packed::Packed;
 use engine::systems::{Engine, SYSTEMS};
 
 use crate::support::{directory, failing, json, stdout, vopr};
@@ -49,8 +50,67 @@ fn an_exported_scenario_runs() {
 
 #[test]
 fn a_bug_that_another_revision_misses_is_not_called_fixed() {
-    let text = repro("gone-ewma-inverted.kmb", 0);
-    assert!(text.contains("another revision of the simulator") && !text.contains("fixed"), "{text}");
+    let text = repro("gone-ewma-inverted.kmb", 4);
+    assert!(text.contains("the simulator has changed: ") && !text.contains("fixed:"), "{text}");
+}
+
+#[test]
+fn such_a_file_stays_undecided_until_the_user_marks_it_as_fixed() {
+    let here = directory();
+    fs::copy(stored("gone-ewma-inverted.kmb"), here.path().join("old.kmb")).unwrap();
+    let repro = |options: &str| vopr(here.path(), &format!("repro --other-seeds 2 {options}"));
+    assert!(stdout(&mut repro(". --renew"), 4).ends_with(", 1 undecided since the simulator has changed\n"));
+    let value = json(&mut repro("old.kmb --format json"), 4);
+    assert_eq!((&value["result"], &value["other_seeds"]), (&"simulator_changed".into(), &2.into()));
+    assert_eq!(json(&mut repro("old.kmb --mark-fixed --format json"), 0)["result"], "marked_fixed");
+    assert_eq!(json(&mut repro("old.kmb --format json"), 0)["result"], "no_violation");
+
+    // A bug that shows cannot be marked.
+    fs::copy(stored("rule-moved.kmb"), here.path().join("old.kmb")).unwrap();
+    stdout(&mut repro("old.kmb --mark-fixed"), 1);
+    assert_eq!(fs::read(here.path().join("old.kmb")).unwrap(), fs::read(stored("rule-moved.kmb")).unwrap());
+}
+
+/// A file of `tests/stored/failures.corpus`. `scripts/released-failures` replays all of them, on all systems.
+fn released(name: &str) -> KmbFile {
+    KmbFile::decode(&Packed::read(&stored("../failures.corpus")).unwrap().inputs[name]).unwrap()
+}
+
+#[test]
+fn the_stored_rule_is_never_ignored() {
+    let here = directory();
+    let mut kmb = released("15afc60e.needles.commit-stall-ignored.kmb");
+    for ignored in [vec![], vec!["availability".to_string()]] {
+        kmb.case.ignored = ignored;
+        fs::write(here.path().join("old.kmb"), kmb.encode().unwrap()).unwrap();
+        let value = json(&mut vopr(here.path(), "repro old.kmb --format json"), 1);
+        assert_eq!(value["result"], "same_violation_same_digest");
+    }
+}
+
+#[cfg(feature = "kimberlite")]
+#[test]
+fn neither_a_newer_rule_nor_a_known_cause_hides_the_stored_violation() {
+    let here = directory();
+    let mut kmb = released("bedf03e.kimberlite-vsr-0.9.1.executes-out-of-order.kmb");
+    let rule = kmb.expected.clone().expect("a violation").rule;
+    fs::write(here.path().join("old.kmb"), kmb.encode().unwrap()).unwrap();
+    let value = json(&mut vopr(here.path(), "repro old.kmb --format json"), 1);
+    assert_eq!(value["violation"]["rule"], *rule);
+    let newer = value["went_past"][0]["rule"].as_str().expect("a newer rule");
+    assert!(stdout(&mut vopr(here.path(), "repro old.kmb"), 1).contains(newer));
+    assert_eq!(json(&mut vopr(here.path(), "explain old.kmb --format json"), 0)["violation"]["rule"], *rule);
+
+    // In a file of today, the earlier violation is the result, unless it is known and would make the replay pass.
+    kmb.revision = Some(engine::cases::revision::REVISION);
+    fs::write(here.path().join("new.kmb"), kmb.encode().unwrap()).unwrap();
+    assert_eq!(json(&mut vopr(here.path(), "repro new.kmb --format json"), 1)["result"], "other_violation");
+    stdout(&mut vopr(here.path(), "known add new.kmb --reason earlier"), 0);
+    // In the old file, the known cause is an earlier step of the stored failure.
+    for (file, code) in [("new.kmb", 1), ("old.kmb", 0)] {
+        let value = json(&mut vopr(here.path(), &format!("repro {file} --known known.toml --format json")), code);
+        assert_eq!(value["violation"]["rule"], *rule);
+    }
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use predicates::prelude::*;
 
-use crate::support::{directory, failing, json, kmb_files, stdout, vopr};
+use crate::support::{directory, failing, json, json_either_way, kmb_files, stdout, vopr};
 
 const HEAD: &str = "name = 'mine'\ndescription = 'd'\n";
 const RUN: &str = "run --scenario-file mine.toml --iterations 5 --seed 1";
@@ -144,4 +144,82 @@ fn a_failure_with_many_ignored_rules_replays() {
         1,
     );
     assert!(stdout(&mut vopr(here.path(), "repro failures"), 1).contains("the same violation and the same digest"));
+}
+
+#[test]
+fn the_path_of_a_raw_input_names_its_target() {
+    let here = directory();
+    let (artifact, crash) = ("fuzz/artifacts/byzantine_dvc/crash-da39", "out/main/crashes/id:000000");
+    // With this bug, the empty input breaks an invariant.
+    for (file, text) in [(artifact, ""), (crash, ""), ("out/main/cmdline", "vopr-afl\nbyzantine_dvc\n")] {
+        let file = here.path().join(file);
+        fs::create_dir_all(file.parent().expect("a folder")).unwrap();
+        fs::write(file, text).unwrap();
+    }
+    stdout(&mut vopr(here.path(), "corpus pack out/main/crashes --output byzantine_dvc.corpus"), 0);
+    let repro = |path: &str| {
+        let value = json(&mut vopr(here.path(), &format!("repro {path} --bug dvc-inflated-commit --format json")), 1);
+        value.get("files").map_or(&value, |files| &files[0])["digest"].clone()
+    };
+    let digest = repro(&format!("{artifact} --target byzantine_dvc"));
+    for path in [artifact, crash, "fuzz/artifacts/byzantine_dvc", "out/main/crashes", "byzantine_dvc.corpus"] {
+        assert!(digest.is_string() && repro(path) == digest, "{path}");
+    }
+    for command in ["export out/main/crashes", "import out/main/crashes", "stats fuzz/artifacts/byzantine_dvc"] {
+        let value = json(&mut vopr(here.path(), &format!("corpus {command} --format json")), 0);
+        let inputs =
+            [&value["added"], &value["inputs"], &value["files"].as_array().map(Vec::len).into()].map(Clone::clone);
+        assert!(value["target"] == "byzantine_dvc" && inputs.contains(&1.into()), "{value}");
+    }
+    vopr(here.path(), "explain").arg(artifact).assert().code(2).stderr(predicate::str::contains("`vopr repro fuzz/"));
+}
+
+/// In some runs of this scenario a correct replica panics.
+const PANICS: &str = "--bug invalid-repair-range --seed 1";
+const SCENARIO: &str = "byzantine_invalid_repair_range";
+
+#[test]
+fn every_search_counts_the_runs_that_an_ignored_panic_cuts_off() {
+    let here = directory();
+    let run = format!("run --scenario {SCENARIO} {PANICS} --iterations 10 --format json");
+    let panicked = json(&mut vopr(here.path(), &run), 1)["scenarios"][0]["violated"].clone();
+    let ignoring = json_either_way(&mut vopr(here.path(), &format!("{run} --ignore no_panic --save-failures")));
+    let (counts, cut_off) = (&ignoring["scenarios"][0], &ignoring["cut_off"][0]);
+    assert_eq!(
+        [&counts["cut_off"], &cut_off["runs"], &cut_off["kind"]],
+        [&panicked, &panicked, &"ignored_panic".into()]
+    );
+    assert!(counts["passed"].as_u64().unwrap() + panicked.as_u64().unwrap() <= 10, "{counts}");
+    let (code, again) = paste(here.path(), cut_off["replay"].as_str().expect("a command"));
+    assert!(code == Some(5) && again.contains("a replica panicked"), "{again}");
+
+    let fuzz = format!("fuzz {SCENARIO} {PANICS} --runs 60 --ignore no_panic --output-dir fuzzed");
+    let text = stdout(&mut vopr(here.path(), &fuzz), 0);
+    let line = text.lines().find(|line| line.contains(" cut off: a replica panicked")).expect("a count");
+    assert!(!text.contains("nothing found") && text.contains("vopr repro fuzzed/cut-off/"), "{text}");
+    assert!(stdout(&mut vopr(here.path(), "stats --data-dir fuzzed"), 0).contains(line));
+    // The one run of this campaign is cut off.
+    let text = stdout(&mut vopr(here.path(), &fuzz.replace("60", "1").replace("fuzzed", "once")), 1);
+    assert!(text.contains("CUT OFF; 1 of 1 run"), "{text}");
+}
+
+#[test]
+fn checks_that_saw_no_data_are_named() {
+    let here = directory();
+    let without_data = |command: &str| {
+        let value = json(&mut vopr(here.path(), &format!("{command} --format json")), 0);
+        let names = value["without_data"].as_array().expect("a list").clone();
+        assert!(!names.contains(&"vsr_agreement".into()), "{command}: {names:?}");
+        names.contains(&"scrub_rate".into())
+    };
+    assert!(!without_data("run --scenario baseline,scrub_rate_limited --iterations 1 --seed 1"));
+    for command in [
+        "run --scenario baseline --iterations 1 --seed 1",
+        "fuzz baseline --runs 3 --seed 1",
+        "stats",
+        "corpus stats baseline",
+        "matrix --scenario baseline --own --correct-iterations 1 --iterations 1 --bug skipped-fsync",
+    ] {
+        assert!(without_data(command), "{command}");
+    }
 }

@@ -1,11 +1,13 @@
-//! What the [observations](super::observations) of all nodes have to agree on, across their crashes.
+//! What the [observations](super::observations) of all nodes have to agree on, across their crashes, and that nodes
+//! print only valid messages.
 //!
 //! Each holds of any subset of the observations, so a line that a server leaves out causes no false alarm.
 
 use std::collections::BTreeMap;
 
-use sim::{Config, Context, Invariant, Observation, ReplicaId, ReplicaSet, Violation, kinds};
+use sim::{Config, Context, CustomKind, Invariant, Observation, ReplicaId, ReplicaSet, Violation, kinds};
 
+use super::RUN;
 use super::observations::{COMMITS, LEADS};
 
 /// Whether this invariant needs an observation that the file of the cluster does not name.
@@ -14,7 +16,39 @@ pub fn is_blind(invariant: &str) -> bool {
     match invariant {
         OneLeader::NAME => patterns.is_none_or(|it| it.leads.is_none()),
         OneLog::NAME => patterns.is_none_or(|it| it.commits.is_none()),
+        // What a client prints may be its own mistake.
+        ValidMessages::NAME => super::CHOSEN.get().is_none_or(|cluster| !cluster.settings.maelstrom),
         _ => false,
+    }
+}
+
+/// Why this invariant has seen no data, if the reason is in the lines that nodes print.
+pub fn why_no_data(invariant: &str) -> Option<&'static str> {
+    match invariant {
+        OneLeader::NAME => Some("no line matched the pattern `leads`"),
+        OneLog::NAME => Some("no line matched the pattern `commits`"),
+        "property" => Some("no node printed one"),
+        _ => None,
+    }
+}
+
+/// A node of Maelstrom's protocol has printed something invalid. `Run::invalid` has the words.
+pub(super) static INVALID: CustomKind<0> = CustomKind::new("invalid message", []);
+
+/// The invariant; the replica has done the check.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ValidMessages;
+
+impl Invariant for ValidMessages {
+    const NAME: &'static str = "valid_messages";
+    const SENTENCE: &'static str = "Valid messages: each line of a node is a message, and each reply fits its request.";
+    const INTERESTS: u128 = kinds::CUSTOM;
+
+    fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+        let Observation::Custom { what } = &context.seen.what else { return None };
+        INVALID.numbers(what)?;
+        let (expected, seen) = RUN.with_borrow(|run| run.invalid.clone())?;
+        context.violation(Self::NAME, "a node printed an invalid message", expected, seen)
     }
 }
 
@@ -29,6 +63,10 @@ impl Invariant for OneLeader {
 
     fn reset(&mut self, _: &Config, _: ReplicaSet) {
         self.0.clear();
+    }
+
+    fn has_data(&self) -> bool {
+        !self.0.is_empty()
     }
 
     fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
@@ -54,6 +92,10 @@ impl Invariant for OneLog {
 
     fn reset(&mut self, _: &Config, _: ReplicaSet) {
         self.0.clear();
+    }
+
+    fn has_data(&self) -> bool {
+        !self.0.is_empty()
     }
 
     fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {

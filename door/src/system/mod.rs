@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 pub use cluster::Cluster;
-pub use invariants::is_blind;
+pub use invariants::{is_blind, why_no_data};
 pub use replica::Servers;
 pub use runner::{difference, world};
 
@@ -45,15 +45,17 @@ struct Run {
     calls: Option<Vec<(sim::ReplicaId, sim::Time, crate::Returned)>>,
     /// How many bytes were printed.
     printed: usize,
-    /// Why the run cannot go on, although nobody is at fault.
+    /// Why the run cannot go on, although it is not known who is at fault.
     refusal: Option<String>,
+    /// What was expected of a node that last printed something invalid, and what it printed.
+    invalid: Option<(String, String)>,
 }
 
 thread_local! {
     static RUN: RefCell<Run> = RefCell::default();
 }
 
-/// Ends the run without a finding.
+/// Cuts the run off.
 fn refuse(why: String) -> ! {
     RUN.with_borrow_mut(|run| run.refusal = Some(why.clone()));
     std::panic::resume_unwind(Box::new(why))

@@ -16,7 +16,7 @@ use sim::{
     OwnInvariant, OwnWorkload, Profile, ReplicaId, Reply, Request, System, Time, TimerId,
 };
 
-use super::invariants::{OneLeader, OneLog};
+use super::invariants::{INVALID, OneLeader, OneLog, ValidMessages};
 use super::ledger::Step;
 use super::register::{self, Outcome, Registers};
 use super::{CHOSEN, RUN, chosen, inside, refuse, warm_up};
@@ -78,7 +78,8 @@ impl System for Servers {
     const NAME: &'static str = "servers";
     const VERSION: &'static str = "2";
     const PROFILE: Profile = Profile::BLACK_BOX.with(&[Feature::Disk, Feature::Files, Feature::DamagedDisks]);
-    const INVARIANTS: &'static [OwnInvariant] = &[OwnInvariant::of::<OneLeader>(), OwnInvariant::of::<OneLog>()];
+    const INVARIANTS: &'static [OwnInvariant] =
+        &[OwnInvariant::of::<OneLeader>(), OwnInvariant::of::<OneLog>(), OwnInvariant::of::<ValidMessages>()];
     const WORKLOAD: Option<OwnWorkload> = Some(OwnWorkload::of::<Registers>());
 
     fn not_applicable(case: &Case) -> Option<&'static str> {
@@ -369,7 +370,9 @@ impl Servers {
                 self.reply(env, attempt, &message["body"]);
             }
             _ => {
-                refuse(format!("a node printed `{line:.200}`, which is no message to a node and no reply to a client"))
+                let seen =
+                    format!("a node printed `{line:.200}`, which is no message to a node and no reply to a client");
+                invalid(env, "one message of JSON in each line of the standard output".into(), seen);
             }
         }
     }
@@ -404,9 +407,22 @@ impl Servers {
                     env.redirect(request, next);
                 }
             }
-            None => refuse(format!("`{:.200}` is no reply to `{}`", reply.to_string(), register::body(operation))),
+            None => {
+                let request = register::body(operation);
+                let seen = format!("`{:.200}` is no reply to `{request}`", reply.to_string());
+                if !chosen().settings.maelstrom {
+                    refuse(seen);
+                }
+                invalid(env, format!("a reply to `{request}`"), seen);
+            }
         }
     }
+}
+
+/// Reports that a node of Maelstrom's protocol has printed something invalid.
+fn invalid(env: &mut Env<'_, Servers>, expected: String, seen: String) {
+    RUN.with_borrow_mut(|run| run.invalid = Some((expected, seen)));
+    env.observe(Observation::Custom { what: INVALID.with([]) });
 }
 
 fn print(env: &mut Env<'_, Servers>, line: &str) {

@@ -1,7 +1,8 @@
-//! A world of servers. A run that meets something which is not simulated is vacuous, and damaged nodes owe no service.
+//! A world of servers. A run that meets something which is not simulated is cut off, and damaged nodes owe no service.
 
 use sim::base::time::MILLISECOND;
 use sim::observers::coverage::{Goal, Moment};
+use sim::observers::cut_off::{CutOff, CutOffKind};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Trace;
 use sim::protocol::property::Met;
@@ -10,9 +11,10 @@ use sim::{Branch, Case, Mark, Outcome, Runner, Verdict, World};
 use super::replica::Servers;
 use super::{RUN, Run};
 
-/// A world of the [chosen](super::choose) cluster. `refused` is told in one line why a run could not go on.
+/// A world of the [chosen](super::choose) cluster. `refused` is told in one line why a run could not go on, or what a node printed
+/// in the place of a message.
 pub fn world(refused: fn(&str)) -> Box<dyn Runner> {
-    Box::new(Door { world: World::new(), refused })
+    Box::new(Door { world: World::new(), refused, cut_off: None })
 }
 
 /// The first system call at which two runs of a case differ, in words.
@@ -33,6 +35,7 @@ pub fn difference(case: &Case) -> Option<String> {
 struct Door {
     world: World<Servers>,
     refused: fn(&str),
+    cut_off: Option<CutOff>,
 }
 
 impl Runner for Door {
@@ -44,8 +47,13 @@ impl Runner for Door {
         if is_unserved && !run.damage.leaves_a_majority(run.nodes) {
             outcome.verdict = Verdict::Passed;
         }
-        if let Some(why) = run.refusal {
+        run.invalid.iter().for_each(|(_, seen)| (self.refused)(seen));
+        self.cut_off = None;
+        // The world takes a refusal for a panic. Another violation came before it.
+        let is_violated = matches!(&outcome.verdict, Verdict::Violated(violation) if violation.invariant != "no_panic");
+        if let Some(why) = run.refusal.filter(|_| !is_violated) {
             (self.refused)(&why);
+            self.cut_off = Some(CutOff::new(CutOffKind::NotSimulated, why));
             outcome.verdict = Verdict::Vacuous(vec![Mark::Committed(case.config.workload.requests)]);
         }
         outcome
@@ -70,6 +78,9 @@ impl Runner for Door {
     }
     fn trace(&self) -> &Trace {
         self.world.trace()
+    }
+    fn cut_off(&self) -> Option<&CutOff> {
+        self.cut_off.as_ref().or(self.world.trace().cut_off())
     }
     fn outcomes(&self) -> &Outcomes {
         self.world.outcomes()

@@ -8,6 +8,10 @@ pub const VIOLATION: u8 = 1;
 pub const USAGE: u8 = 2;
 /// A file could not be read or written.
 pub const IO: u8 = 3;
+/// A failure file shows no violation, but the simulator has changed since it was written, so its bug may still be there.
+pub const CHANGED: u8 = 4;
+/// A replay was cut off, so it does not show whether a bug is there.
+pub const CUT_OFF: u8 = 5;
 /// A comparison of two builds met a failure that may be a regression as well as an older bug.
 pub const UNDECIDED: u8 = 6;
 /// A bug of vopr itself. This is the exit code of every Rust program that panics.

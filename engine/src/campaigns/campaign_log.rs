@@ -19,6 +19,8 @@ use crate::base::text;
 use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::finding::{Finding, WithStep};
 use crate::campaigns::reached::Reached;
+use crate::campaigns::unchecked::{CutOffRuns, Unchecked};
+use crate::systems::SystemEntry;
 
 /// The name of the file.
 pub const NAME: &str = "campaign.jsonl";
@@ -51,6 +53,12 @@ pub(crate) struct Counted {
     /// The seconds between two rounds. Only the first line of a log in a shared store has it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub every: Option<u64>,
+    /// With progress: the runs that were cut off, by their reasons.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cut_off: Vec<CutOffRuns>,
+    /// With progress after the first run: the invariants that have seen no data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub without_data: Option<Vec<String>>,
 }
 
 impl Counted {
@@ -211,7 +219,26 @@ impl Log {
 
     /// Adds a line of progress, with the number of runs that ended at a known cause.
     pub fn write_progress(&mut self, progress: Progress, known: u64) -> io::Result<()> {
-        self.append(&Counted { line: self.line(Record::Progress(progress)), known: Some(known), every: None })
+        self.append(&self.progress_line(progress, known))
+    }
+
+    /// The same, with what the runs of this system have left unchecked.
+    pub(crate) fn write_progress_of(
+        &mut self,
+        progress: Progress,
+        known: u64,
+        unchecked: &Unchecked,
+        system: &SystemEntry,
+    ) -> io::Result<()> {
+        let cut_off = unchecked.cut_off().map(|(runs, _)| runs.clone()).collect();
+        let without_data =
+            unchecked.has_runs().then(|| unchecked.without_data(system).into_iter().map(str::to_string).collect());
+        self.append(&Counted { cut_off, without_data, ..self.progress_line(progress, known) })
+    }
+
+    fn progress_line(&self, progress: Progress, known: u64) -> Counted {
+        let line = self.line(Record::Progress(progress));
+        Counted { line, known: Some(known), every: None, cut_off: Vec::new(), without_data: None }
     }
 
     /// Adds the line of a finding, with the step that broke its rule.

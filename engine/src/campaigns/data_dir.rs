@@ -12,6 +12,7 @@ use crate::campaigns::campaign_log;
 use crate::campaigns::campaign_log::{Counted, Line, Progress, Record, Started};
 use crate::campaigns::causes::shape;
 use crate::campaigns::counts::{self, Counts};
+use crate::campaigns::unchecked::CutOffRuns;
 use crate::cases::cause;
 use crate::cases::violation::Violation;
 use crate::stored::description;
@@ -178,6 +179,8 @@ pub struct Directory {
     pub data: Data,
     /// How many runs of all campaigns ended at a known cause.
     pub known_runs: u64,
+    /// What the runs of the campaigns have left unchecked.
+    unchecked: LeftUnchecked,
     /// The cause of each failure file, by its name.
     causes: BTreeMap<String, cause::Cause>,
     /// The seconds between the rounds of each campaign whose log came through a shared store.
@@ -248,12 +251,23 @@ impl Directory {
         data.failures.sort_by(|a, b| a.file.cmp(&b.file));
         let mut known = KnownRuns::default();
         let lines = campaign_log::read_as(directory).map_err(cannot)?;
-        let mut rounds = BTreeMap::new();
+        let (mut rounds, mut unchecked) = (BTreeMap::new(), LeftUnchecked::default());
         data.campaigns = campaigns(lines.map(|line: Counted| {
             rounds.extend(line.every.map(|every| (line.line.campaign.clone(), every)));
+            unchecked.note(&line);
             known.count(line)
         }));
-        Ok(Directory { data, known_runs: known.total, causes, rounds })
+        Ok(Directory { data, known_runs: known.total, unchecked, causes, rounds })
+    }
+
+    /// The runs that were cut off, with their target, for each campaign.
+    pub fn cut_off(&self) -> impl Iterator<Item = (&str, &CutOffRuns)> {
+        self.unchecked.cut_off.iter().flat_map(|((_, target), all)| all.iter().map(move |runs| (target.as_str(), runs)))
+    }
+
+    /// The invariants that have seen no data in any campaign whose log says so.
+    pub fn without_data(&self) -> &[String] {
+        self.unchecked.without_data.as_deref().unwrap_or_default()
     }
 
     /// Whether a campaign has not ended, and was heard of lately. `now` is in seconds since 1970.
@@ -328,6 +342,35 @@ impl Data {
             counts::add(&mut sums, &progress.properties);
         }
         sums
+    }
+}
+
+/// What the lines of progress say is unchecked. A line has the counts since its campaign began.
+#[derive(Clone, Debug, Default)]
+struct LeftUnchecked {
+    /// How many campaigns have begun, and the number of the latest one with each name.
+    begun: usize,
+    numbers: BTreeMap<Option<String>, usize>,
+    /// The latest counts, by the number of the campaign and the target.
+    cut_off: BTreeMap<(usize, String), Vec<CutOffRuns>>,
+    without_data: Option<Vec<String>>,
+}
+
+impl LeftUnchecked {
+    fn note(&mut self, Counted { line, cut_off, without_data, .. }: &Counted) {
+        match (&line.record, self.numbers.get(&line.campaign)) {
+            (Record::Started(_), _) => {
+                self.numbers.insert(line.campaign.clone(), self.begun);
+                self.begun += 1;
+            }
+            (Record::Progress(progress), Some(number)) if !cut_off.is_empty() => {
+                self.cut_off.insert((*number, progress.target.clone()), cut_off.clone());
+            }
+            _ => {}
+        }
+        if let Some(names) = without_data {
+            self.without_data.get_or_insert_with(|| names.clone()).retain(|name| names.contains(name));
+        }
     }
 }
 

@@ -7,3 +7,4 @@ pub mod counts;
 pub mod data_dir;
 pub mod finding;
 pub mod reached;
+pub mod unchecked;

@@ -47,6 +47,10 @@ impl Violation {
 
     /// Whether `violation` breaks the same rule of the same invariant.
     pub fn matches(&self, violation: &sim::Violation) -> bool {
+        let renamed = revision::successors(&self.broken().to_string());
+        if renamed.iter().any(|name| revision::covers(name, violation.invariant, violation.rule)) {
+            return true;
+        }
         if revision::invariant_of(&self.invariant, &self.rule) != violation.invariant {
             return false;
         }

@@ -3,13 +3,15 @@
 //! `VOPR_ITERATIONS` and `VOPR_SEED` set the number of runs of each scenario (100) and the seed of all runs (1), as they do
 //! for `vopr run`. `VOPR_KNOWN` names a file of known causes.
 
+use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
 use scenarios::Scenario;
 use sim::protocol::terms::stored_name;
 use sim::{Action, ActionKind, System, Verdict, Violation, When};
 
-use crate::base::text;
+use crate::base::{terminal, text};
+use crate::campaigns::unchecked::{Example, Unchecked};
 use crate::cases::seeds;
 use crate::search::{past_known, vacuity};
 use crate::stored::ignored;
@@ -46,6 +48,9 @@ struct Runs<'a> {
     ignored: Vec<String>,
     known: Known,
     vacuous: u64,
+    /// How many runs of all scenarios passed or ended at a known cause.
+    shown: u64,
+    unchecked: Unchecked,
 }
 
 impl Runs<'_> {
@@ -59,6 +64,9 @@ impl Runs<'_> {
             let mut case = scenario.random_case(system.name, self.bugs, seed);
             case.ignored.clone_from(&self.ignored);
             let outcome = self.engine.run_with_step(&case, false);
+            let (cut_off, is_cut_off) =
+                (self.unchecked.add(&self.engine, Example::default()), self.engine.cut_off().is_some());
+            self.shown += u64::from(!is_cut_off && !matches!(outcome.verdict, Verdict::Vacuous(_)));
             let behind = past_known::violation_behind(&mut self.engine, &case, &outcome, &self.known);
             let (case, outcome) = behind.unwrap_or((case, outcome));
             if self.known.ends(&outcome).is_some() {
@@ -66,6 +74,8 @@ impl Runs<'_> {
             }
             let origin = Origin::Run { seed, scenario: scenario.name.to_string() };
             let kmb = KmbFile::new(case, system.version, origin, Some(&outcome));
+            // The report names the file only if it is there.
+            cut_off.iter().for_each(|runs| _ = runs.save(&kmb, Path::new(FAILURES)));
             match outcome.outcome.verdict {
                 Verdict::Violated(violation) => Some((violation, kmb)),
                 Verdict::Vacuous(_) => {
@@ -89,12 +99,13 @@ fn goes_on_from_copies(system: &'static SystemEntry, scenario: &Scenario) -> boo
     engine.run(&case, false) == engine.run(&case, false)
 }
 
-/// Runs every scenario that applies to the system, without a planted bug.
+/// Runs every scenario that applies to the system, without a planted bug. Prints how many runs were cut off, and which invariants
+/// saw no data.
 ///
 /// # Panics
 /// At the first violation, with the command that replays it; if the runs of a scenario show that more than one in 20 misses
 /// what the scenario is for; if a run is not the same when it is repeated, or when it goes on from copies of the replicas; and if no
-/// scenario applies.
+/// scenario applies or all runs were cut off.
 pub fn check<S: System>() {
     check_all(const { &SystemEntry::of::<S>() }, Vec::new(), None);
 }
@@ -121,8 +132,7 @@ fn check_all(system: &'static SystemEntry, ignored: Vec<String>, file: Option<&P
     let scenarios = applicable(system);
     assert!(!scenarios.is_empty(), "no scenario applies to {}", system.name);
     let (engine, known) = (Engine::without_coverage(system), known(system, file));
-    let mut checked = Runs { engine, bugs: &[], ignored, known, vacuous: 0 };
-    let mut shown = 0;
+    let mut checked = Runs { engine, bugs: &[], ignored, known, vacuous: 0, shown: 0, unchecked: Unchecked::default() };
     for scenario in &scenarios {
         if let Some((violation, kmb)) = checked.first_violation(scenario, runs) {
             let (Violation { expected, seen, .. }, cause) = (violation, kmb.cause().expect("it has a violation"));
@@ -141,9 +151,28 @@ fn check_all(system: &'static SystemEntry, ignored: Vec<String>, file: Option<&P
         );
         let (name, vacuous) = (scenario.name, checked.vacuous);
         assert!(!vacuity::is_too_many(vacuous, runs), "{vacuous} of {runs} runs of {name} do not show what it is for");
-        shown += runs - vacuous;
     }
-    assert!(shown > 0, "no run shows what its scenario is for");
+    let unchecked = report(system, &checked.unchecked);
+    assert!(checked.shown > 0, "no run shows what its scenario is for{unchecked}");
+    if !unchecked.is_empty() {
+        // The test harness would hide what `println!` prints in a test that passes.
+        terminal::tell(&format!("vopr: no violation in {}, but:{unchecked}", system.name));
+    }
+}
+
+/// A line for each reason for which runs were cut off, and one with the invariants that saw no data. Each begins with a newline.
+fn report(system: &SystemEntry, unchecked: &Unchecked) -> String {
+    let mut report = String::new();
+    for (runs, _) in unchecked.cut_off() {
+        let file = Some(runs.file(Path::new(FAILURES))).filter(|file| file.is_file());
+        let replay = file.map(|file| format!(" (cargo run --release -- repro {})", text::path_argument(&file)));
+        let _ = write!(report, "\n  {}{}", runs.words(), replay.unwrap_or_default());
+    }
+    let names: Vec<_> = unchecked.without_data(system).into_iter().map(|name| system.wording().name(name)).collect();
+    if !names.is_empty() {
+        let _ = write!(report, "\n  these checks saw no data: {}", names.join(", "));
+    }
+    report
 }
 
 /// Checks that each planted bug of the system is found, under an invariant that it names, by one of the scenarios that it
@@ -158,7 +187,15 @@ pub fn check_bugs<S: System>() {
     for bug in S::BUGS.iter().filter(|bug| !bug.scenarios.is_empty()) {
         let bugs = [bug.name.to_string()];
         let (engine, known) = (Engine::without_coverage(system), known(system, None));
-        let mut planted = Runs { engine, bugs: &bugs, ignored: Vec::new(), known, vacuous: 0 };
+        let mut planted = Runs {
+            engine,
+            bugs: &bugs,
+            ignored: Vec::new(),
+            known,
+            vacuous: 0,
+            shown: 0,
+            unchecked: Unchecked::default(),
+        };
         let mut scenarios = applicable(system);
         scenarios.retain(|scenario| bug.scenarios.contains(&scenario.name));
         assert!(!scenarios.is_empty(), "{}: none of {:?} applies to {}", bug.name, bug.scenarios, system.name);

@@ -14,6 +14,7 @@ use serde::Serialize;
 use sim::{Bug, Verdict};
 
 use crate::base::error::Error;
+use crate::campaigns::unchecked::{Example, Unchecked};
 use crate::cases::seeds;
 use crate::search::explore::Exploration;
 use crate::systems::{Engine, SystemEntry};
@@ -62,7 +63,7 @@ pub struct Cell {
     pub own: bool,
     /// How many runs there were.
     pub runs: u64,
-    /// How many of them were vacuous.
+    /// How many of them were vacuous or cut off.
     pub vacuous: u64,
     /// The first violation of an invariant that the bug names; without a bug, the first violation of any invariant.
     pub caught: Option<Caught>,
@@ -95,6 +96,15 @@ impl Matrix {
     /// Runs all cells, or those that are done before `stop` is set. Calls `progress` with the number of completed cells
     /// and the total.
     pub fn run(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Result<Vec<Cell>, Error> {
+        Ok(self.run_with_unchecked(stop, progress)?.into_iter().map(|(cell, _)| cell).collect())
+    }
+
+    /// The same, with what the runs of each cell have left unchecked.
+    pub fn run_with_unchecked(
+        &self,
+        stop: &AtomicBool,
+        progress: &(dyn Fn(usize, usize) + Sync),
+    ) -> Result<Vec<(Cell, Unchecked)>, Error> {
         let cells = self.cells();
         let (next, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
         let results = Mutex::new(vec![None; cells.len()]);
@@ -125,7 +135,7 @@ impl Matrix {
         scenario: &Scenario,
         bug: Option<&'static Bug>,
         stop: &AtomicBool,
-    ) -> Option<Cell> {
+    ) -> Option<(Cell, Unchecked)> {
         let exploration = Exploration {
             bugs: bug.iter().map(|bug| bug.name.to_string()).collect(),
             ..Exploration::new(self.system, self.seed)
@@ -140,6 +150,7 @@ impl Matrix {
             caught: None,
             otherwise: None,
         };
+        let mut unchecked = Unchecked::default();
         while cell.runs < runs_max && (bug.is_none() || cell.caught.is_none()) {
             if stop.load(Ordering::Relaxed) {
                 return None;
@@ -147,9 +158,10 @@ impl Matrix {
             let seed = seeds::of_iteration(self.seed, scenario.name, cell.runs);
             let outcome = engine.run(&exploration.case(scenario, seed), false);
             cell.runs += 1;
+            unchecked.add(engine, Example { seed, digest: outcome.digest });
             match outcome.verdict {
-                Verdict::Passed => {}
-                Verdict::Vacuous(_) => cell.vacuous += 1,
+                Verdict::Passed if engine.cut_off().is_none() => {}
+                Verdict::Passed | Verdict::Vacuous(_) => cell.vacuous += 1,
                 Verdict::Violated(violation) => {
                     let expected = bug.is_none_or(|bug| bug.caught_by.contains(&violation.invariant));
                     let place = if expected { &mut cell.caught } else { &mut cell.otherwise };
@@ -162,6 +174,6 @@ impl Matrix {
                 }
             }
         }
-        Some(cell)
+        Some((cell, unchecked))
     }
 }

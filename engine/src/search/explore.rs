@@ -15,6 +15,7 @@ use sim::Case;
 use crate::base::error::Error;
 use crate::base::format;
 use crate::campaigns::counts;
+use crate::campaigns::unchecked::Example;
 use crate::cases::cause::Stepped;
 use crate::cases::fault_classes::{FaultClass, restrict};
 use crate::cases::seeds;
@@ -154,7 +155,7 @@ impl Exploration {
             // vopr itself.
             let run = AssertUnwindSafe(|| {
                 let outcome = self.run_one(&mut engine, scenario, seed, known, &mut tally);
-                tally.add_unless_known(iteration, seed, outcome, known);
+                tally.add_run(iteration, seed, outcome, known, engine.cut_off().is_some());
             });
             if catch_unwind(run).is_err() {
                 stop.store(true, Ordering::Relaxed);
@@ -177,6 +178,7 @@ impl Exploration {
         let case = self.case(scenario, seed);
         let outcome = engine.run_with_step(&case, false);
         tally.fates.add(scenario, &case, engine);
+        tally.unchecked.add(engine, Example { seed, digest: outcome.digest });
         counts::add_properties(&mut tally.properties, engine.properties());
         if self.coverage {
             for slot in engine.reached() {

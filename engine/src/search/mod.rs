@@ -7,6 +7,7 @@ pub mod explore_process;
 pub mod formats;
 pub mod fuzzing;
 pub mod idle;
+pub mod input_paths;
 pub mod mutator;
 pub mod past_known;
 pub mod regress;

@@ -9,6 +9,7 @@ use sim::observers::service::Service;
 use sim::{Outcome, Verdict};
 
 use crate::campaigns::counts::{self, Counts};
+use crate::campaigns::unchecked::Unchecked;
 use crate::cases::cause::{Cause, Stepped};
 use crate::cases::violation::Violation;
 use crate::search::idle::Fates;
@@ -77,7 +78,7 @@ pub struct Failure {
 pub struct Tally {
     /// How many runs there were.
     pub runs: u64,
-    /// How many passed.
+    /// How many passed. None of them was cut off.
     pub passed: u64,
     /// How many were vacuous.
     pub vacuous: u64,
@@ -91,6 +92,8 @@ pub struct Tally {
     pub behind_known: BTreeSet<u64>,
     /// How many runs reached the situation that the scenario tests, however they ended.
     pub reached_situation: u64,
+    /// The runs that were cut off, and the invariants that saw data.
+    pub unchecked: Unchecked,
     /// How many runs missed each mark.
     pub missing: BTreeMap<String, u64>,
     /// The first vacuous run: its index and its seed.
@@ -133,6 +136,11 @@ impl Tally {
 
     /// Adds one run, which may have ended at a known cause.
     pub fn add_unless_known(&mut self, iteration: u64, seed: u64, outcome: Stepped, known: &Known) {
+        self.add_run(iteration, seed, outcome, known, false);
+    }
+
+    /// The same for a run that may have been cut off. `unchecked` has to count it, too.
+    pub(crate) fn add_run(&mut self, iteration: u64, seed: u64, outcome: Stepped, known: &Known, is_cut_off: bool) {
         let cause = Cause::of(&outcome);
         self.runs += 1;
         self.events += outcome.events;
@@ -166,7 +174,7 @@ impl Tally {
                 kept.push(failure);
                 keep_first(kept);
             }
-            _ => self.passed += 1,
+            _ => self.passed += u64::from(!is_cut_off),
         }
     }
 
@@ -197,6 +205,7 @@ impl Tally {
         self.digest = self.digest.wrapping_add(other.digest);
         self.slots.merge(&other.slots);
         self.fates.merge(other.fates);
+        self.unchecked.merge(&other.unchecked);
         self.unstable.extend(other.unstable);
         self.unstable.sort_unstable();
         for (mark, count) in other.missing {

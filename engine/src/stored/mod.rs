@@ -6,3 +6,4 @@ pub mod ignored;
 pub mod kmb;
 pub mod known;
 pub mod packed;
+pub mod replay;

@@ -4,8 +4,10 @@
 pub mod edges;
 mod isolation;
 pub mod servers;
+mod with_data;
 mod wording;
 
+pub use with_data::WithData;
 pub use wording::Wording;
 
 use std::path::Path;
@@ -15,6 +17,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use scenarios::Scenario;
 use sim::invariants::guarantees::HARDENING;
 use sim::observers::coverage::{Goal, Moment};
+use sim::observers::cut_off::CutOff;
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Note;
 use sim::protocol::property::{Met, declared};
@@ -222,7 +225,7 @@ pub const SYSTEMS: &[SystemEntry] = &[
         ..SystemEntry::built_in::<c_host::Replica<c_host::Library>>(c_host::library_world)
     },
     #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
-    SystemEntry { supported: servers::load, ..SystemEntry::built_in::<door::Servers>(|| door::world(servers::warn)) },
+    SystemEntry { supported: servers::load, ..SystemEntry::built_in::<door::Servers>(|| door::world(|_| ())) },
     #[cfg(feature = "c-raft")]
     SystemEntry::built_in::<c_host::Replica<c_host::Raft>>(c_host::raft_world),
     #[cfg(feature = "openraft")]
@@ -382,7 +385,7 @@ impl Engine {
         }
         #[cfg(vopr_edges)]
         let _turn = edges::turn();
-        let outcome = self.runner.run(case, branch, record);
+        let outcome = revision::run_with_old_names(case, |case| self.runner.run(case, branch, record));
         self.simulated = outcome.events.saturating_sub(self.runner.resumed());
         ENDED.fetch_add(1, Ordering::Relaxed);
         outcome
@@ -391,6 +394,12 @@ impl Engine {
     /// Whether the last run reached the situation that its scenario tests.
     pub fn reached_its_situation(&self) -> bool {
         self.runner.trace().reached_its_situation()
+    }
+
+    /// Why the last run was not checked to its end, if it has no violation and was not. Such a run is no pass, even if its
+    /// verdict is `Passed`.
+    pub fn cut_off(&self) -> Option<&CutOff> {
+        self.runner.cut_off()
     }
 
     /// The coverage slots that the last run reached, each once.

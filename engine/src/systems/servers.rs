@@ -3,7 +3,7 @@
 //! A failure file names only the system. So it never decides which programs are started: whoever replays it does.
 
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
-pub(super) use available::{load, warn};
+pub(super) use available::load;
 
 use crate::base::error::Error;
 
@@ -30,6 +30,15 @@ pub(super) fn is_blind(system: &str, invariant: &str) -> bool {
     system == NAME && is_blind(invariant)
 }
 
+/// If this is the system: why the invariant has seen no data, where that can be said.
+pub fn why_no_data(system: &str, invariant: &str) -> Option<&'static str> {
+    #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+    let why = door::why_no_data;
+    #[cfg(not(all(feature = "servers", target_os = "linux", target_arch = "x86_64")))]
+    let why = |_| None;
+    Some(invariant).filter(|_| system == NAME).and_then(why)
+}
+
 /// If this is a case of the system: the first system call at which two of its runs differ.
 pub fn difference(case: &sim::Case) -> Option<String> {
     #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
@@ -42,17 +51,12 @@ pub fn difference(case: &sim::Case) -> Option<String> {
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod available {
     use std::cell::Cell;
-    use std::collections::BTreeSet;
-    use std::sync::{Mutex, OnceLock};
+    use std::sync::OnceLock;
 
     use scenarios::ScenarioType;
 
     use super::NAME;
-    use crate::base::terminal::{self, DOUBTFUL, styled};
     use crate::base::{files, text};
-
-    /// No more different warnings are shown.
-    const WARNINGS_MAX: usize = 20;
 
     /// Reads the file and checks its programs, once.
     pub fn load() -> Result<(), &'static str> {
@@ -65,15 +69,6 @@ mod available {
             door::Cluster::parse(&content, &absolute).map(door::choose).map_err(wrong)
         };
         LOADED.get_or_init(load).as_ref().copied().map_err(String::as_str)
-    }
-
-    /// Says once why runs could not go on.
-    pub fn warn(why: &str) {
-        static TOLD: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
-        if TOLD.lock().is_ok_and(|mut told| told.len() < WARNINGS_MAX && told.insert(why.into())) {
-            let why = text::printable(why);
-            terminal::tell(&format!("{} {why}; such a run ends there, and is vacuous", styled(DOUBTFUL, "warning:")));
-        }
     }
 
     pub fn refusal() -> Option<String> {

@@ -600,6 +600,11 @@ impl Checkers {
         durability.or_else(|| self.each.scrub_completeness.finish(at, event, cluster_view))
     }
 
+    /// The system's own invariants that have seen data in this run, as bits.
+    pub(crate) fn own_with_data(&self) -> u64 {
+        self.own.with_data()
+    }
+
     /// How many times each invariant was checked in this run, in the order of [`NAMES`].
     pub fn checks(&self) -> Vec<u64> {
         let count = |(place, judged): (usize, &Judged)| {

@@ -36,6 +36,7 @@ trait Judge: Debug {
     fn begin(&mut self, config: &Config, liars: ReplicaSet) -> bool;
     fn judge(&mut self, context: &Context<'_>) -> Option<Box<Violation>>;
     fn copy(&self) -> Box<dyn Judge>;
+    fn saw_data(&self) -> bool;
 }
 
 impl Clone for Box<dyn Judge> {
@@ -57,6 +58,10 @@ impl<I: Invariant + 'static> Judge for I {
     fn judge(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         self.observe(context)
     }
+
+    fn saw_data(&self) -> bool {
+        self.has_data()
+    }
 }
 
 /// An own invariant in use.
@@ -66,7 +71,16 @@ struct Own {
     interested: u128,
     interests: u128,
     of_liars: bool,
+    /// Whether it has got an observation in this run.
+    was_called: bool,
     judge: Box<dyn Judge>,
+}
+
+impl Own {
+    fn check(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+        self.was_called = true;
+        self.judge.judge(context)
+    }
 }
 
 /// The own invariants of the system under test.
@@ -83,6 +97,7 @@ impl OwnInvariants {
             interested: 0,
             interests: own.interests,
             of_liars: own.of_liars,
+            was_called: false,
             judge: (own.create)(),
         };
         OwnInvariants { all: list.iter().map(own).collect(), interested: 0 }
@@ -92,8 +107,14 @@ impl OwnInvariants {
     pub fn reset(&mut self, config: &Config, liars: ReplicaSet) {
         for own in &mut self.all {
             own.interested = if own.judge.begin(config, liars) { own.interests } else { 0 };
+            own.was_called = false;
         }
         self.interested = self.all.iter().fold(0, |all, own| all | own.interested);
+    }
+
+    /// Those of the first 64 that have seen data in this run, as bits.
+    pub fn with_data(&self) -> u64 {
+        (0..64).zip(&self.all).map(|(place, own)| u64::from(own.was_called && own.judge.saw_data()) << place).sum()
     }
 
     /// Whether one of them checks observations of this kind.
@@ -105,13 +126,13 @@ impl OwnInvariants {
     /// Checks an observation of a liar, by those that judge liars.
     pub fn judge_liar(&mut self, context: &Context<'_>) -> impl Iterator<Item = Box<Violation>> {
         let interested = self.all.iter_mut().filter(|own| own.of_liars && context.seen.what.is_one_of(own.interested));
-        interested.filter_map(|own| own.judge.judge(context))
+        interested.filter_map(|own| own.check(context))
     }
 
     /// Checks an observation. Returns the violations in the order of the list.
     pub fn judge(&mut self, context: &Context<'_>) -> impl Iterator<Item = Box<Violation>> {
         let interested = self.all.iter_mut().filter(|own| context.seen.what.is_one_of(own.interested));
-        interested.filter_map(|own| own.judge.judge(context))
+        interested.filter_map(|own| own.check(context))
     }
 }
 
@@ -158,7 +179,9 @@ mod tests {
         for _ in 0..2 {
             script.reset();
             let taken = |epoch| Observation::Custom { what: LEASE.with([epoch]) };
+            assert_eq!(script.checkers.own_with_data(), 0);
             script.ok(0, taken(1));
+            assert_eq!(script.checkers.own_with_data(), 1);
             script.ok(1, taken(2));
             script.caught(2, taken(2), "one_lease", "two leases");
         }

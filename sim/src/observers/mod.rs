@@ -3,6 +3,7 @@
 
 pub mod cluster_view;
 pub mod coverage;
+pub mod cut_off;
 pub mod lies_in_transit;
 pub mod mark;
 pub mod marks;

@@ -7,6 +7,7 @@
 
 use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
+use crate::observers::cut_off::CutOff;
 use crate::protocol::observation::{Seen, Who};
 use crate::protocol::step::Step;
 
@@ -38,6 +39,8 @@ pub struct Trace {
     recorded: Vec<Seen>,
     notes: Vec<Note>,
     pub(crate) wrong_step: Option<Step>,
+    pub(crate) cut_off: Option<CutOff>,
+    pub(crate) own_with_data: u64,
     pub(crate) reached_its_situation: bool,
 }
 
@@ -51,6 +54,8 @@ impl Default for Trace {
             recorded: Vec::new(),
             notes: Vec::new(),
             wrong_step: None,
+            cut_off: None,
+            own_with_data: 0,
             reached_its_situation: false,
         }
     }
@@ -74,6 +79,16 @@ impl Trace {
     /// all marks of the scenario, except perhaps a number of commits.
     pub fn reached_its_situation(&self) -> bool {
         self.reached_its_situation
+    }
+
+    /// Why the run was not checked to its end, if it has no violation and was not.
+    pub fn cut_off(&self) -> Option<&CutOff> {
+        self.cut_off.as_ref()
+    }
+
+    /// The first 64 of the system's own invariants, as bits: those that saw data in the run.
+    pub fn own_with_data(&self) -> u64 {
+        self.own_with_data
     }
 
     /// Adds one observation, with all of its fields, to the digest.

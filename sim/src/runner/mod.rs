@@ -5,6 +5,7 @@ mod isolated;
 pub use isolated::{Isolation, isolated};
 
 use crate::observers::coverage::{Goal, Moment};
+use crate::observers::cut_off::CutOff;
 use crate::observers::outcomes::Outcomes;
 use crate::observers::trace::Trace;
 use crate::protocol::property::Met;
@@ -34,6 +35,10 @@ pub trait Runner {
     fn record_output(&mut self, printed: fn() -> String);
     /// [`World::trace`].
     fn trace(&self) -> &Trace;
+    /// [`Trace::cut_off`]. A runner may know of further reasons.
+    fn cut_off(&self) -> Option<&CutOff> {
+        self.trace().cut_off()
+    }
     /// [`World::outcomes`].
     fn outcomes(&self) -> &Outcomes;
     /// How often the last run checked each invariant.

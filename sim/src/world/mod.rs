@@ -12,8 +12,8 @@
 //!    over; only the last is a violation of liveness.
 //!
 //! A panic of a correct replica is a violation. A panic of a liar also ends the run, since the call cannot be resumed.
-//! It is reported as beyond the promise, liveness is not checked, and the verdict depends on the observations until
-//! then.
+//! It is reported as beyond the promise, and the verdict depends on the observations until then. The trace says that
+//! such a run was [cut off](CutOff).
 
 mod admin;
 mod applicable;
@@ -45,6 +45,7 @@ use crate::config::spec::Config;
 use crate::invariants::process::{no_panic, resource_limits};
 use crate::invariants::{Checkers, Violation, guarantees};
 use crate::observers::coverage::{Coverage, Goal, GoalProgress};
+use crate::observers::cut_off::{CutOff, CutOffKind};
 use crate::observers::mark::Mark;
 use crate::observers::outcomes::Outcomes;
 use crate::observers::trace::Trace;
@@ -556,16 +557,23 @@ impl<S: System> World<S> {
         if !self.core.checkers.ignored.covers(&violation) {
             self.core.violation.get_or_insert(violation);
         }
+        self.core.trace.cut_off = Some(CutOff::new(CutOffKind::IgnoredRunaway, ""));
     }
 
     #[cold]
     fn panicked(&mut self, id: ReplicaId, words: &str, place: &str) {
         let violation = no_panic::violation(self.core.now, self.core.event, id, words, place);
-        // A host cannot follow a lie that names a node outside of the cluster. That is no fault of its library.
-        if self.core.liars.has(id) || self.core.tests_hardening() && words.starts_with("there is no node ") {
-            self.core.beyond.get_or_insert(violation);
-        } else {
+        let kind = match () {
+            () if self.core.liars.has(id) => CutOffKind::LiarPanicked,
+            // A host cannot follow a lie that names a node outside of the cluster. That is no fault of its library.
+            () if self.core.tests_hardening() && words.starts_with("there is no node ") => CutOffKind::ImpossibleLie,
+            () => CutOffKind::IgnoredPanic,
+        };
+        self.core.trace.cut_off = Some(CutOff::new(kind, words));
+        if kind == CutOffKind::IgnoredPanic {
             self.core.broken(violation);
+        } else {
+            self.core.beyond.get_or_insert(violation);
         }
         self.core.observe(Who::Replica(id), Observation::Panicked);
     }
@@ -579,6 +587,7 @@ impl<S: System> World<S> {
             return false;
         }
         (core.running, core.exit, core.effects_left) = (None, None, ALL_EFFECTS);
+        core.trace.cut_off = None;
         core.nodes[id.index()].killed = true;
         self.replicas[id.index()] = None;
         self.crash(id, self.core.now);
@@ -589,6 +598,7 @@ impl<S: System> World<S> {
         let core = &mut self.core;
         let committed = core.cluster_view.committed.len() as u64;
         let verdict = if let Some(violation) = core.violation.clone() {
+            core.trace.cut_off = None;
             Verdict::Violated(violation)
         } else {
             let mut missing = core.marks.missing();
@@ -597,6 +607,7 @@ impl<S: System> World<S> {
             missing.retain(|mark| !matches!(mark, Mark::Committed(count) if explained >= u64::from(*count)));
             if undecided {
                 missing.push(Mark::OrderDecided);
+                core.trace.cut_off.get_or_insert(CutOff::new(CutOffKind::Undecided, ""));
             }
             if committed + explained == 0 && !missing.contains(&Mark::Committed(1)) {
                 missing.push(Mark::Committed(1));
@@ -604,6 +615,7 @@ impl<S: System> World<S> {
             if missing.is_empty() { Verdict::Passed } else { Verdict::Vacuous(missing) }
         };
         core.trace.wrong_step = core.wrong_step;
+        core.trace.own_with_data = core.checkers.own_with_data();
         core.trace.reached_its_situation = core.has_reached_its_situation();
         Outcome {
             verdict,

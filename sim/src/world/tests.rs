@@ -468,7 +468,13 @@ fn a_panic_of_a_correct_replica_is_a_violation_and_of_a_liar_is_not() {
     let honest = Case { liars: ReplicaSet::default(), ..case.clone() };
     let Verdict::Violated(violation) = run(&honest).2.verdict else { panic!("not found") };
     let first = culprit(violation);
-    let outcome = run(&Case { liars: first, ..case }).2;
+    let mut world = World::<Toy>::new();
+    let mut cut_off = |case: &Case| (world.run(case, false), world.trace().cut_off().map(|why| why.kind));
+    assert_eq!(cut_off(&honest).1, None);
+    let ignoring = Case { ignored: vec!["no_panic".to_owned()], ..honest };
+    assert_eq!(cut_off(&ignoring).1, Some(CutOffKind::IgnoredPanic));
+    let (outcome, kind) = cut_off(&Case { liars: first, ..case });
+    assert_eq!(kind, Some(CutOffKind::LiarPanicked));
     assert!(!matches!(outcome.verdict, Verdict::Violated(_)));
     assert_eq!(outcome.beyond_the_promise.map(culprit), Some(first));
 }

@@ -15,6 +15,11 @@ pub enum Planted {
     FoundedAgain,
 }
 
+impl Planted {
+    /// The number of the bug with which the storage does not wait until the commit index is durable.
+    pub const COMMIT_INDEX_NOT_DURABLE: usize = 4;
+}
+
 /// The planted bugs of the host, and of the storage behind it.
 pub const BUGS: &[Bug] = &[
     Bug {
@@ -41,5 +46,13 @@ pub const BUGS: &[Bug] = &[
         origin: "a classic mistake: a start that takes an empty disk for a new cluster",
         target: "crash_recovery",
         scenarios: &["crash_during_commit"],
+    },
+    Bug {
+        name: "commit-index-not-durable",
+        breaks: "clients are answered before the commit index is durable, so a leader that restarts serves stale reads",
+        caught_by: &["linearizability"],
+        origin: "the adapter of openraft in the release 15afc60e",
+        target: "crash_recovery",
+        scenarios: &[],
     },
 ];

@@ -130,7 +130,9 @@ impl RaftLogStorage<Types> for Storage {
             state.write(Record::Committed(committed))
         };
         // Clients are answered next. A leader that restarts goes on in its term, and serves reads from this index.
-        written.await;
+        if !self.bugs.has(Planted::COMMIT_INDEX_NOT_DURABLE) {
+            written.await;
+        }
         Ok(())
     }
 

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use crate::reports::known;
 use crate::reports::results::{Ending, Found, Own, Part, Results};
+use crate::reports::unchecked::UncheckedReport;
 use engine::base::format;
 use engine::campaigns::finding::Smaller;
 use engine::search::fuzzing::campaign::{Campaign, Share, Summary};
@@ -19,12 +20,15 @@ impl<'a> Results<'a> {
     pub fn of_campaign(campaign: &'a Campaign, causes: &Known, summary: &'a Summary) -> Results<'a> {
         let part = |(target, share): (&Target, &Share)| part(campaign, summary, target, share);
         let parts: Vec<Part> = campaign.targets.iter().zip(&summary.shares).map(part).collect();
+        let shares =
+            campaign.targets.iter().zip(&summary.shares).map(|(target, share)| (&*target.name, &share.unchecked));
+        let unchecked = UncheckedReport::new(campaign.system, shares, Some(&campaign.output_directory), |_, _| None);
         let whole = if parts.iter().any(|part| part.ending == Ending::Failed) {
-            "VIOLATED"
-        } else if summary.fails() {
-            "vopr itself failed"
+            "VIOLATED".to_string()
+        } else if summary.deaths.is_empty() {
+            without_findings(summary.is_cut_off(), unchecked.runs())
         } else {
-            "nothing found"
+            "vopr itself failed".to_string()
         };
         Results {
             command: "fuzz",
@@ -32,7 +36,8 @@ impl<'a> Results<'a> {
             system: (campaign.system.name, campaign.system.version),
             bugs: campaign.bugs.clone(),
             seed: campaign.seed.to_string(),
-            verdict: whole.to_string(),
+            verdict: whole,
+            unchecked,
             fails: summary.fails(),
             interrupted: summary.interrupted,
             parts,
@@ -84,7 +89,7 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
         }
         deaths.push((death.how(), replay));
     }
-    let ending = match (broken, deaths.is_empty(), share.turns) {
+    let ending = match (broken, deaths.is_empty() && !is_cut_off(summary, share), share.turns) {
         (true, ..) => Ending::Failed,
         (false, false, _) => Ending::Died,
         (false, true, 0) => Ending::Skipped,
@@ -96,7 +101,7 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
         runs: share.runs,
         elapsed: share.elapsed,
         ending,
-        verdict: verdict(summary, &target.name),
+        verdict: verdict(summary, &target.name, share),
         no_verdict: (ending == Ending::Skipped).then_some("no turn, for lack of time"),
         remarks: String::new(),
         why,
@@ -106,7 +111,7 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
 }
 
 /// The verdict on a target. If there are violations, the names of the broken invariants follow.
-fn verdict(summary: &Summary, target: &str) -> String {
+fn verdict(summary: &Summary, target: &str, share: &Share) -> String {
     let found = summary.findings.iter().chain(&summary.duplicates).filter(|finding| finding.target == target);
     let again = summary.again.iter().filter(|known| known.target == target);
     let rules = found.map(|finding| &finding.rule).chain(again.map(|known| &known.rule));
@@ -115,7 +120,21 @@ fn verdict(summary: &Summary, target: &str) -> String {
     match (invariants.is_empty(), died) {
         (false, _) => format!("VIOLATED {}", invariants.into_iter().collect::<Vec<_>>().join(",")),
         (true, true) => "FAILED".to_string(),
-        (true, false) => "nothing found".to_string(),
+        (true, false) => without_findings(is_cut_off(summary, share), share.unchecked.runs()),
+    }
+}
+
+/// Whether runs of this target that were cut off fail the campaign.
+fn is_cut_off(summary: &Summary, share: &Share) -> bool {
+    summary.is_cut_off() && share.unchecked.fails_search_of(share.runs)
+}
+
+/// The verdict on runs without a violation, of which so many were cut off.
+fn without_findings(fails: bool, cut_off: u64) -> String {
+    match (fails, cut_off) {
+        (true, _) => "CUT OFF".to_string(),
+        (false, 0) => "nothing found".to_string(),
+        (false, runs) => format!("no violation, {runs} cut off"),
     }
 }
 

@@ -7,6 +7,7 @@ use sim::observers::coverage::REGIONS;
 use crate::reports::known::KnownReport;
 use crate::reports::results::{Own, Results};
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
+use crate::reports::unchecked::UncheckedReport;
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::rate;
@@ -24,7 +25,7 @@ pub(super) fn text(results: &Results) -> Result<String, Error> {
             if !results.known.is_empty() {
                 document["known"] = json!(results.known);
             }
-            terminal::json_line(&document)
+            terminal::json_line(&results.unchecked.added_to(document))
         }
     }
 }
@@ -46,6 +47,8 @@ struct Run<'a> {
     known: &'a [KnownReport],
     #[serde(flatten)]
     kimberlite: Option<&'a super::kimberlite::Keys>,
+    #[serde(flatten)]
+    unchecked: &'a UncheckedReport,
 }
 
 impl<'a> Run<'a> {
@@ -67,6 +70,7 @@ impl<'a> Run<'a> {
             scenarios,
             known: &results.known,
             kimberlite: results.kimberlite.as_ref(),
+            unchecked: &results.unchecked,
         }
     }
 }

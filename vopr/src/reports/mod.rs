@@ -30,6 +30,7 @@ mod run;
 mod sarif;
 pub(crate) mod scenario;
 mod summary;
+pub(crate) mod unchecked;
 
 /// The files that reports are written to.
 #[derive(Args)]

@@ -49,13 +49,14 @@ pub(crate) fn properties(reached: &Counts) -> String {
     if lines.is_empty() { lines } else { format!("properties of the system, and how many runs reached them:\n{lines}") }
 }
 
-/// The invariants that judge a system with a profile, and what would switch more on.
-pub(super) fn judged(system: &SystemEntry) -> String {
+/// The invariants that have judged a system with a profile, and what would switch more on.
+pub(super) fn judged(system: &SystemEntry, without_data: &[String]) -> String {
     if !system.profile.is_declared() {
         return String::new();
     }
     let list = |names: Vec<&str>| system.wording().text(&names.join(", "));
-    let mut text = format!("judged by: {}\n", list(system.judged_by().collect()));
+    let with_data = system.judged_by().filter(|name| !without_data.iter().any(|other| other == name));
+    let mut text = format!("judged by: {}\n", list(with_data.collect()));
     // Unmodified servers can report nothing.
     let next = system.profile.next_step().filter(|_| system.name != engine::systems::servers::NAME);
     if let Some(NextStep { feature, observations, invariants }) = next {

@@ -8,8 +8,9 @@ use sim::Case;
 
 use crate::reports::known::KnownReport;
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
+use crate::reports::unchecked::UncheckedReport;
 use engine::base::format;
-use engine::base::terminal::{BAD, styled};
+use engine::base::terminal::{BAD, count, grouped, styled};
 use engine::campaigns::causes::shape;
 use engine::campaigns::finding::Smaller;
 use engine::cases::cause::Cause;
@@ -28,7 +29,7 @@ pub(crate) enum Ending {
     Skipped,
     /// An invariant was broken, or the runs prove nothing.
     Failed,
-    /// A worker died.
+    /// A worker died, or runs were cut off for a reason that fails a search.
     Died,
 }
 
@@ -56,9 +57,29 @@ pub(crate) struct Results<'a> {
     pub known: Vec<KnownReport>,
     /// More keys of the JSON format, for Kimberlite's scripts.
     pub kimberlite: Option<super::kimberlite::Keys>,
+    /// The runs that were cut off, and the invariants that saw no data.
+    pub unchecked: UncheckedReport,
 }
 
 impl Results<'_> {
+    /// The lines about what was left unchecked. After a violation, it is no news that some invariants saw no data.
+    pub fn unchecked_text(&self) -> String {
+        if self.parts.iter().all(|part| part.findings.is_empty()) {
+            self.unchecked.text(self.system.0)
+        } else {
+            self.unchecked.cut_off_text()
+        }
+    }
+
+    /// The part of the summary line that says how many runs were cut off; empty if none was.
+    pub fn cut_off_share(&self) -> String {
+        let all = count(self.parts.iter().map(|part| part.runs).sum::<u64>() as usize, "run", "runs");
+        match self.unchecked.runs() {
+            0 => String::new(),
+            runs => format!("; {} of {all} cut off, and not checked to the end", grouped(runs)),
+        }
+    }
+
     /// A line that says so if the runs did not test the user's code; otherwise empty.
     pub fn whose_code(&self) -> &'static str {
         if self.system.0 == SYSTEMS[0].name {

@@ -10,6 +10,7 @@ use sim::invariants::ignored::ONLY;
 use crate::reports::known;
 use crate::reports::results::{Ending, Found, Own, Part, Results};
 use crate::reports::scenario::{self, DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun};
+use crate::reports::unchecked::UncheckedReport;
 use engine::base::format;
 use engine::base::terminal::{BAD, DOUBTFUL, styled};
 use engine::campaigns::counts::{self, Counts};
@@ -40,7 +41,15 @@ impl<'a> Results<'a> {
             }
             verdict => verdict,
         };
+        let parts = scenarios.iter().map(|report| (report.name, &report.unchecked));
+        let unchecked = UncheckedReport::new(exploration.system, parts, directory, |number, example| {
+            Some(
+                command(exploration, tolerance.limits, &selection[number], &example.seed.to_string())
+                    + " --save-failures",
+            )
+        });
         Results {
+            unchecked,
             command: "run",
             kimberlite: None,
             system: (exploration.system.name, exploration.system.version),
@@ -68,12 +77,18 @@ fn whole(scenarios: &[ScenarioReport]) -> ScenarioVerdict {
         ScenarioVerdict::Violated,
         ScenarioVerdict::Died,
         ScenarioVerdict::Unstable,
+        ScenarioVerdict::CutOff,
         ScenarioVerdict::Vacuous,
         ScenarioVerdict::Passed,
         ScenarioVerdict::Known,
     ];
     // What is left are runs of which none shows what its scenario is for.
-    let vacuous = any(&ScenarioVerdict::Inconclusive).then_some(ScenarioVerdict::Vacuous);
+    let is_vacuous = scenarios.iter().any(|scenario| scenario.vacuous > 0);
+    let vacuous = any(&ScenarioVerdict::Inconclusive).then_some(if is_vacuous {
+        ScenarioVerdict::Vacuous
+    } else {
+        ScenarioVerdict::CutOff
+    });
     order.into_iter().find(any).or(vacuous).unwrap_or(ScenarioVerdict::NotRun)
 }
 
@@ -104,7 +119,7 @@ fn part(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: 
         ending: match report.verdict {
             ScenarioVerdict::Passed | ScenarioVerdict::Known => Ending::Passed,
             ScenarioVerdict::Violated | ScenarioVerdict::Unstable | ScenarioVerdict::Vacuous => Ending::Failed,
-            ScenarioVerdict::Died => Ending::Died,
+            ScenarioVerdict::Died | ScenarioVerdict::CutOff => Ending::Died,
             ScenarioVerdict::NotRun
             | ScenarioVerdict::NotApplicable
             | ScenarioVerdict::Interrupted
@@ -121,12 +136,7 @@ fn part(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: 
 
 /// Says why a scenario is not applicable, how its process died, which runs are not deterministic, and why the runs prove
 /// nothing.
-pub(super) fn remarks(
-    exploration: &Exploration,
-    limits: Limits,
-    scenario: &Scenario,
-    report: &ScenarioReport,
-) -> String {
+fn remarks(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: &ScenarioReport) -> String {
     let name = report.name;
     let mut text = report.reason.unwrap_or_default().to_string();
     if let Some(DeathReport { how, seed, file }) = &report.death {
@@ -152,12 +162,7 @@ pub(super) fn remarks(
         let (words, system) = (styled(DOUBTFUL, "changed none of the first runs"), exploration.system.name);
         let _ = writeln!(text, "{file}: {setting} {words}; {system} may ignore it");
     }
-    // Also if they are too few to fail the scenario: a wrong answer may be among them.
-    if let Some(runs) = report.missing_marks.get(&format!("{:?}", sim::Mark::OrderDecided)) {
-        let why = "too many operations were open at once to check linearizability";
-        let _ = writeln!(text, "{name}: {}: {runs} of {} runs; {why}", styled(DOUBTFUL, "undecided"), report.runs);
-    }
-    if report.verdict.proves_nothing() {
+    if report.verdict.proves_nothing() && report.vacuous > 0 {
         let why = if report.committed == 0 {
             "no request was committed".to_string()
         } else {

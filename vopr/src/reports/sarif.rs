@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use sim::invariants::NAMES;
 
 use crate::reports::results::{Ending, Found, Part, Results};
+use crate::reports::unchecked::CutOffReport;
 use engine::base::error::Error;
 use engine::base::{exit, files, format};
 use sim::invariants::sentence;
@@ -21,6 +22,9 @@ pub(super) fn log(results: &Results) -> Result<String, Error> {
     let rules: Vec<_> = NAMES.iter().map(|name| rule(name)).collect();
     let found = results.parts.iter().flat_map(|part| part.findings.iter().map(move |found| result(part, found)));
     let died = results.parts.iter().flat_map(|part| part.deaths.iter().map(move |death| notification(part, death)));
+    let no_data =
+        results.unchecked.no_data(results.system.0).map(|text| json!({ "level": "note", "message": { "text": text } }));
+    let notifications = died.chain(results.unchecked.cut_off.iter().map(cut_off)).chain(no_data);
     let code = if results.fails { exit::VIOLATION } else { exit::CLEAN };
     let value = json!({
         "$schema": SCHEMA,
@@ -33,7 +37,7 @@ pub(super) fn log(results: &Results) -> Result<String, Error> {
             "invocations": [{
                 "executionSuccessful": results.parts.iter().all(|part| part.ending != Ending::Died),
                 "exitCode": code,
-                "toolExecutionNotifications": died.collect::<Vec<_>>(),
+                "toolExecutionNotifications": notifications.collect::<Vec<_>>(),
             }],
             "results": found.collect::<Vec<_>>(),
             "columnKind": "unicodeCodePoints",
@@ -126,6 +130,12 @@ fn physical(path: &str) -> Value {
 fn notification(part: &Part, (how, replay): &(String, Option<String>)) -> Value {
     let replay = replay.as_ref().map_or(String::new(), |replay| format!(" Replay: {replay}"));
     json!({ "level": "error", "message": { "text": format!("A worker of {} died {how}.{replay}", part.name) } })
+}
+
+fn cut_off(CutOffReport { part, runs, replay, .. }: &CutOffReport) -> Value {
+    let replay = replay.as_ref().map_or(String::new(), |replay| format!(" Replay: {replay}"));
+    let level = if runs.fails { "error" } else { "warning" };
+    json!({ "level": level, "message": { "text": format!("In {part}, {}.{replay}", runs.words()) } })
 }
 
 /// A path as a URI reference.

@@ -13,6 +13,7 @@ use engine::base::terminal::rate;
 use engine::base::text;
 use engine::campaigns::counts::Counts;
 use engine::campaigns::finding::Smaller;
+use engine::campaigns::unchecked::Unchecked;
 use engine::cases::cause::Cause;
 use engine::cases::violation::Violation;
 use engine::search::explore::Exploration;
@@ -41,8 +42,10 @@ pub(crate) enum ScenarioVerdict {
     Interrupted,
     /// No run passed, and none failed: they ended at known causes.
     Known,
-    /// All runs missed a mark, but they are so few that this may be chance.
+    /// No run passed: all were cut off or missed a mark, but the latter are so few that this may be chance.
     Inconclusive,
+    /// Runs were cut off for a reason behind which a bug may hide.
+    CutOff,
 }
 
 impl ScenarioVerdict {
@@ -53,13 +56,15 @@ impl ScenarioVerdict {
             ScenarioVerdict::Violated
         } else if !tally.unstable.is_empty() {
             ScenarioVerdict::Unstable
+        } else if tally.unchecked.fails() {
+            ScenarioVerdict::CutOff
         } else if tally.runs == 0 {
             ScenarioVerdict::NotRun
         } else if vacuity::is_too_many(tally.vacuous, tally.runs) && (!restricted || tally.vacuous == tally.runs) {
             ScenarioVerdict::Vacuous
         } else if tally.passed > 0 {
             ScenarioVerdict::Passed
-        } else if tally.vacuous < tally.runs {
+        } else if !tally.known.is_empty() {
             ScenarioVerdict::Known
         } else {
             ScenarioVerdict::Inconclusive
@@ -73,8 +78,8 @@ impl ScenarioVerdict {
 
     /// Whether a scenario with this verdict makes the whole command fail.
     pub fn fails(self) -> bool {
-        use ScenarioVerdict::{Died, Interrupted, Unstable, Vacuous, Violated};
-        matches!(self, Violated | Died | Unstable | Vacuous | Interrupted)
+        use ScenarioVerdict::{CutOff, Died, Interrupted, Unstable, Vacuous, Violated};
+        matches!(self, Violated | Died | Unstable | Vacuous | Interrupted | CutOff)
     }
 
     /// The verdict in one or two words.
@@ -90,6 +95,7 @@ impl ScenarioVerdict {
             ScenarioVerdict::Interrupted => "interrupted",
             ScenarioVerdict::Known => "known causes",
             ScenarioVerdict::Inconclusive => "inconclusive",
+            ScenarioVerdict::CutOff => "CUT OFF",
         }
     }
 }
@@ -167,6 +173,12 @@ pub(crate) struct ScenarioReport {
     pub passed: u64,
     /// How many proved nothing.
     pub vacuous: u64,
+    /// How many were cut off. Those that missed a mark are also vacuous.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub cut_off: u64,
+    /// Why, and which invariants saw data. The whole document has that.
+    #[serde(skip)]
+    pub unchecked: Unchecked,
     /// How many broke an invariant.
     pub violated: u64,
     /// How many reached the situation that the scenario tests, however they ended.
@@ -233,6 +245,11 @@ pub(crate) struct ScenarioReport {
     pub death: Option<DeathReport>,
 }
 
+#[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+fn is_zero(count: &u64) -> bool {
+    *count == 0
+}
+
 fn seconds<S: Serializer>(time: &Duration, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_f64(time.as_secs_f64())
 }
@@ -258,6 +275,8 @@ impl ScenarioReport {
             reached_situation: tally.reached_situation,
             vacuous_run: None,
             marks: shares(&scenario.marks, &tally),
+            cut_off: tally.unchecked.runs(),
+            unchecked: tally.unchecked,
             violations: tally.violations,
             missing_marks: tally.missing,
             beyond_the_promise: tally.beyond,
@@ -300,7 +319,7 @@ impl ScenarioReport {
 
 /// The share of the runs that showed each mark.
 fn shares(marks: &[sim::Mark], tally: &Tally) -> BTreeMap<String, f64> {
-    let judged = tally.passed + tally.vacuous;
+    let judged = tally.runs.saturating_sub(tally.violated + tally.known.values().sum::<u64>());
     // A run without any commit misses a mark that no scenario has to name.
     let names = marks.iter().map(|mark| format!("{mark:?}")).chain(tally.missing.keys().cloned());
     let share = |name: &String| 1.0 - tally.missing.get(name).copied().unwrap_or(0) as f64 / judged.max(1) as f64;

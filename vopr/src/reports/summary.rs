@@ -50,6 +50,13 @@ pub(super) fn markdown(results: &Results) -> String {
             grouped(report.runs)
         );
     }
+    for (runs, replay) in results.unchecked.by_reason() {
+        let _ = writeln!(text, "\n{}.", cell(&runs.words()));
+        replay.into_iter().for_each(|replay| _ = writeln!(text, "\n{}", block("console", replay)));
+    }
+    if let Some(line) = results.unchecked.no_data(system) {
+        let _ = writeln!(text, "\nNote: {}.", cell(&line));
+    }
     let findings: Vec<&Found> = results.parts.iter().flat_map(|part| &part.findings).collect();
     for found in findings.iter().take(FINDINGS_MAX) {
         describe(found, &mut text);

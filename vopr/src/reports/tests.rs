@@ -4,12 +4,14 @@ use std::path::Path;
 use std::time::Duration;
 
 use serde_json::Value;
+use sim::observers::cut_off::{CutOff, CutOffKind};
 
 use super::*;
 use crate::reports::results::{Ending, Found, Own, Part};
 use crate::reports::scenario::{FailureReport, ScenarioReport, ScenarioVerdict};
 use engine::base::terminal::{BAD, styled};
 use engine::campaigns::finding::Smaller;
+use engine::campaigns::unchecked::Example;
 use engine::cases::fault_classes::FaultClass;
 use engine::cases::violation::BrokenRule;
 use engine::search::explore::Exploration;
@@ -17,6 +19,7 @@ use engine::search::fuzzing::Death;
 use engine::search::fuzzing::campaign::{Campaign, Known, Share, Summary};
 use engine::search::summary::Tally;
 use engine::search::targets::Target;
+use engine::search::tolerance::Tolerance;
 use engine::stored::kmb::KmbFile;
 
 /// A result with four parts: failed with one finding, passed, skipped, died.
@@ -56,6 +59,7 @@ fn results() -> Results<'static> {
         ],
         own: Own::Run { iterations: 1_000, verdict: ScenarioVerdict::Violated, scenarios: &[] },
         known: Vec::new(),
+        unchecked: unchecked::UncheckedReport::default(),
     }
 }
 
@@ -95,20 +99,21 @@ fn a_scenario_passes_if_nearly_all_runs_show_what_it_is_for() {
 }
 
 #[test]
-fn a_single_undecided_history_is_named() {
-    let remarks = |missed: sim::Mark| {
-        let mut tally = Tally::default();
-        (tally.runs, tally.passed, tally.vacuous) = (100, 99, 1);
-        tally.missing.insert(format!("{missed:?}"), 1);
-        let exploration = Exploration::new(&engine::systems::SYSTEMS[0], 7);
-        let scenario = scenarios::ScenarioType::ALL[0].create_scenario();
-        let report = ScenarioReport::new(&scenario, tally, Duration::ZERO, &exploration, Vec::new());
-        assert_eq!(report.verdict, ScenarioVerdict::Passed);
-        run::remarks(&exploration, engine::process::subprocess::Limits::OF_A_RUN, &scenario, &report)
-    };
-    let text = remarks(sim::Mark::OrderDecided);
-    assert!(text.contains("undecided") && text.contains("1 of 100 runs"), "{text}");
-    assert_eq!(remarks(sim::Mark::Retried), "");
+fn a_single_undecided_history_is_named_in_every_report() {
+    let mut tally = Tally::default();
+    (tally.runs, tally.passed, tally.vacuous) = (100, 99, 1);
+    tally.unchecked.add_cut_off(&CutOff::new(CutOffKind::Undecided, ""), Example { seed: 41, digest: 0 });
+    let exploration = Exploration::new(&engine::systems::SYSTEMS[0], 7);
+    let selection = [scenarios::ScenarioType::ALL[0].create_scenario()];
+    let reports = [ScenarioReport::new(&selection[0], tally, Duration::ZERO, &exploration, Vec::new())];
+    assert_eq!(reports[0].verdict, ScenarioVerdict::Passed);
+    let results = Results::of_run(&exploration, &Tolerance::default(), &selection, &reports, false, None);
+    let human = human::text(&results, false);
+    assert!(human.contains("1 of 100 runs cut off"), "{human}");
+    let reports = [Report::Junit, Report::Sarif, Report::Summary].map(|report| report.text(&results).unwrap());
+    for text in reports.into_iter().chain([human, json::text(&results).unwrap()]) {
+        assert!(text.contains("linearizability is undecided") && text.contains("--seed 41 "), "{text}");
+    }
 }
 
 /// Other programs read these names, and some read them in this order.

@@ -21,6 +21,7 @@ use sim::invariants::process::no_panic;
 
 use crate::base::error::Error;
 use crate::base::{format, terminal};
+use crate::campaigns::unchecked::{Example, Unchecked};
 use crate::cases::cause::{Cause, Stepped};
 use crate::search::fuzzing::SAVED_OF_A_RULE;
 use crate::search::mutator::{MutateBytes, Mutator};
@@ -75,6 +76,7 @@ struct Entry {
     opening: Opening,
     /// The input that libFuzzer minimizes, and its cause. No other cause is a crash then.
     minimized: Option<(Vec<u8>, Option<Cause>)>,
+    unchecked: Unchecked,
 }
 
 thread_local! {
@@ -205,7 +207,15 @@ impl Entry {
     fn new(target: &str, settings: Settings) -> Result<Self, Error> {
         let target = Target::find(settings.system, target, None)?;
         let (engine, mutator) = (Engine::for_search(settings.system), Mutator::new(&target.choice));
-        Ok(Entry { engine, target, settings, mutator, opening: Opening::default(), minimized: None })
+        Ok(Entry {
+            engine,
+            target,
+            settings,
+            mutator,
+            opening: Opening::default(),
+            minimized: None,
+            unchecked: Unchecked::default(),
+        })
     }
 
     /// What is tested, in a sentence.
@@ -246,12 +256,30 @@ impl Entry {
     /// Returns whether the run ended at a cause that is no crash.
     fn run(&mut self, input: &[u8], publish: fn(&[u32])) -> bool {
         let (case, outcome) = self.run_past_known(input, publish);
-        let Some(broken) = Cause::of(&outcome) else { return false };
+        let Some(broken) = Cause::of(&outcome) else {
+            self.note_cut_off(input, case, &outcome);
+            return false;
+        };
         let is_another = self.minimized.as_ref().is_some_and(|(_, wanted)| wanted.as_ref() != Some(&broken));
         if is_another || self.settings.known.ends(&outcome).is_some() {
             return true;
         }
         panic!("{}", self.report(input, case, &outcome, &broken))
+    }
+
+    /// Saves and announces the first run that is cut off for each reason. A reason that fails a search is a crash.
+    fn note_cut_off(&mut self, input: &[u8], case: Case, outcome: &Stepped) {
+        let Some(cut_off) = self.engine.cut_off() else { return };
+        if let Some(runs) = self.unchecked.add_cut_off(cut_off, Example::default()) {
+            let origin = Origin::Fuzz { target: self.target.name.clone(), input: input.to_vec() };
+            let kmb = KmbFile::new(case, self.settings.system.version, origin, Some(outcome));
+            let file = runs.save(&kmb, &self.settings.directory);
+            let file = file.map_or_else(|error| format!("not saved: {error}"), |file| format::path(&file));
+            terminal::tell(&format!("vopr: {} ({file})", runs.words()));
+        }
+        // While libFuzzer minimizes a violation, nothing else is a crash.
+        let is_another = self.minimized.as_ref().is_some_and(|(_, wanted)| wanted.is_some());
+        assert!(!cut_off.kind.fails() || is_another, "the run was cut off: {}", format::clipped(&cut_off.to_string()));
     }
 
     /// Saves a violation, unless it is saved already, and says how to replay it.

@@ -18,6 +18,7 @@ use crate::campaigns::causes::{self, Group};
 use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::finding::Finding;
 use crate::campaigns::reached::States;
+use crate::campaigns::unchecked::Unchecked;
 use crate::cases::cause::Cause;
 use crate::cases::violation::BrokenRule;
 use crate::search::fuzzing::last_input::Hashes;
@@ -82,6 +83,8 @@ pub struct Share {
     pub known: Counts,
     /// In how many linearizability was not decided.
     pub undecided: u64,
+    /// The runs that were cut off, and the invariants that saw data.
+    pub unchecked: Unchecked,
     /// How many runs reached each property of the system.
     pub properties: Counts,
     /// The file of a run that met the goal.
@@ -199,7 +202,14 @@ impl Summary {
 
     /// Whether the command fails.
     pub fn fails(&self) -> bool {
-        !self.findings.is_empty() || !self.again.is_empty() || !self.deaths.is_empty()
+        !self.findings.is_empty() || !self.again.is_empty() || !self.deaths.is_empty() || self.is_cut_off()
+    }
+
+    /// Whether the command fails for runs that were cut off.
+    pub fn is_cut_off(&self) -> bool {
+        let mut all = Unchecked::default();
+        self.shares.iter().for_each(|share| all.merge(&share.unchecked));
+        all.fails_search_of(self.runs())
     }
 }
 

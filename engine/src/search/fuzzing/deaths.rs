@@ -1,8 +1,11 @@
 //! The deaths of workers in a campaign. The input of each kind of death is saved once, as violations are; the others are
 //! counted. An input of a corpus at which a worker died is shut out: no later worker runs it, so that it kills once.
 
+use sim::observers::cut_off::{CutOff, CutOffKind};
+
 use crate::base::files;
 use crate::campaigns::campaign_log::Record;
+use crate::campaigns::unchecked::Example;
 use crate::search::fuzzing::campaign::Running;
 use crate::search::fuzzing::last_input::{Left, hash};
 use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
@@ -42,6 +45,17 @@ impl Running<'_> {
         let death = Death { target, status, scenario, count: 1, input, file };
         self.summary.deaths.push(death.clone());
         Some(death)
+    }
+
+    /// Counts the run in which a worker of the target with this index was when the campaign ended it, and saves its input.
+    pub(super) fn unfinished(&mut self, index: usize, left: &Left) {
+        let input = left.input.as_deref();
+        let Some(kmb) = input.and_then(|input| self.rebuild(&self.campaign.targets[index], input)) else { return };
+        let cut_off = CutOff::new(CutOffKind::Unfinished, "");
+        if let Some(runs) = self.summary.shares[index].unchecked.add_cut_off(&cut_off, Example::default()) {
+            // The report names the file only if it is there.
+            let _ = runs.save(&kmb, &self.campaign.output_directory);
+        }
     }
 
     /// The failure file of the input at which a worker died. This does not run the case, because that would kill the parent.

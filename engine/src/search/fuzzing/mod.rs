@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::base::text;
 use crate::campaigns::counts::Counts;
 use crate::campaigns::finding::Finding;
+use crate::campaigns::unchecked::Unchecked;
 use crate::cases::violation::BrokenRule;
 use crate::search::mutator::MutateBytes;
 use crate::search::sharing::inbox::News;
@@ -104,6 +105,8 @@ struct Said {
     known: Counts,
     /// And in how many linearizability was not decided.
     undecided: u64,
+    /// And which were cut off.
+    unchecked: Unchecked,
     /// With a finding, old or new: the step that broke its rule.
     step: Option<String>,
     /// With a finding that was made before: the name of a file that still shows it.
@@ -114,7 +117,15 @@ struct Said {
 
 impl From<Message> for Said {
     fn from(message: Message) -> Self {
-        Said { message, known: Counts::new(), undecided: 0, step: None, earlier: None, news: None }
+        Said {
+            message,
+            known: Counts::new(),
+            undecided: 0,
+            unchecked: Unchecked::default(),
+            step: None,
+            earlier: None,
+            news: None,
+        }
     }
 }
 

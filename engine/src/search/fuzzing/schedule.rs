@@ -135,7 +135,9 @@ impl Running<'_> {
         stop.load(Ordering::Relaxed)
             || self.summary.failed.is_some()
             || if self.campaign.stop_on_first {
-                broken.next().is_some() || !self.summary.deaths.is_empty()
+                broken.next().is_some()
+                    || !self.summary.deaths.is_empty()
+                    || self.summary.shares.iter().any(|share| share.unchecked.fails())
             } else {
                 broken.any(wanted)
             }

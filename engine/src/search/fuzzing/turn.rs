@@ -12,6 +12,7 @@ use crate::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, grouped, rate, styled
 use crate::base::text;
 use crate::campaigns::counts;
 use crate::campaigns::finding::Finding;
+use crate::campaigns::unchecked::Unchecked;
 use crate::cases::cause::Cause;
 use crate::cases::violation::BrokenRule;
 use crate::search::fuzzing::campaign::{Campaign, Known, Running, files_in};
@@ -22,6 +23,8 @@ use crate::systems::Wording;
 
 /// The number of workers in a row that may die before they run an input.
 const FRUITLESS_MAX: u32 = 10;
+/// How long a turn waits at most for its last runs.
+const GRACE_MAX: Duration = Duration::from_mins(1);
 /// The interval at which the files of the corpus are counted.
 const COUNT_EVERY: Duration = Duration::from_secs(2);
 /// The interval at which progress is written to the log.
@@ -215,8 +218,10 @@ impl Workers<'_, '_> {
                 self.running.summary.interrupted = true;
                 self.ask_to_leave();
             }
-            // A worker knows how much time it has, but sees it between two runs only.
-            if self.turn.time.is_some_and(|time| self.started.elapsed() > time) {
+            // A worker knows how much time it has, but sees it between two runs only. A run that hangs has to reach its own
+            // limit, which counts processor time, or the campaign would end without that finding.
+            let grace = self.running.tolerance.limits.time_of_a_run().saturating_mul(3).min(GRACE_MAX);
+            if self.turn.time.is_some_and(|time| self.started.elapsed() > time.saturating_add(grace)) {
                 self.ask_to_leave();
             }
             if self.leaving.is_some_and(|asked| asked.elapsed() > PATIENCE) {
@@ -236,10 +241,11 @@ impl Workers<'_, '_> {
     }
 
     fn handle_message(&mut self, number: usize, said: Said, progress: &Progress) {
-        let Said { message, known, undecided, step, earlier, news } = said;
+        let Said { message, known, undecided, unchecked, step, earlier, news } = said;
         if let Some((sharing, news)) = self.running.sharing.zip(news) {
             sharing.hear(self.turn.index, news);
         }
+        self.add_unchecked(&unchecked, progress);
         let worker = &mut self.slots[number];
         match message {
             Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties } => {
@@ -320,6 +326,21 @@ impl Workers<'_, '_> {
         }
     }
 
+    /// Counts the runs that were cut off. A new reason that fails the campaign is announced like a finding.
+    fn add_unchecked(&mut self, unchecked: &Unchecked, progress: &Progress) {
+        let (campaign, sums) = (self.running.campaign, &mut self.running.summary.shares[self.turn.index].unchecked);
+        for (runs, _) in unchecked.cut_off().filter(|(runs, _)| runs.fails) {
+            if !sums.cut_off().any(|(other, _)| other.is_like(runs)) {
+                let replay = text::replay(&runs.file(&campaign.output_directory));
+                progress.tell(&format!("{}: {replay}", styled(BAD, runs.words())));
+            }
+        }
+        sums.merge(unchecked);
+        if campaign.stop_on_first && unchecked.fails() {
+            self.ask_to_leave();
+        }
+    }
+
     /// Handles the end of a worker's output. If the worker was not done, it died: this saves its input and starts another
     /// process.
     fn handle_end(&mut self, number: usize, progress: &Progress) -> Result<(), Error> {
@@ -330,7 +351,11 @@ impl Workers<'_, '_> {
         // The runs since the last status are known from what the worker left.
         worker.runs_before += std::mem::take(&mut worker.runs).max(left.runs);
         worker.violated_before += std::mem::take(&mut worker.violated).max(left.violated);
-        if worker.done || self.leaving.is_some_and(|asked| asked.elapsed() > PATIENCE) {
+        if worker.done {
+            return Ok(());
+        }
+        if self.leaving.is_some_and(|asked| asked.elapsed() > PATIENCE) {
+            self.running.unfinished(self.turn.index, &left);
             return Ok(());
         }
         self.fruitless = if left.input.is_some() { 0 } else { self.fruitless + 1 };
@@ -390,7 +415,8 @@ impl Workers<'_, '_> {
         self.noted = Some(Instant::now());
         let progress = self.running.progress(self.turn.index);
         let known = self.running.summary.shares[self.turn.index].known.values().sum();
-        self.running.write(|log| log.write_progress(progress, known));
+        let unchecked = self.running.summary.shares[self.turn.index].unchecked.clone();
+        self.running.write(|log| log.write_progress_of(progress, known, &unchecked, self.target.system));
     }
 
     fn note_step(&mut self, file: &Path, step: Option<String>) {

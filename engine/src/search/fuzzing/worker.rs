@@ -15,6 +15,7 @@ use crate::base::terminal;
 use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::finding::Finding;
 use crate::campaigns::reached::States;
+use crate::campaigns::unchecked::{Example, Unchecked};
 use crate::cases::cause::{Cause, Stepped};
 use crate::cases::violation::BrokenRule;
 use crate::process::subprocess;
@@ -114,6 +115,7 @@ struct Worker {
     ignored: Counts,
     properties: Counts,
     undecided: u64,
+    unchecked: Unchecked,
     /// Whether the search tries to reach a goal that no run of this worker has met.
     goal_open: bool,
     /// The files of earlier findings.
@@ -179,6 +181,7 @@ pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, d
         ignored: options.ignored.iter().map(|entry| (entry.clone(), 0)).collect(),
         properties: counts::of_properties(system.properties()),
         undecided: 0,
+        unchecked: Unchecked::default(),
         goal_open: options.toward.is_some(),
         found: judging.found,
         not_saved: options.known.clone(),
@@ -303,6 +306,12 @@ impl Harness for Worker {
             Some(entry) => self.ended_at_known(&entry, &case, input, &outcome),
             None => self.judge(&case, input, &outcome),
         };
+        let cut_off = self.unchecked.add(&self.engine, Example::default());
+        let saved = saved.and_then(|()| {
+            cut_off
+                .iter()
+                .try_for_each(|runs| runs.save(&self.kmb(&case, input, &outcome), &self.output_directory).map(drop))
+        });
         if let Err(error) = saved {
             let directory = self.output_directory.display();
             send(Message::NotSaved { error: format!("cannot write to {directory}: {error}") });
@@ -311,7 +320,8 @@ impl Harness for Worker {
         let over = self.runs >= self.runs_max
             || self.stop.load(Ordering::Relaxed)
             || self.deadline.is_some_and(|deadline| Instant::now() >= deadline);
-        if over || self.told.elapsed() >= STATUS_EVERY || self.inbox.as_ref().is_some_and(Inbox::is_urgent) {
+        let is_urgent = cut_off.is_some() || self.inbox.as_ref().is_some_and(Inbox::is_urgent);
+        if over || is_urgent || self.told.elapsed() >= STATUS_EVERY {
             self.told = Instant::now();
             let slots = std::mem::take(&mut self.slots_new);
             let slots_of_corpus = std::mem::take(&mut self.slots_of_corpus);
@@ -320,8 +330,14 @@ impl Harness for Worker {
             let (runs, violated) = (self.runs, self.violated);
             let known = self.met.iter_mut().map(|(name, runs)| (name.clone(), std::mem::take(runs))).collect();
             let status = Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties };
-            let undecided = std::mem::take(&mut self.undecided);
-            send(Said { known, undecided, news: self.inbox.as_mut().map(Inbox::take_news), ..status.into() });
+            let (undecided, unchecked) = (std::mem::take(&mut self.undecided), self.unchecked.take());
+            send(Said {
+                known,
+                undecided,
+                unchecked,
+                news: self.inbox.as_mut().map(Inbox::take_news),
+                ..status.into()
+            });
             self.refocus();
         }
         if over {

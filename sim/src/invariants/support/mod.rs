@@ -57,4 +57,10 @@ pub trait Invariant: Clone + Debug + Default {
     fn observe(&mut self, _context: &Context<'_>) -> Option<Box<Violation>> {
         None
     }
+
+    /// For an invariant of a system: whether any observation of this run was one that it checks. Reports name the invariants
+    /// that never saw any data. Implement it if `observe` skips some observations of its kinds, as is usual with custom ones.
+    fn has_data(&self) -> bool {
+        true
+    }
 }

@@ -7,8 +7,11 @@ use std::sync::atomic::AtomicBool;
 use engine::base::error::Error;
 use engine::base::terminal::tell_error;
 use engine::base::{exit, format, terminal};
+use engine::cases::revision::REVISION;
 use engine::process::subprocess::{self, Ending, Excess, Limits};
 use engine::stored::kmb::KmbFile;
+use engine::stored::known::Known;
+use engine::stored::replay::Replayer;
 use engine::systems::Engine;
 
 use crate::arguments::limits::LimitArguments;
@@ -22,7 +25,7 @@ pub(crate) fn run(
     file: &Path,
     command: impl FnOnce(&KmbFile) -> Result<u8, Error>,
 ) -> Result<u8, Error> {
-    run_if(common, limits, file, |_| true, command)
+    run_if(common, limits, file, |_| true, |kmb| command(&restored(kmb)?))
 }
 
 /// The same for a command that need not run every case.
@@ -72,6 +75,17 @@ pub(crate) fn run_many(
     exit_code(file, &start(&kmb, None, limits, &stop)?)
 }
 
+/// The file with the case that shows its violation today, which may differ if an earlier revision wrote it.
+pub(crate) fn restored(kmb: &KmbFile) -> Result<KmbFile, Error> {
+    let mut restored = kmb.clone();
+    if kmb.expected.is_some() && kmb.revision != Some(REVISION) {
+        let replay = Replayer::new(kmb, &Known::default()).replay(&mut Engine::for_case(&kmb.case)?);
+        replay.adjustments().iter().for_each(|line| terminal::tell(line));
+        restored.case = replay.case;
+    }
+    Ok(restored)
+}
+
 /// Runs this very command line in another process.
 pub(crate) fn start(kmb: &KmbFile, record: Option<&Path>, limits: Limits, stop: &AtomicBool) -> Result<Ending, Error> {
     let cannot = |error: std::io::Error| Error::Io(format!("cannot start a process: {error}; try again"));
@@ -110,6 +124,7 @@ pub(crate) fn print_output(code: u8, output: &[u8]) -> Result<u8, Error> {
         exit::CLEAN | exit::VIOLATION => {
             terminal::exit_code(code == exit::VIOLATION, [terminal::print(&String::from_utf8_lossy(output))])
         }
+        exit::CHANGED | exit::CUT_OFF => terminal::print(&String::from_utf8_lossy(output)).map(|()| code),
         // It has printed an error.
         _ => Ok(code),
     }

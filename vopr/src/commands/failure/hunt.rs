@@ -44,6 +44,8 @@ enum Shown {
     Same,
     Other,
     Nothing,
+    Changed,
+    CutOff,
     Died,
     NotBuilt,
 }
@@ -56,6 +58,8 @@ impl Shown {
             Some("same_violation_same_digest" | "same_violation_other_digest" | "violation") => Shown::Same,
             Some("other_violation") => Shown::Other,
             Some("no_violation" | "none") => Shown::Nothing,
+            Some("simulator_changed") => Shown::Changed,
+            Some("cut_off") => Shown::CutOff,
             Some(_) => Shown::Died,
             None => Shown::NotBuilt,
         }
@@ -67,6 +71,8 @@ impl Shown {
             Shown::Same => ("violation", "the violation"),
             Shown::Other => ("other_violation", "another violation"),
             Shown::Nothing => ("no_violation", "no violation"),
+            Shown::Changed => ("simulator_changed", "no violation, but the simulator has changed"),
+            Shown::CutOff => ("cut_off", "the run was cut off"),
             Shown::Died => ("died", "the process died"),
             Shown::NotBuilt => ("not_built", "Cargo cannot build or choose it, see above"),
         }
@@ -127,7 +133,9 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     if shown.iter().all(|(_, shown)| *shown == Shown::NotBuilt) {
         return Err(Error::usage("none of the versions could be tried"));
     }
-    Ok(if shown.iter().any(|(_, shown)| *shown == Shown::Same) { exit::VIOLATION } else { exit::CLEAN })
+    let codes = [(Shown::Same, exit::VIOLATION), (Shown::CutOff, exit::CUT_OFF), (Shown::Changed, exit::CHANGED)];
+    let worst = codes.into_iter().find(|(wanted, _)| shown.iter().any(|(_, shown)| shown == wanted));
+    Ok(worst.map_or(exit::CLEAN, |(_, code)| code))
 }
 
 fn try_version(arguments: &Arguments, package: &str, version: &str) -> Result<Shown, Error> {
@@ -169,10 +177,12 @@ fn report(common: &Common, shown: &[(&str, Shown)]) -> Result<(), Error> {
 
 /// Says between which versions the violation came or went.
 fn changes(shown: &[(&str, Shown)]) -> String {
-    let judged: Vec<_> = shown.iter().filter(|(_, shown)| matches!(shown, Shown::Same | Shown::Nothing)).collect();
-    let change = |pair: &[&(&str, Shown)]| match pair {
-        [(before, Shown::Nothing), (after, Shown::Same)] => Some(format!("it came between {before} and {after}\n")),
-        [(before, Shown::Same), (after, Shown::Nothing)] => Some(format!("it went between {before} and {after}\n")),
+    // If another version shows the violation, the file still works with this simulator.
+    let is_judged = |(_, shown): &&(&str, Shown)| matches!(shown, Shown::Same | Shown::Nothing | Shown::Changed);
+    let judged: Vec<_> = shown.iter().filter(is_judged).map(|(name, shown)| (name, *shown == Shown::Same)).collect();
+    let change = |pair: &[(&&str, bool)]| match pair {
+        [(before, false), (after, true)] => Some(format!("it came between {before} and {after}\n")),
+        [(before, true), (after, false)] => Some(format!("it went between {before} and {after}\n")),
         _ => None,
     };
     judged.windows(2).filter_map(change).collect()
@@ -200,6 +210,7 @@ mod tests {
     fn what_repro_prints_is_understood() {
         assert_eq!(Shown::of(br#"{"result":"same_violation_other_digest"}"#), Shown::Same);
         assert_eq!(Shown::of(br#"{"result":"no_violation"}"#), Shown::Nothing);
+        assert_eq!(Shown::of(br#"{"result":"simulator_changed"}"#), Shown::Changed);
         assert_eq!((Shown::of(br#"{"result":"died"}"#), Shown::of(b"")), (Shown::Died, Shown::NotBuilt));
     }
 }

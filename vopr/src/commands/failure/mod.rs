@@ -14,12 +14,17 @@ use std::path::{Path, PathBuf};
 
 use engine::base::error::Error;
 use engine::base::format;
-use engine::stored::kmb::{KmbFile, ReadError};
+use engine::search::input_paths;
+use engine::stored::kmb::{KmbError, KmbFile, ReadError};
 
 /// Reads the failure file that the user named.
 pub(crate) fn read_kmb(path: &Path) -> Result<KmbFile, Error> {
     KmbFile::read(path).map_err(|error| match error {
         ReadError::Io(error) => Error::io("read", path, &error, "check the path"),
+        ReadError::Content(KmbError::NotAKmb) if let Some(target) = input_paths::target_of(path) => {
+            let (name, target, replay) = (format::path(path), format::printable(&target), format::replay(path));
+            Error::usage(format!("{name}: a raw input of the target {target}; `{replay}` makes a .kmb file of it"))
+        }
         ReadError::Content(error) => Error::usage(format!("{}: {error}", format::path(path))),
     })
 }

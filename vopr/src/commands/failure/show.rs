@@ -69,10 +69,11 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, needed: bool)
     let mut is_vacuous = false;
     let engine = match Engine::for_case(&kmb.case) {
         Ok(mut engine) if needed || arguments.detailed || common.here.is_some() => {
+            let case = guard::restored(kmb)?.kmb.case;
             let outcome = if arguments.events {
-                printed::recorded(|| engine.run(&kmb.case, true))?
+                printed::recorded(|| engine.run(&case, true))?
             } else {
-                engine.run(&kmb.case, false)
+                engine.run(&case, false)
             };
             is_vacuous = matches!(outcome.verdict, sim::Verdict::Vacuous(_));
             Some(engine)
@@ -146,9 +147,12 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
     }
     text.push_str(&description::withdrawn(case));
     match &kmb.expected {
+        None if let Some(cut_off) = engine.and_then(Engine::cut_off) => {
+            let _ = writeln!(text, "violation  none: the run is cut off: {}", format::printable(&cut_off.to_string()));
+        }
         None if is_vacuous => text.push_str("violation  none: the run missed a mark\n"),
         None if kmb.digest.is_some() => {
-            text.push_str("violation  none: the run missed a mark, or met the goal of a search\n");
+            text.push_str("violation  none: the run missed a mark, was cut off, or met the goal of a search\n");
         }
         None => text.push_str(
             "violation  none: the case was saved without a run, or the system under test or vopr died at it\n",

@@ -13,6 +13,7 @@ use crate::arguments::{Common, Format};
 use crate::commands::overview::compare;
 use crate::commands::overview::source::Source;
 use crate::reports::notes;
+use crate::reports::unchecked::UncheckedReport;
 use engine::base::error::Error;
 use engine::base::table::Table;
 use engine::base::terminal;
@@ -54,16 +55,18 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         }
         return Ok(engine::base::exit::CLEAN);
     }
+    let mut unchecked = UncheckedReport { cut_off: Vec::new(), without_data: data.without_data().to_vec() };
+    data.cut_off().for_each(|(target, runs)| unchecked.add(target, runs, Some(&directory), None));
     match common.format {
-        Format::Human => terminal::print(&human(arguments, &data, copy))?,
-        Format::Json => terminal::print_json(&as_json(&data, copy))?,
+        Format::Human => terminal::print(&human(arguments, &data, &unchecked, copy))?,
+        Format::Json => terminal::print_json(&unchecked.added_to(as_json(&data, copy)))?,
         Format::Compact => terminal::print(&compact(&data))?,
     }
     Ok(engine::base::exit::CLEAN)
 }
 
 /// `copy` is the directory, if it is the copy of a store.
-fn human(arguments: &Arguments, data: &Directory, copy: Option<&Path>) -> String {
+fn human(arguments: &Arguments, data: &Directory, unchecked: &UncheckedReport, copy: Option<&Path>) -> String {
     let mut text = String::new();
     let Sums { runs, violated, elapsed } = Sums::of(data.latest());
     let _ = writeln!(
@@ -89,6 +92,7 @@ fn human(arguments: &Arguments, data: &Directory, copy: Option<&Path>) -> String
     if died > 0 {
         let _ = writeln!(text, "{}", styled(DOUBTFUL, count(died as usize, "worker died", "workers died")));
     }
+    text.push_str(&unchecked.text(data.campaigns.last().map_or("", |past| &past.started.system)));
     if arguments.detailed {
         campaigns(data, &mut text);
     }

@@ -11,10 +11,12 @@ use sim::Bug;
 
 use crate::arguments::{Common, Format, ScenarioArguments, stop_at_interrupt, write_output};
 use crate::commands::search::run::{jobs_default, parse_jobs};
+use crate::reports::unchecked::UncheckedReport;
 use engine::base::error::Error;
 use engine::base::table::Table;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, styled};
+use engine::campaigns::unchecked::Unchecked;
 use engine::cases::seeds;
 use engine::measure::matrix::{Caught, Cell, Matrix};
 use engine::systems::{SystemEntry, default_system};
@@ -93,28 +95,46 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         jobs: arguments.jobs,
     };
     let stop = stop_at_interrupt()?;
-    let cells = {
+    let (cells, unchecked): (Vec<_>, Vec<_>) = {
         let progress = std::sync::Mutex::new(terminal::Progress::new(0));
-        matrix.run(&stop, &|done, of| {
-            if let Ok(mut progress) = progress.lock() {
-                progress.set(done as u64, || format!("{done} of {of} cells"));
-            }
-        })?
+        matrix
+            .run_with_unchecked(&stop, &|done, of| {
+                if let Ok(mut progress) = progress.lock() {
+                    progress.set(done as u64, || format!("{done} of {of} cells"));
+                }
+            })?
+            .into_iter()
+            .unzip()
     };
     let interrupted = stop.load(Ordering::Relaxed);
-    let report = Report { matrix: &matrix, cells: &cells, interrupted };
+    let mut correct = Unchecked::default();
+    cells.iter().zip(&unchecked).filter(|(cell, _)| cell.bug.is_none()).for_each(|(_, own)| correct.merge(own));
+    let is_cut_off =
+        correct.fails_search_of(cells.iter().filter(|cell| cell.bug.is_none()).map(|cell| cell.runs).sum());
+    let parts = cells.iter().map(|cell| cell.scenario).zip(&unchecked);
+    let unchecked = UncheckedReport::new(matrix.system, parts, None, |number, example| {
+        let Cell { scenario, bug, .. } = &cells[number];
+        let (system, bug) = (
+            engine::systems::system_option(matrix.system.name),
+            bug.map_or(String::new(), |bug| format!(" --bug {bug}")),
+        );
+        let (program, seed) = (engine::base::format::program(), example.seed);
+        Some(format!("{program} run --scenario {scenario} --seed {seed} --iterations 1{system}{bug} --save-failures"))
+    });
+    let report = Report { matrix: &matrix, cells: &cells, unchecked, interrupted };
     let mut written: Vec<_> = arguments.outputs.iter().map(|(path, kind)| report.save(path, *kind)).collect();
     written.push(match common.format {
         Format::Human => terminal::print(&report.human()),
         Format::Json => terminal::print_json(&report.json()),
         Format::Compact => terminal::print(&report.csv()),
     });
-    terminal::exit_code(interrupted || cells.is_empty() || cells.iter().any(Cell::wrong), written)
+    terminal::exit_code(interrupted || is_cut_off || cells.is_empty() || cells.iter().any(Cell::wrong), written)
 }
 
 struct Report<'a> {
     matrix: &'a Matrix,
     cells: &'a [Cell],
+    unchecked: UncheckedReport,
     interrupted: bool,
 }
 
@@ -135,12 +155,12 @@ impl Report<'_> {
     }
 
     fn json(&self) -> serde_json::Value {
-        json!({
+        self.unchecked.added_to(json!({
             "version": terminal::JSON_VERSION, "command": "matrix", "system": self.matrix.system.name,
             "seed": self.matrix.seed.to_string(), "iterations": self.matrix.iterations,
             "correct_iterations": self.matrix.correct_iterations, "interrupted": self.interrupted,
             "cells": self.cells,
-        })
+        }))
     }
 
     /// One line for each cell. Names are plain, so no quoting is needed.
@@ -215,6 +235,7 @@ impl Report<'_> {
                 ),
             };
         }
+        text.push_str(&self.unchecked.text(self.matrix.system.name));
         if self.interrupted {
             let _ = writeln!(text, "{}", styled(DOUBTFUL, "interrupted: cells are missing"));
         }
@@ -375,7 +396,8 @@ mod tests {
             jobs: 1,
         };
         let cells = [cell(None, false, None), cell(Some(bug.name), true, Some(7))];
-        let report = Report { matrix: &matrix, cells: &cells, interrupted: true };
+        let report =
+            Report { matrix: &matrix, cells: &cells, unchecked: UncheckedReport::default(), interrupted: true };
         assert_eq!(report.csv().lines().count(), 3);
         assert!(report.csv().contains(&format!("baseline,{},true,10,1,7,vsr_agreement,9,false", bug.name)));
         let human = report.human();

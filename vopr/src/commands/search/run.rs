@@ -20,6 +20,7 @@ use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, Scena
 use engine::analysis::minimize;
 use engine::base::error::Error;
 use engine::base::terminal::{Progress, grouped, tell};
+use engine::campaigns::unchecked::Example;
 use engine::cases::cause::Cause;
 use engine::cases::fault_classes::FaultClass;
 use engine::cases::seeds;
@@ -52,7 +53,8 @@ pub(crate) struct Arguments {
     /// Keep only faults of these classes
     #[arg(long, value_enum, value_delimiter = ',', value_name = "CLASSES")]
     faults: Option<Vec<FaultClass>>,
-    /// Write a .kmb file for each cause (its first three failures), each known cause, and a run of each vacuous scenario
+    /// Write a .kmb file for each cause (its first three failures), each known cause, each reason to cut a run off, and a run
+    /// of each vacuous scenario
     #[arg(long)]
     save_failures: bool,
     /// Do not minimize the failures that are written
@@ -220,6 +222,11 @@ fn report(
     for entry in known.entries() {
         if let Some((directory, (cause, run))) = directory.zip(tally.first_known.get(&entry.to_string())) {
             written(entry.save(&of_failure(cause, run), &directory.path), directory, failed);
+        }
+    }
+    if let Some(directory) = directory {
+        for (runs, Example { seed, digest }) in tally.unchecked.cut_off() {
+            written(runs.save(&KmbFile::of_this_revision(kmb(seed, digest), None), &directory.path), directory, failed);
         }
     }
     let (vacuous, digest) = (tally.first_vacuous, tally.first_vacuous_digest);

@@ -19,6 +19,8 @@ use engine::process::subprocess::{self, Limits, Output};
 use engine::stored::comparison::Comparison;
 use engine::stored::description;
 use engine::stored::kmb::{KmbFile, read_stored};
+use engine::stored::known::Known;
+use engine::stored::replay::{Replayed, Replayer};
 use engine::systems::Engine;
 
 /// The maximum number of concurrent replays.
@@ -74,17 +76,17 @@ impl Replay {
     /// Runs the case in this process. Called in the replay process.
     pub fn of(kmb: &KmbFile) -> Result<Replay, Error> {
         let mut engine = Engine::for_case(&kmb.case)?;
-        let outcome = engine.run_with_step(&kmb.case, true);
-        let comparison = Comparison::of_file(kmb, &outcome);
+        let replay = Replayer::new(kmb, &Known::default()).recording().replay(&mut engine);
+        let outcome = &replay.outcome;
         let end = kmb.expected.as_ref().map_or(u64::MAX, |expected| expected.event);
         let notable = engine.recorded().iter().filter(|seen| seen.event <= end && format::notable(&seen.what));
         let lines: Vec<String> = notable.map(|seen| engine.system().wording().observation(seen)).collect();
         let around = lines[lines.len().saturating_sub(AROUND)..].to_vec();
-        let mut timeline = timeline::build::timeline(kmb, &engine, &outcome);
+        let mut timeline = timeline::build::timeline(kmb, &engine, outcome);
         timeline.thin(timeline::downsample::TOLD_APART);
         Ok(Replay {
-            result: comparison.words().to_string(),
-            same: comparison == Comparison::Same,
+            result: replay.verdict.words().to_string(),
+            same: replay.verdict == Replayed::Compared(Comparison::Same),
             events: outcome.events,
             time: format::time(outcome.time),
             plan: description::actions(&kmb.case, Some(&engine)),

@@ -32,10 +32,7 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
     }
     text.push_str(&notes::ignored(&ignored, summary.findings.iter().map(|finding| &finding.rule)));
     text.push_str(&notes::properties_briefly(&reached, verbose));
-    if let undecided @ 1.. = summary.shares.iter().map(|share| share.undecided).sum() {
-        let why = "too many operations were open at once to check linearizability";
-        let _ = writeln!(text, "{}: {}; {why}", styled(DOUBTFUL, "undecided"), runs(undecided));
-    }
+    text.push_str(&results.unchecked_text());
     text.push_str(&known::text(&results.known, verbose));
     let groups = summary.groups();
     for group in &groups {
@@ -59,9 +56,15 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
     let runs = runs(summary.violated());
     let _ = match (groups.len() + summary.again.len(), summary.fails()) {
         (0, false) if !summary.known().is_empty() => {
-            writeln!(text, "{}{}", styled(GOOD, "nothing new found"), known::share(results))
+            writeln!(text, "{}{}", styled(GOOD, "nothing new found"), known::share(results) + &results.cut_off_share())
+        }
+        (0, false) if results.unchecked.runs() > 0 => {
+            writeln!(text, "{}{}", styled(DOUBTFUL, "no violation"), results.cut_off_share())
         }
         (0, false) => writeln!(text, "{}", styled(GOOD, "nothing found")),
+        (0, true) if summary.deaths.is_empty() => {
+            writeln!(text, "{}{}", styled(BAD, "CUT OFF"), results.cut_off_share())
+        }
         (0, true) => writeln!(text, "{}", styled(BAD, "the system, or vopr, died")),
         (1, _) => writeln!(text, "{}, in {runs}", styled(BAD, "1 kind of violation")),
         (count, _) => writeln!(text, "{}, in {runs}", styled(BAD, format_args!("{count} kinds of violations"))),

@@ -46,7 +46,10 @@ pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[Sce
     if results.interrupted {
         let _ = writeln!(text, "interrupted: the table holds the runs that were done");
     }
-    text.extend(SystemEntry::find(results.system.0).map(notes::judged));
+    text.extend(
+        SystemEntry::find(results.system.0).map(|system| notes::judged(system, &results.unchecked.without_data)),
+    );
+    text.push_str(&results.unchecked_text());
     text.push_str(results.whose_code());
     if verdict == ScenarioVerdict::NotRun {
         text.push_str("no scenario was run, so nothing is proved\n");
@@ -57,15 +60,20 @@ pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[Sce
         | ScenarioVerdict::NotRun
         | ScenarioVerdict::NotApplicable
         | ScenarioVerdict::Interrupted => DOUBTFUL,
-        ScenarioVerdict::Violated | ScenarioVerdict::Died | ScenarioVerdict::Unstable | ScenarioVerdict::Vacuous => BAD,
+        ScenarioVerdict::Violated
+        | ScenarioVerdict::Died
+        | ScenarioVerdict::Unstable
+        | ScenarioVerdict::Vacuous
+        | ScenarioVerdict::CutOff => BAD,
     };
     let word = styled(style, verdict.word());
     let _ = if results.known.iter().any(|cause| cause.runs > 0) {
         let reached = grouped(scenarios.iter().map(|scenario| scenario.reached_situation).sum());
-        writeln!(text, "{word}{}, and {reached} reached the situation that their scenario tests", known::share(results))
+        write!(text, "{word}{}, and {reached} reached the situation that their scenario tests", known::share(results))
     } else {
-        writeln!(text, "{word}")
+        write!(text, "{word}")
     };
+    let _ = writeln!(text, "{}", results.cut_off_share());
     text
 }
 

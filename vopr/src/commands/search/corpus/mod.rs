@@ -14,16 +14,18 @@ use sim::{Plan, plan::codec};
 use crate::arguments::known::KnownArguments;
 use crate::arguments::release::ReleaseArguments;
 use crate::arguments::{Common, Format, OutputDirectory, SystemArguments};
+use crate::reports::unchecked::UncheckedReport;
 use engine::base::error::Error;
 use engine::base::exit;
 use engine::base::files::prepare;
 use engine::base::table::Table;
 use engine::base::terminal;
 use engine::base::terminal::{DOUBTFUL, Progress, grouped, styled, tell};
-use engine::search::corpus;
+use engine::campaigns::unchecked::{Example, Unchecked};
 use engine::search::corpus::{Input, Weighed};
 use engine::search::summary::Slots;
 use engine::search::targets::Target;
+use engine::search::{corpus, input_paths};
 use engine::stored::kmb::{KmbFile, Origin};
 use engine::stored::known::Known;
 use engine::stored::packed::is_packed;
@@ -49,8 +51,8 @@ pub(crate) enum Command {
 /// Selects a corpus.
 #[derive(Args)]
 struct Place {
-    /// The fuzz target, or a scenario that stands for one
-    target: String,
+    /// The fuzz target, a scenario that stands for one, or a path that names the target, such as fuzz/corpus/clock
+    target: PathBuf,
     /// The corpus, a folder or, to read from, a packed file [default: <output-dir>/corpus/<target>, as for `vopr fuzz`]
     #[arg(long, value_name = "DIR")]
     corpus: Option<PathBuf>,
@@ -133,9 +135,31 @@ struct Resolved {
 }
 
 impl Place {
+    /// The path that stands in the place of the target's name, and that name.
+    fn path(&self) -> Option<(PathBuf, String)> {
+        let is_name = self.target.to_str().is_some_and(input_paths::is_target);
+        let name = input_paths::target_of(&self.target).filter(|_| !is_name)?;
+        Some((self.target.clone(), name))
+    }
+
+    /// The inputs that a command reads: those at that path, and these.
+    fn sources(&self, from: &[PathBuf]) -> Vec<PathBuf> {
+        self.path().map(|(path, _)| path).into_iter().chain(from.iter().cloned()).collect()
+    }
+
+    /// For a command about the corpus itself, which that path names then.
+    fn resolve_corpus(&self) -> Result<Resolved, Error> {
+        match self.path() {
+            Some(_) if self.corpus.is_some() => Err(Error::usage("two corpora are named; leave out --corpus")),
+            Some((folder, _)) => Ok(Resolved { folder, ..self.resolve()? }),
+            None => self.resolve(),
+        }
+    }
+
     fn resolve(&self) -> Result<Resolved, Error> {
         let (system, bugs) = self.system.resolve()?;
-        let target = Target::find(system, &self.target, None)?;
+        let name = self.path().map_or_else(|| self.target.to_string_lossy().into_owned(), |(_, name)| name);
+        let target = Target::find(system, &name, None)?;
         let folder = self.corpus.clone();
         let folder = folder.unwrap_or_else(|| self.output_directory.path.join("corpus").join(&target.name));
         Ok(Resolved { target, bugs, folder, known: self.known.resolve(system)? })
@@ -160,7 +184,8 @@ fn write(folder: &Path, name: Option<&str>, bytes: &[u8]) -> Result<bool, Error>
 
 fn import(common: &Common, arguments: &Import) -> Result<(), Error> {
     let Resolved { target, folder, .. } = arguments.place.resolve()?;
-    if arguments.from.is_empty() && !arguments.baselines {
+    let from = arguments.place.sources(&arguments.from);
+    if from.is_empty() && !arguments.baselines {
         return Err(Error::usage("nothing to import; name inputs, .kmb files or folders, or --baselines"));
     }
     prepare(&folder, "choose another with --corpus")?;
@@ -172,7 +197,7 @@ fn import(common: &Common, arguments: &Import) -> Result<(), Error> {
             count(write(&folder, Some(scenario.name), &input)?);
         }
     }
-    for Input { path, bytes } in read(&arguments.from)? {
+    for Input { path, bytes } in read(&from)? {
         if path.extension().is_none_or(|extension| extension != "kmb") {
             let (bytes, lost) = match arguments.release.written_by {
                 Some(release) => target.migrated(release, &bytes)?,
@@ -217,7 +242,7 @@ fn export(common: &Common, arguments: &Export) -> Result<(), Error> {
     let Resolved { target, bugs, folder, .. } = arguments.place.resolve()?;
     let output = &arguments.place.output_directory;
     output.prepare()?;
-    let from = if arguments.from.is_empty() { vec![folder] } else { arguments.from.clone() };
+    let from = Some(arguments.place.sources(&arguments.from)).filter(|from| !from.is_empty()).unwrap_or(vec![folder]);
     let mut written = Vec::new();
     for Input { path, bytes } in read(&from)? {
         let case = match arguments.release.written_by {
@@ -260,10 +285,11 @@ struct Measured {
     reached: Vec<Vec<u32>>,
     /// Whether it ended at a known cause.
     known: Vec<bool>,
+    unchecked: UncheckedReport,
 }
 
-/// Runs all inputs of a corpus.
-fn measure(corpus: &Resolved) -> Result<Measured, Error> {
+/// Runs all inputs of a corpus. Saves a run for each reason for which runs are cut off in the data directory.
+fn measure(corpus: &Resolved, directory: &Path) -> Result<Measured, Error> {
     let mut inputs = read(std::slice::from_ref(&corpus.folder))?;
     // Sorts by content, because the same input may have other names in other corpora.
     inputs.sort_by(|one, other| {
@@ -271,14 +297,22 @@ fn measure(corpus: &Resolved) -> Result<Measured, Error> {
     });
     let mut engine = Engine::new(corpus.target.system);
     let mut progress = Progress::new(inputs.len() as u64);
-    let (mut reached, mut known) = (Vec::new(), Vec::new());
+    let (mut reached, mut known, mut unchecked) = (Vec::new(), Vec::new(), Unchecked::default());
     for (number, input) in (1..).zip(&inputs) {
-        let outcome = engine.run_with_step(&corpus.target.case(&corpus.bugs, &input.bytes), false);
+        let case = corpus.target.case(&corpus.bugs, &input.bytes);
+        let outcome = engine.run_with_step(&case, false);
+        if let Some(runs) = unchecked.add(&engine, Example::default()) {
+            let origin = Origin::Fuzz { target: corpus.target.name.clone(), input: input.bytes.clone() };
+            // The report names the file only if it is there.
+            let _ = runs.save(&KmbFile::new(case, engine.system().version, origin, Some(&outcome)), directory);
+        }
         known.push(corpus.known.ends(&outcome).is_some());
         reached.push(engine.reached().to_vec());
         progress.set(number, || format!("{number} of {} inputs", inputs.len()));
     }
-    Ok(Measured { inputs, reached, known })
+    let unchecked =
+        UncheckedReport::new(engine.system(), [(&*corpus.target.name, &unchecked)], Some(directory), |_, _| None);
+    Ok(Measured { inputs, reached, known, unchecked })
 }
 
 fn slots(reached: &[Vec<u32>]) -> Slots {
@@ -290,14 +324,14 @@ fn slots(reached: &[Vec<u32>]) -> Slots {
 }
 
 fn minimize(common: &Common, arguments: &Minimize) -> Result<(), Error> {
-    let corpus = arguments.place.resolve()?;
+    let corpus = arguments.place.resolve_corpus()?;
     if arguments.output.is_none() && is_packed(&corpus.folder) {
         let folder = corpus.folder.display();
         return Err(Error::usage(format!(
             "{folder} is packed and stays as it is; write the few elsewhere with --output"
         )));
     }
-    let Measured { inputs, reached, known } = measure(&corpus)?;
+    let Measured { inputs, reached, known, unchecked } = measure(&corpus, &arguments.place.output_directory.path)?;
     let states = slots(&reached).count();
     let weighed: Vec<_> = inputs
         .iter()
@@ -326,7 +360,8 @@ fn minimize(common: &Common, arguments: &Minimize) -> Result<(), Error> {
     let folder = arguments.output.as_ref().unwrap_or(&corpus.folder).display();
     match common.format {
         Format::Human => terminal::print(&format!(
-            "{}: {} of {} inputs, {} of {} bytes, {} of {} states: {folder}\n",
+            "{}{}: {} of {} inputs, {} of {} bytes, {} of {} states: {folder}\n",
+            unchecked.cut_off_text(),
             corpus.target.name,
             grouped(chosen.len() as u64),
             grouped(inputs.len() as u64),
@@ -336,18 +371,18 @@ fn minimize(common: &Common, arguments: &Minimize) -> Result<(), Error> {
             grouped(states as u64),
         )),
         Format::Compact => terminal::print(&format!("{} {} {bytes} {kept_states}\n", corpus.target.name, chosen.len())),
-        Format::Json => terminal::print_json(&json!({
+        Format::Json => terminal::print_json(&unchecked.added_to(json!({
             "version": terminal::JSON_VERSION, "command": "corpus minimize", "target": corpus.target.name,
             "corpus": folder.to_string(),
             "before": { "inputs": inputs.len(), "bytes": bytes_before, "states": states },
             "after": { "inputs": chosen.len(), "bytes": bytes, "states": kept_states },
-        })),
+        }))),
     }
 }
 
 fn stats(common: &Common, arguments: &Stats) -> Result<(), Error> {
-    let corpus = arguments.place.resolve()?;
-    let Measured { inputs, reached, known } = measure(&corpus)?;
+    let corpus = arguments.place.resolve_corpus()?;
+    let Measured { inputs, reached, known, unchecked } = measure(&corpus, &arguments.place.output_directory.path)?;
     let (folder, slots) = (corpus.folder.display(), slots(&reached));
     let bytes: usize = inputs.iter().map(|input| input.bytes.len()).sum();
     let known = known.iter().filter(|known| **known).count();
@@ -361,12 +396,12 @@ fn stats(common: &Common, arguments: &Stats) -> Result<(), Error> {
         *scenarios.entry(corpus.target.case(&corpus.bugs, &input.bytes).scenario).or_default() += 1;
     }
     match common.format {
-        Format::Json => terminal::print_json(&json!({
+        Format::Json => terminal::print_json(&unchecked.added_to(json!({
             "version": terminal::JSON_VERSION, "command": "corpus stats", "target": corpus.target.name,
             "corpus": folder.to_string(), "inputs": inputs.len(), "bytes": bytes, "states": slots.count(),
             "regions": regions.map(|(name, reached, size)| json!({ "name": name, "reached": reached, "size": size })),
             "scenarios": scenarios, "known": known,
-        })),
+        }))),
         Format::Compact => {
             terminal::print(&format!("{} {} {bytes} {}\n", corpus.target.name, inputs.len(), slots.count()))
         }
@@ -381,6 +416,7 @@ fn stats(common: &Common, arguments: &Stats) -> Result<(), Error> {
             if !corpus.known.entries().is_empty() {
                 let _ = writeln!(text, "{} of the inputs end at a known cause", grouped(known as u64));
             }
+            text.push_str(&unchecked.text(corpus.target.system.name));
             let mut table = Table::new(["states", "reached", "slots"]);
             for (name, reached, size) in regions {
                 table.add_row([name, &*grouped(reached as u64), &*grouped(size.into())]);

@@ -1,0 +1,265 @@
+//! Replays a failure file, and decides whether its bug is still there.
+//!
+//! A single run of the stored case can hide the bug in two ways. It can end early at another violation: at a rule that is newer
+//! than the file, or at a known cause. And it can take another course, if the simulator has changed. So the replay goes on past
+//! those violations, tries the adapter's former behaviour, and tries other seeds. The stored rule is never ignored.
+
+use std::time::Duration;
+
+use sim::invariants::has_panics;
+use sim::{Case, Verdict};
+
+use crate::base::{exit, format, run_time};
+use crate::cases::cause::{Cause, Stepped};
+use crate::cases::limits::IGNORED_MAX;
+use crate::cases::revision::{self, REVISION};
+use crate::cases::seeds;
+use crate::cases::violation::{BrokenRule, Violation};
+use crate::stored::comparison::Comparison;
+use crate::stored::description;
+use crate::stored::kmb::KmbFile;
+use crate::stored::known::{Entry, Known};
+use crate::systems::{Engine, SystemEntry, servers, wording};
+
+/// A replay goes on past at most so many other rules. Each takes another run.
+const PASSED_MAX: usize = 32;
+
+/// The verdict on a failure file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Replayed {
+    /// The run can be compared with the file.
+    Compared(Comparison),
+    /// The file's failure does not show, but the simulator has changed, so the plan may miss a bug that is still there.
+    Changed,
+    /// The run was cut off, so it does not show whether the bug is there.
+    CutOff,
+}
+
+impl Replayed {
+    /// Its name in JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Replayed::Compared(comparison) => comparison.name(),
+            Replayed::Changed => "simulator_changed",
+            Replayed::CutOff => "cut_off",
+        }
+    }
+
+    /// The same for people.
+    pub fn words(self) -> &'static str {
+        match self {
+            Replayed::Compared(comparison) => comparison.words(),
+            Replayed::Changed => "the simulator has changed: this plan may miss a bug that is still there",
+            Replayed::CutOff => "cut off: this run does not show whether a bug is there",
+        }
+    }
+}
+
+/// The result of a replay.
+#[non_exhaustive]
+pub struct Replay {
+    /// The verdict.
+    pub verdict: Replayed,
+    /// The stored case, with the changes that it took to show the stored violation.
+    pub case: Case,
+    /// The outcome of that case. It is also the engine's last run.
+    pub outcome: Stepped,
+    /// The other violations that the run went on past, in their order.
+    pub passed: Vec<Cause>,
+    /// The planted bugs that were switched on, since the adapter had them when the file was written.
+    pub former_bugs: Vec<&'static str>,
+    /// How many other seeds were tried.
+    pub other_seeds: u64,
+    /// Why the run was cut off, if that is the verdict.
+    pub cut_off: Option<String>,
+    /// Whether the run is the one that an earlier revision stored. What it passed was then part of the failure from the start.
+    is_earlier_step: bool,
+}
+
+impl Replay {
+    /// The exit code: whether the replay shows a violation that is not known, or fails to show that there is none.
+    pub fn exit_code(&self, known: &Known) -> u8 {
+        let is_violated = matches!(self.outcome.verdict, Verdict::Violated(_));
+        match self.verdict {
+            Replayed::Changed => exit::CHANGED,
+            Replayed::CutOff => exit::CUT_OFF,
+            Replayed::Compared(_) if is_violated && self.known(known).is_none() => exit::VIOLATION,
+            Replayed::Compared(_) => exit::CLEAN,
+        }
+    }
+
+    /// The known cause that explains the violation, if there is one.
+    pub fn known<'a>(&self, known: &'a Known) -> Option<&'a Entry> {
+        let Some(first) = self.passed.first() else { return known.ends(&self.outcome) };
+        // A search would end at the first violation, so that has to be known in any case.
+        let first = known.find(first)?;
+        known.ends(&self.outcome).or(self.is_earlier_step.then_some(first))
+    }
+
+    /// A line for each way in which the run differs from a plain run of the stored case.
+    pub fn adjustments(&self) -> Vec<String> {
+        let bugs = self.former_bugs.iter().map(|bug| {
+            format!("the adapter runs as it did when the file was written: with what is now the planted bug {bug}")
+        });
+        let passed = self.passed.iter().map(|cause| {
+            let cause = format::printable(&wording(&self.case.system).cause(cause).to_string());
+            format!("the run goes on past an earlier violation: {cause}")
+        });
+        bugs.chain(passed).collect()
+    }
+}
+
+/// The settings of a replay.
+pub struct Replayer<'a> {
+    kmb: &'a KmbFile,
+    known: &'a Known,
+    record: bool,
+    seeds_max: u64,
+    seeds_until: Duration,
+}
+
+impl<'a> Replayer<'a> {
+    /// A replay that tries no other seed.
+    pub fn new(kmb: &'a KmbFile, known: &'a Known) -> Self {
+        Replayer { kmb, known, record: false, seeds_max: 0, seeds_until: Duration::ZERO }
+    }
+
+    /// The engine keeps every observation.
+    #[must_use]
+    pub fn recording(self) -> Self {
+        Replayer { record: true, ..self }
+    }
+
+    /// If the simulator has changed, so many other seeds are tried, as long as this process has used less than this time.
+    #[must_use]
+    pub fn with_other_seeds(self, seeds_max: u64, seeds_until: Duration) -> Self {
+        Replayer { seeds_max, seeds_until, ..self }
+    }
+
+    /// Replays the file on an engine of its system.
+    pub fn replay(&self, engine: &mut Engine) -> Replay {
+        let mut case = self.kmb.case.clone();
+        if let Some(Violation { invariant, rule, .. }) = &self.kmb.expected {
+            case.ignored.retain(|entry| !revision::covers(entry, invariant, rule));
+        }
+        let mut plain = self.run(engine, case);
+        let is_known = self.known.ends(&plain.outcome).is_some();
+        let is_old = self.kmb.revision != Some(REVISION);
+        // Without its planted bug, the case has no bug to miss.
+        let has_changed = has_changed(self.kmb, engine.system()) && description::withdrawn(&plain.case).is_empty();
+        let is_passed = plain.outcome.verdict == Verdict::Passed && plain.cut_off.is_none();
+        match &self.kmb.expected {
+            Some(expected) if (is_old || is_known || has_changed) && !self.is_found(&plain) => {
+                self.search(engine, plain, expected, has_changed)
+            }
+            // The file of a run that killed its process has no digest.
+            None if has_changed && self.kmb.digest.is_none() && is_passed => {
+                plain.verdict = Replayed::Changed;
+                plain
+            }
+            _ => plain,
+        }
+    }
+
+    /// Looks for the stored violation, which the plain run of the case does not show.
+    fn search(&self, engine: &mut Engine, plain: Replay, expected: &Violation, has_changed: bool) -> Replay {
+        let own = plain.case.clone();
+        let furthest = self.past_others(engine, plain, expected);
+        if self.is_found(&furthest) {
+            return furthest;
+        }
+        let mut other_seeds = 0;
+        if has_changed {
+            if let Some(former) = self.as_formerly(engine, &own, expected) {
+                return former;
+            }
+            while other_seeds < self.seeds_max && run_time::used() < self.seeds_until {
+                let reseeded =
+                    self.run(engine, Case { seed: seeds::mix(own.seed, "again", other_seeds), ..own.clone() });
+                let reseeded = self.past_others(engine, reseeded, expected);
+                other_seeds += 1;
+                if self.is_found(&reseeded) {
+                    return Replay { other_seeds, ..reseeded };
+                }
+            }
+        }
+        let mut plain = Replay { other_seeds, ..self.run(engine, own) };
+        if plain.exit_code(self.known) == exit::CLEAN {
+            let ends_early = furthest.cut_off.is_some() || matches!(furthest.outcome.verdict, Verdict::Violated(_));
+            if has_changed {
+                plain.verdict = Replayed::Changed;
+            } else if ends_early && furthest.outcome.time < expected.at {
+                let why = "it cannot go on past a known cause, which comes before the violation in the file";
+                (plain.verdict, plain.cut_off) = (Replayed::CutOff, Some(why.to_string()));
+            }
+        }
+        plain
+    }
+
+    /// The replay with the former mistakes of the adapter, if that shows the stored violation.
+    fn as_formerly(&self, engine: &mut Engine, own: &Case, expected: &Violation) -> Option<Replay> {
+        // A violation that such a mistake can cause itself would be no evidence of a bug in the system.
+        let is_harmless = |name: &&str| {
+            engine.system().find_bug(name).is_ok_and(|bug| !bug.caught_by.contains(&expected.invariant.as_str()))
+        };
+        let former_bugs: Vec<_> = revision::former_bugs(&own.system, self.kmb.revision).filter(is_harmless).collect();
+        if former_bugs.is_empty() {
+            return None;
+        }
+        let mut case = own.clone();
+        case.bugs.extend(former_bugs.iter().map(ToString::to_string));
+        let first = Replay { former_bugs, ..self.run(engine, case) };
+        Some(self.past_others(engine, first, expected)).filter(|replay| self.is_found(replay))
+    }
+
+    /// Runs the case again and again, each time past one more rule, until the run ends at the stored rule or at no rule.
+    fn past_others(&self, engine: &mut Engine, mut replay: Replay, expected: &Violation) -> Replay {
+        while let Verdict::Violated(violation) = &replay.outcome.verdict {
+            let is_full = replay.passed.len() == PASSED_MAX || replay.case.ignored.len() == IGNORED_MAX;
+            let rule = BrokenRule::from(violation).to_string();
+            let is_final = has_panics(violation.invariant) || replay.case.ignored.contains(&rule);
+            if is_full || is_final || expected.matches(violation) {
+                break;
+            }
+            replay.case.ignored.push(rule);
+            replay.passed.extend(Cause::of(&replay.outcome));
+            replay = Replay { passed: replay.passed, former_bugs: replay.former_bugs, ..self.run(engine, replay.case) };
+        }
+        let is_same_run =
+            matches!(&replay.outcome.verdict, Verdict::Violated(violation) if violation.at == expected.at);
+        replay.is_earlier_step = is_same_run && self.kmb.revision != Some(REVISION);
+        replay
+    }
+
+    fn run(&self, engine: &mut Engine, case: Case) -> Replay {
+        let outcome = engine.run_with_step(&case, self.record);
+        let cut_off = engine.cut_off().map(ToString::to_string);
+        let verdict = if cut_off.is_some() {
+            Replayed::CutOff
+        } else {
+            Replayed::Compared(Comparison::of_file(self.kmb, &outcome))
+        };
+        Replay {
+            verdict,
+            case,
+            outcome,
+            passed: Vec::new(),
+            former_bugs: Vec::new(),
+            other_seeds: 0,
+            cut_off,
+            is_earlier_step: false,
+        }
+    }
+
+    fn is_found(&self, replay: &Replay) -> bool {
+        self.kmb.is_reproduced_by(&replay.outcome)
+    }
+}
+
+/// Whether the file's case may run differently on this system than when the file was written.
+pub fn has_changed(kmb: &KmbFile, system: &SystemEntry) -> bool {
+    // The version of this system is that of the model of Linux.
+    let is_other_model = system.name == servers::NAME && kmb.system_version != system.version;
+    revision::has_changed(system.name, kmb.revision) || is_other_model
+}

@@ -1,0 +1,106 @@
+//! The replay itself, in the process that may die.
+
+use std::path::Path;
+
+use scenarios::Release;
+use sim::{Case, Verdict};
+
+use super::Arguments;
+use super::report::Report;
+use crate::arguments::{Common, Printed};
+use engine::base::error::Error;
+use engine::base::{debugger, exit, files, printed, terminal};
+use engine::search::past_known;
+use engine::search::targets::Target;
+use engine::stored::comparison::Comparison;
+use engine::stored::kmb::{Kmb, KmbFile, Origin};
+use engine::stored::known::Known;
+use engine::stored::replay::{Replay, Replayed, Replayer};
+use engine::systems::{Engine, SystemEntry};
+
+/// Replays the file, and prints the result. `record` is the file of a raw input, or one that may be rewritten.
+pub(super) fn run(common: &Common, arguments: &Arguments, kmb: &KmbFile, record: Option<&Path>) -> Result<u8, Error> {
+    let mut engine = Engine::for_case(&kmb.case)?;
+    let is_raw = arguments.target.is_some() || record.is_some() && !arguments.rewrites();
+    let earlier = if is_raw { earlier_meaning(arguments, kmb, &mut engine)? } else { None };
+    let kmb = earlier.as_ref().unwrap_or(kmb);
+    let known = arguments.known.resolve(engine.system())?;
+    let behind = if arguments.break_at.is_none() { behind_known(kmb, &known, &mut engine) } else { None };
+    let kmb = behind.as_ref().unwrap_or(kmb);
+    let mut replayer = Replayer::new(kmb, &known);
+    if let Some(event) = arguments.break_at {
+        engine.pause_before(event, debugger::stop);
+    } else if !arguments.no_check_invariants {
+        replayer = replayer.with_other_seeds(arguments.other_seeds, arguments.limits.of_a_run().time_of_a_run() / 4);
+    }
+    let replay = if common.verbose {
+        printed::recorded(|| replayer.recording().replay(&mut engine))?
+    } else {
+        replayer.replay(&mut engine)
+    };
+    let stored = record.and_then(|file| Some((file, to_store(arguments, kmb, &replay, replay.exit_code(&known))?)));
+    let recorded = stored.as_ref().map_or(Ok(()), |(file, kmb)| write(kmb, file));
+    let is_marked = arguments.mark_fixed && stored.is_some();
+    let code = if arguments.no_check_invariants || is_marked { exit::CLEAN } else { replay.exit_code(&known) };
+    let report = Report {
+        kmb,
+        engine: &engine,
+        replay: &replay,
+        known: replay.known(&known).filter(|_| !arguments.no_check_invariants),
+        file: stored.map(|(file, _)| file),
+        is_checked: !arguments.no_check_invariants,
+        is_marked,
+        verbose: common.verbose,
+    };
+    terminal::exit_code(code == exit::VIOLATION, [recorded, report.print(common.format)]).map(|_| code)
+}
+
+/// A fuzzer also saves an input whose violation comes after a known cause. Returns the case that shows such a violation.
+fn behind_known(kmb: &KmbFile, known: &Known, engine: &mut Engine) -> Option<KmbFile> {
+    if kmb.expected.is_some() || known.entries().is_empty() {
+        return None;
+    }
+    let outcome = engine.run_with_step(&kmb.case, false);
+    let (case, _) = past_known::violation_behind(engine, &kmb.case, &outcome, known)?;
+    Some(KmbFile::new(case, &kmb.system_version, kmb.origin.clone(), None))
+}
+
+/// The new content of the file, if the replay is to change it.
+fn to_store(arguments: &Arguments, kmb: &KmbFile, replay: &Replay, code: u8) -> Option<KmbFile> {
+    let is_stored = match replay.verdict {
+        Replayed::Changed if arguments.mark_fixed => {
+            let today =
+                Kmb { system_version: SystemEntry::find(&kmb.case.system).ok()?.version.into(), ..kmb.kmb.clone() };
+            return Some(KmbFile::of_this_revision(today, kmb.step.clone()));
+        }
+        Replayed::Compared(Comparison::Same | Comparison::OtherTrace) => arguments.renew,
+        // These are the files of raw inputs.
+        Replayed::Compared(Comparison::New) | Replayed::CutOff => !arguments.rewrites() && code != exit::CLEAN,
+        _ => false,
+    };
+    is_stored.then(|| KmbFile::new(replay.case.clone(), &kmb.system_version, kmb.origin.clone(), Some(&replay.outcome)))
+}
+
+fn write(kmb: &KmbFile, file: &Path) -> Result<(), Error> {
+    let bytes = kmb.encode().map_err(|error| Error::Internal(error.to_string()))?;
+    files::write_named(file, &bytes).map_err(|error| Error::io("write", file, &error, "make room"))
+}
+
+/// An input does not say which release wrote it. Returns the case that a raw input was in an earlier release, if that one fails
+/// and today's does not.
+fn earlier_meaning(arguments: &Arguments, kmb: &KmbFile, engine: &mut Engine) -> Result<Option<KmbFile>, Error> {
+    let (None, Origin::Fuzz { target, input }) = (arguments.release.written_by, &kmb.origin) else { return Ok(None) };
+    let target = Target::find(engine.system(), target, None)?;
+    let mut fails = |case: &Case| matches!(engine.run(case, false).verdict, Verdict::Violated(_));
+    let cases = Release::ALL
+        .iter()
+        .filter_map(|release| Some((*release, target.case_of(*release, &kmb.case.bugs, input).ok()?)));
+    let earlier =
+        cases.filter(|(_, case)| *case != kmb.case).find(|(_, case)| fails(case)).filter(|_| !fails(&kmb.case));
+    let Some((release, case)) = earlier else { return Ok(None) };
+    terminal::tell(&format!(
+        "the input passes as it is read today, but had other actions in the release {}, and these are run",
+        release.name()
+    ));
+    Ok(Some(KmbFile::new(case, &kmb.system_version, kmb.origin.clone(), None)))
+}

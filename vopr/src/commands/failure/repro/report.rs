@@ -1,0 +1,218 @@
+//! What `vopr repro` prints about one file.
+
+use std::fmt::Write;
+use std::path::Path;
+
+use serde_json::{Value, json};
+use sim::{Outcome, Step, Verdict, Violation};
+
+use crate::arguments::{Common, Format, Printed};
+use engine::base::error::Error;
+use engine::base::format;
+use engine::base::terminal::{self, BAD, DOUBTFUL, GOOD, count, styled};
+use engine::cases::cause::Cause;
+use engine::stored::comparison::Comparison;
+use engine::stored::description;
+use engine::stored::kmb::KmbFile;
+use engine::stored::known::Entry;
+use engine::stored::replay::{Replay, Replayed, has_changed};
+use engine::systems::{Engine, Wording};
+
+/// The result of a replay.
+pub(super) struct Report<'a> {
+    pub kmb: &'a KmbFile,
+    pub engine: &'a Engine,
+    pub replay: &'a Replay,
+    /// The known cause at which the run ended.
+    pub known: Option<&'a Entry>,
+    /// The file that was written.
+    pub file: Option<&'a Path>,
+    /// Whether violations count, and not only the trace.
+    pub is_checked: bool,
+    /// Whether the user has marked the file's bug as fixed.
+    pub is_marked: bool,
+    pub verbose: bool,
+}
+
+impl Printed for Report<'_> {
+    fn human(&self) -> String {
+        let Report { kmb, engine, replay, .. } = *self;
+        let mut text = String::new();
+        if self.verbose {
+            text.extend(engine.story(format::notable).into_iter().map(|line| line + "\n"));
+        }
+        versions(kmb, engine, &mut text);
+        text.push_str(&description::withdrawn(&kmb.case));
+        if replay.other_seeds > 0 {
+            let _ = writeln!(
+                text,
+                "another revision of the simulator wrote the file, and its own seed does not show its violation; {} tried",
+                count(replay.other_seeds as usize, "other seed was", "other seeds were")
+            );
+        }
+        text.extend(replay.adjustments().into_iter().map(|line| line + "\n"));
+        describe(kmb, &replay.outcome, &mut text);
+        if self.is_checked {
+            self.conclude(&mut text);
+        } else {
+            text.push_str(traces(kmb, &replay.outcome));
+        }
+        if let Some(file) = self.file {
+            let _ = writeln!(text, "    {}", format::replay(file));
+        }
+        text
+    }
+
+    fn json(&self) -> Value {
+        let Report { kmb, replay, .. } = *self;
+        let outcome = &replay.outcome;
+        let cause = self.violation().and_then(|_| Cause::of(outcome));
+        json!({
+            "version": terminal::JSON_VERSION, "command": "repro", "name": kmb.name(), "result": self.result(),
+            "file": self.file.map(Path::to_string_lossy), "digest": format!("{:016x}", outcome.digest),
+            "same_digest": kmb.digest == Some(outcome.digest),
+            "violation": self.violation().map(engine::cases::violation::Violation::from), "events": outcome.events,
+            "cause": cause.as_ref().map(Cause::id), "step": cause.as_ref().map(|cause| &cause.step), "known": self.known,
+            "other_seeds": replay.other_seeds, "other_seed": self.other_seed().map(|seed| seed.to_string()),
+            "ignored": outcome.ignored, "committed": outcome.committed, "virtual_nanoseconds": outcome.time,
+            "expected": kmb.expected, "went_past": replay.passed, "former_bugs": replay.former_bugs,
+            "simulator_changed": has_changed(kmb, self.engine.system()), "cut_off": replay.cut_off,
+        })
+    }
+
+    fn compact(&self) -> String {
+        format!("{} {}{}\n", self.kmb.name(), self.result(), if self.known.is_some() { " known" } else { "" })
+    }
+}
+
+impl Report<'_> {
+    fn result(&self) -> &'static str {
+        if self.is_marked { "marked_fixed" } else { self.replay.verdict.name() }
+    }
+
+    fn violation(&self) -> Option<&Violation> {
+        match &self.replay.outcome.verdict {
+            Verdict::Violated(violation) if self.is_checked => Some(violation),
+            _ => None,
+        }
+    }
+
+    /// The seed that shows the violation, if that is not the file's own.
+    fn other_seed(&self) -> Option<u64> {
+        Some(self.replay.case.seed).filter(|seed| *seed != self.kmb.case.seed)
+    }
+
+    /// The violation, and the verdict in the last line.
+    fn conclude(&self, text: &mut String) {
+        let Report { kmb, replay, .. } = *self;
+        let wording = self.engine.system().wording();
+        if let Some(violation) = self.violation() {
+            explain(violation, replay.outcome.step, wording, text);
+            if let Some(entry) = self.known {
+                let _ = writeln!(text, "a known cause, so no failure: {}", format::printable(&entry.reason));
+            }
+        }
+        let is_absent = !kmb.is_reproduced_by(&replay.outcome);
+        if let Some(cause) =
+            kmb.cause().filter(|_| is_absent && replay.verdict != Replayed::Compared(Comparison::NoViolation))
+        {
+            let _ = writeln!(text, "the file has {}", format::printable(&wording.cause(&cause).to_string()));
+        }
+        if let Some(why) = &replay.cut_off {
+            let _ = writeln!(text, "the run was not checked to its end: {}", format::printable(why));
+        }
+        if replay.verdict == Replayed::Changed && !self.is_marked {
+            text.push_str("search for the bug again; if you know that it is gone, --mark-fixed says so in the file\n");
+        }
+        let words = replay.verdict.words();
+        let (style, words) = match replay.verdict {
+            _ if self.is_marked => (GOOD, "marked as fixed: the file has today's revision now"),
+            _ if self.other_seed().is_some() => (DOUBTFUL, "reproduced: the same violation under another seed"),
+            Replayed::Compared(Comparison::NoViolation) if !description::withdrawn(&kmb.case).is_empty() => {
+                (GOOD, "not reproduced: no violation without that bug")
+            }
+            Replayed::Compared(Comparison::Same | Comparison::New) => (BAD, words),
+            Replayed::Compared(Comparison::NoViolation | Comparison::StillNone) => (GOOD, words),
+            _ => (DOUBTFUL, words),
+        };
+        let _ = writeln!(text, "{}", styled(style, words));
+    }
+}
+
+/// The report that the process that ran the case has died.
+pub(super) fn died(common: &Common, kmb: &KmbFile, file: Option<&Path>, how: &str) -> Result<String, Error> {
+    match common.format {
+        Format::Json => terminal::json_line(&json!({
+            "version": terminal::JSON_VERSION, "command": "repro", "name": kmb.name(), "result": "died",
+            "how": how, "file": file.map(Path::to_string_lossy),
+        })),
+        Format::Compact => Ok(format!("{} died\n", kmb.name())),
+        Format::Human => {
+            let mut text = format!("{}: {how}\n", styled(BAD, "the system, or vopr, died at it"));
+            if let Some(file) = file {
+                let _ = writeln!(text, "    {}", format::replay(file));
+            }
+            Ok(text)
+        }
+    }
+}
+
+/// How the traces compare, in a line.
+fn traces(kmb: &KmbFile, outcome: &Outcome) -> &'static str {
+    match kmb.digest {
+        None => "the file has no digest to compare with; invariants were not checked\n",
+        Some(digest) if digest == outcome.digest => "the same digest; invariants were not checked\n",
+        Some(_) => "another trace than the one in the file; invariants were not checked\n",
+    }
+}
+
+/// Reports whether the file is from another version, because the result may differ then.
+fn versions(kmb: &KmbFile, engine: &Engine, text: &mut String) {
+    let system = engine.system();
+    if kmb.system_version != system.version {
+        let name = system.name;
+        let _ = writeln!(text, "the file is about {name} {}; this is {name} {}", kmb.system_version, system.version);
+    }
+    if kmb.vopr_version != env!("CARGO_PKG_VERSION") {
+        let _ = writeln!(text, "the file is from vopr {}; this is {}", kmb.vopr_version, env!("CARGO_PKG_VERSION"));
+    }
+}
+
+fn describe(kmb: &KmbFile, outcome: &Outcome, text: &mut String) {
+    let _ = writeln!(
+        text,
+        "{} events, {} of virtual time, {} committed, {} actions done, {} skipped, digest {:016x}",
+        outcome.events,
+        format::time(outcome.time),
+        count(outcome.committed as usize, "request", "requests"),
+        outcome.actions_done,
+        outcome.actions_skipped,
+        outcome.digest
+    );
+    // A minimized plan is too short for the marks of its scenario.
+    if let (Verdict::Vacuous(missing), None) = (&outcome.verdict, &kmb.expected) {
+        let _ = writeln!(text, "the run proves nothing: it did not show {missing:?}");
+    }
+    for entry in outcome.ignored.iter().filter(|entry| kmb.case.ignored.contains(entry)) {
+        let _ = writeln!(text, "ignored, as when it was found: {}", format::printable(entry));
+    }
+    if let Some(violation) = &outcome.beyond_the_promise {
+        let _ = writeln!(text, "beyond the promise, so no failure: {} ({})", violation.invariant, violation.rule);
+    }
+}
+
+fn explain(violation: &Violation, step: Option<Step>, wording: Wording, text: &mut String) {
+    let violation = wording.violation(&violation.into());
+    let _ = writeln!(
+        text,
+        "{}: {}{}\n    at {}, event {}, {}\n    expected: {}\n    seen:     {}",
+        violation.invariant,
+        violation.rule,
+        step.map_or(String::new(), |step| wording.text(&format!(", on {step}"))),
+        format::moment(violation.at),
+        violation.event,
+        format::replicas(violation.replicas),
+        format::printable(&violation.expected),
+        format::printable(&violation.seen)
+    );
+}
