@@ -360,7 +360,8 @@ fn log_of(name: &str, directory: &Path, lines: u64) -> ShortLog {
     let progress = |runs| Record::Progress(Progress { target: "clock".to_string(), runs, ..Progress::default() });
     let records = [Record::Started(Started::default())].into_iter().chain((1..=lines).map(progress));
     for (at, record) in (0..).zip(records) {
-        log.add(Counted { line: Line { at, campaign: Some(name.into()), record }, known: None, every: None }, &[]);
+        let line = Line { at, campaign: Some(name.into()), record };
+        log.add(Counted { line, known: None, every: None, cut_off: Vec::new(), without_data: None }, &[]);
     }
     log
 }
