@@ -13,6 +13,7 @@ mod lists;
 mod matrix;
 mod outside;
 mod packing;
+mod past_known;
 mod projects;
 mod regress;
 mod released_files;

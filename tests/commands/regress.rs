@@ -43,6 +43,43 @@ fn a_fix_that_lets_runs_reach_an_older_bug_is_no_regression() {
     assert!(of(&differences, "fix").any(|it| it["cause"]["invariant"] == "commit_quorum"), "{differences:?}");
 }
 
+/// The same for random runs of one scenario alone.
+fn regress_in(here: &Path, scenario: &str, bugs: &str, code: i32) -> Vec<Value> {
+    let options = format!("--scenario {scenario} --iterations 5 --inputs 0 --runs 0 --seed 1 --format json");
+    let mut command = vopr(here, &format!("regress {bugs} {options}"));
+    json(command.args(["--before", env!("CARGO_BIN_EXE_vopr")]), code)["differences"]
+        .as_array()
+        .expect("a list")
+        .clone()
+}
+
+#[test]
+fn a_new_cause_in_plans_that_failed_anyway_is_a_regression() {
+    let bugs = "--before-bug vrr-client-crash --bug vrr-client-crash --bug commit-quorum-minus-one";
+    let differences = regress_in(directory().path(), "client_session_crash", bugs, 1);
+    assert!(of(&differences, "regression").any(|it| it["cause"]["invariant"] == "commit_quorum"), "{differences:?}");
+    assert_eq!(of(&differences, "newly_visible").count(), 0, "{differences:?}");
+}
+
+#[test]
+fn a_cause_behind_a_fixed_bug_is_older_if_the_earlier_build_shows_it() {
+    let here = directory();
+    let bugs = "--before-bug commit-quorum-minus-one --before-bug skipped-fsync --bug skipped-fsync";
+    let differences = regress_in(here.path(), "crash_during_commit", bugs, 0);
+    let older = of(&differences, "newly_visible").find(|it| it["file_before"].is_string()).expect("an older bug");
+    let evidence = older["file_before"].as_str().expect("a run of the earlier build");
+    let again = json(&mut vopr(here.path(), &format!("repro {evidence} --format json")), 1);
+    assert_eq!(again["result"], "same_violation_same_digest");
+}
+
+/// The earlier build fails at its first commit, and stalls later because of that.
+#[test]
+fn a_new_stall_behind_a_fixed_bug_is_undecided() {
+    let bugs = "--before-bug commit-quorum-minus-one --bug vrr-client-crash";
+    let differences = regress_in(directory().path(), "client_session_crash", bugs, 6);
+    assert!(of(&differences, "undecided").any(|it| it["cause"]["invariant"] == "liveness"), "{differences:?}");
+}
+
 #[test]
 fn equal_builds_do_not_differ() {
     assert_eq!(regress(directory().path(), "--before-bug skipped-fsync --bug skipped-fsync", 0), [Value::Null; 0]);

@@ -22,7 +22,7 @@ const CANDIDATES_MAX: u32 = 80;
 const BATCH: u64 = 30;
 const BATCHES_MAX: u64 = 8;
 
-/// How often a plan fails under fresh seeds.
+/// How often a plan fails under fresh seeds. For a cause that the earlier build had not shown, only failures with that cause count.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 pub struct Rates {
     /// The number of seeds.
@@ -88,6 +88,7 @@ impl Regress<'_> {
             (case, results, rates, is_worse)
         };
         let basis = match side {
+            Side::Now if is_worse && is_own => Basis::RatesOfNewCause,
             _ if is_worse => Basis::Rates,
             Side::Now if is_own => self.judge_new_cause(builds, survey, flips, &case)?,
             Side::Now => {
@@ -127,8 +128,10 @@ impl Regress<'_> {
                 let seed = seeds::mix(self.seed, "fresh", rates.seeds);
                 let results = builds.run(&Case { seed, ..case.clone() }, false)?;
                 rates.seeds += 1;
-                rates.before += u64::from(results[0].failed());
-                rates.now += u64::from(results[1].failed());
+                let [before, now] =
+                    results.each_ref().map(|run| if is_new { run.ended == *ended } else { run.failed() });
+                rates.before += u64::from(before);
+                rates.now += u64::from(now);
                 let (here, there) = side.first(&results);
                 if is_new {
                     signs.add(here.ended == *ended && gets_further(there, here), gets_further(here, there));
@@ -137,7 +140,7 @@ impl Regress<'_> {
                 }
             }
             // A plan that mostly failed anyway has not been broken by the change.
-            let is_doubled = side == Side::Before || is_new || rates.now > 2 * rates.before;
+            let is_doubled = side == Side::Before || rates.now > 2 * rates.before;
             // Behind a known cause, a fix also changes which plans reach an older bug, so the rates decide nothing.
             if is_expected || !is_doubled || !signs.is_promising() || is_selective(case) {
                 break;

@@ -90,6 +90,8 @@ pub struct Difference {
 pub enum Basis {
     /// How often its plan fails under fresh seeds.
     Rates,
+    /// How often its plan shows a new cause under fresh seeds, while the earlier build is still correct.
+    RatesOfNewCause,
     /// Both builds have the cause, but it ends significantly more random runs first in this build.
     Sooner {
         /// The runs that it ends in this build while those of the earlier build are still correct.

@@ -9,6 +9,7 @@ use super::signs::wrong_at;
 use super::survey::{Flip, Survey};
 use super::{Basis, Builds, Regress, Side};
 use crate::base::error::Error;
+use crate::cases::cause::Cause;
 use crate::cases::seeds;
 use crate::process::judge::Ended;
 use crate::search::past_known::{brief, checking_only};
@@ -40,16 +41,36 @@ impl Regress<'_> {
         // change has removed what ended these runs before.
         let is_convincing = self.is_local(ended) || 2 * unmasked > flips.len() || survey.gets_further(Side::Now);
         Ok(match evidence {
-            Ok(file) if is_convincing => Basis::HiddenBefore(Box::new(file)),
+            Ok(file) if is_convincing && !self.stalls_anyway(builds, flips[0], small)? => {
+                Basis::HiddenBefore(Box::new(file))
+            }
             Ok(file) => Basis::PerhapsAConsequence(Box::new(file)),
             Err(runs) if unmasked == flips.len() => Basis::NotReachedBefore { runs },
             Err(runs) => Basis::NeverBefore { runs },
         })
     }
 
+    /// Whether the cause is a stall that the earlier build also shows under many seeds that this build passes. The bug that the
+    /// change has removed then stalls the cluster by itself.
+    fn stalls_anyway(&self, builds: &mut Builds<'_>, flip: &Flip, small: &Case) -> Result<bool, Error> {
+        let run = &flip.results[1];
+        let (Ended::Violated(cause), None) = (&run.ended, wrong_at(run)) else { return Ok(false) };
+        let (mut passed, mut stalled) = (0, 0);
+        for number in 0..CASES_MAX as u64 {
+            let case = Case { seed: seeds::mix(self.seed, "control", number), ..small.clone() };
+            let now = builds.case(Side::Now, &case);
+            if builds.judges[1].run(&now)?.is_clean {
+                let before = builds.case(Side::Before, &checking_only(&case, &rule_of(cause)));
+                passed += 1;
+                stalled += u32::from(builds.judges[0].run(&before)?.failed());
+            }
+        }
+        Ok(4 * stalled > passed)
+    }
+
     fn is_local(&self, ended: &Ended) -> bool {
         let Ended::Violated(cause) = ended else { return true };
-        self.system.local_rules().contains(&format!("{}: {}", cause.invariant, cause.rule))
+        self.system.local_rules().contains(&rule_of(cause))
     }
 
     /// A run of the earlier build that shows the cause, or the number of runs that did not.
@@ -63,7 +84,7 @@ impl Regress<'_> {
         let (checked, seeds) = match ended {
             Ended::Violated(cause) if self.is_local(ended) => (cause.to_string(), SEEDS),
             // The step of any other rule only says where a wrong state was noticed.
-            Ended::Violated(cause) => (format!("{}: {}", cause.invariant, cause.rule), SEEDS),
+            Ended::Violated(cause) => (rule_of(cause), SEEDS),
             // Each further run might hang.
             Ended::Died(_) | Ended::Passed => (resource_limits::NAME.to_string(), 0),
         };
@@ -82,9 +103,7 @@ impl Regress<'_> {
             let result = builds.judges[0].run(&if is_stall { case.clone() } else { brief(case.clone()) })?;
             runs += 1;
             let is_same = match (&result.ended, ended) {
-                (Ended::Violated(shown), Ended::Violated(cause)) if !self.is_local(ended) => {
-                    (&shown.invariant, &shown.rule) == (&cause.invariant, &cause.rule)
-                }
+                (Ended::Violated(shown), Ended::Violated(_)) => [shown.to_string(), rule_of(shown)].contains(&checked),
                 (shown, _) => shown == ended,
             };
             if is_same {
@@ -93,4 +112,9 @@ impl Regress<'_> {
         }
         Ok(Err(runs))
     }
+}
+
+/// A cause without its step.
+fn rule_of(cause: &Cause) -> String {
+    format!("{}: {}", cause.invariant, cause.rule)
 }

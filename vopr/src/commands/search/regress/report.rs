@@ -115,7 +115,9 @@ impl Report<'_> {
         let (label, ended) = (saved.verdict.names().1, format::printable(&ended.to_string()));
         let _ = write!(text, "{label} {ended}\n    {cases}; a plan of {actions}");
         if *seeds > 0 {
-            let _ = write!(text, " fails under {before} of {seeds} fresh seeds before, under {now} now");
+            let is_new = !matches!(saved.basis, Basis::Rates | Basis::Sooner { .. });
+            let does = if is_new { "shows this cause" } else { "fails" };
+            let _ = write!(text, " {does} under {before} of {seeds} fresh seeds before, under {now} now");
         }
         if let Some(reason) = saved.reason() {
             let _ = write!(text, "\n    {reason}");

@@ -1,0 +1,49 @@
+//! Runs go on past known causes. The published Kimberlite crate has bugs that most runs meet first, and others behind those.
+
+use std::fs;
+
+use crate::repository::tidy::root;
+use crate::support::{directory, json, stdout, vopr};
+
+const RUN: &str = "run --system kimberlite --scenario byzantine_invalid_metadata --seed 1";
+
+#[test]
+fn the_summary_says_how_many_runs_met_a_known_bug_and_how_far_they_got() {
+    let here = directory();
+    let text = stdout(&mut vopr(here.path(), &format!("{RUN} --iterations 4 --known built-in")), 0);
+    let summary = "; 4 of 4 runs (100 %) met a known bug, and 4 reached the situation that their scenario tests\n";
+    assert!(text.ends_with(summary) && text.lines().count() < 15 && !text.contains("not met"), "{text}");
+    let without_list = json(&mut vopr(here.path(), &format!("{RUN} --iterations 4 --format json")), 1);
+    assert!(without_list["scenarios"][0]["reached_situation"].as_u64() < Some(4), "{without_list}");
+}
+
+#[test]
+fn a_scenario_that_known_bugs_keep_from_its_situation_is_named() {
+    let run = "run --system kimberlite --scenario commit_stall_detection --iterations 2 --seed 1 --known built-in";
+    let text = stdout(&mut vopr(directory().path(), run), 0);
+    assert!(text.contains("hardly tested: known bugs keep most runs of commit_stall_detection from"), "{text}");
+}
+
+#[test]
+fn a_bug_behind_a_known_one_fails_and_replays_without_the_list() {
+    let here = directory();
+    let list = fs::read_to_string(root().join("systems/kimberlite/known.toml")).unwrap();
+    let others: Vec<_> = list.split("[[known]]").filter(|entry| !entry.contains("finding 10:")).collect();
+    fs::write(here.path().join("known.toml"), others.join("[[known]]")).unwrap();
+    let run = "run --system kimberlite --scenario client_session_view_change_lockout --iterations 8 --seed 1 --known known.toml";
+    let value = json(&mut vopr(here.path(), &format!("{run} --save-failures --no-minimize --format json")), 1);
+    let failures = value["scenarios"][0]["failures"].as_array().unwrap();
+    let behind = failures.iter().find(|failure| failure["behind_known"] == true).expect("one behind a known cause");
+    assert_eq!(behind["rule"], "prepares a committed request again");
+    let again = json(&mut vopr(here.path(), &format!("repro {} --format json", behind["file"].as_str().unwrap())), 1);
+    assert_eq!(again["result"], "same_violation_same_digest");
+
+    let seed = behind["seed"].as_str().unwrap();
+    let one =
+        format!("run --system kimberlite --scenario client_session_view_change_lockout --iterations 1 --seed {seed}");
+    let first = |only: &[&str]| {
+        json(vopr(here.path(), &format!("{one} --format json")).args(only), 1)["scenarios"][0]["failures"][0].clone()
+    };
+    assert_ne!(first(&[])["rule"], behind["rule"]);
+    assert_eq!(first(&["--only", "exactly_once: prepares a committed request again"])["digest"], behind["digest"]);
+}
