@@ -121,8 +121,57 @@ fn the_list_of_a_published_library_is_built_in() {
     let run = "run --system kimberlite --scenario swizzle_clogging --iterations 2 --seed 1";
     vopr(here.path(), run).assert().code(1);
     assert!(stdout(&mut vopr(here.path(), &format!("{run} --known built-in")), 0).contains("known: finding"));
-    let without_list = vopr(here.path(), "run --known built-in").assert().code(2);
-    without_list.stderr(predicates::str::contains("no list of known causes for vsr"));
+    fs::create_dir(here.path().join("sub")).unwrap();
+    fs::write(here.path().join("vopr.toml"), "system = 'kimberlite'\nknown = 'built-in'").unwrap();
+    assert!(stdout(&mut vopr(&here.path().join("sub"), run), 0).contains("known: finding"));
+    let without_findings = format!("{RUN} {OLD} --system vsr --known built-in --format json");
+    assert_eq!(json(&mut vopr(here.path(), &without_findings), 1)["known"], serde_json::json!([]));
+}
+
+#[test]
+fn a_cause_matches_as_a_campaign_prints_it() {
+    let here = directory();
+    let fuzz = format!("fuzz byzantine_inflated_commit {OLD} --seed 1 --no-minimize");
+    let text = stdout(&mut vopr(here.path(), &format!("{fuzz} --runs 1000 --stop-on-first")), 1);
+    let line = text.lines().find(|line| line.contains(CAUSE)).expect("it is found");
+    fs::write(here.path().join("known.toml"), format!("[[known]]\nrule = '{line}'\nreason = 'pasted'")).unwrap();
+    assert!(stdout(&mut vopr(here.path(), &format!("{RUN} {OLD} --known known.toml")), 0).contains("known: pasted"));
+    let ignoring = vopr(here.path(), &format!("{RUN} {OLD}")).args(["--ignore", line]).output().unwrap();
+    assert!(String::from_utf8_lossy(&ignoring.stdout).contains("ignored: vsr_prefix_property: a view"), "{ignoring:?}");
+    let stopped = json(vopr(here.path(), &format!("{fuzz} --runs 5000 --format json")).args(["--stop-on", line]), 1);
+    assert!(stopped["runs"].as_u64() < Some(5000), "{stopped}");
+}
+
+#[test]
+fn an_entry_that_does_not_match_is_pointed_out() {
+    let here = directory();
+    let entries = [CAUSE.replace("number", "numbers"), CAUSE.replace("while", "when")];
+    let list = entries.map(|rule| format!("[[known]]\nrule = '{rule}'\nreason = 'x'\n")).concat();
+    fs::write(here.path().join("known.toml"), list).unwrap();
+    let told = vopr(here.path(), &format!("{RUN} {OLD} --known known.toml")).assert().code(1);
+    told.stderr(predicate::str::is_match("known.toml: line 4: .* can never match: there is no step").unwrap())
+        .stderr(predicate::str::is_match("commit numbers .* is it misspelt").unwrap());
+}
+
+#[cfg(unix)]
+#[test]
+fn adding_waits_for_another_writer_and_keeps_its_entry() {
+    let here = directory();
+    stdout(&mut vopr(here.path(), &format!("{RUN} {OLD} --output-dir first")), 1);
+    let (link, list) = (here.path().join("known.toml"), here.path().join("list.toml"));
+    fs::write(&list, "").unwrap();
+    std::os::unix::fs::symlink(&list, &link).unwrap();
+    let lock = engine::base::files::lock_folder_of(&list).unwrap();
+    std::thread::scope(|scope| {
+        let adding = scope.spawn(|| stdout(&mut vopr(here.path(), "known add first --reason second"), 0));
+        // Without the lock, the command would have ended by now, and its entry would be overwritten.
+        std::thread::sleep(std::time::Duration::from_secs(1));
+        fs::write(&list, "[[known]]\nrule = 'liveness'\nreason = 'first'\n").unwrap();
+        drop(lock);
+        adding.join().unwrap();
+    });
+    let written = fs::read_to_string(&list).unwrap();
+    assert!(written.contains("'first'") && written.contains("\"second\"") && link.is_symlink(), "{written}");
 }
 
 #[test]

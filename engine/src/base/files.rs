@@ -85,13 +85,21 @@ pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
 }
 
 fn replace_with(path: &Path, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
-    let directory = match path.parent() {
-        Some(parent) if !parent.as_os_str().is_empty() => parent,
-        _ => Path::new("."),
-    };
+    let directory = folder_of(path);
     write_temporary(directory, content)?.persist(path).map_err(|error| error.error)?;
     sync_directory(directory);
     Ok(())
+}
+
+fn folder_of(path: &Path) -> &Path {
+    path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+/// Waits for the exclusive right to read and then replace a file, which lasts until the result is dropped. The lock is on the
+/// folder, since a lock on the file would be lost when the file is replaced. Only Unix can lock a folder.
+pub fn lock_folder_of(path: &Path) -> io::Result<Option<File>> {
+    let folder = cfg!(unix).then(|| File::open(folder_of(path))).transpose()?;
+    folder.iter().try_for_each(File::lock).map(|()| folder)
 }
 
 fn buffered(file: impl Write, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {

@@ -13,6 +13,9 @@ use crate::base::{files, text};
 /// The name of the file.
 pub const FILE: &str = "vopr.toml";
 
+/// What stands for vopr's own list of known causes, wherever a file of them is named.
+pub const BUILT_IN: &str = "built-in";
+
 /// The keys of the file.
 const KEYS: [&str; 4] = ["system", "known", "data-dir", "command"];
 
@@ -64,12 +67,11 @@ impl Project {
                 Some(word) if !word.is_empty() => Ok(word.to_string()),
                 _ => Err(wrong(at, &format!("`{key}` needs a text in quotes, and not an empty one"))),
             };
+            let list = |value| word(value).map(|name| if name == BUILT_IN { name.into() } else { folder.join(name) });
             match (key.as_str(), value.get_ref()) {
                 ("system", value) => (project.system, project.system_line) = (Some(word(value)?), line(at)),
-                ("known", Value::Array(all)) => {
-                    project.known = all.iter().map(|one| Ok(folder.join(word(one)?))).collect::<Result<_, Error>>()?;
-                }
-                ("known", value) => project.known = vec![folder.join(word(value)?)],
+                ("known", Value::Array(all)) => project.known = all.iter().map(list).collect::<Result<_, _>>()?,
+                ("known", value) => project.known = vec![list(value)?],
                 ("data-dir", value) => project.data_dir = Some(folder.join(word(value)?)),
                 ("command", value) => project.command = Some(word(value)?),
                 _ => {
@@ -114,6 +116,12 @@ mod tests {
         assert_eq!((project.system.as_deref(), project.system_line), (Some("a"), 2));
         assert_eq!(project.known, [Path::new("../k.toml"), Path::new("/l.toml")]);
         assert_eq!(project.data_dir.as_deref(), Some(Path::new("../out")));
+    }
+
+    #[test]
+    fn the_built_in_list_is_no_path() {
+        assert_eq!(parse("known = 'built-in'").unwrap().known, [Path::new(BUILT_IN)]);
+        assert_eq!(parse("known = ['built-in', 'k']").unwrap().known, [BUILT_IN, "../k"].map(Path::new));
     }
 
     #[test]

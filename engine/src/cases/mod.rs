@@ -2,6 +2,7 @@
 
 pub mod action_changes;
 pub mod cause;
+pub mod crash;
 pub mod fault_classes;
 pub mod limits;
 pub mod revision;

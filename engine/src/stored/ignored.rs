@@ -9,10 +9,12 @@ use serde::de::DeserializeOwned;
 use sim::protocol::terms::stored_name;
 use toml::value::{Date, Datetime};
 
-use crate::base::error::{Error, suggestion};
+use crate::base::error::Error;
 use crate::base::files;
 use crate::base::format;
-use crate::cases::limits;
+use crate::base::terminal::tell;
+use crate::cases::{crash, limits};
+use crate::stored::named::{self, Named};
 use crate::systems::SystemEntry;
 
 /// A file.
@@ -38,24 +40,54 @@ struct Entry {
 /// Checks an invariant, or `invariant: rule`. Rules are known only once they are broken.
 pub fn check(system: &SystemEntry, entry: &str) -> Result<(), Error> {
     limits::check_ignored(entry).map_err(Error::Usage)?;
-    let invariant = entry.split_once(": ").map_or(entry, |(invariant, _)| invariant);
+    let invariant = named::invariant(entry);
     if system.invariants().any(|name| name == stored_name(invariant)) {
         return Ok(());
     }
-    let next = format!("{} lists them", format::command("stats --invariants"));
-    let next = suggestion(invariant, system.invariants(), &next);
-    Err(Error::usage(format!("there is no invariant `{}`; {next}", format::printable(invariant))))
+    Err(Error::usage(named::no_invariant(system, invariant)))
+}
+
+/// An invariant or `invariant: rule` as cases store it, from what the user wrote. `place` is where that was, for warnings.
+pub fn stored(system: &SystemEntry, text: &str, place: &str) -> Result<String, Error> {
+    let Named { rule, step } = parse_rule(system, text)?;
+    if let Some(step) = step {
+        tell(&format::printable(&format!("note: {place}: `{rule}` is ignored at every step, not only on {step}")));
+    }
+    let named = Named { rule, step: None };
+    named.warn_if_never_met(system, place);
+    Ok(named.rule)
+}
+
+/// The same for the entry that makes a case check only what the user wrote. It keeps its step.
+pub fn stored_only(system: &SystemEntry, text: &str, place: &str) -> Result<String, Error> {
+    let named = parse_rule(system, text)?;
+    named.warn_if_never_met(system, place);
+    Ok(format!("{}{named}", sim::invariants::ignored::ONLY))
+}
+
+/// What the user wrote, if the simulator can recognize it during a run.
+fn parse_rule(system: &SystemEntry, text: &str) -> Result<Named, Error> {
+    let named = Named::parse(system, text).map_err(Error::Usage)?;
+    if named::is_id(&named.rule) {
+        return Err(Error::usage(format!("`{named}` is an id, which names no rule; give `invariant: rule`")));
+    }
+    if named::invariant(&named.rule) == crash::NAME && check(system, &named.rule).is_err() {
+        return Err(Error::usage("a crash always ends its run; put it into a list of known causes (--known)"));
+    }
+    Ok(named)
 }
 
 /// Reads the entries of a file.
 pub fn read(system: &SystemEntry, path: &Path) -> Result<Vec<String>, Error> {
     let text = files::read_toml(path, "a list of known violations")?;
-    parse(system, &text, today()).map_err(|message| Error::usage(format!("{}: {message}", format::path(path))))
+    let name = format::path(path);
+    parse(system, &text, today(), &name).map_err(|message| Error::usage(format!("{name}: {message}")))
 }
 
-fn parse(system: &SystemEntry, text: &str, today: Date) -> Result<Vec<String>, String> {
+fn parse(system: &SystemEntry, text: &str, today: Date, name: &str) -> Result<Vec<String>, String> {
     let checked = |Entry { rule, reason, expires }| {
-        check_entry(system, &rule, &reason, expires, today).map(|()| system.wording().stored_rule(&rule))
+        let rule = stored(system, &rule, name).map_err(|error| error.to_string())?;
+        check_reason(&rule, &reason, expires, today).map(|()| rule)
     };
     from_toml::<File>(text)?.ignore.into_iter().map(checked).collect()
 }
@@ -79,14 +111,7 @@ pub(super) fn from_toml<T: DeserializeOwned>(text: &str) -> Result<T, String> {
 }
 
 /// Checks what an ignored violation and a known cause have in common.
-pub(super) fn check_entry(
-    system: &SystemEntry,
-    rule: &str,
-    reason: &str,
-    expires: Option<Datetime>,
-    today: Date,
-) -> Result<(), String> {
-    check(system, rule).map_err(|error| error.to_string())?;
+pub(super) fn check_reason(rule: &str, reason: &str, expires: Option<Datetime>, today: Date) -> Result<(), String> {
     if reason.trim().is_empty() {
         return Err(format!("`{rule}` has no reason"));
     }
@@ -107,7 +132,7 @@ mod tests {
     const TODAY: Date = Date { year: 2027, month: 3, day: 1 };
 
     fn read(text: &str) -> Result<Vec<String>, String> {
-        parse(&SYSTEMS[0], text, TODAY)
+        parse(&SYSTEMS[0], text, TODAY, "ignored.toml")
     }
 
     #[test]

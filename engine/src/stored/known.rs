@@ -9,19 +9,26 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 use sim::invariants::ignored::covers;
-use sim::{Outcome, Step, Violation};
+use sim::{Outcome, Violation};
 use toml::Spanned;
 use toml::value::{Date, Datetime};
 
-use crate::base::error::{Error, suggestion};
+use crate::base::error::Error;
+use crate::base::project::BUILT_IN;
+use crate::base::terminal::tell;
 use crate::base::{files, format, text};
 use crate::cases::cause::{Cause, Stepped};
+use crate::cases::crash;
+use crate::stored::built_in;
 use crate::stored::ignored::{self, line_of, today};
 use crate::stored::kmb::KmbFile;
+use crate::stored::named::{self, Named};
 use crate::systems::SystemEntry;
 
 /// The folder of a data directory that has a file for each known cause that was met.
 const FOLDER: &str = "known";
+/// The share of equal letters from which an entry looks like a misspelling of a cause.
+const ALIKE: f64 = 0.85;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -40,10 +47,26 @@ struct Written {
     expires: Option<Datetime>,
 }
 
+impl Written {
+    /// The causes that the entry names, if it has no mistake.
+    fn check(&self, system: &SystemEntry, today: Date) -> Result<Named, String> {
+        let mut named = Named::parse(system, &self.rule)?;
+        ignored::check_reason(&named.rule, &self.reason, self.expires, today)?;
+        if let Some(step) = &self.step {
+            let step = named::stored_step(system.wording(), step.trim().trim_start_matches("on "))?;
+            if let Some(other) = named.step.as_ref().filter(|other| **other != step) {
+                return Err(format!("`rule` ends with the step `{other}`, but `step` is `{step}`; keep one of them"));
+            }
+            named.step = Some(step);
+        }
+        Ok(named)
+    }
+}
+
 /// A known cause.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// An invariant, or `invariant: rule`.
+    /// An invariant, `invariant: rule`, or the [id](Cause::id) of a cause.
     pub rule: String,
     /// The step; `None` stands for any.
     pub step: Option<String>,
@@ -62,7 +85,7 @@ impl Entry {
     }
 
     fn covers(&self, cause: &Cause) -> bool {
-        covers(&self.rule, &cause.invariant, &cause.rule) && (self.step.is_none() || self.step == cause.step)
+        named::names(&self.rule, cause) && (self.step.is_none() || self.step == cause.step)
     }
 
     /// Where a data directory keeps a run that ends at this cause.
@@ -94,8 +117,13 @@ pub struct Known {
 }
 
 impl Known {
-    /// Reads a file.
+    /// Reads a file, or vopr's own list for the system if the path is [`BUILT_IN`].
     pub fn read(system: &SystemEntry, path: &Path) -> Result<Self, Error> {
+        if path == Path::new(BUILT_IN) {
+            // No warnings: the variants of a system share a list, and the user cannot change it.
+            let known = Known::parse_on(system, built_in::list(system.name), today(), &|_, _| ());
+            return known.map_err(|message| Error::usage(format!("{BUILT_IN}: {message}")));
+        }
         Known::parse(system, &files::read_toml(path, "a list of known causes")?, &format::path(path))
     }
 
@@ -108,22 +136,21 @@ impl Known {
         Ok(all)
     }
 
-    /// Reads the text of a file. Errors begin with `name`.
+    /// Reads the text of a file, and warns of entries that can never match. Errors and warnings begin with `name`.
     pub fn parse(system: &SystemEntry, text: &str, name: &str) -> Result<Self, Error> {
-        Known::parse_on(system, text, today()).map_err(|message| Error::usage(format!("{name}: {message}")))
+        let warn = |named: &Named, line| named.warn_if_never_met(system, &format!("{name}: line {line}"));
+        Known::parse_on(system, text, today(), &warn).map_err(|message| Error::usage(format!("{name}: {message}")))
     }
 
-    fn parse_on(system: &SystemEntry, text: &str, today: Date) -> Result<Self, String> {
+    /// `read` is told each entry and its line.
+    fn parse_on(system: &SystemEntry, text: &str, today: Date, read: &dyn Fn(&Named, usize)) -> Result<Self, String> {
         let mut known = Known::default();
         for written in ignored::from_toml::<File>(text)?.known {
-            let start = written.span().start;
-            let Written { rule, step, reason, expires } = written.into_inner();
-            let wording = system.wording();
-            let (rule, step) = (wording.stored_rule(&rule), step.map(|step| wording.stored_step(&step)));
-            let checked = ignored::check_entry(system, &rule, &reason, expires, today)
-                .and_then(|()| step.as_deref().map_or(Ok(()), check_step));
-            checked.map_err(|message| format!("line {}: {message}", line_of(text, start)))?;
-            known.add(Entry { rule, step, reason });
+            let line = line_of(text, written.span().start);
+            let written = written.into_inner();
+            let named = written.check(system, today).map_err(|message| format!("line {line}: {message}"))?;
+            read(&named, line);
+            known.add(Entry { rule: named.rule, step: named.step, reason: written.reason });
         }
         Ok(known)
     }
@@ -151,6 +178,30 @@ impl Known {
         self.find(cause).is_some()
     }
 
+    /// The entry of the [crash] that these words about the death of a process name.
+    pub fn of_death(&self, how: &str) -> Option<&Entry> {
+        self.find(&crash::cause_in(how)?)
+    }
+
+    /// Prints a note if a cause is not known, but an entry has nearly its rule. vopr has no list of all rules, so a misspelt one
+    /// shows only now.
+    pub fn note_misspelling(&self, cause: &Cause) {
+        if let Some(entry) = self.resembling(cause) {
+            let note = format!("note: the known cause `{entry}` does not match `{cause}`; is it misspelt?");
+            tell(&format::printable(&note));
+        }
+    }
+
+    fn resembling(&self, cause: &Cause) -> Option<&Entry> {
+        let resembles = |entry: &&Entry| {
+            let rule = entry.rule.strip_prefix(&cause.invariant).and_then(|rest| rest.strip_prefix(": "));
+            let is_near =
+                |rule| cause.rule.starts_with(rule) || strsim::normalized_levenshtein(rule, &cause.rule) > ALIKE;
+            !named::names(&entry.rule, cause) && rule.is_some_and(is_near)
+        };
+        self.entries.iter().find(resembles).filter(|_| !self.covers(cause))
+    }
+
     /// The known cause at which a run ended, if it did. A run that broke a known rule beyond the promise went on broken, so
     /// what it ends at counts for that rule.
     pub fn ends(&self, outcome: &Stepped) -> Option<&Entry> {
@@ -171,15 +222,6 @@ impl Known {
     pub fn counted<'a>(&'a self, counts: &'a BTreeMap<String, u64>) -> impl Iterator<Item = (&'a Entry, u64)> {
         self.entries.iter().map(|entry| (entry, counts.get(&entry.to_string()).copied().unwrap_or(0)))
     }
-}
-
-fn check_step(step: &str) -> Result<(), String> {
-    let steps: Vec<String> = Step::all().map(|step| step.to_string()).collect();
-    if steps.iter().any(|known| known == step) {
-        return Ok(());
-    }
-    let next = suggestion(step, steps.iter().map(String::as_str), "`known add` writes it for a failure file");
-    Err(format!("there is no step `{}`; {next}", format::printable(step)))
 }
 
 /// A day of the calendar.
@@ -220,7 +262,7 @@ mod tests {
     const TODAY: Date = Date { year: 2027, month: 3, day: 1 };
 
     fn read(text: &str) -> Result<Known, String> {
-        Known::parse_on(&SYSTEMS[0], text, TODAY)
+        Known::parse_on(&SYSTEMS[0], text, TODAY, &|_, _| ())
     }
 
     fn table(cause: &Cause, reason: &str, expires: Option<Day>) -> String {
@@ -257,6 +299,23 @@ mod tests {
     fn files_of_editors_and_lists_of_ignored_rules_are_read() {
         let known = read("\u{feff}[[ignore]]\r\nrule = \"durability: lost\"\r\nreason = \"x\"\r\n").unwrap();
         assert!(known.covers(&cause("lost", "a start")));
+    }
+
+    #[test]
+    fn a_step_may_be_pasted_with_the_rule_but_not_contradict_it() {
+        let pasted = "[[known]]\nrule = 'durability: lost, on a start'\nreason = 'x'\n";
+        for text in [pasted.to_string(), format!("{pasted}step = 'a start'")] {
+            assert_eq!(read(&text).unwrap().entries(), [Entry::of(&cause("lost", "a start"), "x")]);
+        }
+        assert!(read(&format!("{pasted}step = 'a heal phase'")).unwrap_err().contains("keep one of them"));
+    }
+
+    #[test]
+    fn a_misspelt_rule_resembles_its_cause() {
+        let known = read(&table(&cause("an entry is lost", "a start"), "x", None)).unwrap();
+        let resembles = |rule| known.resembling(&cause(rule, "a timer while normal")).is_some();
+        assert!(resembles("an entry was lost") && resembles("an entry is lost for good"));
+        assert!(!resembles("an entry is lost") && !resembles("a vote is forgotten"));
     }
 
     #[test]

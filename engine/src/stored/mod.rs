@@ -1,9 +1,11 @@
 //! The files that outlive a command: failure files, packed corpora, and lists of known and ignored violations.
 
+mod built_in;
 pub mod comparison;
 pub mod description;
 pub mod ignored;
 pub mod kmb;
 pub mod known;
+pub mod named;
 pub mod packed;
 pub mod replay;

@@ -9,6 +9,9 @@ use crate::base::format;
 use crate::cases::cause::Cause;
 use crate::cases::violation::Violation;
 
+/// The rules of the simulator that have a word of Raft or Paxos. Translating them back would give a rule that does not exist.
+const UNTRANSLATED: &[&str] = &["takes no snapshot"];
+
 /// The words of a system.
 #[derive(Clone, Copy, Debug)]
 pub struct Wording(&'static Terms);
@@ -37,6 +40,11 @@ impl Wording {
     /// A view in as few letters as possible: `v3`, or `t3` for a term.
     pub fn short_view(self, view: u64) -> String {
         self.text("view").chars().take(1).chain(view.to_string().chars()).collect()
+    }
+
+    /// Whether the simulator writes the texts of this invariant, so that they are translated.
+    pub(crate) fn translates(invariant: &str) -> bool {
+        is_worded_here(invariant)
     }
 
     /// A rule of this invariant, or a text about its violation.
@@ -86,7 +94,9 @@ impl Wording {
     pub fn stored_rule(self, entry: &str) -> String {
         match entry.split_once(": ") {
             Some((invariant, rule)) if is_worded_here(stored_name(invariant)) => {
-                format!("{}: {}", stored_name(invariant), self.0.stored(rule))
+                let untranslated = UNTRANSLATED.iter().find(|it| **it == rule || self.text(it) == rule);
+                let rule = untranslated.map_or_else(|| self.0.stored(rule), ToString::to_string);
+                format!("{}: {rule}", stored_name(invariant))
             }
             _ => stored_name(entry).to_string(),
         }
@@ -113,6 +123,11 @@ mod tests {
     fn what_the_system_wrote_stays() {
         assert_eq!(RAFT.of("no_panic", "no view for this op"), "no view for this op");
         assert_eq!(RAFT.stored_rule("no_panic: no term for this index"), "no_panic: no term for this index");
+    }
+
+    #[test]
+    fn a_rule_with_a_word_of_raft_stays() {
+        assert_eq!(RAFT.stored_rule("state_transfer: takes no snapshot"), "state_transfer: takes no snapshot");
     }
 
     #[test]

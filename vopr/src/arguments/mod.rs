@@ -178,13 +178,9 @@ pub(crate) struct IgnoreArguments {
 impl IgnoreArguments {
     /// All of them. An unknown invariant or an expired entry is an error.
     pub fn resolve(&self, system: &SystemEntry) -> Result<Vec<String>, Error> {
-        let mut all: Vec<_> = self.ignore.iter().map(|entry| system.wording().stored_rule(entry)).collect();
-        all.iter().try_for_each(|entry| ignored::check(system, entry))?;
-        for entry in &self.only {
-            let entry = system.wording().stored_rule(entry);
-            ignored::check(system, &entry)?;
-            all.push(format!("{}{entry}", sim::invariants::ignored::ONLY));
-        }
+        let named = self.ignore.iter().map(|entry| ignored::stored(system, entry, "--ignore"));
+        let only = self.only.iter().map(|entry| ignored::stored_only(system, entry, "--only"));
+        let mut all = named.chain(only).collect::<Result<Vec<_>, _>>()?;
         for file in &self.ignore_file {
             all.extend(ignored::read(system, file)?);
         }

@@ -13,6 +13,7 @@ use crate::commands::failure::{kmb_files, read_kmb};
 use engine::base::error::Error;
 use engine::base::{exit, files, format, terminal};
 use engine::cases::cause::Cause;
+use engine::cases::crash;
 use engine::process::judge::{Ended, Judge};
 use engine::stored::known::{self, Day, Entry, Known};
 use engine::systems::SystemEntry;
@@ -53,32 +54,48 @@ pub(crate) fn run(common: &Common, Command::Add(arguments): &Command) -> Result<
         [path] => path.clone(),
         _ => return Err(Error::usage("the causes go into one file; name only that one with --known")),
     };
-    let mut text = if path.exists() { files::read_toml(&path, "a list of known causes")? } else { String::new() };
     let mut judge = Judge::of_this_program(arguments.limits.of_a_run())?;
-    let mut report = Report { path: &path, files: Vec::new() };
+    let mut causes = Vec::new();
     for file in kmb_files(&arguments.from)? {
         let kmb = read_kmb(&file)?;
         let system = SystemEntry::find(&kmb.case.system)?;
         let cause = match judge.run(&kmb.case)?.ended {
             Ended::Violated(cause) => cause,
             Ended::Passed => return Err(refused(&file, "its run breaks no invariant")),
-            Ended::Died(how) => {
-                return Err(refused(&file, &format!("the system dies at it ({how}), so no run could end there")));
-            }
+            Ended::Died(how) => crash::cause_in(&how).ok_or_else(|| {
+                refused(&file, &format!("its process dies ({how}), but not at a crash in the code of the system"))
+            })?,
         };
-        let is_new = !Known::parse(system, &text, &format::path(&path))?.covers(&cause);
+        causes.push((file, system, cause));
+    }
+    let report = add(&path, causes, arguments)?;
+    report.print(common.format).map(|()| exit::CLEAN)
+}
+
+/// Appends the causes that the list lacks. Another `known add` waits meanwhile, or one would overwrite the other's entries.
+fn add<'a>(path: &'a Path, causes: Vec<(PathBuf, &SystemEntry, Cause)>, arguments: &Add) -> Result<Report<'a>, Error> {
+    let cannot = |error| Error::io("write", path, &error, "name another file with --known");
+    // A link to the list stays a link.
+    let target = path.canonicalize().ok().filter(|it| it.is_file()).unwrap_or_else(|| path.to_path_buf());
+    let _lock = files::lock_folder_of(&target).map_err(cannot)?;
+    let mut text = if path.exists() { files::read_toml(path, "a list of known causes")? } else { String::new() };
+    let (mut report, name) = (Report { path, files: Vec::new() }, format::path(path));
+    for (file, system, cause) in causes {
+        let is_new = !Known::parse(system, &text, &name)?.covers(&cause);
         if is_new {
             known::append(&mut text, &Entry::of(&cause, &arguments.reason), arguments.expires);
             // What is written can be read: the reason is not empty, and the day is not over.
-            Known::parse(system, &text, &format!("{} stays as it is", format::path(&path)))?;
+            let written = Known::parse(system, &text, &name);
+            if !written.map_err(|error| Error::usage(format!("{error}; nothing was added")))?.covers(&cause) {
+                return Err(refused(&file, &format!("no entry can name its rule; list its id, {}", cause.id())));
+            }
         }
         report.files.push((file, cause, is_new));
     }
     if report.added() > 0 {
-        files::write_named(&path, text.as_bytes())
-            .map_err(|error| Error::io("write", &path, &error, "name another file with --known"))?;
+        files::write_named(&target, text.as_bytes()).map_err(cannot)?;
     }
-    report.print(common.format).map(|()| exit::CLEAN)
+    Ok(report)
 }
 
 fn refused(file: &Path, why: &str) -> Error {

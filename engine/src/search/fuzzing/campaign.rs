@@ -28,6 +28,7 @@ use crate::search::sharing::Sharing;
 use crate::search::targets::Target;
 use crate::search::tolerance::Tolerance;
 use crate::stored::kmb::Kmb;
+use crate::stored::named;
 use crate::systems::SystemEntry;
 
 /// The parameters of a campaign.
@@ -54,7 +55,7 @@ pub struct Campaign {
     pub output_directory: PathBuf,
     /// Whether the first finding ends the campaign.
     pub stop_on_first: bool,
-    /// A finding under one of these invariants ends the campaign.
+    /// A finding ends the campaign if one of these [names](named::names) its cause.
     pub stop_on: Vec<String>,
     /// The seed of libFuzzer's random decisions.
     pub seed: u64,
@@ -236,6 +237,11 @@ impl Campaign {
     /// The corpus of a target.
     pub fn corpus(&self, target: &Target) -> PathBuf {
         if self.targets.len() == 1 { self.corpus.clone() } else { self.corpus.join(&target.name) }
+    }
+
+    /// Whether `stop_on` names this cause.
+    pub(super) fn stops_on(&self, cause: &Cause) -> bool {
+        self.stop_on.iter().any(|text| named::names(text, cause))
     }
 
     /// The log file to which libFuzzer in worker `number` writes its output.

@@ -129,9 +129,8 @@ impl Running<'_> {
     }
 
     fn is_over(&self, stop: &AtomicBool) -> bool {
-        let wanted = |invariant: &String| self.campaign.stop_on.contains(invariant);
-        let found = self.summary.findings.iter().map(|finding| &finding.rule.invariant);
-        let mut broken = found.chain(self.summary.again.iter().map(|known| &known.rule.invariant));
+        let found = self.summary.findings.iter().map(|finding| self.summary.cause(finding));
+        let mut broken = found.chain(self.summary.again.iter().map(|known| self.summary.cause_again(known)));
         stop.load(Ordering::Relaxed)
             || self.summary.failed.is_some()
             || if self.campaign.stop_on_first {
@@ -139,7 +138,7 @@ impl Running<'_> {
                     || !self.summary.deaths.is_empty()
                     || self.summary.shares.iter().any(|share| share.unchecked.fails())
             } else {
-                broken.any(wanted)
+                broken.any(|cause| self.campaign.stops_on(&cause))
             }
     }
 }

@@ -285,7 +285,8 @@ impl Workers<'_, '_> {
                 // A message is text, and a path need not be.
                 finding.file =
                     self.running.campaign.output_directory.join(finding.file.file_name().unwrap_or_default());
-                let wanted = self.running.campaign.stop_on.contains(&finding.rule.invariant);
+                let cause = Cause::new(&finding.rule.invariant, &finding.rule.rule, step.clone());
+                let wanted = self.running.campaign.stops_on(&cause);
                 let line = announcement(&finding, step.as_deref(), self.target.system.wording());
                 self.note_step(&finding.file, step);
                 if self.running.found(finding) {
@@ -299,7 +300,7 @@ impl Workers<'_, '_> {
             }
             Message::Again(rule) => {
                 let cause = Cause::new(&rule.invariant, &rule.rule, step);
-                let wanted = self.running.campaign.stop_on.contains(&cause.invariant);
+                let wanted = self.running.campaign.stops_on(&cause);
                 let told =
                     self.running.summary.again.iter().any(|known| self.running.summary.cause_again(known) == cause);
                 let file = self.running.campaign.output_directory.join(earlier.unwrap_or_default());

@@ -23,8 +23,8 @@ use engine::search::fuzzing::worker::MEMORY_MEGABYTES_MAX;
 use engine::search::sharing::{Member, Sharing};
 use engine::search::targets::{self, Target};
 use engine::search::tolerance::Tolerance;
+use engine::stored::named;
 use sim::observers::coverage::Goal;
-use sim::protocol::terms::{NEUTRAL_NAMES, stored_name};
 
 /// The arguments of `vopr fuzz`.
 #[derive(Args)]
@@ -65,8 +65,8 @@ pub(crate) struct Arguments {
     /// End at the first finding, or when a worker dies; otherwise findings are saved and the search continues
     #[arg(long)]
     stop_on_first: bool,
-    /// End at the first finding under one of these invariants (separated by commas)
-    #[arg(long, value_name = "INVARIANTS", value_delimiter = ',', value_parser = clap::builder::PossibleValuesParser::new(invariants()))]
+    /// End at the first finding with this cause, as vopr prints it, or under one of these invariants (separated by commas)
+    #[arg(long, value_name = "CAUSE")]
     stop_on: Vec<String>,
     /// Search toward a run that reaches this, such as `crashes >= 9 and CrashedWhile(ViewChange)`: waypoints (`vopr stats
     /// --coverage` lists them), and the triggers and marks of scenario files
@@ -112,14 +112,6 @@ pub(crate) struct Arguments {
 /// At most this many findings of a campaign are minimized.
 const MINIMIZED_MAX: usize = 10;
 
-/// The names of the invariants, each with its neutral one.
-fn invariants() -> impl Iterator<Item = clap::builder::PossibleValue> {
-    sim::invariants::NAMES.iter().map(|name| {
-        let neutral = NEUTRAL_NAMES.iter().filter(|(stored, _)| stored == name).map(|(_, neutral)| *neutral);
-        clap::builder::PossibleValue::new(name).aliases(neutral)
-    })
-}
-
 fn parse_goal(text: &str) -> Result<Goal, Error> {
     scenarios::read_goal(text).map_err(|message| Error::usage(format!("--toward: {}", targets::with_nearest(&message))))
 }
@@ -144,6 +136,8 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         engine::search::fuzzing::seed_corpus::leave_out_built_in();
     }
     let (known, ignored) = (arguments.known.resolve(system)?, arguments.ignore.resolve(system)?);
+    let stop_on = arguments.stop_on.iter().map(|value| named::of_option(system, "--stop-on", value));
+    let stop_on = stop_on.collect::<Result<Vec<_>, _>>()?;
     let mut targets = match (&arguments.scenario_file, arguments.targets.is_empty()) {
         (Some(path), _) => vec![Target::of_file(system, path)?],
         (None, false) => Target::several(system, &arguments.targets)?,
@@ -176,7 +170,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         corpus,
         output_directory,
         stop_on_first: arguments.stop_on_first,
-        stop_on: arguments.stop_on.iter().map(|name| stored_name(name).to_string()).collect(),
+        stop_on: stop_on.concat(),
         seed: arguments.seed.unwrap_or_else(seeds::fresh),
     };
     let tolerance =
@@ -213,6 +207,9 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         causes::add_shapes(&mut summary.findings);
     }
     sharing.into_iter().for_each(Sharing::leave);
+    for group in summary.groups() {
+        tolerance.known.note_misspelling(&summary.cause(&summary.findings[group[0]]));
+    }
     let failed = summary.failed.take();
     let results = Results::of_campaign(&campaign, &tolerance.known, &summary);
     arguments.reports.conclude(common, &results, failed)

@@ -178,6 +178,8 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     if common.format == Format::Json {
         results.kimberlite = Keys::of(&exploration, &selection, &scenarios);
     }
+    let causes: BTreeSet<_> = results.parts.iter().flat_map(|part| &part.findings).map(|found| &found.cause).collect();
+    causes.into_iter().for_each(|cause| tolerance.known.note_misspelling(cause));
     arguments.reports.conclude(common, &results, failed)
 }
 
