@@ -16,14 +16,14 @@ spec:
   ttlSecondsAfterFinished: 604800
   podFailurePolicy:
     rules:
-      # A pod that lost its node is replaced, and goes on from the store.
+      # An evicted pod exits with 143. It is replaced, and goes on from the store.
       - action: Ignore
         onPodConditions:
           - type: DisruptionTarget
       # A violation. The other pods go on, and the job fails when they have ended.
       - action: FailIndex
         onExitCodes: { operator: In, values: [1] }
-      # Wrong arguments are wrong in every pod.
+      # Wrong arguments are wrong in every pod. Any other failure, such as an unreachable store (3), is tried three more times.
       - action: FailJob
         onExitCodes: { operator: In, values: [2] }
   template:

@@ -166,3 +166,16 @@ fn a_wrong_store_is_an_error_before_the_first_run() {
     }
     assert!(!here.path().join("failures/campaign.jsonl").exists() && !here.path().join("nowhere").exists());
 }
+
+/// The link keeps each request from the folder, as a wrong region does from a bucket.
+#[cfg(unix)]
+#[test]
+fn a_store_that_never_answers_is_an_error() {
+    let here = directory();
+    fs::create_dir(here.path().join("store")).expect("a folder");
+    std::os::unix::fs::symlink(here.path(), here.path().join("store/vopr-1")).expect("a link");
+    let output = vopr(here.path(), "fuzz baseline --runs 20 --share store").assert().code(3).get_output().clone();
+    let told = String::from_utf8(output.stderr).expect("text");
+    assert!(told.contains("error: cannot share through store: it has never answered"), "{told}");
+    assert!(String::from_utf8_lossy(&output.stdout).contains("20 runs"), "the results are still printed");
+}

@@ -30,6 +30,28 @@ fn signals_end_a_campaign_with_its_reports() {
     }
 }
 
+/// Kubernetes would count an evicted pod as done if it exited with 0.
+#[test]
+fn work_that_is_terminated_before_its_end_is_no_success() {
+    let (fuzz, run) = ("fuzz baseline --time 1h", "run --scenario baseline --iterations 100000000 --jobs 1");
+    for (command, name, code) in [(fuzz, "TERM", 143), (fuzz, "HUP", 129), (fuzz, "INT", 0), (run, "TERM", 143)] {
+        let here = directory();
+        let child = Command::new(env!("CARGO_BIN_EXE_vopr"))
+            .args(command.split(' ').chain(["--format", "json"]))
+            .current_dir(&here)
+            .stdout(std::process::Stdio::piped())
+            .spawn()
+            .expect("it starts");
+        wait_until(|| !children(child.id()).is_empty());
+        // For a first run to end.
+        std::thread::sleep(Duration::from_millis(500));
+        signal(&format!("-{name}"), child.id());
+        let output = child.wait_with_output().expect("an end");
+        let value: serde_json::Value = serde_json::from_slice(&output.stdout).expect("one JSON document");
+        assert_eq!((output.status.code(), &value["interrupted"]), (Some(code), &true.into()), "{command}, {name}");
+    }
+}
+
 /// `timeout` signals the process and then its whole group, which is one request and not two.
 #[test]
 fn a_timeout_ends_a_campaign_with_its_reports() {

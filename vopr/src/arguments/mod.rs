@@ -2,7 +2,6 @@
 //! of Ctrl-C.
 
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
 
 use clap::{Args, ValueEnum};
 use engine::base::error::Error;
@@ -19,6 +18,9 @@ use crate::{defaults, spellings};
 pub(crate) mod known;
 pub(crate) mod limits;
 pub(crate) mod release;
+pub(crate) mod signals;
+
+pub(crate) use signals::stop_at_interrupt;
 
 /// The heading of these options in the help of a command.
 const EVERYWHERE: &str = "Options of every command";
@@ -232,30 +234,4 @@ pub(crate) struct DataDirectory {
 /// Writes the file given by `--output`, as a whole.
 pub(crate) fn write_output(path: &Path, bytes: &[u8]) -> Result<(), Error> {
     files::write_named(path, bytes).map_err(|error| Error::io("write", path, &error, "choose another with --output"))
-}
-
-/// Returns a flag that is set at Ctrl-C, SIGTERM and SIGHUP. The process does not exit.
-pub(crate) fn stop_at_interrupt() -> Result<std::sync::Arc<std::sync::atomic::AtomicBool>, Error> {
-    use std::sync::atomic::{AtomicBool, Ordering};
-    let stop = std::sync::Arc::new(AtomicBool::new(false));
-    let flag = stop.clone();
-    at_interrupt(move || flag.store(true, Ordering::Relaxed))?;
-    Ok(stop)
-}
-
-/// A signal that arrives this soon after the first is the same request: `timeout` signals the process and its group, and a
-/// terminal that closes does so as well.
-const SAME_REQUEST: Duration = Duration::from_secs(1);
-
-/// Calls a function at the first Ctrl-C, SIGTERM or SIGHUP. The process does not exit.
-pub(crate) fn at_interrupt(stop: impl Fn() + Send + 'static) -> Result<(), Error> {
-    let mut first = None;
-    ctrlc::set_handler(move || {
-        // The second Ctrl-C ends the process.
-        if first.get_or_insert_with(Instant::now).elapsed() > SAME_REQUEST {
-            std::process::exit(130);
-        }
-        stop();
-    })
-    .map_err(|error| Error::Internal(format!("no handler for Ctrl-C: {error}")))
 }

@@ -218,6 +218,10 @@ impl Workers<'_, '_> {
                 self.running.summary.interrupted = true;
                 self.ask_to_leave();
             }
+            if let Some(error) = self.running.sharing.and_then(|sharing| sharing.overdue(Instant::now())) {
+                self.running.summary.failed.get_or_insert(error);
+                self.ask_to_leave();
+            }
             // A worker knows how much time it has, but sees it between two runs only. A run that hangs has to reach its own
             // limit, which counts processor time, or the campaign would end without that finding.
             let grace = self.running.tolerance.limits.time_of_a_run().saturating_mul(3).min(GRACE_MAX);

@@ -9,8 +9,10 @@
 
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tempfile::TempDir;
 
@@ -43,6 +45,10 @@ mod store;
 const FIRST_ROUND_MAX: Duration = Duration::from_secs(3);
 /// How long a campaign waits for its last round. Kubernetes kills a pod 30 s after it has asked it to end.
 const LAST_ROUND_MAX: Duration = Duration::from_secs(25);
+/// A campaign ends if its store has answered no write within so many rounds,
+const PATIENCE_ROUNDS: u32 = 5;
+/// and within this time. That outlasts the restart of a store, and does not waste a night on a wrong region or missing keys.
+const PATIENCE_MIN: Duration = Duration::from_mins(2);
 /// The name of the file with the focus.
 const FOCUS: &str = "focus";
 
@@ -73,25 +79,30 @@ pub struct Sharing {
     told: std::sync::Mutex<Receiver<String>>,
     /// Has the inbox of each target, and the focus.
     scratch: TempDir,
+    is_reached: Arc<AtomicBool>,
+    /// Why the first request failed, if it did.
+    first_error: String,
+    /// The time by which the store has to be reached.
+    deadline: Instant,
 }
 
 impl Sharing {
     /// Joins the campaigns that share the store at `url`, with a round `every` so often on average.
     ///
     /// # Errors
-    /// If the URL is wrong, or the store refuses. One that cannot be reached is tried again in each round.
+    /// If the URL is wrong, or the store refuses. One that cannot be reached is tried again in each round: see
+    /// [`Sharing::never_reached`].
     pub fn join(url: &str, every: Duration, member: &Member<'_>) -> Result<Self, Error> {
         let store = Store::at(url)?;
         let url = store.url().to_string();
         let probed = match probe(&store) {
             Err(error) if matches!(error.kind(), ErrorKind::PermissionDenied | ErrorKind::NotFound) => {
-                let why = rounds::words(&error);
-                return Err(Error::Io(format!(
-                    "cannot share through {url}: {why}; check --share and the access to it"
-                )));
+                return Err(cannot_share(&url, &rounds::words(&error)));
             }
             other => other,
         };
+        let (is_reached, first_error) = (store.reached(), probed.as_ref().err().map(rounds::words).unwrap_or_default());
+        let deadline = Instant::now() + every.saturating_mul(PATIENCE_ROUNDS).max(PATIENCE_MIN);
         let temporary = std::env::temp_dir();
         let no_room = |error| Error::io("write to", &temporary, &error, "set TMPDIR to another folder");
         let scratch = files::temporary().tempdir_in(&temporary).map_err(no_room)?;
@@ -122,7 +133,18 @@ impl Sharing {
         };
         rounds.conclude(probed, false);
         std::thread::spawn(move || rounds.run(&directory, &heard));
-        Ok(Sharing { url, group, events, lines, told: told.into(), scratch })
+        Ok(Sharing { url, group, events, lines, told: told.into(), scratch, is_reached, first_error, deadline })
+    }
+
+    /// An error if the store has not answered a single write. It is then no outage, but a wrong address, region or key.
+    pub fn never_reached(&self) -> Option<Error> {
+        let error = || cannot_share(&self.url, &format!("it has never answered ({})", self.first_error));
+        (!self.is_reached.load(Ordering::Relaxed)).then(error)
+    }
+
+    /// The same error, once the campaign has waited long enough.
+    pub(crate) fn overdue(&self, now: Instant) -> Option<Error> {
+        self.never_reached().filter(|_| now > self.deadline)
     }
 
     /// Where the campaign's log sends its lines.
@@ -188,6 +210,10 @@ impl Sharing {
         let (done, waiting) = channel();
         self.events.send(event(done)).is_ok() && waiting.recv_timeout(time) != Err(RecvTimeoutError::Timeout)
     }
+}
+
+fn cannot_share(url: &str, why: &str) -> Error {
+    Error::Io(format!("cannot share through {url}: {why}; check --share and the access to it"))
 }
 
 /// Tests that the store can be written, and that it creates an object only once.

@@ -391,3 +391,22 @@ fn the_copy_of_a_store_has_short_logs_of_all_campaigns_and_no_damaged_one() {
     assert!(fleet.refresh().unwrap().is_empty());
     assert!(Directory::read(fleet.directory()).unwrap().campaigns.len() < 2);
 }
+
+#[cfg(unix)]
+#[test]
+fn a_store_that_never_answers_ends_the_campaign_and_one_that_comes_late_does_not() {
+    let (root, here) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    std::os::unix::fs::symlink(here.path(), root.path().join(ROOT)).unwrap();
+    let (directory, scenario_file) = (here.path(), None);
+    let member = super::Member { name: "a", system: "vsr", bugs: &[], targets: &[], scenario_file, directory, jobs: 1 };
+    let sharing = super::Sharing::join(root.path().to_str().unwrap(), Duration::from_secs(1), &member).unwrap();
+    let later = sharing.deadline + Duration::from_secs(1);
+    assert!(sharing.overdue(sharing.deadline).is_none());
+    assert!(sharing.overdue(later).unwrap().to_string().contains("it has never answered"));
+    fs::remove_file(root.path().join(ROOT)).unwrap();
+    fs::create_dir(root.path().join(ROOT)).unwrap();
+    let line = Line { at: 1, campaign: Some("a".into()), record: Record::Ended { interrupted: false } };
+    sharing.lines().send(serde_json::to_vec(&line).unwrap()).unwrap();
+    // The line may arrive after the first round has begun.
+    assert!(sharing.last_round() && sharing.last_round() && sharing.overdue(later).is_none());
+}

@@ -7,7 +7,8 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
-use crate::arguments::{Common, Format, at_interrupt};
+use crate::arguments::signals::at_interrupt;
+use crate::arguments::{Common, Format};
 use crate::commands::failure::guard::handed_over;
 use crate::commands::overview::source::Source;
 use crate::dashboard;

@@ -9,6 +9,7 @@ use clap::Args;
 
 use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::parse_duration;
+use crate::arguments::signals::unfinished;
 use crate::arguments::{Common, IgnoreArguments, OutputDirectory, SystemArguments, stop_at_interrupt};
 use crate::commands::search::run::parse_jobs;
 use crate::reports::ReportArguments;
@@ -187,8 +188,12 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         });
     }
     let mut summary = campaign.run_sharing(&tolerance, sharing.as_ref(), &stop)?;
+    // A campaign without a budget has no other end than a signal.
+    let is_unfinished = stop.load(Ordering::Relaxed) && (campaign.time.is_some() || campaign.runs.is_some());
     // Before minimizing, which may take longer than the machine has.
-    let sharing = sharing.filter(Sharing::last_round);
+    let is_answering = sharing.as_ref().is_some_and(Sharing::last_round);
+    let unreached = sharing.as_ref().and_then(Sharing::never_reached);
+    let sharing = sharing.filter(|_| is_answering);
     // After Ctrl-C, the user does not want to wait.
     if !arguments.no_minimize && !summary.interrupted && summary.failed.is_none() {
         // Each cause gets its turn before any gets a second one.
@@ -210,7 +215,8 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     for group in summary.groups() {
         tolerance.known.note_misspelling(&summary.cause(&summary.findings[group[0]]));
     }
-    let failed = summary.failed.take();
+    let failed = summary.failed.take().or(unreached);
     let results = Results::of_campaign(&campaign, &tolerance.known, &summary);
-    arguments.reports.conclude(common, &results, failed)
+    let code = arguments.reports.conclude(common, &results, failed)?;
+    Ok(if is_unfinished { unfinished(code) } else { code })
 }

@@ -4,7 +4,8 @@
 
 use std::io;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::SystemTime;
 
 use crate::base::error::Error;
@@ -65,6 +66,7 @@ pub struct Store {
     requests: AtomicU64,
     sent: AtomicU64,
     received: AtomicU64,
+    is_reached: Arc<AtomicBool>,
 }
 
 impl Store {
@@ -85,7 +87,8 @@ impl Store {
                 return Err(wrong(&format!("{scheme}:// is no store; give a folder, file://, s3://, gs:// or az://")));
             }
         };
-        Ok(Store { url: text::printable(url), backend, requests: 0.into(), sent: 0.into(), received: 0.into() })
+        let (requests, sent, received, is_reached) = Default::default();
+        Ok(Store { url: text::printable(url), backend, requests, sent, received, is_reached })
     }
 
     /// Its URL, for people.
@@ -96,6 +99,11 @@ impl Store {
     /// The number of requests so far, and the bytes of the objects that were sent and received.
     pub fn traffic(&self) -> [u64; 3] {
         [&self.requests, &self.sent, &self.received].map(|count| count.load(Ordering::Relaxed))
+    }
+
+    /// A flag that is set once the store has answered a write. Reads prove less: a wrong place may just look empty.
+    pub fn reached(&self) -> Arc<AtomicBool> {
+        self.is_reached.clone()
     }
 
     /// Makes the folder that all keys begin with.
@@ -119,12 +127,12 @@ impl Store {
 
     /// Writes an object unless it exists. Of several writers, exactly one gets true.
     pub fn create(&self, key: &str, bytes: &[u8]) -> io::Result<bool> {
-        self.request(bytes.len()).create(key, bytes)
+        self.request(bytes.len()).create(key, bytes).inspect(|_| self.is_reached.store(true, Ordering::Relaxed))
     }
 
     /// Writes or replaces an object.
     pub fn put(&self, key: &str, bytes: &[u8]) -> io::Result<()> {
-        self.request(bytes.len()).put(key, bytes)
+        self.request(bytes.len()).put(key, bytes).inspect(|()| self.is_reached.store(true, Ordering::Relaxed))
     }
 
     /// Deletes an object if it exists.
