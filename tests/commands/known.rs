@@ -125,7 +125,7 @@ fn the_list_of_a_published_library_is_built_in() {
     fs::write(here.path().join("vopr.toml"), "system = 'kimberlite'\nknown = 'built-in'").unwrap();
     assert!(stdout(&mut vopr(&here.path().join("sub"), run), 0).contains("known: finding"));
     let without_findings = format!("{RUN} {OLD} --system vsr --known built-in --format json");
-    assert_eq!(json(&mut vopr(here.path(), &without_findings), 1)["known"], serde_json::json!([]));
+    assert_eq!(json(&mut vopr(here.path(), &without_findings), 1).get("known"), None);
 }
 
 #[test]
@@ -149,8 +149,10 @@ fn an_entry_that_does_not_match_is_pointed_out() {
     let list = entries.map(|rule| format!("[[known]]\nrule = '{rule}'\nreason = 'x'\n")).concat();
     fs::write(here.path().join("known.toml"), list).unwrap();
     let told = vopr(here.path(), &format!("{RUN} {OLD} --known known.toml")).assert().code(1);
-    told.stderr(predicate::str::is_match("known.toml: line 4: .* can never match: there is no step").unwrap())
-        .stderr(predicate::str::is_match("commit numbers .* is it misspelt").unwrap());
+    let told = String::from_utf8_lossy(&told.get_output().stderr);
+    let has = |words: [&str; 2]| told.lines().any(|line| words.iter().all(|part| line.contains(part)));
+    assert!(has(["known.toml: line 4: ", "can never match: there is no step"]), "{told}");
+    assert!(has(["commit numbers", "is it misspelt"]), "{told}");
 }
 
 #[cfg(unix)]

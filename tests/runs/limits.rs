@@ -63,7 +63,8 @@ fn a_run_that_hangs_or_dies_is_an_error_in_every_command() {
     for command in COMMANDS {
         let told = one_line(&mut dying(here.path(), &format!("{command} {hang} --time-limit 1s")));
         assert!(told.contains("no end after 1 s; --time-limit allows more"), "{command}: {told}");
-        if cfg!(unix) {
+        // A crash can be minimized.
+        if cfg!(unix) && command != "minimize" {
             let told = one_line(&mut dying(here.path(), &format!("{command} {abort}")));
             assert!(told.contains("died at it (signal: 6") && told.contains("dying repro"), "{command}: {told}");
         }

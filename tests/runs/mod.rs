@@ -1,5 +1,6 @@
 //! Tests of runs: determinism, and processes that die.
 
+mod crashes;
 pub mod deaths;
 mod determinism;
 mod hostile;

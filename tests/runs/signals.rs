@@ -34,7 +34,7 @@ fn signals_end_a_campaign_with_its_reports() {
 #[test]
 fn work_that_is_terminated_before_its_end_is_no_success() {
     let (fuzz, run) = ("fuzz baseline --time 1h", "run --scenario baseline --iterations 100000000 --jobs 1");
-    for (command, name, code) in [(fuzz, "TERM", 143), (fuzz, "HUP", 129), (fuzz, "INT", 0), (run, "TERM", 143)] {
+    for (command, name, code) in [(fuzz, "TERM", 143), (fuzz, "HUP", 129), (fuzz, "INT", 0), (run, "TERM", 1)] {
         let here = directory();
         let child = Command::new(env!("CARGO_BIN_EXE_vopr"))
             .args(command.split(' ').chain(["--format", "json"]))
@@ -43,7 +43,7 @@ fn work_that_is_terminated_before_its_end_is_no_success() {
             .spawn()
             .expect("it starts");
         wait_until(|| !children(child.id()).is_empty());
-        // For a first run to end.
+        // For the worker to get its own handlers.
         std::thread::sleep(Duration::from_millis(500));
         signal(&format!("-{name}"), child.id());
         let output = child.wait_with_output().expect("an end");

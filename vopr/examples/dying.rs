@@ -22,6 +22,11 @@ const SERVING: ReplicaId = ReplicaId(0);
 /// a campaign makes progress before it meets the bug.
 const HARMLESS: std::ops::Range<u8> = 0..192;
 
+/// The bugs `late-abort` and `late-hang`, by their indices, with the bug in whose way each dies.
+const LATE: [(usize, usize); 2] = [(11, 0), (12, 1)];
+/// With one of those, the system may panic after so many requests, and dies if it does not.
+const LATE_REQUESTS: u128 = 10;
+
 const fn bug(name: &'static str, breaks: &'static str) -> Bug {
     Bug { name, breaks, caught_by: &[], origin: "the tests", target: "multi_tenant", scenarios: &[] }
 }
@@ -34,6 +39,8 @@ struct Dying {
     answers: BTreeMap<(u16, u32, u32), Answer>,
     /// The index of the planted bug that is switched on in this case.
     fatal: Option<usize>,
+    /// The same for the death after [`LATE_REQUESTS`].
+    late: Option<usize>,
 }
 
 impl Dying {
@@ -114,6 +121,8 @@ impl System for Dying {
         bug("killed", "is killed from outside"),
         bug("clean-exit", "ends the process as if all were well"),
         bug("chatty", "writes to the standard output"),
+        bug("late-abort", "may panic if it has several clients, and otherwise aborts"),
+        bug("late-hang", "may panic if it has several clients, and otherwise never returns"),
     ];
     const EXEMPT: &'static [(&'static str, &'static str)] = &[
         ("liveness", "the other replicas hear of nothing"),
@@ -135,12 +144,18 @@ impl System for Dying {
         Dying {
             serving: primary,
             fatal: (0..Self::BUGS.len()).find(|index| strikes && spec.bugs.has(*index)),
+            late: LATE.into_iter().find(|(bug, _)| spec.bugs.has(*bug)).map(|(_, way)| way),
             ..Dying::default()
         }
     }
     fn crash(self) {}
     fn deliver(&mut self, _: &mut Env<'_, Self>, _: ReplicaId, (): ()) {}
     fn request(&mut self, env: &mut Env<'_, Self>, request: Request) {
+        if self.late.is_some() && self.log == LATE_REQUESTS {
+            let is_shared = self.answers.keys().any(|(client, ..)| *client > 0);
+            assert!(!is_shared || env.random().is_multiple_of(2), "too many clients");
+            self.fatal = self.late;
+        }
         self.die();
         let Request { client, session, number, payload } = request;
         let Some(operation) = Operation::decode(&payload).filter(|_| self.serving) else { return };

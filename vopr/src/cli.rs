@@ -150,6 +150,7 @@ fn start(is_own: bool) -> ExitCode {
     // on a full disk.
     #[cfg(unix)]
     let _ = signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default());
+    engine::process::crash::record();
     let (command, line) = spellings::accept(Arguments::command(), std::env::args_os().collect());
     let command = match crate::servers::take_file(&line).and_then(|()| defaults::apply(command, &line, is_own)) {
         Ok(command) => command,

@@ -6,6 +6,7 @@
 
 use std::cell::RefCell;
 use std::ffi::{CString, OsString, c_char, c_int, c_uint};
+use std::sync::Once;
 
 use engine::search::counters;
 use engine::search::fuzzing::{Harness, Next};
@@ -60,6 +61,9 @@ fn register_counters() {
 }
 
 extern "C" fn call_test(data: *const u8, size: usize) -> c_int {
+    // By now libFuzzer has its own handler for `exit`, which would end the process before the crash is recorded.
+    static RECORD: Once = Once::new();
+    RECORD.call_once(engine::process::crash::record);
     // SAFETY: libFuzzer hands over `size` readable bytes, which stay as they are until this function returns.
     let input = unsafe { bytes(data, size) };
     let next =

@@ -20,7 +20,7 @@ pub fn cause_in(how: &str) -> Option<Cause> {
 pub(crate) fn covers(entry: &str, cause: &Cause) -> bool {
     let rule = entry.strip_prefix(NAME).and_then(|rest| rest.strip_prefix(": ")).filter(|_| cause.invariant == NAME);
     let rest = rule.and_then(|rule| cause.rule.strip_prefix(rule));
-    rest.is_some_and(|rest| [CALLED_BY, " in ", " ("].iter().any(|next| rest.starts_with(next)))
+    rest.is_some_and(|rest| [CALLED_BY, " in "].iter().any(|next| rest.starts_with(next)))
 }
 
 #[cfg(test)]

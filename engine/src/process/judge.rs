@@ -12,14 +12,15 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use sim::Case;
 use sim::observers::coverage::Moment;
+use sim::{Branch, Case, Onward};
 
 use crate::base::error::Error;
 use crate::base::run_time::RunTime;
 use crate::base::{exit, format, terminal};
 use crate::cases::cause::Cause;
 use crate::cases::violation::Violation;
+use crate::process::crash::{CrashFile, leave_no_core_file};
 use crate::process::subprocess::Limits;
 use crate::stored::kmb::{Kmb, KmbFile, Origin};
 use crate::systems::Engine;
@@ -28,6 +29,12 @@ use crate::systems::Engine;
 pub const COMMAND: &str = "worker-judge";
 /// The first frame of the process.
 const GREETING: &[u8] = b"vopr judge 1";
+/// The last byte of a frame with a case: run it, also return its coverage, or run a branch of it. Before the last two stand the
+/// event and the seed of the branch, with eight bytes each.
+const PLAIN: u8 = 0;
+const COVERAGE: u8 = 1;
+const PLANLESS: u8 = 2;
+const RESEEDED: u8 = 3;
 /// No frame is longer.
 const FRAME_BYTES_MAX: u64 = 64 << 20;
 /// How often a process that has not answered is looked at.
@@ -41,7 +48,7 @@ pub enum Ended {
     Passed,
     /// At a violation.
     Violated(Cause),
-    /// With the death of its process, in these words.
+    /// With the death of its process, in these words. Those of a crash have its [cause](crate::cases::crash::cause_in).
     Died(String),
 }
 
@@ -75,6 +82,19 @@ pub struct Judged {
 }
 
 impl Judged {
+    /// Runs a case, or a branch of it, in this process. The coverage is left out.
+    pub(crate) fn of(engine: &mut Engine, case: &Case, branch: Option<Branch>) -> Self {
+        let outcome = engine.run_branch_with_step(case, branch, false);
+        Judged {
+            ended: Cause::of(&outcome).map_or(Ended::Passed, Ended::Violated),
+            violation: if let sim::Verdict::Violated(it) = &outcome.verdict { Some(it.into()) } else { None },
+            is_clean: outcome.verdict == sim::Verdict::Passed && outcome.beyond_the_promise.is_none(),
+            digest: outcome.digest,
+            events: outcome.events,
+            ..Judged::default()
+        }
+    }
+
     /// Whether the run ended at a violation or a death.
     pub fn failed(&self) -> bool {
         self.ended != Ended::Passed
@@ -93,7 +113,7 @@ impl Judged {
 pub struct Judge {
     program: PathBuf,
     limits: Limits,
-    process: Option<(Child, Receiver<Vec<u8>>)>,
+    process: Option<(Child, Receiver<Vec<u8>>, CrashFile)>,
 }
 
 impl Judge {
@@ -110,19 +130,26 @@ impl Judge {
         judge.start().map(|()| judge)
     }
 
+    /// A judge of the same program with these limits. Its process starts with its first case.
+    pub(crate) fn another(&self, limits: Limits) -> Self {
+        Judge { program: self.program.clone(), limits, process: None }
+    }
+
     fn start(&mut self) -> Result<(), Error> {
         let mut command = Command::new(&self.program);
         command.arg(COMMAND).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
         // Ctrl-C is for the parent: it would look like a death of the system here.
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
+        let crash = CrashFile::of(&mut command);
         let mut child = command.spawn().map_err(|error| Error::io("start", &self.program, &error, "check the path"))?;
         let (sender, frames) = mpsc::channel();
         if let Some(mut stdout) = child.stdout.take() {
             std::thread::spawn(move || while read_frame(&mut stdout).is_ok_and(|frame| sender.send(frame).is_ok()) {});
         }
-        self.process = Some((child, frames));
-        if self.frame().is_ok_and(|frame| frame == GREETING) {
+        self.process = Some((child, frames, crash));
+        // The time of a run may be too short for a start.
+        if self.frame(Limits::OF_A_RUN).is_ok_and(|frame| frame == GREETING) {
             return Ok(());
         }
         let program = format::path(&self.program);
@@ -142,13 +169,29 @@ impl Judge {
 
     /// Hands a case over, so that another judge can work at the same time. [`Judge::finish`] has to follow.
     pub fn begin(&mut self, case: &Case, with_coverage: bool) -> Result<(), Error> {
+        self.hand_over(case, &[if with_coverage { COVERAGE } else { PLAIN }])
+    }
+
+    /// Runs a case, or a branch of it.
+    pub(crate) fn run_branch(&mut self, case: &Case, branch: Option<Branch>) -> Result<Judged, Error> {
+        let Some(Branch { after, onward }) = branch else { return self.run(case) };
+        let (seed, kind) = match onward {
+            Onward::Planless => (0, PLANLESS),
+            Onward::Reseeded(seed) => (seed, RESEEDED),
+        };
+        self.hand_over(case, &[&after.to_le_bytes()[..], &seed.to_le_bytes(), &[kind]].concat())?;
+        self.finish()
+    }
+
+    /// `end` is what follows the case in its frame.
+    fn hand_over(&mut self, case: &Case, end: &[u8]) -> Result<(), Error> {
         if self.process.is_none() {
             self.start()?;
         }
         let kmb = KmbFile::new(case.clone(), "", Origin::Run { seed: case.seed, scenario: String::new() }, None);
         let mut bytes = kmb.encode().map_err(|error| Error::usage(error.to_string()))?;
-        bytes.push(with_coverage.into());
-        if let Some(stdin) = self.process.as_mut().and_then(|(child, _)| child.stdin.as_mut()) {
+        bytes.extend_from_slice(end);
+        if let Some(stdin) = self.process.as_mut().and_then(|(child, ..)| child.stdin.as_mut()) {
             // An error means that the process is gone, which `finish` notices.
             let _ = stdin.write_all(&framed(&bytes));
         }
@@ -157,7 +200,7 @@ impl Judge {
 
     /// Waits for the end of the run that [`Judge::begin`] began.
     pub fn finish(&mut self) -> Result<Judged, Error> {
-        let frame = match self.frame() {
+        let frame = match self.frame(self.limits) {
             Ok(frame) => frame,
             Err(how) => return Ok(Judged { ended: Ended::Died(how), ..Judged::default() }),
         };
@@ -167,8 +210,8 @@ impl Judge {
     }
 
     /// The next frame of the process, or how it died.
-    fn frame(&mut self) -> Result<Vec<u8>, String> {
-        let (child, frames) = self.process.as_mut().ok_or("no process")?;
+    fn frame(&mut self, limits: Limits) -> Result<Vec<u8>, String> {
+        let (child, frames, _) = self.process.as_mut().ok_or("no process")?;
         let mut time = RunTime::start(child.id());
         let excess = loop {
             match frames.recv_timeout(LOOK_EVERY) {
@@ -176,19 +219,19 @@ impl Judge {
                 Err(RecvTimeoutError::Disconnected) => break None,
                 Err(RecvTimeoutError::Timeout) => {}
             }
-            if let Some(excess) = self.limits.exceeded(child, time.elapsed()) {
+            if let Some(excess) = limits.exceeded(child, time.elapsed()) {
                 break Some(excess.to_string());
             }
         };
-        let status = self.end();
-        Err(excess.unwrap_or(status))
+        let (status, crash) = self.end().ok_or("no process")?;
+        Err(excess.unwrap_or_else(|| crash.words(status)))
     }
 
-    /// Ends the process. Returns its exit status in words.
-    fn end(&mut self) -> String {
-        let Some((mut child, _)) = self.process.take() else { return String::new() };
+    /// Ends the process. Returns its exit status in words, and the file of its crash.
+    fn end(&mut self) -> Option<(String, CrashFile)> {
+        let (mut child, _, crash) = self.process.take()?;
         let _ = child.kill();
-        child.wait().map_or_else(|error| error.to_string(), |status| status.to_string())
+        Some((child.wait().map_or_else(|error| error.to_string(), |status| status.to_string()), crash))
     }
 }
 
@@ -212,6 +255,7 @@ fn read_frame(from: &mut impl Read) -> io::Result<Vec<u8>> {
 
 /// Runs the cases that arrive at the standard input, until it ends.
 pub fn serve() -> Result<u8, Error> {
+    leave_no_core_file();
     let (sender, frames) = mpsc::channel();
     std::thread::spawn(move || {
         while read_frame(&mut io::stdin()).is_ok_and(|frame| sender.send(frame).is_ok()) {}
@@ -219,34 +263,41 @@ pub fn serve() -> Result<u8, Error> {
         std::process::exit(exit::CLEAN.into());
     });
     Error::output(terminal::write(&framed(GREETING)))?;
-    let mut engine = None;
+    let mut engines = [None, None];
     for frame in frames {
-        let answer = judge(&mut engine, &frame).map_err(|error| error.to_string());
+        let answer = judge(&mut engines, &frame).map_err(|error| error.to_string());
         let answer = serde_json::to_vec(&answer).map_err(|error| Error::Internal(format!("no result: {error}")))?;
         Error::output(terminal::write(&framed(&answer)))?;
     }
     Ok(exit::CLEAN)
 }
 
-/// Runs the case in a frame. The engine is kept for the next case of the same system and bugs.
-fn judge(kept: &mut Option<(Engine, Vec<String>)>, frame: &[u8]) -> Result<Judged, Error> {
-    let (with_coverage, bytes) = frame.split_last().ok_or_else(|| Error::usage("an empty frame"))?;
+/// Runs the case in a frame. An engine without coverage and one with it are kept for the next case of the same system and bugs.
+fn judge(kept: &mut [Option<(Engine, Vec<String>)>; 2], frame: &[u8]) -> Result<Judged, Error> {
+    let (bytes, kind, branch) = parts(frame).ok_or_else(|| Error::usage("a frame without a case"))?;
     let Kmb { case, .. } = Kmb::decode(bytes).map_err(|error| Error::usage(error.to_string()))?;
-    let (engine, _) =
-        match kept.take().filter(|(engine, bugs)| engine.system().name == case.system && *bugs == case.bugs) {
-            Some(same) => kept.insert(same),
-            None => kept.insert((Engine::for_case(&case)?, case.bugs.clone())),
-        };
-    let outcome = engine.run_with_step(&case, false);
-    let (reached, moments) =
-        if *with_coverage == 1 { (engine.reached().to_vec(), engine.moments().to_vec()) } else { Default::default() };
-    Ok(Judged {
-        ended: Cause::of(&outcome).map_or(Ended::Passed, Ended::Violated),
-        violation: if let sim::Verdict::Violated(violation) = &outcome.verdict { Some(violation.into()) } else { None },
-        is_clean: outcome.verdict == sim::Verdict::Passed && outcome.beyond_the_promise.is_none(),
-        digest: outcome.digest,
-        events: outcome.events,
-        reached,
-        moments,
-    })
+    let kept = &mut kept[usize::from(kind == COVERAGE)];
+    let same = kept.take().filter(|(engine, bugs)| engine.system().name == case.system && *bugs == case.bugs);
+    let (engine, _) = kept.insert(match same {
+        Some(same) => same,
+        None if kind == COVERAGE => (Engine::for_case(&case)?, case.bugs.clone()),
+        None => (Engine::without_coverage(Engine::for_case(&case)?.system()), case.bugs.clone()),
+    });
+    let mut judged = Judged::of(engine, &case, branch);
+    if kind == COVERAGE {
+        (judged.reached, judged.moments) = (engine.reached().to_vec(), engine.moments().to_vec());
+    }
+    Ok(judged)
+}
+
+/// The failure file in a frame, the frame's last byte, and its branch.
+fn parts(frame: &[u8]) -> Option<(&[u8], u8, Option<Branch>)> {
+    let (&kind, bytes) = frame.split_last()?;
+    if [PLAIN, COVERAGE].contains(&kind) {
+        return Some((bytes, kind, None));
+    }
+    let (bytes, seed) = bytes.split_last_chunk()?;
+    let (bytes, after) = bytes.split_last_chunk()?;
+    let onward = if kind == RESEEDED { Onward::Reseeded(u64::from_le_bytes(*seed)) } else { Onward::Planless };
+    Some((bytes, kind, Some(Branch { after: u64::from_le_bytes(*after), onward })))
 }

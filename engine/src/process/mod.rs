@@ -1,4 +1,6 @@
 //! Runs in another process, so that a system may abort, hang or take all memory.
 
+pub mod crash;
 pub mod judge;
+pub(crate) mod pool;
 pub mod subprocess;

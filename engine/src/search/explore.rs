@@ -60,7 +60,7 @@ pub struct Explored {
     pub elapsed: Duration,
 }
 
-/// The file in which the thread with this number notes the seed of its run, and how many runs it has done.
+/// The file in which the thread with this number notes the index of its run, and how many runs it has done.
 pub(super) fn note(notes: &Path, thread: usize) -> PathBuf {
     notes.join(thread.to_string())
 }
@@ -91,16 +91,18 @@ impl Exploration {
         case
     }
 
-    /// Runs the scenario until all runs are done or `stop` is set. Each thread keeps a [note] of its current run in `notes`.
+    /// Runs the scenario from the run with the index `first` on, until all are done or `stop` is set. Each thread keeps a
+    /// [note] of its current run in `notes`.
     pub(super) fn explore_here(
         &self,
         scenario: &Scenario,
         known: &Known,
         stop: &AtomicBool,
         notes: &Path,
+        first: u64,
     ) -> Result<Explored, Error> {
         let started = Instant::now();
-        let next = AtomicU64::new(0);
+        let next = AtomicU64::new(first);
         let (tally, failed) = (Mutex::new(Tally::default()), Mutex::new(None));
         std::thread::scope(|scope| {
             for number in 0..self.jobs.max(1) {
@@ -121,7 +123,12 @@ impl Exploration {
         let mut tally = tally.into_inner().map_err(|_| Error::Internal("a worker panicked".to_string()))?;
         let elapsed = started.elapsed();
         // After a failure nobody is misled by a pass.
-        if scenario.file.is_some() && tally.passed > 0 && tally.violated == 0 && !stop.load(Ordering::Relaxed) {
+        if first == 0
+            && scenario.file.is_some()
+            && tally.passed > 0
+            && tally.violated == 0
+            && !stop.load(Ordering::Relaxed)
+        {
             let seeds = (0..self.iterations.min(SETTINGS_RUNS))
                 .map(|number| seeds::of_iteration(self.seed, scenario.name, number));
             let cases: Vec<_> = seeds.map(|seed| self.case(scenario, seed)).collect();
@@ -150,7 +157,7 @@ impl Exploration {
                 break;
             }
             let seed = seeds::of_iteration(self.seed, scenario.name, iteration);
-            note.begin(tally.runs, tally.violated, false, &seed.to_le_bytes());
+            note.begin(tally.runs, tally.violated, false, &iteration.to_le_bytes());
             // A panic of a replica is a finding and is caught by the simulator. A panic that arrives here is a bug of
             // vopr itself.
             let run = AssertUnwindSafe(|| {

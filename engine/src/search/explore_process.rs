@@ -1,13 +1,16 @@
 //! Explores a scenario in a process of its own: the system under test may abort, hang or take all memory, and this ends the
 //! scenario and not the command.
 //!
-//! After a death, the runs that were under way are repeated, each in a process of its own, to find the one that did it.
+//! After a death, the runs that were under way are repeated, each in a process of its own, to find the one that did it. If
+//! its crash is known, new processes make the runs before it, whose results were lost, and those after it.
 
+use std::collections::BTreeSet;
 use std::io;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
 
@@ -18,12 +21,17 @@ use crate::base::error::Error;
 use crate::base::exit;
 use crate::base::terminal;
 use crate::cases::fault_classes::FaultClass;
+use crate::cases::violation::Violation;
+use crate::cases::{crash, seeds};
+use crate::process::crash::{CrashFile, leave_no_core_file};
 use crate::process::subprocess::{self, Ending, Excess, Limits};
 use crate::search::explore::{Exploration, Explored, note};
 use crate::search::fuzzing::last_input::Left;
+use crate::search::summary::{Failure, Tally};
 use crate::search::targets;
 use crate::search::tolerance::Tolerance;
 use crate::stored::kmb::{Kmb, KmbFile, Origin};
+use crate::stored::known::Known;
 use crate::systems::SystemEntry;
 
 /// The hidden command that calls [`work`].
@@ -41,7 +49,7 @@ struct Order {
     ignored: Vec<String>,
     tolerance: Tolerance,
     seed: u64,
-    iterations: u64,
+    iterations: Range<u64>,
     faults: Option<Vec<FaultClass>>,
     check_determinism: bool,
     coverage: bool,
@@ -79,13 +87,64 @@ impl Exploration {
         stop: &AtomicBool,
         progress: &mut dyn FnMut(u64),
     ) -> Result<Result<Explored, Death>, Error> {
+        let (started, mut tally, mut parts) = (Instant::now(), Tally::default(), Vec::new());
+        parts.push(0..self.iterations);
+        while let Some(part) = parts.pop() {
+            let before = tally.runs;
+            match self.explore_part(tolerance, scenario, part.clone(), stop, &mut |runs| progress(before + runs))? {
+                Ok(explored) if part == (0..self.iterations) => return Ok(Ok(explored)),
+                Ok(explored) => {
+                    tally.ignored_settings.extend_from_slice(&explored.tally.ignored_settings);
+                    tally.merge(explored.tally);
+                }
+                Err((death, deadly)) => {
+                    let known =
+                        deadly.and_then(|it| Some((it, self.known_crash(&tolerance.known, scenario, it, &death)?)));
+                    let Some((deadly, crashed)) = known else {
+                        return Ok(Err(Death { runs: before + death.runs, elapsed: started.elapsed(), ..death }));
+                    };
+                    tally.merge(crashed);
+                    parts.extend([deadly + 1..part.end, part.start..deadly].into_iter().filter(|it| !it.is_empty()));
+                }
+            }
+            if stop.load(Ordering::Relaxed) {
+                break;
+            }
+        }
+        Ok(Ok(Explored { tally, elapsed: started.elapsed() }))
+    }
+
+    /// The tally of the run with this index, if its death is a known crash.
+    fn known_crash(&self, known: &Known, scenario: &Scenario, iteration: u64, death: &Death) -> Option<Tally> {
+        let (name, cause) = (known.of_death(&death.how)?.to_string(), crash::cause_in(&death.how)?);
+        // A crash leaves no trace, and so neither a time nor a digest.
+        let (at, event, replicas, expected, seen) = Default::default();
+        let (invariant, rule) = (cause.invariant.clone(), cause.rule.clone());
+        let violation = Violation { invariant, rule, at, event, replicas, expected, seen };
+        let seed = seeds::of_iteration(self.seed, scenario.name, iteration);
+        let mut tally = Tally::default();
+        tally.runs = 1;
+        tally.known.insert(name.clone(), 1);
+        tally.first_known.insert(name, (cause, Failure { iteration, seed, violation, digest: 0 }));
+        Some(tally)
+    }
+
+    /// Makes the runs with these indices in one process. A death comes with the index of the run that caused it.
+    fn explore_part(
+        &self,
+        tolerance: &Tolerance,
+        scenario: &Scenario,
+        part: Range<u64>,
+        stop: &AtomicBool,
+        progress: &mut dyn FnMut(u64),
+    ) -> Result<Result<Explored, (Death, Option<u64>)>, Error> {
         let cannot = |error: io::Error| Error::Io(format!("cannot start a process: {error}; try again"));
         let scratch = tempfile::tempdir().map_err(cannot)?;
         let notes = || (0..self.jobs.max(1)).map(|thread| Left::read(&note(scratch.path(), thread)));
         let runs = || notes().map(|left| left.runs).sum();
         let mut command = subprocess::command(None).map_err(cannot)?;
-        let started = Instant::now();
-        let child = subprocess::start(command.arg(COMMAND), &self.order(tolerance, scenario, scratch.path())?)
+        let (started, crash) = (Instant::now(), CrashFile::of(&mut command));
+        let child = subprocess::start(command.arg(COMMAND), &self.order(tolerance, scenario, part, scratch.path())?)
             .map_err(cannot)?;
         let limits = Limits { time: None, megabytes: tolerance.limits.megabytes.saturating_mul(self.jobs as u64) };
         let ending = std::thread::scope(|scope| {
@@ -113,14 +172,18 @@ impl Exploration {
             Ending::Died(status) if status.code() == Some(HANGS) => {
                 Excess::Time(tolerance.limits.time_of_a_run()).to_string()
             }
-            Ending::Died(status) => status.to_string(),
+            Ending::Died(status) => crash.words(status),
         };
         let (runs, elapsed) = (runs(), started.elapsed());
-        let seeds = notes().filter_map(|left| Some(u64::from_le_bytes(left.input?.try_into().ok()?)));
-        let deadly =
-            seeds.collect::<Vec<_>>().into_iter().find_map(|seed| self.deadly(scenario, seed, tolerance.limits, stop));
-        let (how, kmb) = deadly.map_or((how, None), |(how, kmb)| (how, Some(Box::new(kmb))));
-        Ok(Err(Death { how, kmb, runs, elapsed }))
+        let under_way = notes().filter_map(|left| Some(u64::from_le_bytes(left.input?.try_into().ok()?)));
+        let deadly = under_way.collect::<BTreeSet<_>>().into_iter().find_map(|iteration| {
+            let seed = seeds::of_iteration(self.seed, scenario.name, iteration);
+            Some((self.deadly(scenario, seed, tolerance.limits, stop)?, iteration))
+        });
+        Ok(Err(match deadly {
+            Some(((how, kmb), iteration)) => (Death { how, kmb: Some(Box::new(kmb)), runs, elapsed }, Some(iteration)),
+            None => (Death { how, kmb: None, runs, elapsed }, None),
+        }))
     }
 
     /// Runs a single case in a process. Returns how that died, if it did.
@@ -129,22 +192,29 @@ impl Exploration {
         let kmb = Kmb::new(self.case(scenario, seed), self.system.version, origin, None);
         let mut command = subprocess::command(None).ok()?;
         command.args(["repro", "run.kmb"]).stderr(Stdio::null());
+        let crash = CrashFile::of(&mut command);
         let child = subprocess::start(&mut command, &KmbFile::from(kmb.clone()).encode().ok()?).ok()?;
         match subprocess::wait(child, limits, stop).ok()? {
             Ending::Exited(..) => None,
             Ending::Exceeded(excess) => Some((excess.to_string(), kmb)),
-            Ending::Died(status) => Some((status.to_string(), kmb)),
+            Ending::Died(status) => Some((crash.words(status), kmb)),
         }
     }
 
-    fn order(&self, tolerance: &Tolerance, scenario: &Scenario, notes: &Path) -> Result<Vec<u8>, Error> {
+    fn order(
+        &self,
+        tolerance: &Tolerance,
+        scenario: &Scenario,
+        iterations: Range<u64>,
+        notes: &Path,
+    ) -> Result<Vec<u8>, Error> {
         let order = Order {
             system: self.system.name.to_string(),
             bugs: self.bugs.clone(),
             ignored: self.ignored.clone(),
             tolerance: tolerance.clone(),
             seed: self.seed,
-            iterations: self.iterations,
+            iterations,
             faults: self.faults.clone(),
             check_determinism: self.check_determinism,
             coverage: self.coverage,
@@ -165,6 +235,7 @@ pub fn work(stop: &Arc<AtomicBool>) -> Result<u8, Error> {
         Some(bincode::serde::decode_from_slice::<Order, _>(&bytes, bincode::config::standard()).ok()?.0)
     });
     let order = order.ok_or_else(|| Error::usage("`vopr run` starts this command"))?;
+    leave_no_core_file();
     subprocess::stop_with_parent(stop.clone());
     // A thread that hangs cannot be ended. The parent finds the run by its note.
     subprocess::watch_runs(order.tolerance.limits.time_of_a_run(), |_| std::process::exit(HANGS));
@@ -178,13 +249,14 @@ pub fn work(stop: &Arc<AtomicBool>) -> Result<u8, Error> {
         bugs: order.bugs,
         ignored: order.ignored,
         seed: order.seed,
-        iterations: order.iterations,
+        iterations: order.iterations.end,
         faults: order.faults,
         check_determinism: order.check_determinism,
         coverage: order.coverage,
         jobs: order.jobs,
     };
-    let explored = exploration.explore_here(&system.scenario(scenario), &order.tolerance.known, stop, &order.notes)?;
+    let (scenario, first) = (system.scenario(scenario), order.iterations.start);
+    let explored = exploration.explore_here(&scenario, &order.tolerance.known, stop, &order.notes, first)?;
     let bytes = bincode::serde::encode_to_vec(explored, bincode::config::standard())
         .map_err(|error| Error::Internal(format!("no result: {error}")))?;
     Error::output(terminal::write(&bytes))?;

@@ -183,6 +183,11 @@ impl Known {
         self.find(&crash::cause_in(how)?)
     }
 
+    /// Whether an entry is about a crash, or is an id, which may be that of a crash.
+    pub fn may_name_a_crash(&self) -> bool {
+        self.entries.iter().any(|entry| named::invariant(&entry.rule) == crash::NAME || named::is_id(&entry.rule))
+    }
+
     /// Prints a note if a cause is not known, but an entry has nearly its rule. vopr has no list of all rules, so a misspelt one
     /// shows only now.
     pub fn note_misspelling(&self, cause: &Cause) {

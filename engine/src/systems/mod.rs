@@ -374,7 +374,12 @@ impl Engine {
 
     /// The same, with what it takes to know the [cause](crate::cases::cause::Cause) of a violation.
     pub fn run_with_step(&mut self, case: &Case, record: bool) -> Stepped {
-        Stepped { outcome: self.run(case, record), step: self.runner.trace().wrong_step() }
+        self.run_branch_with_step(case, None, record)
+    }
+
+    /// The same for a branch of the case.
+    pub(crate) fn run_branch_with_step(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Stepped {
+        Stepped { outcome: self.run_branch(case, branch, record), step: self.runner.trace().wrong_step() }
     }
 
     /// Runs a case that becomes another run at some event; with `record`, every observation is kept.

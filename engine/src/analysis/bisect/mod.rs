@@ -15,14 +15,17 @@
 pub mod draw;
 pub mod search;
 
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::mpsc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use serde::Serialize;
-use sim::{Begun, Branch, Case, Onward, Seen, Verdict};
+use sim::{Begun, Branch, Case, Onward, Seen};
 
 use crate::base::error::Error;
+use crate::base::terminal::{DOUBTFUL, count, styled, tell};
 use crate::cases::violation::Violation;
+use crate::process::judge::Ended;
+use crate::process::pool::Pool;
+use crate::process::subprocess::Limits;
 use crate::systems::Engine;
 use search::{Curve, Point, Search};
 
@@ -69,88 +72,107 @@ pub struct Bisecter<'a> {
 }
 
 impl Bisecter<'_> {
-    /// Bisects a case. Returns `None` if the case breaks no invariant, or if it was stopped.
+    /// Bisects a case in this process. Returns `None` if the case breaks no invariant, or if it was stopped.
     ///
     /// # Errors
     /// If the case cannot be run.
     pub fn bisect(&mut self, case: &Case) -> Result<Option<Bisected>, Error> {
+        Ok(self.bisect_in(case, None)?.ok().filter(|_| !self.stop.load(Ordering::Relaxed)))
+    }
+
+    /// Bisects a case in other processes of this program, each under these limits, so that a branch may crash or hang. If the
+    /// case breaks no invariant, returns how its run ended instead. The curve is incomplete if it was stopped.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    pub fn bisect_under(&mut self, case: &Case, limits: Limits) -> Result<Result<Bisected, Ended>, Error> {
+        self.bisect_in(case, Some(limits))
+    }
+
+    fn bisect_in(&mut self, case: &Case, limits: Option<Limits>) -> Result<Result<Bisected, Ended>, Error> {
+        let (pool, judged) = Pool::start(case, self.jobs, limits)?;
+        let Some(violation) = judged.violation else { return Ok(Err(judged.ended)) };
         let mut engine = Engine::for_case(case)?;
-        let Verdict::Violated(violation) = engine.run(case, true).verdict else { return Ok(None) };
+        engine.run(case, true);
         let (recorded, begun) = (engine.recorded().to_vec(), engine.outcomes().begun());
-        let (prefix, mut runs) = prefix(&mut engine, case, &begun, violation.invariant);
-        let search = Search { last: violation.event, interval: self.interval };
-        let mut asked = 0;
-        let curve = search.run(&mut |events| {
-            let points = self.measure(&engine, case, violation.invariant, events);
+        let mut branches = Branches { pool, case, invariant: &violation.invariant, stop: self.stop, runs: 0, died: 0 };
+        let prefix = branches.prefix(&begun)?;
+        let (mut asked, mut failed) = (0, None);
+        let curve = Search { last: violation.event, interval: self.interval }.run(&mut |events| {
+            let mut point = |event: &u64| {
+                let breaking = branches.breaking(*event, self.samples, self.seed);
+                Point {
+                    event: *event,
+                    failed: breaking.map_err(|error| failed = Some(error)).unwrap_or(0),
+                    runs: self.samples,
+                }
+            };
+            let points = events.iter().map(&mut point).collect();
             asked += events.len() as u64;
-            runs += events.len() as u64 * u64::from(self.samples);
             (self.progress)(asked);
             points
         });
-        let stopped = self.stop.load(Ordering::Relaxed);
-        let violation = Violation::from(&violation);
-        Ok(Some(Bisected { violation, curve, recorded, begun, prefix, runs }).filter(|_| !stopped))
-    }
-
-    /// Measures how often the invariant breaks after each of these events.
-    fn measure(&self, engine: &Engine, case: &Case, invariant: &str, events: &[u64]) -> Vec<Point> {
-        let samples = self.samples as usize;
-        let (next, system) = (AtomicUsize::new(0), engine.system());
-        let (stop, own) = (self.stop, self.seed);
-        let mut failed = vec![0; events.len()];
-        let (sender, receiver) = mpsc::channel::<usize>();
-        std::thread::scope(|scope| {
-            for _ in 0..self.jobs {
-                let (sender, next) = (sender.clone(), &next);
-                scope.spawn(move || {
-                    let mut engine = Engine::without_coverage(system);
-                    while !stop.load(Ordering::Relaxed) {
-                        let task = next.fetch_add(1, Ordering::Relaxed);
-                        let (index, sample) = (task / samples, task % samples);
-                        let Some(after) = events.get(index).copied() else { break };
-                        let seed = sim::base::random::prf(own, case.seed, sample as u64, 0);
-                        let branch = Branch { after, onward: Onward::Reseeded(seed) };
-                        if breaks(&mut engine, case, branch, invariant) && sender.send(index).is_err() {
-                            break;
-                        }
-                    }
-                });
-            }
-            drop(sender);
-            for index in receiver {
-                failed[index] += 1;
-            }
-        });
-        events.iter().zip(failed).map(|(event, failed)| Point { event: *event, failed, runs: self.samples }).collect()
-    }
-}
-
-fn breaks(engine: &mut Engine, case: &Case, branch: Branch, invariant: &str) -> bool {
-    let outcome = engine.run_branch(case, Some(branch), false);
-    matches!(outcome.verdict, Verdict::Violated(violation) if violation.invariant == invariant)
-}
-
-/// The shortest failing prefix of the actions, and the number of runs it took to find it.
-fn prefix(engine: &mut Engine, case: &Case, begun: &[Begun], invariant: &str) -> (Prefix, u64) {
-    let of = begun.len();
-    // Actions that begin during the same event belong together: a prefix has all of them or none.
-    let mut ends: Vec<usize> = (1..of).filter(|count| begun[*count].event != begun[count - 1].event).collect();
-    if of > 0 {
-        ends.insert(0, 0);
-    }
-    for (runs, count) in (1..).zip(&ends) {
-        let after = count.checked_sub(1).map_or(0, |last| begun[last].event);
-        if breaks(engine, case, Branch { after, onward: Onward::Planless }, invariant) {
-            return (Prefix { needed: *count, of }, runs);
+        let Branches { runs, died, .. } = branches;
+        if died > 0 {
+            let (warning, died) = (styled(DOUBTFUL, "warning:"), count(died, "run", "runs"));
+            tell(&format!("{warning} the system crashed or hung in {died}; they count as runs without this violation"));
         }
+        failed.map_or(Ok(Ok(Bisected { violation, curve, recorded, begun, prefix, runs })), Err)
     }
-    (Prefix { needed: of, of }, ends.len() as u64)
+}
+
+/// Runs branches of a case that breaks an invariant.
+struct Branches<'a> {
+    pool: Pool,
+    case: &'a Case,
+    invariant: &'a str,
+    stop: &'a AtomicBool,
+    runs: u64,
+    /// How many of them crashed or hung the system.
+    died: usize,
+}
+
+impl Branches<'_> {
+    /// How many of these branches break the invariant.
+    fn run(&mut self, count: usize, branch: impl Fn(usize) -> Branch + Sync) -> Result<u32, Error> {
+        let (case, stop, invariant) = (self.case, self.stop, self.invariant);
+        let results = self.pool.map(count, |number, run| {
+            let judged = (!stop.load(Ordering::Relaxed)).then(|| run(case, Some(branch(number)))).transpose()?;
+            Ok(judged.map(|it| {
+                (it.violation.is_some_and(|it| it.invariant == invariant), matches!(it.ended, Ended::Died(_)))
+            }))
+        })?;
+        self.runs += results.len() as u64;
+        self.died += results.iter().filter(|(_, (_, died))| *died).count();
+        Ok(results.iter().filter(|(_, (breaks, _))| *breaks).count() as u32)
+    }
+
+    /// How many of `samples` runs break the invariant that continue after an event with other random choices.
+    fn breaking(&mut self, after: u64, samples: u32, seed: u64) -> Result<u32, Error> {
+        let own = self.case.seed;
+        let onward = |sample| Onward::Reseeded(sim::base::random::prf(seed, own, sample as u64, 0));
+        self.run(samples as usize, |sample| Branch { after, onward: onward(sample) })
+    }
+
+    /// The shortest failing prefix of the actions.
+    fn prefix(&mut self, begun: &[Begun]) -> Result<Prefix, Error> {
+        let of = begun.len();
+        // Actions that begin during the same event belong together: a prefix has all of them or none.
+        for needed in (0..of).filter(|count| *count == 0 || begun[*count].event != begun[count - 1].event) {
+            let after = needed.checked_sub(1).map_or(0, |last| begun[last].event);
+            if self.run(1, |_| Branch { after, onward: Onward::Planless })? > 0 {
+                return Ok(Prefix { needed, of });
+            }
+        }
+        Ok(Prefix { needed: of, of })
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use scenarios::ScenarioType;
+    use sim::Verdict;
 
     /// A primary that commits with one acknowledgement too few.
     fn failing() -> Case {

@@ -7,21 +7,23 @@
 //! When no action can be removed, a similar run may need fewer actions: see `Shrink::escape` and `reductions::alike`.
 //!
 //! The result is 1-minimal: no single action can be removed. Candidates are run in parallel and the first one in order
-//! that fails is kept, so the result does not depend on the number of threads.
+//! that fails is kept, so the result does not depend on the number of threads. A crash is minimized like a violation,
+//! and a candidate that dies in any other way is not kept.
 
 use std::path::Path;
 use std::process::Stdio;
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use scenarios::Draw;
-use sim::{Case, Outcome, Step, Verdict};
+use sim::{Case, Outcome};
 
 use crate::base::error::Error;
 use crate::base::{exit, text};
 use crate::campaigns::finding::Smaller;
-use crate::cases::cause::Stepped;
-use crate::cases::limits;
+use crate::cases::{crash, limits};
+use crate::process::judge::{Ended, Judged};
+use crate::process::pool::Pool;
 use crate::process::subprocess::{self, Ending, Limits};
 use crate::stored::kmb::read_bounded;
 use crate::systems::{Engine, servers};
@@ -48,6 +50,20 @@ pub struct Minimized {
     pub minimal: bool,
 }
 
+/// The result of a minimization whose runs were made in other processes.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Shrunk {
+    /// The smallest case found.
+    pub case: Case,
+    /// Its run: the same violation, or the same crash.
+    pub judged: Judged,
+    /// The number of runs it took.
+    pub runs: u64,
+    /// Whether no action can be removed; false if it was interrupted.
+    pub minimal: bool,
+}
+
 /// Minimizes a failing case.
 pub struct Minimizer<'a> {
     /// The order in which actions are removed.
@@ -65,19 +81,31 @@ pub struct Minimizer<'a> {
 /// Minimizes a failure file that was just written, within a time limit, into `NAME.min.kmb` next to it. Returns `None`
 /// if no smaller case was found. The finding itself is already saved, so an error here is not reported.
 ///
-/// This runs in another process, because the system under test may hang or die on a smaller case. It ends early, with the
+/// This runs in another process, because the system under test may die there. It ends early, with the
 /// smallest case so far, when `stop` is set.
 pub fn beside(file: &Path, jobs: usize, stop: &AtomicBool) -> Option<Smaller> {
+    beside_within(file, jobs, TIME_BESIDE, stop)
+}
+
+/// The time for the next of `left` findings, when `spent` has gone into minimizing the others of a campaign that took `search`.
+/// All together get a quarter of the campaign's time, but at least as much as a single finding. `None` if it is used up.
+pub fn time_for_next(search: Duration, spent: Duration, left: usize) -> Option<Duration> {
+    let rest = (search / 4).max(TIME_BESIDE).checked_sub(spent)?;
+    Some((rest / left.max(1) as u32).clamp(Duration::from_secs(1), TIME_BESIDE))
+}
+
+/// The same as [`beside`], with a time limit in whole seconds.
+pub fn beside_within(file: &Path, jobs: usize, time: Duration, stop: &AtomicBool) -> Option<Smaller> {
     let smaller = file.with_extension("min.kmb");
     let mut command = subprocess::command(None).ok()?;
     command
-        .args(["minimize", "--format", "json", "--time", &format!("{}s", TIME_BESIDE.as_secs())])
+        .args(["minimize", "--format", "json", "--time", &format!("{}s", time.as_secs())])
         .args(["--jobs", &jobs.to_string(), "--output"])
         .args([&text::not_an_option(&smaller), Path::new("--"), file])
         .stderr(Stdio::null());
     let child = subprocess::start(&mut command, &read_bounded(file).ok()?).ok()?;
-    // Each thread has its own engine.
-    let limits = Limits { time: Some(2 * TIME_BESIDE), megabytes: Limits::OF_A_RUN.megabytes * jobs as u64 };
+    // It limits each of its runs itself, and sleeps while it waits for them.
+    let limits = Limits { time: Some(time + 2 * subprocess::TIME_OF_A_RUN), ..Limits::OF_A_RUN };
     let Ending::Exited(exit::CLEAN, output) = subprocess::wait(child, limits, stop).ok()? else { return None };
     let value: serde_json::Value = serde_json::from_slice(&output).ok()?;
     let actions = |side: &str| value[side]["actions"].as_u64().map(|actions| actions as usize);
@@ -91,43 +119,50 @@ const ALIKE_EVENTS: u64 = 16_000_000;
 /// The number of similar cases per batch.
 const ALIKE_AT_ONCE: u64 = 64;
 
-/// What a smaller case has to break.
-#[derive(Clone, Copy, PartialEq)]
-struct Wanted {
-    invariant: &'static str,
-    /// The rule of the invariant. That of a panic has its line.
-    rule: &'static str,
-    step: Option<Step>,
-}
+/// A candidate that crashes or hangs costs a process or a time limit, and counts as so many events.
+const CRASH_EVENTS: u64 = ALIKE_EVENTS / 256;
+const HANG_EVENTS: u64 = ALIKE_EVENTS / 8;
 
-impl Wanted {
-    fn of(outcome: &Stepped) -> Option<Self> {
-        let Verdict::Violated(violation) = &outcome.verdict else { return None };
-        Some(Wanted { invariant: violation.invariant, rule: violation.rule, step: outcome.step })
-    }
-}
-
-/// Tests candidates in this process.
+/// Tests candidates.
 struct Work<'m, 'a> {
     minimizer: &'m mut Minimizer<'a>,
-    engine: Engine,
-    wanted: Wanted,
+    pool: Pool,
+    /// The run of the smallest case so far.
+    best: Judged,
     runs: u64,
     /// The number of events of these runs.
     events: u64,
+    failed: Option<Error>,
 }
 
 impl Minimizer<'_> {
-    /// Minimizes a case. Returns `None` if the case breaks no invariant.
+    /// Minimizes a case in this process. Returns `None` if the case breaks no invariant.
     ///
     /// # Errors
     /// If the case cannot be run.
     pub fn minimize(&mut self, case: &Case) -> Result<Option<Minimized>, Error> {
-        let mut engine = Engine::for_case(case)?;
-        let Some(wanted) = Wanted::of(&engine.run_with_step(case, false)) else { return Ok(None) };
+        let Ok(Shrunk { case, runs, minimal, .. }) = self.shrink(case, None)? else { return Ok(None) };
+        let outcome = Engine::for_case(&case)?.run(&case, false);
+        Ok(Some(Minimized { case, outcome, runs: runs + 1, minimal }))
+    }
+
+    /// Minimizes a case in other processes of this program, each under these limits, so that a candidate may crash or hang.
+    /// If the case neither breaks an invariant nor crashes the system, returns how its run ended instead.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    pub fn minimize_under(&mut self, case: &Case, limits: Limits) -> Result<Result<Shrunk, Ended>, Error> {
+        self.shrink(case, Some(limits))
+    }
+
+    fn shrink(&mut self, case: &Case, limits: Option<Limits>) -> Result<Result<Shrunk, Ended>, Error> {
+        let (pool, best) = Pool::start(case, self.jobs, limits)?;
+        if best.violation.is_none() && !is_crash(&best) {
+            return Ok(Err(best.ended));
+        }
         let strategy = self.strategy;
-        let mut shrink =
-            Shrink::new(case.clone(), strategy, Work { minimizer: self, engine, wanted, runs: 1, events: 0 });
+        let work = Work { minimizer: self, pool, best, runs: 1, events: 0, failed: None };
+        let mut shrink = Shrink::new(case.clone(), strategy, work);
         let minimal = loop {
             let before = shrink.kept;
             shrink.fewer_actions();
@@ -136,63 +171,48 @@ impl Minimizer<'_> {
             if shrink.test.is_over() {
                 break false;
             }
-            if shrink.kept == before && !shrink.escape() {
+            if shrink.kept == before && !shrink.escape()? {
                 break true;
             }
         };
-        let outcome = shrink.test.engine.run(&shrink.best, false);
-        Ok(Some(Minimized { case: shrink.best, outcome, runs: shrink.test.runs + 1, minimal }))
+        let Work { best: judged, runs, failed, .. } = shrink.test;
+        failed.map_or(Ok(Ok(Shrunk { case: shrink.best, judged, runs, minimal })), Err)
     }
 }
 
 impl Test for Work<'_, '_> {
     fn is_over(&self) -> bool {
-        is_over(self.minimizer.deadline, self.minimizer.stop)
+        self.failed.is_some() || is_over(self.minimizer.deadline, self.minimizer.stop)
     }
 
     fn first_failing(&mut self, candidates: &[Case]) -> Option<usize> {
-        let jobs = self.minimizer.jobs.min(candidates.len());
-        if jobs <= 1 {
-            for (index, case) in candidates.iter().enumerate() {
-                if self.is_over() {
-                    return None;
-                }
-                self.runs += 1;
-                let (fails, events) = fails(&mut self.engine, case, self.wanted);
-                self.events += events;
-                if fails {
-                    return Some(index);
-                }
-            }
-            return None;
-        }
-        let (next, first) = (AtomicUsize::new(0), AtomicUsize::new(usize::MAX));
-        let (runs, sum) = (AtomicU64::new(0), AtomicU64::new(0));
-        let (system, wanted) = (self.engine.system(), self.wanted);
+        let (first, wanted) = (AtomicUsize::new(usize::MAX), &self.best);
         let (deadline, stop) = (self.minimizer.deadline, self.minimizer.stop);
-        std::thread::scope(|scope| {
-            for _ in 0..jobs {
-                scope.spawn(|| {
-                    let mut engine = Engine::without_coverage(system);
-                    while !is_over(deadline, stop) {
-                        let index = next.fetch_add(1, Ordering::Relaxed);
-                        // Candidates after one that fails need not be run. Those before it have been started.
-                        let Some(case) = candidates.get(index).filter(|_| index < first.load(Ordering::Relaxed)) else {
-                            break;
-                        };
-                        runs.fetch_add(1, Ordering::Relaxed);
-                        let (fails, events) = fails(&mut engine, case, wanted);
-                        sum.fetch_add(events, Ordering::Relaxed);
-                        if fails {
-                            first.fetch_min(index, Ordering::Relaxed);
-                        }
-                    }
-                });
+        let results = self.pool.map(candidates.len(), |index, run| {
+            // Candidates after one that fails need not be run. Those before it have been started.
+            if index > first.load(Ordering::Relaxed) || is_over(deadline, stop) {
+                return Ok(None);
             }
+            let judged = run(&candidates[index], None)?;
+            if is_same(&judged, wanted) {
+                first.fetch_min(index, Ordering::Relaxed);
+            }
+            Ok(Some(judged))
         });
-        self.runs += runs.into_inner();
-        self.events += sum.into_inner();
-        Some(first.into_inner()).filter(|first| *first < candidates.len())
+        let first = first.into_inner();
+        for (index, judged) in results.map_err(|error| self.failed = Some(error)).ok()? {
+            self.runs += 1;
+            self.events += match judged.ended {
+                Ended::Died(_) if is_crash(&judged) => CRASH_EVENTS,
+                Ended::Died(_) => HANG_EVENTS,
+                _ => judged.events,
+            };
+            if index == first {
+                self.best = judged;
+                return Some(index);
+            }
+        }
+        None
     }
 
     fn note(&mut self, best: &Case) {
@@ -204,11 +224,16 @@ impl Shrink<Work<'_, '_>> {
     /// Called when no action can be removed: looks for a similar run that needs fewer actions.
     /// In such a run, actions may be anchored to the observation before them, and random decisions and parameters of
     /// actions may differ.
-    fn escape(&mut self) -> bool {
-        self.test.runs += 1;
-        self.test.engine.run(&self.best, true);
-        let sources = [reductions::anchored(&self.best, self.test.engine.recorded()), self.best.clone()];
-        !self.best.actions.is_empty() && self.keep_alike(&sources)
+    fn escape(&mut self) -> Result<bool, Error> {
+        let mut sources = [self.best.clone(), self.best.clone()];
+        // A run that crashes leaves no observations.
+        if self.test.best.violation.is_some() {
+            self.test.runs += 1;
+            let mut engine = Engine::for_case(&self.best)?;
+            engine.run(&self.best, true);
+            sources[0] = reductions::anchored(&self.best, engine.recorded());
+        }
+        Ok(!self.best.actions.is_empty() && self.keep_alike(&sources))
     }
 
     fn keep_alike(&mut self, sources: &[Case; 2]) -> bool {
@@ -232,21 +257,27 @@ fn is_over(deadline: Option<Instant>, stop: &AtomicBool) -> bool {
     stop.load(Ordering::Relaxed) || deadline.is_some_and(|deadline| Instant::now() >= deadline)
 }
 
-/// Whether a case breaks the wanted rule at the wanted step, and the number of events of its run.
-fn fails(engine: &mut Engine, case: &Case, wanted: Wanted) -> (bool, u64) {
-    let outcome = engine.run_with_step(case, false);
-    (Wanted::of(&outcome) == Some(wanted), outcome.events)
+fn is_crash(judged: &Judged) -> bool {
+    matches!(&judged.ended, Ended::Died(how) if crash::cause_in(how).is_some())
+}
+
+/// Whether two runs have the same cause. A panic also has to be at the same line.
+fn is_same(one: &Judged, other: &Judged) -> bool {
+    let [rule, other_rule] = [one, other].map(|judged| judged.violation.as_ref().map(|violation| &violation.rule));
+    one.ended == other.ended && rule == other_rule
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use scenarios::ScenarioType;
-    use sim::When;
+    use sim::{Verdict, When};
+
+    use crate::cases::cause::Cause;
 
     /// What a case breaks.
-    fn broken(engine: &mut Engine, case: &Case) -> Option<Wanted> {
-        Wanted::of(&engine.run_with_step(case, false))
+    fn broken(engine: &mut Engine, case: &Case) -> Option<Cause> {
+        Cause::of(&engine.run_with_step(case, false))
     }
 
     /// A case that breaks an invariant and has more actions than it needs.
@@ -280,8 +311,22 @@ mod tests {
             for index in 0..small.case.actions.len() {
                 let mut less = small.case.clone();
                 less.actions.remove(index);
-                assert!(!fails(&mut engine, &less, wanted).0, "{strategy:?}: action {index} is not needed");
+                assert_ne!(
+                    broken(&mut engine, &less).as_ref(),
+                    Some(&wanted),
+                    "{strategy:?}: action {index} is not needed"
+                );
             }
+        }
+    }
+
+    #[test]
+    fn a_campaign_spends_a_bounded_time_on_its_findings() {
+        let seconds = Duration::from_secs;
+        for (search, findings, all) in [(1, 1, 10), (45, 10, 11), (240, 10, 60), (3_600, 10, 100)] {
+            let next =
+                |spent, left| spent + time_for_next(seconds(search), seconds(spent), left).map_or(0, |it| it.as_secs());
+            assert_eq!((1..=findings).rev().fold(0, next), all);
         }
     }
 

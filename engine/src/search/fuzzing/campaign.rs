@@ -231,6 +231,10 @@ pub struct Running<'a> {
     pub(super) scratch: TempDir,
     /// The inputs of the corpora at which workers died.
     pub(super) shut_out: Hashes,
+    /// How many workers died at known crashes.
+    pub(super) known_crashes: u64,
+    /// How many inputs of the corpora their successors ran again.
+    pub(super) repeated: u64,
 }
 
 impl Campaign {

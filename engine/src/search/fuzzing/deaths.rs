@@ -1,21 +1,43 @@
 //! The deaths of workers in a campaign. The input of each kind of death is saved once, as violations are; the others are
 //! counted. An input of a corpus at which a worker died is shut out: no later worker runs it, so that it kills once.
+//!
+//! A crash with a known cause is no death: it counts as a run that ended at that cause.
 
 use sim::observers::cut_off::{CutOff, CutOffKind};
 
 use crate::base::files;
 use crate::campaigns::campaign_log::Record;
 use crate::campaigns::unchecked::Example;
-use crate::search::fuzzing::campaign::Running;
+use crate::search::fuzzing::campaign::{Running, files_in};
 use crate::search::fuzzing::last_input::{Left, hash};
 use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
 use crate::search::targets::Target;
 use crate::stored::kmb::{KmbFile, Origin};
 
 impl Running<'_> {
-    /// How many workers have died.
+    /// How many workers have died, also at known crashes.
     pub fn deaths(&self) -> u64 {
-        self.summary.deaths.iter().map(|death| death.count).sum()
+        self.summary.deaths.iter().map(|death| death.count).sum::<u64>() + self.known_crashes
+    }
+
+    /// If a worker of the target with this index died at a known crash: counts that, and saves the first run of each entry.
+    /// Returns how many runs the next worker repeats, which take nothing from the campaign's number of runs.
+    pub(super) fn crashed_at_known(&mut self, index: usize, status: &str, left: &Left) -> Option<u64> {
+        let (entry, input) = (self.tolerance.known.of_death(status)?, left.input.as_deref()?);
+        let target = &self.campaign.targets[index];
+        self.known_crashes += 1;
+        self.shut_out.extend(left.of_corpus.then(|| hash(input)));
+        let runs = self.summary.shares[index].known.entry(entry.to_string()).or_default();
+        *runs += 1;
+        if let Some(kmb) = (*runs == 1).then(|| self.rebuild(target, input)).flatten() {
+            // The report names the file only if it is there.
+            let _ = entry.save(&kmb, &self.campaign.output_directory);
+        }
+        let seeds: usize = self.seeds[index].folders().iter().map(|folder| files_in(folder)).sum();
+        let corpus = (files_in(&self.campaign.corpus(target)) + seeds).saturating_sub(self.shut_out.len()) as u64;
+        let repeated = corpus.min(left.runs.saturating_sub(1));
+        self.repeated += repeated;
+        Some(repeated)
     }
 
     /// Counts the death of a worker, and saves its input if none of the kind was saved. Returns the death if it is new.

@@ -10,6 +10,7 @@ use std::time::Duration;
 use crate::base::error::Error;
 use crate::base::files::append_to;
 use crate::base::run_time::RunTime;
+use crate::process::crash::CrashFile;
 use crate::process::subprocess::{Excess, Limits};
 use crate::search::fuzzing::Said;
 use crate::search::fuzzing::last_input::Left;
@@ -38,6 +39,7 @@ pub struct Process {
     child: Child,
     stdin: Option<ChildStdin>,
     last_input: PathBuf,
+    crash: CrashFile,
     /// The time since the worker last said something. It does so between runs only.
     silent: RunTime,
     /// The limit for which it was killed.
@@ -50,7 +52,9 @@ impl Process {
         let log = append_to(start.log);
         let log = log.map_err(|error| Error::io("write", start.log, &error, "choose another --output-dir"))?;
         let cannot = |error: std::io::Error| Error::Io(format!("cannot start a worker process: {error}; try again"));
-        let mut child = Command::new(std::env::current_exe().map_err(cannot)?)
+        let mut command = Command::new(std::env::current_exe().map_err(cannot)?);
+        let crash = CrashFile::of(&mut command);
+        let mut child = command
             .arg("worker-fuzz")
             .args(&start.arguments)
             .stdin(Stdio::piped())
@@ -71,7 +75,7 @@ impl Process {
             });
         }
         let silent = RunTime::start(child.id());
-        Ok(Process { child, stdin, last_input: start.last_input, silent, exceeded: None })
+        Ok(Process { child, stdin, last_input: start.last_input, crash, silent, exceeded: None })
     }
 
     /// Notes that the worker has said something.
@@ -106,7 +110,7 @@ impl Process {
         match (self.exceeded, status) {
             (Some(Excess::Time(time)), _) => format!("in a run without an end after {} s", time.as_secs()),
             (Some(excess @ Excess::Memory(_)), _) => format!("with {excess}"),
-            (None, Ok(status)) => format!("with {status}"),
+            (None, Ok(status)) => format!("with {}", self.crash.words(status)),
             (None, Err(_)) => "in an unknown way".to_string(),
         }
     }

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use crate::base::error::Error;
 use crate::base::{files, platform, terminal};
 use crate::campaigns::campaign_log::{Log, Record, Started};
+use crate::cases::crash;
 use crate::search::fuzzing::campaign::{Campaign, Running, Share, Summary};
 use crate::search::fuzzing::last_input::Hashes;
 use crate::search::fuzzing::seed_corpus::SeedCorpus;
@@ -64,6 +65,8 @@ impl Campaign {
             log: Some(opened),
             scratch,
             shut_out: Hashes::new(),
+            known_crashes: 0,
+            repeated: 0,
         };
         running.summary.shares = self.targets.iter().map(|_| Share::default()).collect();
         running.note(Record::Started(Started {
@@ -92,7 +95,8 @@ impl Running<'_> {
         let campaign = self.campaign;
         for number in 0.. {
             let left = campaign.time.map(|time| time.saturating_sub(started.elapsed()));
-            let runs_left = campaign.runs.map(|runs| runs.saturating_sub(self.summary.runs()));
+            let runs_left =
+                campaign.runs.map(|runs| runs.saturating_add(self.repeated).saturating_sub(self.summary.runs()));
             if number > 0 && (left == Some(Duration::ZERO) || runs_left == Some(0) || self.is_over(stop)) {
                 break;
             }
@@ -130,7 +134,9 @@ impl Running<'_> {
 
     fn is_over(&self, stop: &AtomicBool) -> bool {
         let found = self.summary.findings.iter().map(|finding| self.summary.cause(finding));
-        let mut broken = found.chain(self.summary.again.iter().map(|known| self.summary.cause_again(known)));
+        let crashes = self.summary.deaths.iter().filter_map(|death| crash::cause_in(&death.status));
+        let mut broken =
+            found.chain(crashes).chain(self.summary.again.iter().map(|known| self.summary.cause_again(known)));
         stop.load(Ordering::Relaxed)
             || self.summary.failed.is_some()
             || if self.campaign.stop_on_first {

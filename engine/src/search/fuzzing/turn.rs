@@ -14,6 +14,7 @@ use crate::campaigns::counts;
 use crate::campaigns::finding::Finding;
 use crate::campaigns::unchecked::Unchecked;
 use crate::cases::cause::Cause;
+use crate::cases::crash;
 use crate::cases::violation::BrokenRule;
 use crate::search::fuzzing::campaign::{Campaign, Known, Running, files_in};
 use crate::search::fuzzing::process::{Event, PATIENCE, Process, Start};
@@ -48,6 +49,8 @@ struct Slot {
     /// The totals of the earlier processes of this slot.
     runs_before: u64,
     violated_before: u64,
+    /// The runs that are added to its share, since they repeat the corpus after a known crash.
+    repeated: u64,
     runs: u64,
     violated: u64,
     done: bool,
@@ -106,6 +109,7 @@ impl Turn {
                 process: None,
                 runs_before: 0,
                 violated_before: 0,
+                repeated: 0,
                 runs: 0,
                 violated: 0,
                 done: false,
@@ -126,7 +130,9 @@ impl Workers<'_, '_> {
     /// Starts a worker, or restarts it after its process died.
     fn start(&mut self, number: usize) -> Result<(), Error> {
         let campaign = self.running.campaign;
-        let left = self.turn.share(campaign, number).map(|runs| runs.saturating_sub(self.slots[number].runs_before));
+        let Slot { runs_before, repeated, .. } = self.slots[number];
+        let left =
+            self.turn.share(campaign, number).map(|runs| runs.saturating_add(repeated).saturating_sub(runs_before));
         let time_left = self.turn.time.map(|time| time.saturating_sub(self.started.elapsed()));
         if left == Some(0) || time_left == Some(Duration::ZERO) {
             self.slots[number].done = true;
@@ -364,12 +370,17 @@ impl Workers<'_, '_> {
             return Ok(());
         }
         self.fruitless = if left.input.is_some() { 0 } else { self.fruitless + 1 };
+        if let Some(repeated) = self.running.crashed_at_known(self.turn.index, &status, &left) {
+            self.slots[number].repeated += repeated;
+            return if self.leaving.is_none() { self.start(number) } else { Ok(()) };
+        }
+        let is_wanted = crash::cause_in(&status).is_some_and(|cause| self.running.campaign.stops_on(&cause));
         if let Some(Death { status, input, .. }) = self.running.died(self.target, status, &left) {
             let input = input.as_ref().map_or("no input was left".to_string(), |input| text::path(input));
             let log = text::path(&self.running.campaign.worker_log(self.target, number));
             progress.tell(&format!("{} a worker died {status}: {input} (see {log})", styled(DOUBTFUL, "warning:")));
         }
-        if self.running.campaign.stop_on_first {
+        if self.running.campaign.stop_on_first || is_wanted {
             self.ask_to_leave();
         }
         if self.fruitless >= FRUITLESS_MAX {

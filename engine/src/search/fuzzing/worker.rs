@@ -138,12 +138,7 @@ pub fn work(options: &Options, judging: Judging, driver: Driver) -> Result<u8, E
 
 /// Runs a worker of a campaign that may share a store.
 pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, driver: Driver) -> Result<u8, Error> {
-    // Many workers may die, and each would leave a large file.
-    #[cfg(unix)]
-    let _ = rustix::process::setrlimit(
-        rustix::process::Resource::Core,
-        rustix::process::Rlimit { current: Some(0), maximum: Some(0) },
-    );
+    crate::process::crash::leave_no_core_file();
     // Ctrl-C reaches every process of the terminal, and `timeout` signals all of them. Only the parent handles it.
     ctrlc::set_handler(|| ()).map_err(|error| Error::Internal(format!("no handler for Ctrl-C: {error}")))?;
     let (system, bugs) = (options.system, options.bugs.clone());
@@ -321,7 +316,9 @@ impl Harness for Worker {
             || self.stop.load(Ordering::Relaxed)
             || self.deadline.is_some_and(|deadline| Instant::now() >= deadline);
         let is_urgent = cut_off.is_some() || self.inbox.as_ref().is_some_and(Inbox::is_urgent);
-        if over || is_urgent || self.told.elapsed() >= STATUS_EVERY {
+        // A worker that crashes within its first second has still told of half of its runs.
+        let is_due = self.told.elapsed() >= STATUS_EVERY || self.runs.is_power_of_two();
+        if over || is_urgent || is_due {
             self.told = Instant::now();
             let slots = std::mem::take(&mut self.slots_new);
             let slots_of_corpus = std::mem::take(&mut self.slots_of_corpus);

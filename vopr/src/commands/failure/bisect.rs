@@ -18,6 +18,7 @@ use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, grouped, styled};
 use engine::base::{exit, format};
+use engine::process::judge::Ended;
 use engine::stored::kmb::Kmb;
 
 /// The number of events printed before and after the jump.
@@ -68,11 +69,12 @@ fn parse_output(text: &str) -> Result<(PathBuf, Kind), String> {
 
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
-    let Arguments { file, limits, jobs, .. } = arguments;
-    guard::run_many(common, limits, file, *jobs, |kmb, stop| run_here(common, arguments, kmb, stop))
+    let Arguments { file, limits, .. } = arguments;
+    guard::run_many(common, limits, file, |kmb, stop| run_here(common, arguments, kmb, stop))
 }
 
 fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, stop: &AtomicBool) -> Result<u8, Error> {
+    let limits = arguments.limits.of_a_run();
     let bisected = {
         let mut progress = Progress::new(0);
         let mut bisecter = Bisecter {
@@ -85,15 +87,16 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, stop: &AtomicBool
                 progress.set(asked, || format!("{asked} events asked about"));
             },
         };
-        bisecter.bisect(&kmb.case)?
+        bisecter.bisect_under(&kmb.case, limits)?
     };
     let path = format::path(&arguments.file);
     if stop.load(Ordering::Relaxed) {
         return Err(Error::usage(format!("{path}: interrupted before the curve was known; let it go on for longer")));
     }
-    let Some(bisected) = bisected else {
-        return Err(Error::usage(format!("{path}: no invariant breaks, so there is nothing to bisect")));
-    };
+    let bisected = bisected.map_err(|ended| match ended {
+        Ended::Died(how) => guard::did_not_end(&arguments.file, &how, limits),
+        _ => Error::usage(format!("{path}: no invariant breaks, so there is nothing to bisect")),
+    })?;
     let report = Report { kmb, file: &arguments.file, bisected: &bisected };
     if let Some((path, kind)) = &arguments.output {
         let content = match kind {

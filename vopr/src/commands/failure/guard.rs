@@ -5,10 +5,10 @@ use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
 use engine::base::error::Error;
-use engine::base::terminal::tell_error;
 use engine::base::{exit, format, terminal};
 use engine::cases::revision::REVISION;
-use engine::process::subprocess::{self, Ending, Excess, Limits};
+use engine::process::crash::CrashFile;
+use engine::process::subprocess::{self, Excess, Limits};
 use engine::stored::kmb::KmbFile;
 use engine::stored::known::Known;
 use engine::stored::replay::Replayer;
@@ -17,6 +17,16 @@ use engine::systems::Engine;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, stop_at_interrupt};
 use crate::commands::failure::read_kmb;
+
+/// How the other process ended.
+pub(crate) enum Ending {
+    /// With an exit code of vopr, after it has printed this.
+    Exited(u8, Vec<u8>),
+    /// It was killed, since it took too much.
+    Exceeded(Excess),
+    /// It died, in these words. Those of a crash have its cause.
+    Died(String),
+}
 
 /// Runs `command` with the failure file in another process that makes a single run. Returns the exit code.
 pub(crate) fn run(
@@ -49,29 +59,23 @@ pub(crate) fn run_if(
     exit_code(file, &start(&kmb, None, limits.of_a_run(), &AtomicBool::new(false))?)
 }
 
-/// The same for a command that makes many runs, on `jobs` threads. It is told when the user wants it to end.
+/// The same for a command that makes many runs, in processes of its own that it watches. It is told when the
+/// user wants it to end.
 pub(crate) fn run_many(
     common: &Common,
     limits: &LimitArguments,
     file: &Path,
-    jobs: usize,
     command: impl FnOnce(&KmbFile, &AtomicBool) -> Result<u8, Error>,
 ) -> Result<u8, Error> {
     let stop = stop_at_interrupt()?;
     if common.here.is_some() {
         let kmb = handed_over()?;
         subprocess::stop_with_parent(stop.clone());
-        let file = file.to_path_buf();
-        subprocess::watch_runs(limits.time_limit, move |excess| {
-            tell_error(&exceeded(&file, excess));
-            std::process::exit(subprocess::exit_code_here(exit::USAGE).into());
-        });
         return command(&kmb, &stop);
     }
     let kmb = read_kmb(file)?;
     Engine::for_case(&kmb.case)?;
-    // Each thread has an engine of its own.
-    let limits = Limits { time: None, megabytes: limits.memory_limit.saturating_mul(jobs as u64) };
+    let limits = Limits { time: None, megabytes: limits.memory_limit };
     exit_code(file, &start(&kmb, None, limits, &stop)?)
 }
 
@@ -95,8 +99,13 @@ pub(crate) fn start(kmb: &KmbFile, record: Option<&Path>, limits: Limits, stop: 
         Some(columns) => command.env(terminal::COLUMNS, columns.to_string()),
         None => command.env_remove(terminal::COLUMNS),
     };
+    let crash = CrashFile::of(&mut command);
     let child = subprocess::start(command.args(std::env::args_os().skip(1)), &bytes).map_err(cannot)?;
-    subprocess::wait(child, limits, stop).map_err(cannot)
+    Ok(match subprocess::wait(child, limits, stop).map_err(cannot)? {
+        subprocess::Ending::Exited(code, output) => Ending::Exited(code, output),
+        subprocess::Ending::Exceeded(excess) => Ending::Exceeded(excess),
+        subprocess::Ending::Died(status) => Ending::Died(crash.words(status)),
+    })
 }
 
 /// The failure file that this process was started for.
@@ -111,11 +120,19 @@ fn exit_code(file: &Path, ending: &Ending) -> Result<u8, Error> {
     match ending {
         Ending::Exited(code, output) => print_output(*code, output),
         Ending::Exceeded(excess) => Err(exceeded(file, *excess)),
-        Ending::Died(status) => {
-            let (name, replay) = (format::path(file), format::replay(file));
-            Err(Error::usage(format!("{name}: the system, or vopr, died at it ({status}); see `{replay}`")))
-        }
+        Ending::Died(how) => Err(died(file, how)),
     }
+}
+
+/// The error for a file whose own run died in these words, under these limits.
+pub(crate) fn did_not_end(file: &Path, how: &str, limits: Limits) -> Error {
+    let excesses = [Excess::Time(limits.time_of_a_run()), Excess::Memory(limits.megabytes)];
+    excesses.into_iter().find(|it| it.to_string() == how).map_or_else(|| died(file, how), |it| exceeded(file, it))
+}
+
+fn died(file: &Path, how: &str) -> Error {
+    let (name, replay) = (format::path(file), format::replay(file));
+    Error::usage(format!("{name}: the system, or vopr, died at it ({how}); see `{replay}`"))
 }
 
 /// Prints what the other process has printed, and returns the exit code of the command.

@@ -13,13 +13,15 @@ use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Printed, write_output};
 use crate::commands::failure::guard;
 use crate::commands::search::run::{jobs_default, parse_jobs};
-use engine::analysis::minimize::{Minimized, Minimizer, Strategy};
+use engine::analysis::minimize::{Minimizer, Shrunk, Strategy};
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{DOUBTFUL, GOOD, Progress, grouped, styled};
 use engine::base::{exit, format};
+use engine::cases::crash;
+use engine::process::judge::Ended;
 use engine::stored::kmb::KmbFile;
-use engine::systems::{Engine, SystemEntry};
+use engine::systems::SystemEntry;
 
 /// The arguments of `vopr minimize`.
 #[derive(Args)]
@@ -44,7 +46,7 @@ pub(crate) struct Arguments {
 
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
-    let Arguments { file, limits, jobs, output, .. } = arguments;
+    let Arguments { file, limits, output, .. } = arguments;
     let output = match output {
         Some(output) => output.clone(),
         None if file.starts_with("/dev") => {
@@ -55,7 +57,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         }
         None => file.with_extension("min.kmb"),
     };
-    guard::run_many(common, limits, file, *jobs, |kmb, stop| run_here(common, arguments, output, kmb, stop))
+    guard::run_many(common, limits, file, |kmb, stop| run_here(common, arguments, output, kmb, stop))
 }
 
 fn run_here(
@@ -66,7 +68,7 @@ fn run_here(
     stop: &AtomicBool,
 ) -> Result<u8, Error> {
     let started = Instant::now();
-    let total = kmb.case.actions.len();
+    let (total, limits) = (kmb.case.actions.len(), arguments.limits.of_a_run());
     let minimized = {
         let mut progress = Progress::new(0);
         let mut minimizer = Minimizer {
@@ -78,15 +80,17 @@ fn run_here(
                 progress.set(runs, || format!("{actions} of {total} actions left, {} runs", grouped(runs)));
             },
         };
-        minimizer.minimize(&kmb.case)?
+        minimizer.minimize_under(&kmb.case, limits)?
     };
-    let Some(minimized) = minimized else {
-        let path = format::path(&arguments.file);
-        return Err(Error::usage(format!("{path}: no invariant breaks, so there is nothing to minimize")));
-    };
+    let minimized = minimized.map_err(|ended| match ended {
+        Ended::Died(how) => guard::did_not_end(&arguments.file, &how, limits),
+        _ => Error::usage(format!(
+            "{}: no invariant breaks, so there is nothing to minimize",
+            format::path(&arguments.file)
+        )),
+    })?;
     let system = SystemEntry::find(&kmb.case.system)?;
-    let outcome = Engine::without_coverage(system).run_with_step(&minimized.case, false);
-    let small = KmbFile::new(minimized.case.clone(), system.version, kmb.origin.clone(), Some(&outcome));
+    let small = minimized.judged.kmb(minimized.case.clone(), system.version, kmb.origin.clone());
     let bytes = small.encode().map_err(|error| Error::Internal(error.to_string()))?;
     write_output(&path, &bytes)?;
     let report = Report { before: kmb, after: &small, minimized: &minimized, path, elapsed: started.elapsed() };
@@ -97,9 +101,16 @@ fn run_here(
 struct Report<'a> {
     before: &'a KmbFile,
     after: &'a KmbFile,
-    minimized: &'a Minimized,
+    minimized: &'a Shrunk,
     path: PathBuf,
     elapsed: Duration,
+}
+
+impl Report<'_> {
+    /// How the process dies, if the case is that of a crash.
+    fn died(&self) -> Option<&str> {
+        if let Ended::Died(how) = &self.minimized.judged.ended { Some(how) } else { None }
+    }
 }
 
 impl Printed for Report<'_> {
@@ -117,7 +128,7 @@ impl Printed for Report<'_> {
         for (number, action) in (1..).zip(&after.actions) {
             let _ = writeln!(text, "    {number:3}. {}", wording.action(action));
         }
-        if let Some(cause) = self.after.cause() {
+        if let Some(cause) = self.after.cause().or_else(|| crash::cause_in(self.died()?)) {
             let _ = writeln!(text, "{}", wording.cause(&cause));
         }
         let verdict = if self.minimized.minimal {
@@ -143,6 +154,7 @@ impl Printed for Report<'_> {
             "version": terminal::JSON_VERSION, "command": "minimize", "before": size(self.before),
             "after": size(self.after), "minimal": self.minimized.minimal, "runs": self.minimized.runs,
             "seconds": self.elapsed.as_secs_f64(), "file": self.path.to_string_lossy(), "violation": self.after.expected,
+            "died": self.died(),
         })
     }
 

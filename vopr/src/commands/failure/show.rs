@@ -14,7 +14,6 @@ use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, styled};
 use engine::base::{exit, format, printed};
-use engine::process::subprocess::Ending;
 use engine::stored::description;
 use engine::stored::kmb::{KmbFile, Origin};
 use engine::systems::Engine;
@@ -48,7 +47,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         let kmb = read_kmb(&arguments.file)?;
         if matches!(common.format, Format::Human)
             && may_be_vacuous(&kmb)
-            && let Ending::Exited(code, output) =
+            && let guard::Ending::Exited(code, output) =
                 guard::start(&kmb, None, arguments.limits.of_a_run(), &AtomicBool::new(false))?
         {
             return guard::print_output(code, &output);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use clap::Args;
 
@@ -202,12 +202,13 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         let mut findings: Vec<_> =
             reproduced.map(|(number, finding)| (!causes.insert(summary.cause(finding)), number)).collect();
         findings.sort_unstable();
-        for (_, number) in findings.into_iter().take(MINIMIZED_MAX) {
-            if stop.load(Ordering::Relaxed) {
-                break;
-            }
+        findings.truncate(MINIMIZED_MAX);
+        let started = Instant::now();
+        for (done, &(_, number)) in findings.iter().enumerate() {
+            let time = minimize::time_for_next(summary.elapsed, started.elapsed(), findings.len() - done);
+            let Some(time) = time.filter(|_| !stop.load(Ordering::Relaxed)) else { break };
             let finding = &mut summary.findings[number];
-            finding.minimized = minimize::beside(&finding.file, campaign.jobs, &stop);
+            finding.minimized = minimize::beside_within(&finding.file, campaign.jobs, time, &stop);
         }
         causes::add_shapes(&mut summary.findings);
     }

@@ -23,7 +23,7 @@ use engine::base::terminal::{Progress, grouped, tell};
 use engine::campaigns::unchecked::Example;
 use engine::cases::cause::Cause;
 use engine::cases::fault_classes::FaultClass;
-use engine::cases::seeds;
+use engine::cases::{crash, seeds};
 use engine::search::explore::{Exploration, Explored};
 use engine::search::explore_process::Death;
 use engine::search::past_known;
@@ -202,6 +202,9 @@ fn report(
         }
     };
     let of_failure = |cause: &Cause, Failure { seed, digest, violation, .. }: &Failure| {
+        if cause.invariant == crash::NAME {
+            return KmbFile::of_this_revision(Kmb { digest: None, ..kmb(*seed, *digest) }, None);
+        }
         let mut kmb = Kmb { expected: Some(violation.clone()), ..kmb(*seed, *digest) };
         if tally.behind_known.contains(seed) {
             kmb.case = past_known::checking_only(&kmb.case, &cause.to_string());

@@ -17,11 +17,12 @@ use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::release::ReleaseArguments;
 use crate::arguments::{Common, Format, OutputDirectory, SystemArguments};
-use crate::commands::failure::guard;
+use crate::commands::failure::guard::{self, Ending};
 use engine::base::error::Error;
 use engine::base::terminal::{self, DOUBTFUL, count, styled};
 use engine::base::{debugger, exit, format};
-use engine::process::subprocess::{self, Ending};
+use engine::process::subprocess;
+use engine::systems::SystemEntry;
 use sources::Source;
 
 /// The arguments of `vopr repro`.
@@ -173,7 +174,15 @@ fn run_in_another_process(common: &Common, arguments: &Arguments, source: &Sourc
             return Ok((code, output));
         }
         Ending::Exceeded(excess) => excess.to_string(),
-        Ending::Died(status) => status.to_string(),
+        Ending::Died(how) => how,
     };
-    Ok((exit::VIOLATION, report::died(common, kmb, record.as_deref(), &how)?.into_bytes()))
+    let known = arguments.known.resolve(SystemEntry::find(&kmb.case.system)?)?;
+    let entry = known.of_death(&how);
+    let code = if entry.is_some() { exit::CLEAN } else { exit::VIOLATION };
+    // As for any other known cause, the file of a raw input is not needed.
+    if let Some(file) = record.as_ref().filter(|_| entry.is_some()) {
+        let _ = std::fs::remove_file(file);
+    }
+    let file = record.filter(|_| entry.is_none());
+    Ok((code, report::died(common, kmb, file.as_deref(), &how, entry)?.into_bytes()))
 }

@@ -11,6 +11,7 @@ use engine::base::error::Error;
 use engine::base::format;
 use engine::base::terminal::{self, BAD, DOUBTFUL, GOOD, count, styled};
 use engine::cases::cause::Cause;
+use engine::cases::crash;
 use engine::stored::comparison::Comparison;
 use engine::stored::description;
 use engine::stored::kmb::KmbFile;
@@ -140,15 +141,25 @@ impl Report<'_> {
 }
 
 /// The report that the process that ran the case has died.
-pub(super) fn died(common: &Common, kmb: &KmbFile, file: Option<&Path>, how: &str) -> Result<String, Error> {
+pub(super) fn died(
+    common: &Common,
+    kmb: &KmbFile,
+    file: Option<&Path>,
+    how: &str,
+    known: Option<&Entry>,
+) -> Result<String, Error> {
     match common.format {
         Format::Json => terminal::json_line(&json!({
             "version": terminal::JSON_VERSION, "command": "repro", "name": kmb.name(), "result": "died",
-            "how": how, "file": file.map(Path::to_string_lossy),
+            "how": how, "file": file.map(Path::to_string_lossy), "cause": crash::cause_in(how).map(|it| it.id()),
+            "known": known,
         })),
-        Format::Compact => Ok(format!("{} died\n", kmb.name())),
+        Format::Compact => Ok(format!("{} died{}\n", kmb.name(), if known.is_some() { " known" } else { "" })),
         Format::Human => {
             let mut text = format!("{}: {how}\n", styled(BAD, "the system, or vopr, died at it"));
+            if let Some(entry) = known {
+                let _ = writeln!(text, "a known cause, so no failure: {}", format::printable(&entry.reason));
+            }
             if let Some(file) = file {
                 let _ = writeln!(text, "    {}", format::replay(file));
             }

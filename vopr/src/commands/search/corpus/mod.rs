@@ -22,6 +22,8 @@ use engine::base::table::Table;
 use engine::base::terminal;
 use engine::base::terminal::{DOUBTFUL, Progress, grouped, styled, tell};
 use engine::campaigns::unchecked::{Example, Unchecked};
+use engine::process::judge::{Ended, Judge};
+use engine::process::subprocess::Limits;
 use engine::search::corpus::{Input, Weighed};
 use engine::search::summary::Slots;
 use engine::search::targets::Target;
@@ -298,8 +300,20 @@ fn measure(corpus: &Resolved, directory: &Path) -> Result<Measured, Error> {
     let mut engine = Engine::new(corpus.target.system);
     let mut progress = Progress::new(inputs.len() as u64);
     let (mut reached, mut known, mut unchecked) = (Vec::new(), Vec::new(), Unchecked::default());
+    // A run that may crash is tried in another process first.
+    let judge = corpus.known.may_name_a_crash().then(|| Judge::of_this_program(Limits::OF_A_RUN));
+    let mut judge = judge.transpose()?;
     for (number, input) in (1..).zip(&inputs) {
         let case = corpus.target.case(&corpus.bugs, &input.bytes);
+        if let Some(Ended::Died(how)) = judge.as_mut().map(|judge| judge.run(&case)).transpose()?.map(|it| it.ended) {
+            corpus.known.of_death(&how).ok_or_else(|| {
+                let path = engine::base::format::path(&input.path);
+                Error::usage(format!("{path}: the system, or vopr, died at it ({how}); nothing was changed"))
+            })?;
+            known.push(true);
+            reached.push(Vec::new());
+            continue;
+        }
         let outcome = engine.run_with_step(&case, false);
         if let Some(runs) = unchecked.add(&engine, Example::default()) {
             let origin = Origin::Fuzz { target: corpus.target.name.clone(), input: input.bytes.clone() };

@@ -1,0 +1,75 @@
+//! Runs variants of a case on several threads, as minimizing and bisecting do. With a [`Judge`] for each thread, a variant that
+//! crashes or hangs the system under test costs one process and not the command.
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::{Duration, Instant};
+
+use sim::{Branch, Case};
+
+use crate::base::error::Error;
+use crate::process::judge::{Judge, Judged};
+use crate::process::subprocess::Limits;
+use crate::systems::{Engine, SystemEntry};
+
+/// A variant is taken to hang when it has run so many times as long as the case itself,
+const SLOWER_MAX: u32 = 50;
+/// and at least this long.
+const TIME_MIN: Duration = Duration::from_millis(500);
+
+/// Runs a case, or a branch of it.
+pub(crate) type Run<'a> = &'a mut dyn FnMut(&Case, Option<Branch>) -> Result<Judged, Error>;
+
+/// The threads and processes for the variants of one case.
+pub(crate) struct Pool {
+    system: &'static SystemEntry,
+    /// One for each thread. Without a judge, the thread runs the variants itself.
+    judges: Vec<Option<Judge>>,
+}
+
+impl Pool {
+    /// Runs the case, and returns its result with a pool of `jobs` threads. With `limits`, all runs are in other processes.
+    pub fn start(case: &Case, jobs: usize, limits: Option<Limits>) -> Result<(Pool, Judged), Error> {
+        let mut engine = Engine::for_case(case)?;
+        let (system, threads) = (engine.system(), 0..jobs.max(1));
+        let Some(limits) = limits else {
+            return Ok((Pool { system, judges: threads.map(|_| None).collect() }, Judged::of(&mut engine, case, None)));
+        };
+        let mut judge = Judge::of_this_program(limits)?;
+        let started = Instant::now();
+        let judged = judge.run(case)?;
+        let time = (started.elapsed() * SLOWER_MAX).max(TIME_MIN).min(limits.time_of_a_run());
+        let judges = threads.map(|_| Some(judge.another(Limits { time: Some(time), ..limits }))).collect();
+        Ok((Pool { system, judges }, judged))
+    }
+
+    /// Calls `task` with the numbers below `count`, which are begun in their order. A thread ends when its task returns `None`.
+    /// Returns the results of the other tasks, in that order.
+    pub fn map<T: Send>(
+        &mut self,
+        count: usize,
+        task: impl Fn(usize, Run<'_>) -> Result<Option<T>, Error> + Sync,
+    ) -> Result<Vec<(usize, T)>, Error> {
+        let (next, system) = (AtomicUsize::new(0), self.system);
+        let work = |judge: &mut Option<Judge>| {
+            let (mut engine, mut results) = (None, Vec::new());
+            let mut run = |case: &Case, branch| match judge {
+                Some(judge) => judge.run_branch(case, branch),
+                None => Ok(Judged::of(engine.get_or_insert_with(|| Engine::without_coverage(system)), case, branch)),
+            };
+            while let number = next.fetch_add(1, Ordering::Relaxed)
+                && number < count
+                && let Some(result) = task(number, &mut run)?
+            {
+                results.push((number, result));
+            }
+            Ok(results)
+        };
+        let parts: Result<Vec<_>, Error> = std::thread::scope(|scope| {
+            let threads: Vec<_> = self.judges.iter_mut().take(count).map(|judge| scope.spawn(|| work(judge))).collect();
+            threads.into_iter().map(|it| it.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))).collect()
+        });
+        let mut results: Vec<_> = parts?.into_iter().flatten().collect();
+        results.sort_by_key(|(number, _)| *number);
+        Ok(results)
+    }
+}
