@@ -94,8 +94,10 @@ static void leave(struct replica *r)
         advance_change(r);
         settle(r);
     }
+    /* Finding 12 has words of its own, so that its entry in known.toml hides no other shutdown. */
     if (r->raft.state == RAFT_UNAVAILABLE)
-        r->v->panic(r->v, "raft has shut itself down");
+        r->v->panic(r->v, strstr(r->raft.errmsg, "No log entries found") ? "raft has shut itself down"
+                                                                          : "raft has become unavailable");
 }
 
 static void reconfigure(void *replica, struct vopr *v, uint32_t members)
