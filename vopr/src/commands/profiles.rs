@@ -4,7 +4,8 @@
 use std::fmt::Write;
 
 /// Packages that take long to optimize, and in which a campaign spends no time; in the engine, about 2 % of it.
-const NOT_OPTIMIZED: [&str; 25] = [
+const NOT_OPTIMIZED: [&str; 29] = [
+    "addr2line",
     "anstream",
     "bincode",
     "chrono",
@@ -13,10 +14,13 @@ const NOT_OPTIMIZED: [&str; 25] = [
     "clap_mangen",
     "comfy-table",
     "console",
+    "gimli",
     "indicatif",
     "nix",
+    "object",
     "quick-junit",
     "quick-xml",
+    "rustc-demangle",
     "rustix",
     "sharded-slab",
     "statrs",
