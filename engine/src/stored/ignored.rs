@@ -12,7 +12,6 @@ use toml::value::{Date, Datetime};
 use crate::base::error::Error;
 use crate::base::files;
 use crate::base::format;
-use crate::base::terminal::tell;
 use crate::cases::{crash, limits};
 use crate::stored::named::{self, Named};
 use crate::systems::SystemEntry;
@@ -47,34 +46,17 @@ pub fn check(system: &SystemEntry, entry: &str) -> Result<(), Error> {
     Err(Error::usage(named::no_invariant(system, invariant)))
 }
 
-/// An invariant or `invariant: rule` as cases store it, from what the user wrote. `place` is where that was, for warnings.
+/// An invariant, a rule or a cause as cases store it, from what the user wrote. `place` is where that was, for warnings.
 pub fn stored(system: &SystemEntry, text: &str, place: &str) -> Result<String, Error> {
-    let Named { rule, step } = parse_rule(system, text)?;
-    if let Some(step) = step {
-        tell(&format::printable(&format!("note: {place}: `{rule}` is ignored at every step, not only on {step}")));
-    }
-    let named = Named { rule, step: None };
-    named.warn_if_never_met(system, place);
-    Ok(named.rule)
-}
-
-/// The same for the entry that makes a case check only what the user wrote. It keeps its step.
-pub fn stored_only(system: &SystemEntry, text: &str, place: &str) -> Result<String, Error> {
-    let named = parse_rule(system, text)?;
-    named.warn_if_never_met(system, place);
-    Ok(format!("{}{named}", sim::invariants::ignored::ONLY))
-}
-
-/// What the user wrote, if the simulator can recognize it during a run.
-fn parse_rule(system: &SystemEntry, text: &str) -> Result<Named, Error> {
     let named = Named::parse(system, text).map_err(Error::Usage)?;
-    if named::is_id(&named.rule) {
-        return Err(Error::usage(format!("`{named}` is an id, which names no rule; give `invariant: rule`")));
+    if named::is_id(&named.rule) || named.step.is_some() && !named.rule.contains(':') {
+        return Err(Error::usage(format!("`{named}` names no rule; give `invariant: rule`")));
     }
     if named::invariant(&named.rule) == crash::NAME && check(system, &named.rule).is_err() {
         return Err(Error::usage("a crash always ends its run; put it into a list of known causes (--known)"));
     }
-    Ok(named)
+    named.warn_if_never_met(system, place);
+    Ok(named.to_string())
 }
 
 /// Reads the entries of a file.

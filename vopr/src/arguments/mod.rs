@@ -181,7 +181,8 @@ impl IgnoreArguments {
     /// All of them. An unknown invariant or an expired entry is an error.
     pub fn resolve(&self, system: &SystemEntry) -> Result<Vec<String>, Error> {
         let named = self.ignore.iter().map(|entry| ignored::stored(system, entry, "--ignore"));
-        let only = self.only.iter().map(|entry| ignored::stored_only(system, entry, "--only"));
+        let only = self.only.iter().map(|entry| ignored::stored(system, entry, "--only"));
+        let only = only.map(|entry| Ok(format!("{}{}", sim::invariants::ignored::ONLY, entry?)));
         let mut all = named.chain(only).collect::<Result<Vec<_>, _>>()?;
         for file in &self.ignore_file {
             all.extend(ignored::read(system, file)?);
