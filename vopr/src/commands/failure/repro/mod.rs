@@ -177,7 +177,8 @@ fn run_in_another_process(common: &Common, arguments: &Arguments, source: &Sourc
         Ending::Died(how) => how,
     };
     let known = arguments.known.resolve(SystemEntry::find(&kmb.case.system)?)?;
-    let entry = known.of_death(&how);
+    // A crash that comes before the violation of a file does not show that the violation is gone.
+    let entry = known.of_death(&how).filter(|_| kmb.expected.is_none());
     let code = if entry.is_some() { exit::CLEAN } else { exit::VIOLATION };
     // As for any other known cause, the file of a raw input is not needed.
     if let Some(file) = record.as_ref().filter(|_| entry.is_some()) {
