@@ -152,6 +152,11 @@ impl SystemEntry {
         self.local_rules.iter().map(|rule| self.wording().stored_rule(rule)).collect()
     }
 
+    /// Whether it runs on the async host, where an event polls tasks and takes about ten times as long.
+    pub(crate) fn is_async(&self) -> bool {
+        names_crate((self.replica)(), "async_host")
+    }
+
     /// Its words.
     pub fn wording(&self) -> Wording {
         Wording::new(self.profile.terms())

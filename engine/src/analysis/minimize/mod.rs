@@ -26,7 +26,7 @@ use crate::process::judge::{Ended, Judged};
 use crate::process::pool::Pool;
 use crate::process::subprocess::{self, Ending, Limits};
 use crate::stored::kmb::read_bounded;
-use crate::systems::{Engine, servers};
+use crate::systems::{Engine, SystemEntry, servers};
 
 mod reductions;
 pub(crate) mod shrink;
@@ -116,6 +116,8 @@ pub fn beside_within(file: &Path, jobs: usize, time: Duration, stop: &AtomicBool
 const ALIKE_MAX: u64 = 8_192;
 /// or cases with this number of events in total, which takes some seconds.
 const ALIKE_EVENTS: u64 = 16_000_000;
+/// Both are divided by this for a system on the async host. The search would take a minute there, mostly to find nothing.
+const ASYNC_COST: u64 = 8;
 /// The number of similar cases per batch.
 const ALIKE_AT_ONCE: u64 = 64;
 
@@ -239,9 +241,10 @@ impl Shrink<Work<'_, '_>> {
     fn keep_alike(&mut self, sources: &[Case; 2]) -> bool {
         // The seed comes from the case, so that the result is deterministic.
         let mut draw = Draw::new(self.best.seed, "alike");
+        let cost = if SystemEntry::find(&self.best.system).is_ok_and(SystemEntry::is_async) { ASYNC_COST } else { 1 };
         // A run of real processes takes as long as hundreds of others, with no more events.
-        let most = if self.best.system == servers::NAME { ALIKE_AT_ONCE / 2 } else { ALIKE_MAX };
-        let (runs, events) = (self.test.runs + most, self.test.events + ALIKE_EVENTS);
+        let most = if self.best.system == servers::NAME { ALIKE_AT_ONCE / 2 } else { ALIKE_MAX / cost };
+        let (runs, events) = (self.test.runs + most, self.test.events + ALIKE_EVENTS / cost);
         while self.test.runs < runs && self.test.events < events && !self.test.is_over() {
             let alike =
                 (0..ALIKE_AT_ONCE.min(most)).map(|_| reductions::alike(&sources[draw.below(2) as usize], &mut draw));
