@@ -41,10 +41,9 @@ impl OriginArguments {
             return root.map(Origin::Checkout).ok_or_else(wrong);
         }
         let Some(url) = &self.vopr_git else { return Ok(Origin::of_this_program()) };
-        let revision = match self.vopr_rev.clone().ok_or_else(Origin::of_this_program) {
-            Ok(revision) | Err(Origin::Git { revision, .. }) => revision,
-            Err(_) => return Err(Error::usage("the commit of this program is not known; name one with --vopr-rev")),
-        };
+        let own = || if let Origin::Git { revision, .. } = Origin::of_this_program() { Some(revision) } else { None };
+        let unknown = || Error::usage("the commit of this program is not known; name one with --vopr-rev");
+        let revision = self.vopr_rev.clone().or_else(own).ok_or_else(unknown)?;
         Ok(Origin::Git { url: for_cargo(url, Path::new(".")), revision })
     }
 }

@@ -36,9 +36,6 @@ const NOT_OPTIMIZED: [&str; 29] = [
     "vopr-vsr",
 ];
 
-/// Those of them that only the command line needs, and so no fuzz target has.
-const COMMAND_LINE: [&str; 6] = ["clap_builder", "clap_complete", "clap_mangen", "quick-junit", "quick-xml", "uuid"];
-
 /// The level of the package that makes plans. A run of a small system takes less than a millisecond, so that time counts.
 const FOR_FAST_RUNS: [(&str, u8); 1] = [("vopr-scenarios", 1)];
 
@@ -46,9 +43,8 @@ const FOR_FAST_RUNS: [(&str, u8); 1] = [("vopr-scenarios", 1)];
 const FOR_KIMBERLITE: [(&str, u8); 3] = [("vopr-scenarios", 0), ("aes", 0), ("aes-gcm", 0)];
 
 /// The table with the level of each package that is not fully optimized.
-fn packages(profile: &str, own: &[(&str, u8)], is_program: bool) -> String {
-    let idle = NOT_OPTIMIZED.iter().filter(|name| is_program || !COMMAND_LINE.contains(name));
-    let levels = idle.map(|name| (*name, 0)).chain(own.iter().copied()).chain([("libfuzzer-sys", 1)]);
+fn packages(profile: &str, own: &[(&str, u8)]) -> String {
+    let levels = NOT_OPTIMIZED.iter().map(|name| (*name, 0)).chain(own.iter().copied()).chain([("libfuzzer-sys", 1)]);
     levels.fold(format!("[profile.{profile}.package]\n"), |mut table, (name, level)| {
         let _ = writeln!(table, "{name}.opt-level = {level}");
         table
@@ -56,13 +52,13 @@ fn packages(profile: &str, own: &[(&str, u8)], is_program: bool) -> String {
 }
 
 const WHY: &str =
-    "# Runs spend little or no time in these packages, and optimizing them would double the first build.\n";
+    "# Runs spend little or no time in these packages, and optimizing them would make the first build much longer.\n";
 
 /// The profiles of a crate with a system of its own.
 pub(crate) fn of_adapter() -> String {
     let [dev, release] = ["dev", "release"].map(|profile| {
         let all = "debug = false\ndebug-assertions = false\nincremental = false\noverflow-checks = false\n";
-        format!("[profile.{profile}.package.\"*\"]\n{all}{WHY}{}", packages(profile, &FOR_FAST_RUNS, true))
+        format!("[profile.{profile}.package.\"*\"]\n{all}{WHY}{}", packages(profile, &FOR_FAST_RUNS))
     });
     format!(
         "\
@@ -90,12 +86,12 @@ incremental = true
 /// The profile of the program in a checkout of Kimberlite.
 pub(crate) fn of_kimberlite() -> String {
     let lines = "# For a debugger and for backtraces.\nkimberlite-vsr.debug = \"line-tables-only\"\n";
-    format!("{WHY}{}{lines}", packages("release", &FOR_KIMBERLITE, true))
+    format!("{WHY}{}{lines}", packages("release", &FOR_KIMBERLITE))
 }
 
 /// The profile of the targets for cargo-fuzz.
 pub(crate) fn of_targets(is_kimberlite: bool) -> String {
-    format!("{WHY}{}", packages("release", if is_kimberlite { &FOR_KIMBERLITE } else { &FOR_FAST_RUNS }, false))
+    format!("{WHY}{}", packages("release", if is_kimberlite { &FOR_KIMBERLITE } else { &FOR_FAST_RUNS }))
 }
 
 #[cfg(test)]

@@ -11,7 +11,7 @@ use engine::base::files;
 
 /// The features of a program that contains vopr, in its manifest.
 pub(crate) const FEATURES: &str = "\
-# These commands add a fifth to the first build, so they are off until you ask for them.
+# These commands make the first build longer, so they are off until you ask for them.
 dashboard = [\"vopr/dashboard\"]
 tui = [\"vopr/tui\"]
 ";

@@ -31,6 +31,7 @@ struct Violated {
 }
 
 #[derive(Default, Serialize)]
+#[allow(clippy::struct_field_names, reason = "they are the keys")]
 struct Coverage {
     /// The number of runs in which the other figures were counted.
     runs: u64,

@@ -10,6 +10,7 @@ use std::sync::atomic::Ordering;
 
 use clap::Args;
 use engine::base::error::Error;
+use engine::base::project::Project;
 use engine::base::table::Table;
 use engine::base::terminal::{self, tell};
 use engine::base::{exit, files, format};
@@ -145,7 +146,10 @@ fn try_version(arguments: &Arguments, package: &str, version: &str) -> Result<Sh
         return Ok(Shown::NotBuilt);
     }
     let mut run = cargo();
-    run.args(["run", "--release"])
+    // A crate of `vopr new` is optimized without --release, which would build everything again.
+    let is_optimized = Project::find()?.and_then(|project| project.command).is_some_and(|it| it == "cargo run --");
+    run.arg("run")
+        .args((!is_optimized).then_some("--release"))
         .args(&arguments.cargo)
         .args(["--", "--format", "json", "repro"])
         .arg(&arguments.file);

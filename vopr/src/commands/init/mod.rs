@@ -197,6 +197,10 @@ impl Done {
                     .to_string(),
             );
         }
+        let lock = scaffold::within(scaffold.program, "Cargo.lock");
+        if !root.join(&lock).exists() {
+            self.notes.push(format!("the workflow needs {lock}; the first build writes it, and you have to commit it"));
+        }
         // The program in a checkout of Kimberlite names its own toolchain.
         let has_toolchain = ["rust-toolchain", "rust-toolchain.toml"].iter().any(|file| root.join(file).exists());
         let cargo = if has_toolchain && !kimberlite::is_checkout(root) { "cargo +stable" } else { "cargo" };
