@@ -158,6 +158,12 @@ impl<'a> Replayer<'a> {
                 plain.verdict = Replayed::Changed;
                 plain
             }
+            // A newer rule may end such a run before its crash. If the crash is still there, this process dies.
+            None if is_old && self.kmb.digest.is_none() && matches!(plain.outcome.verdict, Verdict::Violated(_)) => {
+                let own = plain.case.clone();
+                self.past_others(engine, plain, None);
+                self.run(engine, own)
+            }
             _ => plain,
         }
     }
@@ -165,7 +171,7 @@ impl<'a> Replayer<'a> {
     /// Looks for the stored violation, which the plain run of the case does not show.
     fn search(&self, engine: &mut Engine, plain: Replay, expected: &Violation, has_changed: bool) -> Replay {
         let own = plain.case.clone();
-        let furthest = self.past_others(engine, plain, expected);
+        let furthest = self.past_others(engine, plain, Some(expected));
         if self.is_found(&furthest) {
             return furthest;
         }
@@ -177,7 +183,7 @@ impl<'a> Replayer<'a> {
             while other_seeds < self.seeds_max && run_time::used() < self.seeds_until {
                 let reseeded =
                     self.run(engine, Case { seed: seeds::mix(own.seed, "again", other_seeds), ..own.clone() });
-                let reseeded = self.past_others(engine, reseeded, expected);
+                let reseeded = self.past_others(engine, reseeded, Some(expected));
                 other_seeds += 1;
                 if self.is_found(&reseeded) {
                     return Replay { other_seeds, ..reseeded };
@@ -210,24 +216,23 @@ impl<'a> Replayer<'a> {
         let mut case = own.clone();
         case.bugs.extend(former_bugs.iter().map(ToString::to_string));
         let first = Replay { former_bugs, ..self.run(engine, case) };
-        Some(self.past_others(engine, first, expected)).filter(|replay| self.is_found(replay))
+        Some(self.past_others(engine, first, Some(expected))).filter(|replay| self.is_found(replay))
     }
 
     /// Runs the case again and again, each time past one more rule, until the run ends at the stored rule or at no rule.
-    fn past_others(&self, engine: &mut Engine, mut replay: Replay, expected: &Violation) -> Replay {
+    fn past_others(&self, engine: &mut Engine, mut replay: Replay, expected: Option<&Violation>) -> Replay {
         while let Verdict::Violated(violation) = &replay.outcome.verdict {
             let is_full = replay.passed.len() == PASSED_MAX || replay.case.ignored.len() == IGNORED_MAX;
             let rule = BrokenRule::from(violation).to_string();
             let is_final = has_panics(violation.invariant) || replay.case.ignored.contains(&rule);
-            if is_full || is_final || expected.matches(violation) {
+            if is_full || is_final || expected.is_some_and(|it| it.matches(violation)) {
                 break;
             }
             replay.case.ignored.push(rule);
             replay.passed.extend(Cause::of(&replay.outcome));
             replay = Replay { passed: replay.passed, former_bugs: replay.former_bugs, ..self.run(engine, replay.case) };
         }
-        let is_same_run =
-            matches!(&replay.outcome.verdict, Verdict::Violated(violation) if violation.at == expected.at);
+        let is_same_run = matches!(&replay.outcome.verdict, Verdict::Violated(violation) if expected.is_some_and(|it| it.at == violation.at));
         replay.is_earlier_step = is_same_run && self.kmb.revision != Some(REVISION);
         replay
     }
