@@ -8,7 +8,6 @@ use std::sync::Mutex;
 use scenarios::ScenarioType;
 use sim::Step;
 use sim::invariants::guarantees::HARDENING;
-use sim::invariants::ignored::covers;
 use sim::invariants::process::property;
 use sim::invariants::{has_panics, is_absence};
 use sim::protocol::terms::stored_name;
@@ -124,7 +123,9 @@ pub fn of_option(system: &SystemEntry, option: &str, value: &str) -> Result<Vec<
 /// Whether a text in stored words names this cause: its invariant or its rule, with or without its step, or its id.
 pub fn names(text: &str, cause: &Cause) -> bool {
     let rule = cause.step.as_ref().and_then(|step| text.strip_suffix(step)?.strip_suffix(ON)).unwrap_or(text);
-    covers(rule, &cause.invariant, &cause.rule) || crash::covers(rule, cause) || is_id(rule) && rule == cause.id()
+    revision::covers(rule, &cause.invariant, &cause.rule)
+        || crash::covers(rule, cause)
+        || is_id(rule) && rule == cause.id()
 }
 
 /// Whether a word has the form of the [id](Cause::id) of a cause.
