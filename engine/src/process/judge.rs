@@ -12,6 +12,7 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use sim::invariants::process::no_panic;
 use sim::observers::coverage::Moment;
 use sim::{Branch, Case, Onward};
 
@@ -67,7 +68,7 @@ impl fmt::Display for Ended {
 pub struct Judged {
     /// How it ended.
     pub ended: Ended,
-    /// Whether it passed with all its marks, and without a violation beyond the promise.
+    /// Whether it passed with all its marks, to its end, and without a violation beyond the promise.
     pub is_clean: bool,
     /// The violation, if it ended at one.
     pub violation: Option<Violation>,
@@ -88,7 +89,9 @@ impl Judged {
         Judged {
             ended: Cause::of(&outcome).map_or(Ended::Passed, Ended::Violated),
             violation: if let sim::Verdict::Violated(it) = &outcome.verdict { Some(it.into()) } else { None },
-            is_clean: outcome.verdict == sim::Verdict::Passed && outcome.beyond_the_promise.is_none(),
+            is_clean: outcome.verdict == sim::Verdict::Passed
+                && outcome.beyond_the_promise.is_none()
+                && engine.cut_off().is_none(),
             digest: outcome.digest,
             events: outcome.events,
             ..Judged::default()
@@ -284,6 +287,10 @@ fn judge(kept: &mut [Option<(Engine, Vec<String>)>; 2], frame: &[u8]) -> Result<
         None => (Engine::without_coverage(Engine::for_case(&case)?.system()), case.bugs.clone()),
     });
     let mut judged = Judged::of(engine, &case, branch);
+    // A system that spins, or does what is not simulated, has not passed. Numbers would make each such run another failure.
+    if let Some(cut_off) = engine.cut_off().filter(|cut_off| cut_off.kind.fails()) {
+        judged.ended = Ended::Died(format!("cut off: {}", no_panic::message(&cut_off.to_string())));
+    }
     if kind == COVERAGE {
         (judged.reached, judged.moments) = (engine.reached().to_vec(), engine.moments().to_vec());
     }

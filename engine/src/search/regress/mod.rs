@@ -230,8 +230,12 @@ impl Regress<'_> {
 
     /// Whether only the build of this side is known to fail so.
     fn is_own(&self, builds: &Builds<'_>, side: Side, ended: &Ended) -> bool {
-        let is_known = matches!(ended, Ended::Violated(cause) if side == Side::Now && self.known.covers(cause));
-        !is_known && !side.first(&builds.seen).1.contains(ended)
+        let is_listed = match ended {
+            Ended::Violated(cause) => self.known.covers(cause),
+            Ended::Died(how) => self.known.of_death(how).is_some(),
+            Ended::Passed => false,
+        };
+        (side == Side::Before || !is_listed) && !side.first(&builds.seen).1.contains(ended)
     }
 
     /// The cases that fail on this side and pass on the other, or fail in a way that the other shows never or less often. They

@@ -9,7 +9,7 @@ use sim::Case;
 use super::signs::{Signs, gets_further, wrong_at};
 use super::{Builds, Regress, Side};
 use crate::base::error::Error;
-use crate::cases::seeds;
+use crate::cases::{crash, seeds};
 use crate::process::judge::{Ended, Judged};
 use crate::search::fuzzing::INPUT_BYTES_MAX;
 use crate::search::mutator::Mutator;
@@ -18,7 +18,7 @@ use crate::search::targets::Target;
 use crate::stored::kmb::{KmbFile, Origin};
 use crate::stored::known::{Entry, Known};
 
-/// The survey ends after so many deaths of this build, since a run that hangs takes as long as a thousand others.
+/// The survey ends after so many deaths of this build other than crashes, since a run that hangs takes as long as a thousand others.
 const DEATHS_MAX: u64 = 3;
 
 /// A case whose runs end differently in the two builds.
@@ -54,6 +54,8 @@ pub struct Counts {
     pub better: u64,
     /// Those at which this build died.
     pub deaths: u64,
+    /// Those that were left out, since this build had hung too often.
+    pub left_out: u64,
     /// Those that were also run past a bug of the earlier build.
     pub past_known: u64,
     /// Whether the earlier build cannot do that, since its vopr is too old.
@@ -67,6 +69,8 @@ pub(super) struct Survey {
     pub counts: Counts,
     /// The causes that the earlier build showed only after another cause, each with a run that does.
     pub hidden: BTreeMap<Ended, KmbFile>,
+    /// The deaths of this build that were no crash.
+    hangs: u64,
     /// The listed causes, and all that the earlier build has shown.
     older: Known,
     /// The random runs of the scenarios, which nobody chose for their results: how many this build fails sooner, and how many
@@ -148,7 +152,8 @@ impl Survey {
         with_coverage: bool,
     ) -> Result<Option<[Judged; 2]>, Error> {
         let counts = &mut self.counts;
-        if counts.deaths >= DEATHS_MAX {
+        if self.hangs >= DEATHS_MAX {
+            counts.left_out += 1;
             return Ok(None);
         }
         let results = builds.run(&case, with_coverage)?;
@@ -157,7 +162,7 @@ impl Survey {
         counts.changed += u64::from(before.digest != now.digest);
         counts.worse += u64::from(now.failed() && before.is_clean);
         counts.better += u64::from(before.failed() && now.is_clean);
-        counts.deaths += u64::from(matches!(now.ended, Ended::Died(_)));
+        self.note_death(now);
         let first = results.each_ref().map(|it| Judged { reached: Vec::new(), moments: Vec::new(), ..it.clone() });
         self.note_older(before);
         self.add_past_known(builds, &case, &origin, &first)?;
@@ -165,6 +170,13 @@ impl Survey {
             self.flips.push(Flip { case, origin, results: first.clone(), first });
         }
         Ok(Some(results))
+    }
+
+    fn note_death(&mut self, now: &Judged) {
+        if let Ended::Died(how) = &now.ended {
+            self.counts.deaths += 1;
+            self.hangs += u64::from(crash::cause_in(how).is_none());
+        }
     }
 
     fn note_older(&mut self, before: &Judged) {
@@ -194,7 +206,7 @@ impl Survey {
         }
         self.counts.past_known += 1;
         self.counts.changed += u64::from(first[0].digest == first[1].digest && before.digest != now.digest);
-        self.counts.deaths += u64::from(matches!(now.ended, Ended::Died(_)));
+        self.note_death(now);
         let showing = |run: &Judged| match &run.ended {
             Ended::Violated(cause) => checking_only(case, &cause.to_string()),
             _ => past.clone(),

@@ -98,7 +98,8 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     differences.sort_by_key(|saved| saved.verdict);
     let report = Report { regress: &regress, counts, differences };
     let code = terminal::exit_code(report.of(Verdict::Regression) > 0, [report.print(common.format)])?;
-    Ok(if code == exit::CLEAN && report.of(Verdict::Undecided) > 0 { exit::UNDECIDED } else { code })
+    let is_undecided = report.of(Verdict::Undecided) > 0 || counts.left_out > 0;
+    Ok(if code == exit::CLEAN && is_undecided { exit::UNDECIDED } else { code })
 }
 
 /// A target and its inputs.

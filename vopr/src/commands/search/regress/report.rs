@@ -132,24 +132,25 @@ impl Report<'_> {
 
 impl Printed for Report<'_> {
     fn human(&self) -> String {
-        let Counts { cases, changed, worse, better, deaths, stops_at_known, .. } = self.counts;
+        let Counts { cases, changed, worse, better, deaths, left_out, stops_at_known, .. } = self.counts;
         let [cases, changed, worse, better] = [cases, changed, worse, better].map(grouped);
         let mut text = format!(
             "system {}, seed {}: {cases} cases in both builds; {changed} take another course, {worse} fail only now, {better} only before\n",
             self.regress.system.name, self.regress.seed
         );
         if deaths > 0 {
-            let _ = writeln!(
-                text,
-                "this build died at {}; after three deaths, no more cases are compared",
-                count(deaths as usize, "case", "cases")
-            );
+            let _ = writeln!(text, "this build died at {}", count(deaths as usize, "case", "cases"));
+        }
+        if left_out > 0 {
+            let cases = count(left_out as usize, "case was", "cases were");
+            let _ = writeln!(text, "{cases} left out, since three runs had hung or were cut off");
         }
         if stops_at_known {
             text.push_str("the earlier build cannot run past its own bugs, so they may hide a regression; build both with this version of vopr\n");
         }
         self.differences.iter().for_each(|saved| self.paragraph(saved, &mut text));
         let regressions = match (self.of(Verdict::Regression), self.of(Verdict::Undecided)) {
+            (0, 0) if left_out > 0 => styled(BAD, "an incomplete comparison"),
             (0, 0) => styled(GOOD, "no regression"),
             (0, undecided) => styled(BAD, count(undecided, "possible regression", "possible regressions")),
             (certain, 0) => styled(BAD, count(certain, "regression", "regressions")),
