@@ -75,7 +75,9 @@ impl Runs<'_> {
             let origin = Origin::Run { seed, scenario: scenario.name.to_string() };
             let kmb = KmbFile::new(case, system.version, origin, Some(&outcome));
             // The report names the file only if it is there.
-            cut_off.iter().for_each(|runs| _ = runs.save(&kmb, Path::new(FAILURES)));
+            if let Some(runs) = cut_off {
+                let _ = runs.save(&kmb, Path::new(FAILURES));
+            }
             match outcome.outcome.verdict {
                 Verdict::Violated(violation) => Some((violation, kmb)),
                 Verdict::Vacuous(_) => {

@@ -36,10 +36,10 @@ impl Pool {
         };
         let mut judge = Judge::of_this_program(limits)?;
         let started = Instant::now();
-        let judged = judge.run(case)?;
+        let first = judge.run(case)?;
         let time = (started.elapsed() * SLOWER_MAX).max(TIME_MIN).min(limits.time_of_a_run());
         let judges = threads.map(|_| Some(judge.another(Limits { time: Some(time), ..limits }))).collect();
-        Ok((Pool { system, judges }, judged))
+        Ok((Pool { system, judges }, first))
     }
 
     /// Calls `task` with the numbers below `count`, which are begun in their order. A thread ends when its task returns `None`.

@@ -118,9 +118,9 @@ impl Exploration {
     fn known_crash(&self, known: &Known, scenario: &Scenario, iteration: u64, death: &Death) -> Option<Tally> {
         let (name, cause) = (known.of_death(&death.how)?.to_string(), crash::cause_in(&death.how)?);
         // A crash leaves no trace, and so neither a time nor a digest.
-        let (at, event, replicas, expected, seen) = Default::default();
+        let (at, event, replicas, expected) = Default::default();
         let (invariant, rule) = (cause.invariant.clone(), cause.rule.clone());
-        let violation = Violation { invariant, rule, at, event, replicas, expected, seen };
+        let violation = Violation { invariant, rule, at, event, replicas, expected, seen: String::new() };
         let seed = seeds::of_iteration(self.seed, scenario.name, iteration);
         let mut tally = Tally::default();
         tally.runs = 1;

@@ -17,16 +17,16 @@ use crate::systems::{Engine, SystemEntry};
 pub fn violation_behind(engine: &mut Engine, case: &Case, outcome: &Stepped, known: &Known) -> Option<(Case, Stepped)> {
     known.ends(outcome)?;
     let mut past = case_past(engine.system(), case, &Cause::of(outcome)?, known)?;
-    let cause = loop {
-        let cause = Cause::of(&engine.run_with_step(&past, false))?;
+    let behind = loop {
+        let found = Cause::of(&engine.run_with_step(&past, false))?;
         // An entry that names a cause by its id is recognized only now.
-        match cause.to_string() {
-            _ if !known.covers(&cause) => break cause,
+        match found.to_string() {
+            _ if !known.covers(&found) => break found,
             entry if past.ignored.contains(&entry) => return None,
             entry => past.ignored.push(entry),
         }
     };
-    let showing = checking_only(case, &cause.to_string());
+    let showing = checking_only(case, &behind.to_string());
     let outcome = engine.run_with_step(&showing, false);
     Some((showing, outcome))
 }

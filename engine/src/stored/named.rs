@@ -174,7 +174,7 @@ fn from_invariant<'a>(system: &SystemEntry, line: &'a str) -> Option<&'a str> {
 
 /// The line without what reports print after a cause.
 fn without_tail(line: &str) -> &str {
-    let file = line.rfind(".kmb").filter(|_| line.trim_end_matches('\'').ends_with(".kmb"));
+    let file = line.trim_end_matches('\'').strip_suffix(".kmb").map(str::len);
     let before_file = file.and_then(|at| line[..at].rsplit_once(": ")).map(|(before, _)| before);
     let mut rest = before_file.filter(|before| before.contains(':')).unwrap_or(line);
     rest = TAILS.iter().fold(rest, |rest, tail| strip(rest, tail).unwrap_or(rest));

@@ -52,7 +52,9 @@ pub(super) fn markdown(results: &Results) -> String {
     }
     for (runs, replay) in results.unchecked.by_reason() {
         let _ = writeln!(text, "\n{}.", cell(&runs.words()));
-        replay.into_iter().for_each(|replay| _ = writeln!(text, "\n{}", block("console", replay)));
+        if let Some(replay) = replay {
+            let _ = writeln!(text, "\n{}", block("console", replay));
+        }
     }
     if let Some(line) = results.unchecked.no_data(system) {
         let _ = writeln!(text, "\nNote: {}.", cell(&line));

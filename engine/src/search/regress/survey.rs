@@ -193,9 +193,9 @@ impl Survey {
         origin: &Origin,
         first: &[Judged; 2],
     ) -> Result<(), Error> {
-        let Ended::Violated(cause) = &first[1].ended else { return Ok(()) };
-        let past = case_past(builds.system, case, cause, &self.older);
-        let Some(past) = past.filter(|_| self.older.covers(cause) && !self.counts.stops_at_known) else {
+        let Ended::Violated(ended_at) = &first[1].ended else { return Ok(()) };
+        let past = case_past(builds.system, case, ended_at, &self.older);
+        let Some(past) = past.filter(|_| self.older.covers(ended_at) && !self.counts.stops_at_known) else {
             return Ok(());
         };
         let results = builds.run(&past, false)?;
@@ -208,7 +208,7 @@ impl Survey {
         self.counts.changed += u64::from(first[0].digest == first[1].digest && before.digest != now.digest);
         self.note_death(now);
         let showing = |run: &Judged| match &run.ended {
-            Ended::Violated(cause) => checking_only(case, &cause.to_string()),
+            Ended::Violated(behind) => checking_only(case, &behind.to_string()),
             _ => past.clone(),
         };
         if before.failed() && !self.hidden.contains_key(&before.ended) {

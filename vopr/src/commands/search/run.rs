@@ -179,7 +179,9 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         results.kimberlite = Keys::of(&exploration, &selection, &scenarios);
     }
     let causes: BTreeSet<_> = results.parts.iter().flat_map(|part| &part.findings).map(|found| &found.cause).collect();
-    causes.into_iter().for_each(|cause| tolerance.known.note_misspelling(cause));
+    for cause in causes {
+        tolerance.known.note_misspelling(cause);
+    }
     arguments.reports.conclude(common, &results, failed)
 }
 
