@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 
 use serde::Serialize;
 
-use crate::reports::results::Results;
 use engine::base::terminal::{DOUBTFUL, count, grouped, styled};
 use engine::base::{format, text};
 use engine::campaigns::counts::Counts;
@@ -48,12 +47,12 @@ fn runs(reports: &[KnownReport]) -> u64 {
     reports.iter().map(|report| report.runs).sum()
 }
 
-/// The part of the summary line that says how much of a green result ended at known bugs; empty without a list.
-pub(super) fn share(results: &Results) -> String {
-    if results.known.is_empty() {
+/// The part of the summary line that says how many of `all` runs met a known bug; empty without a list.
+pub(super) fn share(reports: &[KnownReport], all: u64) -> String {
+    if reports.is_empty() {
         return String::new();
     }
-    let (known, all) = (runs(&results.known), results.parts.iter().map(|part| part.runs).sum::<u64>());
+    let known = runs(reports);
     let percent = known * 100 / all.max(1);
     format!("; {} of {} ({percent} %) met a known bug", grouped(known), count(all as usize, "run", "runs"))
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use sim::Case;
 
-use crate::reports::known::KnownReport;
+use crate::reports::known::{self, KnownReport};
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
 use crate::reports::unchecked::UncheckedReport;
 use engine::base::format;
@@ -62,6 +62,11 @@ pub(crate) struct Results<'a> {
 }
 
 impl Results<'_> {
+    /// The part of the summary line that says how many runs met a known bug.
+    pub fn known_share(&self) -> String {
+        known::share(&self.known, self.parts.iter().map(|part| part.runs).sum())
+    }
+
     /// The lines about what was left unchecked. After a violation, it is no news that some invariants saw no data.
     pub fn unchecked_text(&self) -> String {
         if self.parts.iter().all(|part| part.findings.is_empty()) {

@@ -19,7 +19,7 @@ const TEXT_MAX: usize = 2_000;
 pub(super) fn markdown(results: &Results) -> String {
     let Results { command, system: (system, version), seed, verdict, .. } = results;
     let mut text =
-        format!("## vopr {command}: {verdict}{}\n\nSystem {system} {version}, seed {seed}", known::share(results));
+        format!("## vopr {command}: {verdict}{}\n\nSystem {system} {version}, seed {seed}", results.known_share());
     if !results.bugs.is_empty() {
         let _ = write!(text, ", planted bugs: {}", results.bugs.join(", "));
     }

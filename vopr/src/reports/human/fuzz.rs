@@ -56,7 +56,7 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
     let runs = runs(summary.violated());
     let _ = match (groups.len() + summary.again.len(), summary.fails()) {
         (0, false) if !summary.known().is_empty() => {
-            writeln!(text, "{}{}", styled(GOOD, "nothing new found"), known::share(results) + &results.cut_off_share())
+            writeln!(text, "{}{}", styled(GOOD, "nothing new found"), results.known_share() + &results.cut_off_share())
         }
         (0, false) if results.unchecked.runs() > 0 => {
             writeln!(text, "{}{}", styled(DOUBTFUL, "no violation"), results.cut_off_share())

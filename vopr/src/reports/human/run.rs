@@ -69,7 +69,7 @@ pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[Sce
     let word = styled(style, verdict.word());
     let _ = if results.known.iter().any(|cause| cause.runs > 0) {
         let reached = grouped(scenarios.iter().map(|scenario| scenario.reached_situation).sum());
-        write!(text, "{word}{}, and {reached} reached the situation that their scenario tests", known::share(results))
+        write!(text, "{word}{}, and {reached} reached the situation that their scenario tests", results.known_share())
     } else {
         write!(text, "{word}")
     };
