@@ -50,6 +50,7 @@ enum State {
 std::thread_local! {
     static STATE: Cell<State> = const { Cell::new(State::Deaf) };
     static REPORTS: RefCell<Vec<Report>> = const { RefCell::new(Vec::new()) };
+    static SUSPICION: Cell<Option<&'static str>> = const { Cell::new(None) };
 }
 
 /// Starts to record the properties that this thread evaluates.
@@ -68,6 +69,19 @@ pub fn end() -> bool {
 /// each value of its condition, or with the best of its numbers.
 pub fn take(reports: &mut Vec<Report>) {
     REPORTS.with_borrow_mut(|all| reports.append(all));
+}
+
+/// Records the first suspicion during a call of a replica.
+pub(crate) fn suspect(diagnosis: &'static str) {
+    if is_simulated() {
+        SUSPICION.set(SUSPICION.get().or(Some(diagnosis)));
+        STATE.set(State::Heard);
+    }
+}
+
+/// The first argument of [`suspect`](crate::suspect) since the last call.
+pub fn take_suspicion() -> Option<&'static str> {
+    SUSPICION.take()
 }
 
 /// Whether a simulator listens.

@@ -38,6 +38,17 @@ fn run<S: System>(kmb: &Kmb) -> Verdict {
     World::<S>::new().run(&case, false).verdict
 }
 
+/// Runs the case as far as its own violation: past the rules that name its bug sooner than they did when the file was written.
+fn run_to_the_harm<S: System>(kmb: &Kmb) -> Verdict {
+    const SOONER: [&str; 2] = [
+        "vsr_recovery_safety: acknowledged an entry before it was durable",
+        "reconfiguration_safety: a replica that is no member stands for election",
+    ];
+    let mut case = kmb.case.clone();
+    case.ignored.extend(SOONER.map(String::from));
+    World::<S>::new().run(&case, false).verdict
+}
+
 /// Asserts that each run in the folder breaks its rule in `Found`, and none in `Fixed`.
 fn show<Found: System, Fixed: System>(folder: &str) {
     show_files::<Found, Fixed>(files(folder));
@@ -47,7 +58,7 @@ fn show_files<Found: System, Fixed: System>(files: Vec<(String, Kmb)>) {
     for (name, kmb) in files {
         assert_eq!(kmb.case.system, Found::NAME, "{name}");
         let expected = kmb.expected.as_ref().expect("a violation");
-        match run::<Found>(&kmb) {
+        match run_to_the_harm::<Found>(&kmb) {
             Verdict::Violated(violation) => assert!(expected.matches(&violation), "{name}: {violation:?}"),
             verdict => panic!("{name}: {verdict:?}"),
         }
@@ -208,7 +219,7 @@ fn bugs_of_the_textbook_without_a_scenario_are_shown_by_runs_that_pass_without_t
     for (name, kmb) in runs {
         let expected = kmb.expected.as_ref().expect("a violation");
         let mut world = World::<TextbookRaft>::new();
-        let shown = world.run(&kmb.case, false).verdict;
+        let shown = run_to_the_harm::<TextbookRaft>(&kmb);
         assert!(matches!(&shown, Verdict::Violated(violation) if expected.matches(violation)), "{name}: {shown:?}");
         let verdict = world.run(&Case { bugs: Vec::new(), ..kmb.case.clone() }, false).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");

@@ -12,6 +12,7 @@ use raft_system::{Raft, RaftUpgrade};
 use raftbare_system::Raftbare;
 use scenarios::{Scenario, ScenarioType};
 use sim::base::time::MILLISECOND;
+use sim::invariants::diagnosis;
 use sim::plan::Target;
 use sim::{
     Action, ActionKind, Case, Observation, Outcome, Plan, ReplicaId, ReplicaSet, System, Verdict, When, Who, World,
@@ -24,12 +25,12 @@ fn outcomes<S: System>(file: &str, runs: u64) -> Vec<Outcome> {
     (1..=runs).map(|seed| world.run(&scenario.random_case(S::NAME, &[], seed), false)).collect()
 }
 
-/// The broken rule, or `passed` or `vacuous`.
+/// The broken rule without its diagnosis, or `passed` or `vacuous`.
 fn result(outcome: &Outcome) -> &'static str {
     match &outcome.verdict {
         Verdict::Passed => "passed",
         Verdict::Vacuous(_) => "vacuous",
-        Verdict::Violated(violation) => violation.rule,
+        Verdict::Violated(violation) => diagnosis::split(violation.rule).0,
     }
 }
 
@@ -50,6 +51,32 @@ fn a_quorum_serves_while_its_leader_is_deaf() {
     assert_eq!(results::<OpenRaft>("leader-deaf", 3), ["a quorum that could serve does not"]);
     assert_eq!(results::<Raft>("leader-deaf", 3), ["passed"]);
     assert_eq!(results::<OmniPaxos>("leader-deaf", 3), ["passed"]);
+}
+
+#[test]
+fn the_stall_beside_a_deaf_leader_has_a_diagnosis() {
+    for outcome in outcomes::<OpenRaft>("leader-deaf", 3) {
+        let Verdict::Violated(violation) = outcome.verdict else { panic!("{outcome:?}") };
+        let deaf = "a leader without a quorum keeps its followers from electing another";
+        assert_eq!(diagnosis::split(violation.rule).1, Some(deaf));
+    }
+}
+
+/// The baseline has no crash, so only the rule of the step can notice these bugs.
+#[test]
+fn a_promise_before_its_sync_is_named_without_a_crash() {
+    fn with<S: System>(bug: &str) -> &'static str {
+        let mut case = baseline::<S>(1, &[]);
+        assert_eq!(result(&World::<S>::new().run(&case, false)), "passed");
+        case.bugs.push(bug.to_string());
+        result(&World::<S>::new().run(&case, false))
+    }
+    let (vote, entry) = ("voted before the vote was durable", "acknowledged an entry before it was durable");
+    assert_eq!(with::<TextbookRaft>("vote-sent-early"), vote);
+    assert_eq!(with::<TextbookRaft>("append-acknowledged-early"), entry);
+    assert_eq!(with::<Raft>("vote-not-synced"), vote);
+    assert_eq!(with::<OmniPaxos>("sync-left-out"), vote);
+    assert_eq!(with::<OpenRaft>("answered-before-durable"), vote);
 }
 
 #[test]
@@ -224,7 +251,7 @@ fn an_upgrade_has_the_bug_of_its_old_version() {
         type New = Adapter<Current>;
     }
     let results = results::<host::Host<host::Upgrade<Unsynced>>>("rolling-upgrade", 20);
-    assert!(results.contains(&"recovered without an acknowledged entry"), "{results:?}");
+    assert!(results.contains(&"acknowledged an entry before it was durable"), "{results:?}");
 }
 
 #[test]

@@ -128,7 +128,7 @@ fn the_known_bug_of_raft_is_found_where_the_fixed_version_passes() {
     let mut found = 0;
     for seed in 1..=10 {
         if let Verdict::Violated(violation) = alpha.run(&case::<RaftAlpha>(&scenario, seed), false).verdict {
-            assert_eq!(violation.rule, "recovered without an acknowledged entry", "{violation:?}");
+            assert_eq!(violation.rule, "acknowledged an entry before it was durable", "{violation:?}");
             found += 1;
         }
         let outcome = fixed.run(&case::<Raft>(&scenario, seed), false);

@@ -6,6 +6,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
+use sim::invariants::diagnosis;
 use sim::invariants::process::no_panic;
 use sim::{ReplicaSet, Time};
 
@@ -55,7 +56,8 @@ impl Violation {
             return false;
         }
         if !sim::invariants::has_panics(&self.invariant) {
-            return self.rule == violation.rule;
+            // Earlier releases stored no diagnosis.
+            return [violation.rule, diagnosis::split(violation.rule).0].contains(&&*self.rule);
         }
         // Without a place, only the words tell one panic from another.
         if [&*self.rule, violation.rule].contains(&no_panic::ANY) {

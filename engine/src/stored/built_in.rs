@@ -7,7 +7,7 @@ macro_rules! lists {
 }
 
 const LISTS: &[(&str, &str)] =
-    lists!("c-raft" "kimberlite" "malachite" "noraft" "omnipaxos" "openraft" "raft" "raftbare");
+    lists!("c-raft" "kimberlite" "kimberlite+parts" "malachite" "noraft" "omnipaxos" "openraft" "raft" "raftbare");
 
 /// The text of a system's list. It is empty for a system without findings.
 pub(super) fn list(system: &str) -> &'static str {

@@ -8,6 +8,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
+use sim::invariants::diagnosis;
 use sim::invariants::ignored::covers;
 use sim::{Outcome, Violation};
 use toml::Spanned;
@@ -75,8 +76,11 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// The entry that covers exactly this cause.
+    /// The entry that covers exactly this cause, or all causes with its diagnosis.
     pub fn of(cause: &Cause, reason: &str) -> Self {
+        if let Some(found) = diagnosis::split(&cause.rule).1 {
+            return Entry { rule: format!("{}: {found}", diagnosis::NAME), step: None, reason: reason.to_string() };
+        }
         Entry {
             rule: format!("{}: {}", cause.invariant, cause.rule),
             step: cause.step.clone(),
@@ -287,6 +291,16 @@ mod tests {
         assert_eq!(known.find(&lost).unwrap().reason, "a \\ and\na line");
         assert_eq!(known.entries()[0].to_string(), lost.to_string());
         assert!(!known.covers(&cause(&lost.rule, "a timer while normal")) && !known.covers(&cause("gone", "a start")));
+    }
+
+    #[test]
+    fn the_entry_of_a_diagnosis_covers_it_under_other_rules_and_steps() {
+        let known = read(&table(&cause("lost; diagnosis: no sync", "a start"), "x", None)).unwrap();
+        assert_eq!(known.entries()[0].to_string(), "diagnosis: no sync");
+        assert!(known.covers(&cause("gone; diagnosis: no sync", "a timer while normal")));
+        assert!(!known.covers(&cause("lost", "a start")) && !known.covers(&cause("lost; diagnosis: other", "a start")));
+        let of_a_release = read(&table(&cause("lost", "a start"), "x", None)).unwrap();
+        assert!(of_a_release.covers(&cause("lost; diagnosis: no sync", "a start")));
     }
 
     #[test]

@@ -9,7 +9,7 @@ use scenarios::ScenarioType;
 use sim::Step;
 use sim::invariants::guarantees::HARDENING;
 use sim::invariants::process::property;
-use sim::invariants::{has_panics, is_absence};
+use sim::invariants::{diagnosis, has_panics, is_absence};
 use sim::protocol::terms::stored_name;
 
 use crate::base::terminal::{DOUBTFUL, styled, tell};
@@ -36,7 +36,7 @@ const TAILS: &[&str] = &[
 /// One cause or several, in the words that files store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Named {
-    /// An invariant, `invariant: rule`, or the [id](Cause::id) of a cause.
+    /// An invariant, `invariant: rule`, `diagnosis: text`, or the [id](Cause::id) of a cause.
     pub rule: String,
     /// The step; `None` stands for any.
     pub step: Option<String>,
@@ -47,6 +47,10 @@ impl Named {
     pub fn parse(system: &SystemEntry, text: &str) -> Result<Self, String> {
         let text = serde_json::from_str::<Cause>(text).map_or_else(|_| text.to_string(), |cause| cause.to_string());
         let line = text.trim().lines().next().unwrap_or_default().trim_end();
+        if line.split_once(": ").is_some_and(|(first, _)| first == diagnosis::NAME) {
+            limits::check_ignored(line)?;
+            return Ok(Named { rule: line.to_string(), step: None });
+        }
         let Some(line) = from_invariant(system, line) else {
             let first = line.split([' ', ':']).next().unwrap_or_default();
             if is_id(first) && !line.contains(':') {
@@ -77,7 +81,7 @@ impl Named {
     /// Why no run of this system can end at such a cause, if that is certain.
     pub fn never_met(&self, system: &SystemEntry) -> Option<String> {
         let invariant = invariant(&self.rule);
-        if is_id(invariant) {
+        if is_id(invariant) || invariant == diagnosis::NAME {
             return None;
         }
         if ![crash::NAME, HARDENING].contains(&invariant) && !system.judged_by().any(|name| name == invariant) {

@@ -1,6 +1,7 @@
 //! Describes runs and violations in the words of their system. What the system itself wrote stays as it is: the message of a
 //! panic, a property, an invariant of its own.
 
+use sim::invariants::diagnosis;
 use sim::invariants::process::{no_panic, property};
 use sim::protocol::terms::stored_name;
 use sim::{Action, MessageKind, Observation, Seen, Terms};
@@ -49,7 +50,9 @@ impl Wording {
 
     /// A rule of this invariant, or a text about its violation.
     pub fn of(self, invariant: &str, text: &str) -> String {
-        if is_worded_here(invariant) { self.text(text) } else { text.to_string() }
+        // Lists of known causes have a diagnosis as it is shown.
+        let (own, diagnosis) = text.split_at(diagnosis::split(text).0.len());
+        if is_worded_here(invariant) { self.text(own) + diagnosis } else { text.to_string() }
     }
 
     /// The name of an invariant.
@@ -94,9 +97,10 @@ impl Wording {
     pub fn stored_rule(self, entry: &str) -> String {
         match entry.split_once(": ") {
             Some((invariant, rule)) if is_worded_here(stored_name(invariant)) => {
+                let (rule, diagnosis) = rule.split_at(diagnosis::split(rule).0.len());
                 let untranslated = UNTRANSLATED.iter().find(|it| **it == rule || self.text(it) == rule);
                 let rule = untranslated.map_or_else(|| self.0.stored(rule), ToString::to_string);
-                format!("{}: {rule}", stored_name(invariant))
+                format!("{}: {rule}{diagnosis}", stored_name(invariant))
             }
             _ => stored_name(entry).to_string(),
         }
@@ -123,6 +127,14 @@ mod tests {
     fn what_the_system_wrote_stays() {
         assert_eq!(RAFT.of("no_panic", "no view for this op"), "no view for this op");
         assert_eq!(RAFT.stored_rule("no_panic: no term for this index"), "no_panic: no term for this index");
+    }
+
+    #[test]
+    fn a_diagnosis_is_never_translated() {
+        let (stored, shown) =
+            ("a view has no primary; diagnosis: a leader's view", "a term has no leader; diagnosis: a leader's view");
+        assert_eq!(RAFT.of("liveness", stored), shown);
+        assert_eq!(RAFT.stored_rule(&format!("liveness: {shown}")), format!("liveness: {stored}"));
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use super::{Checkers, Violation};
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet};
+use crate::base::storage::IoId;
 use crate::base::time::{SECOND, Time};
 use crate::config::spec::Config;
 use crate::config::workload::{Answer, Operation, OperationKind, Reply, value};
@@ -58,7 +59,7 @@ impl Script {
 
     /// The same for a system with this profile.
     pub fn with_profile(profile: &Profile, config: &Config) -> Self {
-        let mut script = Script { checkers: Checkers::default().of(profile), ..Self::new() };
+        let mut script = Script { checkers: Checkers::default().of(profile, false), ..Self::new() };
         script.begin(config);
         script
     }
@@ -70,6 +71,26 @@ impl Script {
         let moment = (self.waited + self.event * 1000, self.event);
         self.checkers.departs((from, to, kind), (moment.0, self.event - 1), &self.cluster_view);
         self.checkers.arrives((from, to, kind), number, moment, &self.cluster_view);
+    }
+
+    /// A replica begins a sync, and gets its number.
+    pub fn sync_begins(&mut self, replica: u8) -> IoId {
+        self.event += 1;
+        let io = IoId(self.event as u32);
+        self.checkers.syncs.sync_begins(ReplicaId(replica), io, self.event);
+        io
+    }
+
+    /// A sync ends, in an event of its own.
+    pub fn sync_ends(&mut self, replica: u8, io: IoId, has_succeeded: bool) {
+        self.event += 1;
+        self.checkers.syncs.io_ends(ReplicaId(replica), io, has_succeeded, self.event);
+    }
+
+    /// A replica makes all of its changes durable.
+    pub fn sync(&mut self, replica: u8) {
+        let io = self.sync_begins(replica);
+        self.sync_ends(replica, io, true);
     }
 
     /// A replica sends a reply.

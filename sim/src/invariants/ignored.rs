@@ -7,6 +7,7 @@
 //! A panic ends the run, since its call cannot be resumed; the verdict then depends on what was observed until then. A run
 //! that checks only some rules goes on without the replica instead.
 
+use crate::invariants::diagnosis;
 use crate::invariants::process::no_panic;
 use crate::invariants::support::Violation;
 use crate::protocol::step::Step;
@@ -33,7 +34,7 @@ impl Ignored {
         self.only.clear();
         for entry in entries {
             match entry.strip_prefix(ONLY) {
-                Some(checked) => self.only.push(checked.to_string()),
+                Some(checked) => self.only.push(without_diagnosis(checked)),
                 None => self.entries.push((entry.clone(), false)),
             }
         }
@@ -70,6 +71,11 @@ impl Ignored {
         self.note(is_at_step) || self.is_selective() && !self.only.iter().any(is_named)
     }
 
+    /// Whether an entry names the diagnosis that a violation has just got; notes that it was seen.
+    pub(crate) fn covers_diagnosis(&mut self, violation: &Violation) -> bool {
+        self.note(|entry| covers(entry, violation.invariant, violation.rule))
+    }
+
     /// Marks the first entry that matches as seen. Returns whether there is one.
     fn note(&mut self, matches: impl Fn(&str) -> bool) -> bool {
         self.entries.iter_mut().find(|(entry, _)| matches(entry)).map(|(_, seen)| *seen = true).is_some()
@@ -87,6 +93,14 @@ impl Ignored {
     }
 }
 
+/// A violation has no diagnosis yet when the run decides whether it checks that rule.
+fn without_diagnosis(entry: &str) -> String {
+    match diagnosis::split(entry) {
+        (rule, Some(rest)) => rest.rsplit_once(ON).map_or(rule.to_string(), |(_, step)| format!("{rule}{ON}{step}")),
+        (rule, None) => rule.to_string(),
+    }
+}
+
 /// The step in an entry that names the rule of this violation at one step.
 fn step_in<'a>(entry: &'a str, violation: &Violation) -> Option<&'a str> {
     entry.strip_prefix(violation.invariant)?.strip_prefix(": ")?.strip_prefix(violation.rule)?.strip_prefix(ON)
@@ -94,10 +108,13 @@ fn step_in<'a>(entry: &'a str, violation: &Violation) -> Option<&'a str> {
 
 /// Whether an entry is about this rule of this invariant.
 pub fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
+    let (symptom, found) = diagnosis::split(rule);
     match entry.split_once(": ") {
         None => entry == invariant,
+        Some((diagnosis::NAME, known)) => found == Some(known),
         Some((of, known)) => {
-            of == invariant && (known == rule || super::has_panics(of) && no_panic::is_same(known, rule))
+            of == invariant
+                && (known == rule || known == symptom || super::has_panics(of) && no_panic::is_same(known, rule))
         }
     }
 }

@@ -8,6 +8,7 @@
 pub mod bft;
 pub mod clients;
 pub mod clocks;
+pub mod diagnosis;
 pub mod disks;
 mod evidence;
 pub mod guarantees;
@@ -63,7 +64,7 @@ pub use replication::{
     vsr_agreement, vsr_prefix_property, vsr_recovery_safety, vsr_view_change_safety,
 };
 use support::history::History;
-use support::{Answered, Nearness, kinds};
+use support::{Answered, Nearness, Syncs, kinds};
 
 /// An entry of the table of invariants.
 struct Judged {
@@ -264,6 +265,10 @@ pub struct Checkers {
     evidence: Option<Box<Evidence>>,
     /// The invariants of BFT consensus, for such a system.
     pub(crate) bft: Option<Box<bft::Bft>>,
+    /// The syncs of the replicas, for the rules of these two.
+    pub(crate) syncs: Syncs,
+    /// The first known bug that the system has suspected in this run.
+    suspected: Option<&'static str>,
     /// The rules from which it is exempt.
     waived: Vec<String>,
     /// How many times the end of the run was checked.
@@ -284,10 +289,12 @@ impl Checkers {
         checkers
     }
 
-    /// The same invariants for a system with this profile.
-    pub(crate) fn of(self, profile: &Profile) -> Self {
-        let bft = profile.has(Feature::Bft).then(Box::default);
-        Checkers { bft, missed: profile.missed(), library: profile.family().map(|_| *profile), ..self }
+    /// The same invariants for a system with this profile. With `has_other_storage`, state outside its disk survives a crash.
+    pub(crate) fn of(self, profile: &Profile, has_other_storage: bool) -> Self {
+        let bft = profile.has(Feature::Bft).then(|| Box::new(bft::Bft::of(profile)));
+        let uses_disk = !profile.misses(Feature::Disk) && !profile.has(Feature::Files) && !has_other_storage;
+        let syncs = Syncs::new(uses_disk && (bft.is_some() || profile.family().is_some()));
+        Checkers { bft, syncs, missed: profile.missed(), library: profile.family().map(|_| *profile), ..self }
     }
 
     /// Resets everything for a run with this configuration. The system is `exempt` from some invariants.
@@ -297,7 +304,9 @@ impl Checkers {
         self.ends = 0;
         self.each.reset(config, liars);
         self.own.reset(config, liars);
-        self.bft.iter_mut().for_each(|bft| **bft = bft::Bft::new(config.cluster.replicas));
+        self.bft.iter_mut().for_each(|bft| bft.reset(config.cluster.replicas));
+        self.syncs.reset();
+        self.suspected = None;
         // Beside a liar, a system that trusts its peers owes nothing. Whether the lies split it is still worth knowing.
         let is_trusting = self.missed.has(Feature::Liars) && !liars.is_empty();
         self.evidence =
@@ -389,17 +398,36 @@ impl Checkers {
             }
         }
         if let Some(evidence) = self.evidence.as_mut().filter(|_| seen.what.is_one_of(evidence::INTERESTS)) {
-            for violation in evidence.observe(&context).into_iter().flatten() {
+            for violation in evidence.observe(&context, &self.syncs).into_iter().flatten() {
                 first = first.or(self.ignored.unless_known(Some(violation)));
             }
         }
         if let Some(bft) = &mut self.bft {
-            first = first.or(self.ignored.unless_known(bft.observe(&context)));
+            for violation in bft.observe(&context, &self.syncs) {
+                first = first.or(self.ignored.unless_known(violation));
+            }
         }
         if seen.what.is_one_of(session_eviction::INTERESTS) {
             self.history.executed(id, &seen.what);
         }
         first
+    }
+
+    /// Notes the known bug that the code of a replica has suspected since the last call, if any.
+    pub(crate) fn note_suspicion(&mut self) {
+        self.suspected = self.suspected.or(properties::simulation::take_suspicion());
+    }
+
+    /// Adds the [diagnosis] to the rule of a violation, if there is one. `has_stalled`: the heal phase is over.
+    #[cold]
+    pub(crate) fn diagnose(&mut self, violation: &mut Violation, has_stalled: bool, cluster_view: &ClusterView) {
+        self.note_suspicion();
+        let evidence = self.evidence.as_ref().filter(|_| has_stalled || violation.rule == availability::RULE);
+        // A panic names its place, and a known entry has to match it by that place.
+        let suspected = self.suspected.filter(|_| !has_panics(violation.invariant));
+        if let Some(found) = suspected.or_else(|| evidence?.diagnose(cluster_view)) {
+            violation.rule = diagnosis::add(violation.rule, found);
+        }
     }
 
     /// Whether a Raft or a Paxos does not owe this rule. It must not hide the rules of the family, which are checked last.

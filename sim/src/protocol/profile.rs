@@ -101,6 +101,8 @@ pub enum Feature {
     Bft,
     /// Its validators have the weights of [`Env::weights`](crate::Env::weights). Without this, they are all replicas, of equal weight.
     Weights,
+    /// Its BFT consensus enters a round and precommits nil only on the votes that Tendermint needs for that, never on a timeout alone.
+    TendermintRules,
 }
 
 /// The protocols whose safety arguments the invariants know.

@@ -4,7 +4,7 @@
 //! in a run, and a number when it comes a step further. A broken property is one each time.
 
 pub use properties::simulation::declared;
-use properties::simulation::{Report, take};
+use properties::simulation::{Report, take, take_suspicion};
 use properties::{Kind, Property};
 
 use crate::protocol::observation::Observation;
@@ -32,6 +32,7 @@ impl Properties {
         self.met.clear();
         // A run that vopr itself ended by a panic may have left some.
         take(&mut Vec::new());
+        take_suspicion();
     }
 
     /// The properties so far.

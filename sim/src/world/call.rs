@@ -39,6 +39,7 @@ impl<S: System> Core<S> {
     pub(super) fn judge_properties(&mut self, id: ReplicaId) {
         let mut reports = Vec::new();
         simulation::take(&mut reports);
+        self.checkers.note_suspicion();
         // What a replica does after it crashed in the middle of an event does not happen.
         let crashed = self.effects_left == 0;
         for report in reports.iter().filter(|_| !crashed) {

@@ -29,7 +29,7 @@ use crate::faults::damage_budget::DamageBudget;
 use crate::faults::derived::Falsifier;
 use crate::faults::liars::Lies;
 use crate::invariants::guarantees::{self, Guarantees};
-use crate::invariants::{self, Checkers, Violation, needs};
+use crate::invariants::{self, Checkers, Violation, diagnosis, needs};
 use crate::observers::cluster_view::ClusterView;
 use crate::observers::coverage::Coverage;
 use crate::observers::mark::Mark;
@@ -254,7 +254,7 @@ impl<S: System> Core<S> {
             split: None,
             between_twins: Vec::new(),
             cluster_view: ClusterView::default(),
-            checkers: Checkers::new(S::INVARIANTS, S::WORKLOAD).of(&S::PROFILE),
+            checkers: Checkers::new(S::INVARIANTS, S::WORKLOAD).of(&S::PROFILE, size_of::<S::Durable>() > 0),
             midway: None,
             exit: None,
             effects_left: ALL_EFFECTS,
@@ -468,8 +468,13 @@ impl<S: System> Core<S> {
         };
         let is_stall = violation.invariant == invariants::liveness::NAME;
         let step = self.step.filter(|_| is_stall || invariants::is_broken_by_a_step(violation.invariant));
-        let is_exempt = is_exempt(violation.invariant) || is_exempt(violation.rule);
+        let is_exempt = is_exempt(violation.invariant) || is_exempt(diagnosis::split(violation.rule).0);
         if is_exempt || self.checkers.ignored.covers_at(&violation, step) {
+            return;
+        }
+        let has_stalled = matches!(self.step, Some(Step { handling: Handling::End(_), .. }));
+        self.checkers.diagnose(&mut violation, has_stalled, &self.cluster_view);
+        if self.checkers.ignored.covers_diagnosis(&violation) {
             return;
         }
         let enforced = guarantees::enforced(violation.invariant, self.owed);
@@ -513,6 +518,7 @@ impl<S: System> Core<S> {
             *timer = Timer { deadline: NEVER, queued: NEVER, generation: timer.generation + 1 };
         }
         node.device.crash(&self.keys, id);
+        self.checkers.syncs.crashed(id, self.event);
         self.faults.end_pauses(id);
     }
 
@@ -551,6 +557,7 @@ impl<S: System> Core<S> {
         let node = &mut self.nodes[id.index()];
         let (incarnation, sync) = (node.incarnation, node.device.sync());
         self.queue.push(end, Event::Sync { id, io, incarnation, sync });
+        self.checkers.syncs.sync_begins(id, io, self.event);
         io
     }
 
@@ -589,6 +596,7 @@ impl<S: System> Core<S> {
     pub(crate) fn sync_ends(&mut self, id: ReplicaId, io: IoId, sync: Sync) -> bool {
         let fails = Device::fails(&self.keys, self.faults.effects(), id, io);
         let done = self.nodes[id.index()].device.synced(sync, fails);
+        self.checkers.syncs.io_ends(id, io, done, self.event);
         if !done {
             self.observe(Who::Replica(id), Observation::DiskFailed);
         }
@@ -609,6 +617,7 @@ impl<S: System> Core<S> {
     /// A read ends. Returns whether it succeeded; `into` then holds the content.
     pub(crate) fn read_ends(&mut self, id: ReplicaId, io: IoId, range: Range<u64>, into: &mut Vec<u8>) -> bool {
         let done = !Device::fails(&self.keys, self.faults.effects(), id, io);
+        self.checkers.syncs.io_ends(id, io, done, self.event);
         if done {
             self.nodes[id.index()].device.read(range.clone(), into);
             let mut wrong = std::mem::take(&mut self.wrong);

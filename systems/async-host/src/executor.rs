@@ -13,6 +13,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
+use std::future::poll_fn;
 use std::mem::{replace, swap, take};
 use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -40,6 +41,8 @@ pub(crate) struct Current {
     pub timers_set: u64,
     /// The tasks that were started since the last poll.
     spawned: Vec<Work>,
+    /// The futures that the task which is polled has left to run beside itself.
+    attached: Vec<Work>,
     key: u64,
     draws: u64,
 }
@@ -71,10 +74,29 @@ impl Drop for Entered<'_> {
 
 struct Task {
     work: Work,
+    attached: Vec<Work>,
     /// It gets no processor time before.
     starved_until: Time,
     woken: Arc<Woken>,
     waker: Waker,
+}
+
+impl Task {
+    fn poll(&mut self) -> Poll<()> {
+        let context = &mut Context::from_waker(&self.waker);
+        // An attached future that ends usually wakes this task, which is polled next anyway.
+        loop {
+            self.woken.0.store(false, Ordering::Relaxed);
+            let before = self.attached.len();
+            self.attached.retain_mut(|work| work.as_mut().poll(context).is_pending());
+            if self.attached.len() == before {
+                break;
+            }
+        }
+        let poll = self.work.as_mut().poll(context);
+        current(|current| self.attached.append(&mut current.attached));
+        poll
+    }
 }
 
 /// Whether a task can continue. Only the set of these tasks matters, and not the order in which they were woken.
@@ -147,9 +169,11 @@ impl Executor {
         // Whether its tasks have to run again: nobody says which of them can continue.
         let mut outdated = false;
         for _ in 0..POLLS_MAX {
-            tasks.extend(current(|current| take(&mut current.spawned)).into_iter().map(|work| {
+            // A task of tokio cannot have anything attached, so those futures become tasks.
+            let (spawned, unattached) = current(|current| (take(&mut current.spawned), take(&mut current.attached)));
+            tasks.extend(spawned.into_iter().chain(unattached).map(|work| {
                 let woken = Arc::new(Woken(AtomicBool::new(true)));
-                Task { work, starved_until: 0, waker: woken.clone().into(), woken }
+                Task { work, attached: Vec::new(), starved_until: 0, waker: woken.clone().into(), woken }
             }));
             let able = |(_, task): &(usize, &Task)| task.starved_until <= now && task.woken.0.load(Ordering::Relaxed);
             let chosen = match tasks.iter().enumerate().filter(able).count() {
@@ -163,12 +187,11 @@ impl Executor {
                 count => below(random(), count as u64) as usize,
             };
             let (place, _) = tasks.iter().enumerate().filter(able).nth(chosen).expect("one of those that were counted");
-            let Task { work, woken, waker, .. } = &mut tasks[place];
-            woken.0.store(false, Ordering::Relaxed);
             outdated = self.tokio.is_some();
             let _tokio = self.tokio.as_ref().map(Tokio::enter);
-            if work.as_mut().poll(&mut Context::from_waker(waker)).is_ready() {
-                drop(tasks.remove(place));
+            if tasks[place].poll().is_ready() {
+                let mut orphans = tasks.remove(place).attached;
+                current(|current| current.spawned.append(&mut orphans));
             }
         }
         panic!("the tasks do not come to rest: {POLLS_MAX} polls in one event");
@@ -229,6 +252,15 @@ pub fn spawn<F: Future<Output: 'static> + 'static>(future: F) -> JoinHandle<F::O
     handle
 }
 
+/// Lets a future run while the calling task goes on. Unlike [`spawn`], this adds no task: the future is polled just before its caller. So
+/// a caller that waits for the future's effect has the same run as one that awaits the future itself.
+pub async fn beside(future: impl Future<Output = ()> + 'static) {
+    let mut work = Box::pin(future);
+    if poll_fn(|context| Poll::Ready(work.as_mut().poll(context))).await.is_pending() {
+        current(|current| current.attached.push(work));
+    }
+}
+
 /// Random bits for the replica whose tasks are running.
 pub fn random() -> u64 {
     current(|current| {
@@ -269,6 +301,28 @@ mod tests {
             executor.run(time, || 0);
         }
         assert_eq!((seen.take(), executor.deadline()), (vec![20, 30], None));
+    }
+
+    #[test]
+    fn a_future_beside_a_task_does_not_hold_it_up_and_outlives_it() {
+        let (mut executor, seen) = setup();
+        let writes = seen.clone();
+        executor.spawn(async move {
+            for deadline in [10, 30] {
+                let writes = writes.clone();
+                let later = async move {
+                    sleep_until(deadline).await;
+                    writes.borrow_mut().push(("beside", now()));
+                };
+                beside(later).await;
+            }
+            sleep_until(20).await;
+            writes.borrow_mut().push(("task", now()));
+        });
+        for time in [0, 10, 20, 30] {
+            executor.run(time, || unreachable!("there is only one task to choose"));
+        }
+        assert_eq!(seen.take(), [("beside", 10), ("task", 20), ("beside", 30)]);
     }
 
     #[test]

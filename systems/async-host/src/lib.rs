@@ -26,7 +26,7 @@ mod upgrade;
 
 pub use bugs::{BUGS, Planted};
 pub use exchange::Message;
-pub use executor::{JoinHandle, random, spawn};
+pub use executor::{JoinHandle, beside, random, spawn};
 pub use port::{Call, Encoded, Port, Written};
 pub use replica::Host;
 pub use upgrade::{Upgrade, Versions};

@@ -23,8 +23,14 @@ impl Code for Raft {
         scenarios: &["crash_during_view_change"],
     }];
     const FEATURES: &'static [Feature] = &[Feature::RaftRules, Feature::StepsDown, Feature::Options];
-    /// All but the last two, since the bounds of a Raft apply.
-    const EXEMPT: &'static [(&'static str, &'static str)] = EXEMPT.split_at(EXEMPT.len() - 2).0;
+    /// Without the last two exemptions of other C code, since the bounds of a Raft apply.
+    const EXEMPT: &'static [(&'static str, &'static str)] = &[
+        EXEMPT[0],
+        EXEMPT[1],
+        EXEMPT[2],
+        EXEMPT[3],
+        ("keeping_up", "a leader goes back through a follower's diverging entries by one entry for each heartbeat"),
+    ];
 
     fn functions() -> Result<&'static Functions, &'static str> {
         static FUNCTIONS: OnceLock<Functions> = OnceLock::new();

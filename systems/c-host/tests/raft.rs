@@ -70,5 +70,5 @@ fn an_election_during_an_install_is_named() {
 #[test]
 fn a_vote_that_is_not_durable_is_caught() {
     let rules = broken("crash_during_view_change", 20, &["vote-not-durable".to_string()], &[]);
-    assert!(rules.contains(&"recovered in a view below its promises"), "{rules:?}");
+    assert!(rules.contains(&"voted before the vote was durable"), "{rules:?}");
 }

@@ -36,6 +36,7 @@ planted! {
     RejectionWithheld "rejection-withheld": "the core is not told that a block is invalid",
         caught by ["property"] in "bft_equivocation";
     QueueUnbounded "queue-unbounded": "all votes for a later height are kept", caught by ["property"] in "bft_flood";
+    SkipsOnAnyVote "skips-on-any-vote": "one vote takes a validator into a later round", caught by ["certificate"] in "bft_twins";
 }
 
 impl Planted {

@@ -362,7 +362,8 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
         acts.extend(written.iter().map(|ops| Act::Write(encode(ops))));
         self.waits = version::outgoing(&mut self.library);
         let neglected = self.duties.neglected(&self.library, &self.waits);
-        always_or_unreachable!(neglected.is_none(), "a server does what an event demands", neglected);
+        let duty = neglected.unwrap_or_default();
+        always_or_unreachable!(neglected.is_none(), "a server does what an event demands", duty);
         (!written.is_empty() || !self.waits.is_empty() || self.executed < self.commit).then_some(!written.is_empty())
     }
 

@@ -5,10 +5,12 @@ use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use openraft::error::{Fatal, RaftError};
+use openraft::raft::{AppendEntriesRequest, InstallSnapshotRequest};
 use openraft::{Config, Raft, SnapshotPolicy};
 use vopr::async_host::{Library, Planted, Port, Start, spawn, time};
 use vopr::host::NodeSet;
 use vopr::host::machine::{Said, command};
+use vopr::properties::unreachable as neglected;
 use vopr::{
     Cluster, CustomKind, DerivedLies, Feature, Mark, MessageKind, Observation, Options, Phase, Profile, ReplicaId,
     ReplicaSet, Request, Terms,
@@ -113,7 +115,51 @@ impl Node {
                 return;
             }
         }
-        self.granted(self.raft.change_membership(members.iter().collect::<BTreeSet<_>>(), false).await);
+        let view = self.storage.state().view();
+        let changed = self.granted(self.raft.change_membership(members.iter().collect::<BTreeSet<_>>(), false).await);
+        // The administrator would ask again, and so end the joint membership for the crate. Only a new disk or a new leader starts
+        // another change meanwhile.
+        let is_alone = self.storage.state().view() == view && self.port.disks() == vopr::host::Disks::default();
+        if is_alone && changed.and_then(|it| it.membership).is_some_and(|it| it.get_joint_config().len() > 1) {
+            neglected!("change_membership returns in a joint membership");
+        }
+    }
+
+    async fn append(&self, request: &AppendEntriesRequest<Types>) -> Option<Message> {
+        let answer = self.granted(self.raft.append_entries(request.clone()).await)?;
+        let last = request.entries.last().map(|entry| entry.log_id).or(request.prev_log_id);
+        let is_unsynced =
+            last.is_some_and(|last| self.storage.in_progress().appends.iter().any(|first| *first <= last.index));
+        let mut state = self.storage.state();
+        // The storage reports an acknowledgement when its entries are durable. This answer makes one sooner.
+        if answer.is_success() && is_unsynced && state.content.vote == Some(request.vote) {
+            state.acknowledge();
+        }
+        Some(Message::Appended(Arc::new(answer)))
+    }
+
+    async fn install(&self, request: &InstallSnapshotRequest<Types>) -> Option<Message> {
+        let end = request.meta.last_log_id;
+        // The crate answers a second snapshot at once, while it still installs the first.
+        let alone_at = request.done.then(|| {
+            let mut in_progress = self.storage.in_progress();
+            in_progress.snapshots.push(end);
+            in_progress.snapshots_received += 1;
+            (in_progress.snapshots.len() == 1).then_some(in_progress.snapshots_received)
+        });
+        let answer = self.answered(self.raft.install_snapshot(request.clone()).await)?.map(|answer| answer.vote);
+        if let Some(alone_at) = alone_at {
+            let (state, mut in_progress) = (self.storage.state(), self.storage.in_progress());
+            let is_accepted = answer.as_ref().is_ok_and(|vote| *vote == request.vote);
+            let is_held = state.applied.max(state.content.committed) >= end;
+            if is_accepted && !is_held && alone_at == Some(in_progress.snapshots_received) {
+                neglected!("acknowledges a snapshot before it is durable");
+            }
+            if let Some(place) = in_progress.snapshots.iter().position(|other| *other == end) {
+                in_progress.snapshots.remove(place);
+            }
+        }
+        Some(Message::Received(answer))
     }
 
     /// Observations come from the storage, so they do not show if the core counts by older members than it has applied.
@@ -229,10 +275,7 @@ impl Library for Node {
 
     async fn serve(self, _: ReplicaId, call: Message) -> Option<Message> {
         match call {
-            Message::Append(request) => {
-                let answer = self.granted(self.raft.append_entries((*request).clone()).await)?;
-                Some(Message::Appended(Arc::new(answer)))
-            }
+            Message::Append(request) => self.append(&request).await,
             Message::Vote(request) => {
                 let vote = request.vote;
                 let answer = self.granted(self.raft.vote(request).await)?;
@@ -241,10 +284,7 @@ impl Library for Node {
                 }
                 Some(Message::Voted(answer))
             }
-            Message::Snapshot(request) => {
-                let answer = self.answered(self.raft.install_snapshot((*request).clone()).await)?;
-                Some(Message::Received(answer.map(|answer| answer.vote)))
-            }
+            Message::Snapshot(request) => self.install(&request).await,
             Message::Elect => {
                 self.granted(self.raft.trigger().elect().await.map_err(RaftError::<u64>::Fatal));
                 None

@@ -1,8 +1,7 @@
 //! The storage and the state machine that `openraft` asks for, as a careful user writes them.
 //!
-//! Votes, entries and the committed index are durable before the crate hears so. It hears if a write of entries fails, and has to stop.
-//! The beginning of the log is written,
-//! and nobody waits for it. The state machine is in memory: a restart begins with the snapshot, and the crate applies the
+//! Votes, entries and the committed index are durable before the crate hears so. `append` returns at once, so the crate itself has to wait
+//! for the callback. It hears there if the write fails, and has to stop. A purge is written, and nobody waits for it. The state machine is in memory: a restart begins with the snapshot, and the crate applies the
 //! log up to the committed index again.
 
 use std::borrow::Cow;
@@ -17,12 +16,13 @@ use openraft::storage::{LogFlushed, RaftLogStorage, RaftStateMachine};
 use openraft::{EntryPayload, LogState, OptionalSend, RaftLogReader, RaftSnapshotBuilder, Snapshot, StorageError};
 use tokio::sync::Notify;
 use vopr::BugSet;
-use vopr::async_host::{Planted, spawn, time};
+use vopr::async_host::{Planted, beside, spawn, time};
+use vopr::properties::{suspect, unreachable as neglected};
 
 use crate::content::{Record, Taken};
 use crate::runtime::Types;
 use crate::store::State;
-use crate::types::{Entry, LogId, SnapshotMeta, StoredMembership, Vote};
+use crate::types::{Entry, LogId, SnapshotMeta, StoredMembership, Vote, round_of_vote};
 
 /// The storage of a replica; all clones are the same one.
 #[derive(Clone)]
@@ -35,6 +35,25 @@ pub struct Storage {
     /// Whether a write has failed.
     failed: Arc<AtomicBool>,
     bugs: BugSet,
+    /// Whether a purge waits for the snapshot that is being installed, or returns and leaves the log to that snapshot.
+    purge_waits: bool,
+    in_progress: Arc<Mutex<InProgress>>,
+    /// For the reader of a replication task: the round of its leader, and [`InProgress::truncations`] when the task began.
+    reads_for: Option<((u64, u64), u64)>,
+}
+
+/// What the storage and the node that calls the crate have to know of each other.
+#[derive(Default)]
+pub(crate) struct InProgress {
+    /// The first index of each append that is not durable.
+    pub appends: Vec<u64>,
+    /// The ends of the snapshots that the crate has received whole and not answered, and how many it has received.
+    pub snapshots: Vec<Option<LogId>>,
+    pub snapshots_received: u64,
+    /// The ends of the last snapshot that was installed, and of the last purge that the crate has asked for.
+    installed: Option<LogId>,
+    purged: Option<LogId>,
+    truncations: u64,
 }
 
 /// How long a process goes on after a failed write, in which the crate must promise nothing, and how long it is down then.
@@ -44,8 +63,24 @@ type Stored<T> = Result<T, StorageError<u64>>;
 
 impl Storage {
     pub(crate) fn new(state: State, message_bytes_max: u64, bugs: BugSet) -> Self {
-        let (installed, failed) = Default::default();
-        Storage { state: Arc::new(Mutex::new(state)), installed, message_bytes_max, failed, bugs }
+        let purge_waits = state.port.options().pick("purge_waits_for_install", &[true, true, false]);
+        let (state, (installed, failed, in_progress)) = (Arc::new(Mutex::new(state)), Default::default());
+        Storage { state, installed, message_bytes_max, failed, bugs, purge_waits, in_progress, reads_for: None }
+    }
+
+    pub(crate) fn in_progress(&self) -> MutexGuard<'_, InProgress> {
+        self.in_progress.lock().expect("no task panicked before")
+    }
+
+    /// The round of the stored vote, and how often the log was truncated.
+    fn reign(&self) -> Option<((u64, u64), u64)> {
+        let round = round_of_vote(&self.state().content.vote?);
+        Some((round, self.in_progress().truncations))
+    }
+
+    /// Whether the state machine has yet to install a snapshot that the crate has received, and that reaches `last`.
+    fn awaits_snapshot(&self, last: LogId) -> bool {
+        self.state().applied < Some(last) && self.in_progress().snapshots.iter().any(|end| *end >= Some(last))
     }
 
     /// Whether a write has failed, so that the process is about to end.
@@ -94,6 +129,13 @@ impl RaftLogReader<Types> for Storage {
         });
         let fit = fit.count().max(1);
         entries.truncate(fit);
+        if let (Some(first), Some((before, now))) = (entries.first(), self.reads_for.zip(self.reign()))
+            && before.0 != now.0
+            && (before.1 != now.1 || first.log_id.index != start)
+        {
+            // Finding 3 in docs/findings/openraft.md.
+            suspect("a deposed leader sends entries from a log that has changed since");
+        }
         Ok(entries)
     }
 }
@@ -107,7 +149,7 @@ impl RaftLogStorage<Types> for Storage {
     }
 
     async fn get_log_reader(&mut self) -> Self {
-        self.clone()
+        Storage { reads_for: self.reign(), ..self.clone() }
     }
 
     async fn save_vote(&mut self, vote: &Vote) -> Stored<()> {
@@ -145,32 +187,56 @@ impl RaftLogStorage<Types> for Storage {
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
+        let entries: Vec<Entry> = entries.into_iter().collect();
+        let first = entries.first().map_or(u64::MAX, |entry| entry.log_id.index);
         let written = {
-            let entries: Vec<Entry> = entries.into_iter().collect();
-            let mut state = self.state();
+            let (mut state, mut in_progress) = (self.state(), self.in_progress());
+            // Installing a snapshot has dropped those entries already, so nothing else would show this.
+            if in_progress.purged < in_progress.installed {
+                neglected!("does not purge the log that a snapshot replaces");
+            }
+            in_progress.appends.push(first);
             state.append(&entries);
             state.write(Record::Append(Cow::Owned(entries)))
         };
-        let result = written.or_failure().await;
-        match result {
-            Ok(()) => self.state().acknowledge(),
-            Err(_) => self.fail(),
-        }
-        callback.log_io_completed(result);
+        let storage = self.clone();
+        let calls_back = async move {
+            let result = written.or_failure().await;
+            if result.is_ok() {
+                storage.in_progress().appends.retain(|other| *other != first);
+                if storage.in_progress().appends.is_empty() {
+                    storage.state().acknowledge();
+                }
+            } else {
+                storage.fail();
+            }
+            callback.log_io_completed(result);
+        };
+        beside(calls_back).await;
         Ok(())
     }
 
     async fn truncate(&mut self, from: LogId) -> Stored<()> {
+        self.in_progress().truncations += 1;
         let written = self.state().truncate(from.index);
         written.await;
         Ok(())
     }
 
     async fn purge(&mut self, upto: LogId) -> Stored<()> {
-        // The crate drops the log while its state machine still installs the snapshot that replaces it. A crash between the
-        // two would leave neither (docs/findings/openraft.md).
-        let hasty = self.bugs.has(Planted::DroppedBeforeInstalled as usize);
-        while !hasty && !self.state().covers(upto) {
+        self.in_progress().purged = Some(upto);
+        // Finding 1 in docs/findings/openraft.md: the crate drops the log while its state machine still installs the snapshot that
+        // replaces it. A crash between the two would leave neither. No other purge waits.
+        while self.awaits_snapshot(upto) {
+            if self.bugs.has(Planted::DroppedBeforeInstalled as usize) {
+                // Without a report, the run goes on to the harm.
+                self.state().drop_log(upto, false);
+                return Ok(());
+            }
+            // Waiting holds up the crate's core, and so hides whether the crate itself waits before it answers the leader.
+            if !self.purge_waits {
+                return Ok(());
+            }
             self.installed.notified().await;
         }
         self.state().purge(upto);
@@ -215,6 +281,7 @@ impl RaftStateMachine<Types> for Storage {
             written.await;
         }
         self.state().installed(&taken);
+        self.in_progress().installed = meta.last_log_id;
         self.installed.notify_one();
         Ok(())
     }

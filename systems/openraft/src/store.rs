@@ -173,18 +173,17 @@ impl State {
         self.write(Record::Truncate(index))
     }
 
-    /// Whether the state machine has installed or applied the log up to `last`, so that nothing is lost without it.
-    pub fn covers(&self, last: LogId) -> bool {
-        self.applied >= Some(last)
-    }
-
     /// The log begins after `upto`.
     pub fn purge(&mut self, upto: LogId) {
+        self.drop_log(upto, true);
+    }
+
+    /// The same, with or without a report.
+    pub fn drop_log(&mut self, upto: LogId, is_reported: bool) {
         if let Some(place) = self.content.place(upto.index) {
             self.dropped = self.hash(upto.index);
             self.hashes.drain(..self.hashes.len().min(place + 1));
-            // Otherwise the snapshot that is being installed replaces the log, which is reported then.
-            if self.covers(upto) {
+            if is_reported {
                 self.port.observe(Observation::LogDropped { op: op(upto.index) });
             }
             drop(self.write(Record::Purge(upto)));

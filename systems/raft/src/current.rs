@@ -10,7 +10,7 @@ use raft::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState, M
 use raft::{ReadOnlyOption, SnapshotStatus, StateRole, eraftpb};
 use sim::{DerivedLies, Options};
 
-use crate::duties::{self, Arrival, Done, Tick};
+use crate::duties::{self, Arrival, Done, PreVotes, Tick};
 use crate::node::{Change, Entry, HardState, Members, Node, Ready, Settings, Snapshot, Storing, forward, translate};
 use crate::store::Store;
 use crate::tuning::{Habit, LAG_ENDS, Tuning};
@@ -44,10 +44,12 @@ pub struct Current<const VARIANT: usize = 0> {
     reads: u32,
     /// `max_uncommitted_size`.
     quota: usize,
+    pre_votes: PreVotes,
 }
 
 fn check(done: Done) {
-    always_or_unreachable!(done.is_ok(), "a node does what an event demands", done);
+    let duty = done.err().unwrap_or_default();
+    always_or_unreachable!(done.is_ok(), "a node does what an event demands", duty);
 }
 
 impl<const VARIANT: usize> Current<VARIANT> {
@@ -107,7 +109,8 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
         let is_drawn = timeouts.contains(&node.raft.randomized_election_timeout());
         check(if is_drawn { Ok(()) } else { Err("a node draws its election timeout within the limits") });
         let quota = configuration.max_uncommitted_size as usize;
-        Current { node, ready: None, unstored: VecDeque::new(), lags: tuning.lags(), shown, reads: 0, quota }
+        let (unstored, pre_votes) = Default::default();
+        Current { node, ready: None, unstored, lags: tuning.lags(), shown, reads: 0, quota, pre_votes }
     }
 
     fn hard_state(&self) -> Option<HardState> {
@@ -213,7 +216,7 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
         let arrival = Arrival::of(&self.node.raft, &message);
         // The protocol rejects messages that are late or from unknown nodes.
         if self.node.step(message).is_ok() {
-            check(arrival.handled(&self.node.raft));
+            check(arrival.handled(&self.node.raft).and(self.pre_votes.handled(&arrival, &self.node.raft)));
         }
     }
 

@@ -4,6 +4,8 @@
 //! call, and names the first duty that is not done after it. Sources: figure 3.1 and sections 3.10 and 9.6 of Ongaro's thesis, and the
 //! documentation of `raft::Config`.
 
+use std::collections::BTreeSet;
+
 use raft::eraftpb::{Entry, Message, MessageType as Type};
 use raft::{ProgressState, StateRole};
 
@@ -172,10 +174,34 @@ impl Arrival {
         if log.committed >= head.index || raft.group_commit() || log.term(head.index) != Ok(raft.term) {
             return Ok(());
         }
-        let holds = |id: &&u64| raft.prs().get(**id).is_some_and(|progress| progress.matched >= head.index);
-        let lacks = |voters: &[u64]| !voters.is_empty() && 2 * voters.iter().filter(holds).count() <= voters.len();
-        let members = raft.prs().conf().to_conf_state();
-        demand(lacks(&members.voters) || lacks(&members.voters_outgoing), "a leader commits what a quorum holds")
+        let holds = |id| raft.prs().get(id).is_some_and(|progress| progress.matched >= head.index);
+        demand(!is_quorum(raft, holds), "a leader commits what a quorum holds")
+    }
+}
+
+/// Whether something holds for most voters, and for most of the outgoing voters of a joint membership.
+fn is_quorum(raft: &Raft, holds: impl Fn(u64) -> bool) -> bool {
+    let members = raft.prs().conf().to_conf_state();
+    let is_most =
+        |voters: &[u64]| voters.is_empty() || 2 * voters.iter().filter(|id| holds(**id)).count() > voters.len();
+    is_most(&members.voters) && is_most(&members.voters_outgoing)
+}
+
+/// The pre-votes that a node has been granted: the term, and the voter.
+#[derive(Default)]
+pub struct PreVotes(BTreeSet<(u64, u64)>);
+
+impl PreVotes {
+    /// Checks the node after it has handled a message.
+    pub fn handled(&mut self, Arrival { head, before, .. }: &Arrival, raft: &Raft) -> Done {
+        if head.msg_type != Type::MsgRequestPreVoteResponse || head.reject {
+            return Ok(());
+        }
+        self.0.retain(|(term, _)| *term >= before.term);
+        self.0.insert((head.term, head.from));
+        // The crate counts a late pre-vote for the present term, too.
+        let has_granted = |id| id == raft.id || self.0.iter().any(|(_, voter)| *voter == id);
+        demand(raft.term == before.term || is_quorum(raft, has_granted), "a node stands only with a quorum's pre-votes")
     }
 }
 

@@ -76,12 +76,8 @@ impl<N: Node> Adapter<N> {
             self.membership.wanted = None;
             return;
         }
-        if self.node.changing() {
-            return;
-        }
-        if !outgoing.is_empty() {
-            // The crate ends the joint way by itself, except if the leader was replaced at the wrong time.
-            self.node.change(&[]);
+        // The crate has to end a joint membership by itself.
+        if self.node.changing() || !outgoing.is_empty() {
             return;
         }
         let (added, removed) = (wanted.without(voters), voters.or(learners).without(wanted));

@@ -135,7 +135,12 @@ impl Storage for Store {
         let members = metadata.get_conf_state();
         // A node rejects a snapshot of which it is no member, however often it gets it.
         let nodes = members.voters.iter().chain(&members.learners).chain(&members.voters_outgoing);
-        let outdated = !self.sends_outdated && metadata.index > 0 && nodes.into_iter().all(|node| *node != to);
+        let is_too_old = metadata.index > 0 && nodes.into_iter().all(|node| *node != to);
+        if is_too_old && self.sends_outdated {
+            // Finding 6 in docs/findings/raft.md.
+            properties::suspect("a node is sent a snapshot from before it joined");
+        }
+        let outdated = is_too_old && !self.sends_outdated;
         self.outdated.set(self.outdated.get() || outdated);
         if outdated || metadata.index == 0 || metadata.index < request_index {
             return Err(Error::Store(StorageError::SnapshotTemporarilyUnavailable));

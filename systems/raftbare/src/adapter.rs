@@ -55,6 +55,8 @@ pub struct Adapter {
     /// The last term that was reported, and whether the replica is normal in it.
     view: u64,
     normal: bool,
+    /// The term and the vote, as the library has last asked to save each. No record has a newer one.
+    saved: (u64, Option<u64>),
     /// The last term in which a vote was reported.
     voted: u64,
     /// The last op that was executed.
@@ -203,8 +205,8 @@ impl Adapter {
 
     /// A record with term and vote.
     fn state(&self) -> Record {
-        let voted_for = self.node.voted_for().map(NodeId::get);
-        Record { term: self.node.current_term().get(), voted_for, ..Record::default() }
+        let (term, voted_for) = self.saved;
+        Record { term, voted_for, ..Record::default() }
     }
 
     /// The record that begins a new log.
@@ -358,6 +360,7 @@ impl host::Library for Adapter {
             commands: BTreeMap::new(),
             view: last.term,
             normal: false,
+            saved: (last.term, last.voted_for),
             voted: 0,
             applied: log.base(),
             joint: 0,
@@ -444,16 +447,17 @@ impl host::Library for Adapter {
         }
         self.enter_term(acts);
         self.commit_first_half(acts);
-        let (mut record, mut writes, mut messages) = (self.state(), false, Vec::new());
+        let (mut appended, mut writes, mut messages) = (None, false, Vec::new());
         for action in actions {
             match action {
                 Action::SetElectionTimeout => {
                     let leads = self.node.role().is_leader();
                     self.timer = Some(if leads { self.heartbeat } else { self.election + random() % self.election });
                 }
-                Action::SaveCurrentTerm | Action::SaveVotedFor => writes = true,
+                Action::SaveCurrentTerm => (self.saved.0, writes) = (self.node.current_term().get(), true),
+                Action::SaveVotedFor => (self.saved.1, writes) = (self.node.voted_for().map(NodeId::get), true),
                 Action::AppendLogEntries(entries) => {
-                    record.entries = Some(self.append(&entries, acts));
+                    appended = Some(self.append(&entries, acts));
                     (writes, self.grown) = (true, true);
                 }
                 Action::BroadcastMessage(message) => {
@@ -478,7 +482,7 @@ impl host::Library for Adapter {
         if installs {
             acts.push(Act::Replace(self.whole()));
         } else if writes {
-            acts.push(Act::Write(record.encode()));
+            acts.push(Act::Write(Record { entries: appended, ..self.state() }.encode()));
         }
         Some(writes || installs)
     }

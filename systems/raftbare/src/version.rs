@@ -1,6 +1,6 @@
 //! What is particular to `raftbare`. Its successor `noraft` has a module with the same items, and shares all others.
 
-use raftbare::{LogPosition, Message, Node};
+use raftbare::{LogPosition, Message, Node, Term};
 use sim::Bug;
 
 pub use raftbare as library;
@@ -13,6 +13,13 @@ pub const BUGS: &[Bug] = &[crate::bugs::READS_AS_DOCUMENTED];
 
 /// Passes a message to the library.
 pub fn handle(node: &mut Node, message: Message) {
+    let has_voted_for_a_loser = node.voted_for().is_some_and(|vote| vote != message.from());
+    let is_call = matches!(message, Message::AppendEntriesCall { .. }) && message.term() == node.current_term();
+    let is_learner = !node.config().voters.contains(&node.id()) && !node.config().new_voters.contains(&node.id());
+    if is_call && has_voted_for_a_loser && is_learner {
+        // Finding 7 in docs/findings/raftbare.md. A voter would end this with an election.
+        properties::suspect("a learner that has voted for the loser ignores the winner");
+    }
     node.handle_message(message);
 }
 
@@ -28,15 +35,27 @@ pub fn reported_end(message: &Message) -> Option<LogPosition> {
 
 /// The numbers by which a leader knows which call was answered. The library has them in its messages.
 #[derive(Clone, Default)]
-pub struct Numbers {}
+pub struct Numbers {
+    /// The term and the number of the newest call that this process has sent as a leader.
+    called: Option<(Term, u64)>,
+}
 
-#[allow(clippy::unused_self, reason = "those of noraft have a state")]
 impl Numbers {
     /// The number of a message that leaves.
     pub fn of(&mut self, message: &Message) -> u64 {
-        message.seqno().get()
+        let number = message.seqno().get();
+        if let Message::AppendEntriesCall { .. } = message {
+            self.called = self.called.max(Some((message.term(), number)));
+        }
+        number
     }
 
     /// A message with this number has arrived.
-    pub fn received(&mut self, _: &Message, _: u64) {}
+    pub fn received(&mut self, message: &Message, number: u64) {
+        let is_unused = self.called.is_some_and(|(term, newest)| term == message.term() && number > newest);
+        if is_unused && matches!(message, Message::AppendEntriesReply { .. }) {
+            // Finding 3 in docs/findings/raftbare.md.
+            properties::suspect("a leader gets an answer with a number from before its restart");
+        }
+    }
 }

@@ -36,7 +36,13 @@ impl Ledger {
         tally.map(|tally| at.map_or(tally.signers, |id| tally.known[id.index()])).unwrap_or_default()
     }
 
-    /// The same for a replica that may count a vote of its own which has not left it yet.
+    /// The validators of which this replica knows any such vote.
+    pub fn known(&self, at: ReplicaId, is_wanted: impl Fn(Vote) -> bool) -> ReplicaSet {
+        let tallies = self.tallies.iter().filter(|tally| is_wanted(tally.vote));
+        tallies.map(|tally| tally.known[at.index()]).fold(ReplicaSet::default(), ReplicaSet::or)
+    }
+
+    /// The signers of a vote for a replica that may count a vote of its own which has not left it yet.
     pub fn counted(&self, vote: Vote, id: ReplicaId) -> ReplicaSet {
         let own = ReplicaSet(u8::from(self.conflict(id, vote).is_none()) << id.0);
         self.signers(vote, Some(id)).or(own)

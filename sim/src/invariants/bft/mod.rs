@@ -2,9 +2,11 @@
 //!
 //! A replica has to know the reason of a step: only signatures that have reached it count. Sources: Buchman, Kwon and Milosevic, "The latest
 //! gossip on BFT consensus", 2018; for what a fork leaves, Sheng et al., "BFT Protocol Forensics", 2021.
-//! Not checked: who may propose, and why a replica votes for nothing.
+//! Not checked: who may propose, and why a replica prevotes nil.
 
 mod ledger;
+mod records;
+mod rounds;
 #[cfg(test)]
 mod tests;
 
@@ -13,12 +15,15 @@ use std::collections::BTreeMap;
 use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::base::words::replicas;
-use crate::invariants::support::{Context, Violation, kinds, set};
+use crate::invariants::support::{Context, Syncs, Violation, kinds, set};
 use crate::observers::cluster_view::ClusterView;
 use crate::protocol::bft::{Stage, Validators, Vote, Weights};
 use crate::protocol::observation::Observation;
+use crate::protocol::profile::{Feature, Profile};
 
 use ledger::Ledger;
+use records::{Leads, Records};
+use rounds::Rounds;
 
 /// The name of an invariant.
 pub const DECISION: &str = "decision";
@@ -65,6 +70,8 @@ pub(crate) struct Bft {
     /// The height and the round of each replica, and the highest height that it has decided.
     rounds: [(u64, u32); REPLICAS_MAX],
     decided: [u64; REPLICAS_MAX],
+    entered: Rounds,
+    records: Records,
     /// The height that all have to decide in the heal phase.
     goal: u64,
     /// The abstract state at the last step, for the coverage map.
@@ -74,16 +81,56 @@ pub(crate) struct Bft {
 }
 
 impl Bft {
-    pub(in crate::invariants) fn new(replicas: u8) -> Self {
-        Bft { validators: Validators::equal(replicas), ..Bft::default() }
+    pub(in crate::invariants) fn of(profile: &Profile) -> Self {
+        Bft { entered: Rounds::new(profile.has(Feature::TendermintRules)), ..Bft::default() }
     }
 
-    pub(in crate::invariants) fn observe(&mut self, context: &Context<'_>) -> Found {
+    pub(in crate::invariants) fn reset(&mut self, replicas: u8) {
+        let entered = Rounds::new(self.entered.is_tendermint);
+        *self = Bft { validators: Validators::equal(replicas), entered, ..Bft::default() };
+    }
+
+    /// Checks an observation. The second violation is one that the first must not hide if the run ignores the first.
+    pub(in crate::invariants) fn observe(&mut self, context: &Context<'_>, syncs: &Syncs) -> [Found; 2] {
+        let early = self.durability(context, syncs);
+        [self.reasons(context), early]
+    }
+
+    /// The rule of `records.rs`. It needs the ledger from before the observation.
+    fn durability(&mut self, context: &Context<'_>, syncs: &Syncs) -> Found {
+        let id = context.id;
+        let leads = match context.seen.what {
+            Observation::RoundStarted { height, round, .. } if (height, round) != self.rounds[id.index()] => {
+                Leads::Round(height, round)
+            }
+            Observation::Received { vote, signers } if vote.value.is_some() => {
+                let (weights, ledger) = (self.validators.at(vote.height), self.heights.entry(vote.height).or_default());
+                let completes =
+                    |before: ReplicaSet| !weights.is_quorum(before) && weights.is_quorum(before.or(signers));
+                let stage = match vote.stage {
+                    Stage::Proposal if ledger.signers(vote, Some(id)).is_empty() => Stage::Prevote,
+                    Stage::Prevote if completes(ledger.counted(vote, id)) => Stage::Precommit,
+                    _ => return None,
+                };
+                Leads::Vote(Vote { stage, ..vote })
+            }
+            Observation::Signed { vote } => {
+                let is_new = self.heights.get(&vote.height).is_none_or(|ledger| !ledger.signers(vote, None).has(id));
+                return if is_new { self.records.signs(context, syncs, vote) } else { None };
+            }
+            _ => return None,
+        };
+        self.records.input(context, syncs, leads);
+        None
+    }
+
+    fn reasons(&mut self, context: &Context<'_>) -> Found {
         let id = context.id;
         let vote = match context.seen.what {
             Observation::RoundStarted { height, round, .. } => {
                 self.rounds[id.index()] = (height, round);
-                return None;
+                let ledger = self.heights.entry(height).or_default();
+                return self.entered.enters(context, ledger, self.validators.at(height), (height, round));
             }
             Observation::Accused { culprit, height } if context.cluster_view.correct(culprit) => {
                 let (expected, seen) =
@@ -114,7 +161,7 @@ impl Bft {
                 self.decided[id.index()] = vote.height.max(self.decided[id.index()]);
                 decided(context, ledger, weights, vote, valid)
             }
-            _ => signed(context, ledger, weights, vote),
+            _ => signed(context, ledger, weights, vote).or_else(|| self.entered.signs(context, ledger, weights, vote)),
         };
         self.word = Some(self.abstracted(context, vote));
         found

@@ -117,3 +117,87 @@ fn each_correct_replica_decides_in_the_heal_phase() {
     }
     assert_eq!(script.finish(), None);
 }
+
+/// Four correct replicas of a system with these features, in round 0 of height 1.
+fn in_first_round(features: &[Feature]) -> Script {
+    let mut config = Config::default();
+    config.cluster.replicas = 4;
+    let mut script = Script::with_profile(&Profile::BFT.with(features), &config);
+    for replica in 0..4 {
+        script.ok(replica, round(0));
+        script.sync(replica);
+    }
+    script
+}
+
+fn round(round: u32) -> O {
+    O::RoundStarted { height: 1, round, proposer: ReplicaId(3) }
+}
+
+/// Replica 0 receives a vote of these liars.
+fn hears(script: &mut Script, vote: Vote, liars: u8) {
+    script.cluster_view.liars = script.cluster_view.liars.or(ReplicaSet(liars));
+    script.ok(0, O::Received { vote, signers: ReplicaSet(liars) });
+}
+
+#[test]
+fn tendermint_enters_a_round_on_a_quorums_precommits_or_a_thirds_votes() {
+    let after = |vote, signers| {
+        let mut script = in_first_round(&[Feature::TendermintRules]);
+        hears(&mut script, vote, signers);
+        script
+    };
+    let rule = "enters a round without the votes for that";
+    after(vote(Precommit, 0, 7), 0b1100).ok(0, round(1));
+    after(vote(Precommit, 0, 7), 0b1000).caught(0, round(1), CERTIFICATE, rule);
+    after(vote(Prevote, 0, 7), 0b1110).caught(0, round(1), CERTIFICATE, rule);
+    after(vote(Prevote, 5, 7), 0b1100).ok(0, round(5));
+    after(vote(Prevote, 5, 7), 0b1000).caught(0, round(5), CERTIFICATE, rule);
+    let mut weighted = after(vote(Prevote, 5, 7), 0b1100);
+    weighted.see(Who::World, O::Weighed { height: 1, weights: Weights::new([3, 3, 1, 1]) });
+    weighted.caught(0, round(5), CERTIFICATE, rule);
+}
+
+#[test]
+fn tendermint_precommits_nil_on_a_quorums_prevotes() {
+    let nil = O::Signed { vote: Vote { value: None, ..vote(Precommit, 0, 0) } };
+    let mut script = in_first_round(&[Feature::TendermintRules]);
+    hears(&mut script, vote(Prevote, 0, 7), 0b1000);
+    script.caught(0, nil, CERTIFICATE, "precommits nil before a quorum has prevoted");
+    hears(&mut script, vote(Prevote, 0, 8), 0b0100);
+    script.ok(0, nil);
+    in_first_round(&[]).ok(0, nil);
+}
+
+#[test]
+fn any_consensus_skips_only_to_a_round_that_a_third_has_reached() {
+    let reached_by = |others: &[u8]| {
+        let mut script = in_first_round(&[]);
+        for other in others {
+            (1..=2).for_each(|next| script.ok(*other, round(next)));
+        }
+        script
+    };
+    reached_by(&[1, 2]).ok(0, round(3));
+    reached_by(&[1]).caught(0, round(3), CERTIFICATE, "skips to a round that too few have reached");
+}
+
+#[test]
+fn a_signature_leaves_after_a_sync_of_its_last_input() {
+    for (input, signed) in [(Stage::Proposal, Prevote), (Prevote, Precommit)] {
+        let received = || {
+            let mut script = in_first_round(&[Feature::Disk]);
+            hears(&mut script, vote(input, 0, 7), 0b1100);
+            script
+        };
+        let signs = O::Signed { vote: vote(signed, 0, 7) };
+        received().caught(0, signs, DOUBLE_SIGNING, "a signature leaves before it is durable");
+        let mut script = received();
+        script.sync(0);
+        script.ok(0, signs);
+    }
+    let mut script = in_first_round(&[Feature::Disk]);
+    script.ok(0, round(1));
+    let nil = O::Signed { vote: Vote { value: None, ..vote(Prevote, 1, 0) } };
+    script.caught(0, nil, DOUBLE_SIGNING, "a signature leaves before it is durable");
+}

@@ -105,15 +105,15 @@ impl Knowledge {
         Sender { id: from, view: stamp.view, leads: stamp.leads }
     }
 
-    /// Brings [`Knowledge::confirmed`] up to date with the answers that a replica has.
-    pub fn confirm(&mut self, id: ReplicaId, event: u64, is_quorum: impl Fn(ReplicaSet) -> bool) {
+    /// Brings [`Knowledge::confirmed`] up to date with the answers that a replica has. Its quorums confirm no moment after `last`.
+    pub fn confirm(&mut self, id: ReplicaId, (event, last): (u64, u64), is_quorum: impl Fn(ReplicaSet) -> bool) {
         let mut echoes = self.told[id.index()].map(|told| told.echo);
         echoes[id.index()] = event;
         let confirmed = &mut self.confirmed[id.index()];
         for moment in echoes {
             let since = || (0..).zip(echoes).fold(0, |set, (other, echo)| set | u8::from(echo >= moment) << other);
-            if moment > *confirmed && is_quorum(ReplicaSet(since())) {
-                *confirmed = moment;
+            if moment.min(last) > *confirmed && is_quorum(ReplicaSet(since())) {
+                *confirmed = moment.min(last);
             }
         }
     }

@@ -9,20 +9,23 @@ mod candidates;
 mod commits;
 mod knowledge;
 mod leaders;
+mod members;
+mod promises;
 mod reads;
 mod requests;
 mod snapshots;
+mod stalls;
 #[cfg(test)]
 mod tests;
 mod transfers;
 mod votes;
 
-use crate::base::ids::{ReplicaId, ReplicaSet};
+use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::config::membership::lacking;
 use crate::config::spec::{Cluster, Config};
 use crate::config::workload::Reply;
-use crate::invariants::support::{Context, Violation, kinds};
+use crate::invariants::support::{Context, Syncs, Violation, kinds};
 use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::{Fault, MessageKind, Observation, Seen};
 use crate::protocol::profile::{Family, Profile};
@@ -33,9 +36,12 @@ use candidates::Candidates;
 use commits::Commits;
 use knowledge::Knowledge;
 use leaders::Leaders;
+use members::Members;
+use promises::Promises;
 use reads::Reads;
 use requests::Requests;
 use snapshots::Snapshots;
+use stalls::Stalls;
 use transfers::Transfers;
 use votes::Votes;
 
@@ -45,6 +51,8 @@ pub(in crate::invariants) const INTERESTS: u128 = kinds::APPENDED
     | kinds::ACKNOWLEDGED
     | kinds::COMMITTED
     | kinds::CONFIGURATION_APPENDED
+    | kinds::CHECKPOINTED
+    | kinds::STATE_TRANSFER_STARTED
     | kinds::STATE_INSTALLED
     | kinds::VOTED
     | kinds::VOTED_FOR
@@ -56,6 +64,7 @@ pub(in crate::invariants) const INTERESTS: u128 = kinds::APPENDED
     | kinds::DISK_REPLACED
     | kinds::CONDITIONS
     | kinds::PAUSED
+    | kinds::RESUMED
     | kinds::SESSION_EVICTED
     | kinds::INJECTED;
 
@@ -75,6 +84,11 @@ pub(in crate::invariants) struct Evidence {
     requests: Requests,
     transfers: Transfers,
     candidates: Candidates,
+    promises: Promises,
+    members: Members,
+    stalls: Stalls,
+    /// The events in which each replica's last configuration, and the one before it, came into force.
+    reconfigured: [[u64; 2]; REPLICAS_MAX],
     /// The replicas of which a task was starved. That outlasts the heal phase, so they owe nothing in time.
     starved: ReplicaSet,
 }
@@ -96,15 +110,24 @@ impl Evidence {
             requests: Requests::new(config, profile),
             transfers: Transfers::new(config, profile),
             candidates: Candidates::new(config, profile),
+            promises: Promises::default(),
+            members: Members::new(config),
+            stalls: Stalls::default(),
+            reconfigured: [[0; 2]; REPLICAS_MAX],
             starved: ReplicaSet::default(),
         })
     }
 
     /// Checks an observation of a replica. Each part sees it, whatever the others find.
-    pub fn observe(&mut self, context: &Context<'_>) -> [Option<Box<Violation>>; 9] {
-        if context.seen.what == (Observation::Injected { fault: Fault::Starvation }) {
-            self.starved.insert(context.id);
+    pub fn observe(&mut self, context: &Context<'_>, syncs: &Syncs) -> [Option<Box<Violation>>; 11] {
+        let (event, reconfigured) = (context.seen.event, &mut self.reconfigured[context.id.index()]);
+        match context.seen.what {
+            Observation::Injected { fault: Fault::Starvation } => self.starved.insert(context.id),
+            Observation::ConfigurationAppended { .. } => *reconfigured = [event, reconfigured[0]],
+            Observation::StateInstalled { .. } => *reconfigured = [event; 2],
+            _ => {}
         }
+        self.stalls.observe(context);
         let Evidence {
             family,
             cluster,
@@ -119,6 +142,8 @@ impl Evidence {
             requests,
             transfers,
             candidates,
+            promises,
+            members,
             ..
         } = self;
         let timed = |found: Option<Box<Violation>>| found.filter(|_| !self.starved.has(context.id));
@@ -132,6 +157,9 @@ impl Evidence {
             timed(requests.observe(context)),
             timed(transfers.observe(context)),
             timed(candidates.observe(context)),
+            // A starved task reports its changes late.
+            timed(promises.observe(context, syncs)),
+            if *family == Family::Raft { members.observe(context, self.starved) } else { None },
         ];
         reads.observe(context);
         knowledge.observe(context);
@@ -159,7 +187,11 @@ impl Evidence {
     ) {
         match kind {
             MessageKind::Request => self.requests.forwarded(from),
-            MessageKind::StartViewChange => self.candidates.asks(from, to, at, cluster_view),
+            MessageKind::StartViewChange => {
+                self.candidates.asks(from, to, at, cluster_view);
+                self.members.asks(from);
+            }
+            MessageKind::State => self.stalls.sends_snapshot(from, cluster_view),
             _ => {}
         }
         self.confirm(from, event, cluster_view);
@@ -176,6 +208,8 @@ impl Evidence {
     ) {
         let sender = self.knowledge.delivered(from, to, number, event, cluster_view);
         self.leaders.delivered(sender, to, kind, at, cluster_view);
+        self.promises.delivered(sender, to, event, cluster_view.replicas[from.index()].view);
+        self.members.delivered(to, at);
         self.confirm(to, event, cluster_view);
     }
 
@@ -195,14 +229,20 @@ impl Evidence {
         self.reads.replied(id, reply, confirmed, (at, event), cluster_view)
     }
 
+    /// The state in which a Raft has stalled, if it is a familiar one.
+    pub fn diagnose(&self, cluster_view: &ClusterView) -> Option<&'static str> {
+        if self.family == Family::Raft { self.stalls.diagnose(&self.cluster, cluster_view) } else { None }
+    }
+
     fn confirm(&mut self, id: ReplicaId, event: u64, cluster_view: &ClusterView) {
         if reads::are_confirmed(&self.cluster) {
-            // The members may have changed since the read arrived, by way of a joint configuration.
+            // A read may be confirmed by the members that were in force when it arrived.
             let logged = cluster_view.replicas[id.index()].configurations.iter().rev();
-            let (recent, cluster) = (logged.chain([&cluster_view.initial]).take(3), &self.cluster);
-            let is_quorum =
-                |those| recent.clone().any(|of| lacking(cluster, of, those, cluster.replication_quorum).is_none());
-            self.knowledge.confirm(id, event, is_quorum);
+            let (cluster, [last, before]) = (&self.cluster, self.reconfigured[id.index()]);
+            for (of, until) in logged.chain([&cluster_view.initial]).zip([event, last, before]) {
+                let is_quorum = |those| lacking(cluster, of, those, cluster.replication_quorum).is_none();
+                self.knowledge.confirm(id, (event, until), is_quorum);
+            }
         }
     }
 }

@@ -3,6 +3,7 @@
 //! Guaranteed as long as safety is. Source: the system itself, through the crate `properties`. The rule that is broken is the
 //! message of the property. The world collects what the code of a replica reports, and constructs the violation;
 //! `Checkers` only counts the checks.
+//! A first detail named `duty` tells apart what one property checks: its text becomes the [diagnosis].
 //! Not checked: the properties of a liar, and those that a replica comes to after it crashed in the middle of an event.
 
 use properties::simulation::Report;
@@ -10,6 +11,7 @@ use properties::simulation::Report;
 use crate::base::ids::ReplicaId;
 use crate::base::panics::place;
 use crate::base::time::Time;
+use crate::invariants::diagnosis;
 use crate::invariants::support::{Invariant, Violation, kinds, set};
 
 /// The invariant's name.
@@ -32,9 +34,10 @@ impl Invariant for Properties {
 pub fn violation(at: Time, event: u64, replica: ReplicaId, report: &Report) -> Violation {
     let property = report.property;
     let details = if report.details.is_empty() { "it does not" } else { &report.details };
+    let duty = details.strip_prefix("duty = \"").and_then(|rest| rest.split('"').next());
     Violation {
         invariant: NAME,
-        rule: property.message,
+        rule: duty.map_or(property.message, |duty| diagnosis::add(property.message, &format!("unmet duty: {duty}"))),
         at,
         event,
         replicas: set([replica]),
@@ -63,5 +66,8 @@ mod tests {
         assert_eq!((violation.invariant, violation.rule), (NAME, "logs are short"));
         assert_eq!(violation.expected, "always `log < 5` at b/src/log.rs:7");
         assert_eq!((&violation.seen[..], violation.replicas), ("log = 9", set([ReplicaId(1)])));
+        let report = Report { details: "duty = \"a leader compacts\", log = 9".to_string(), ..report };
+        let rule = super::violation(5, 3, ReplicaId(1), &report).rule;
+        assert_eq!(rule, "logs are short; diagnosis: unmet duty: a leader compacts");
     }
 }

@@ -30,6 +30,7 @@ use crate::protocol::profile::Profile;
 
 /// The invariant's name.
 pub const NAME: &str = "availability";
+pub(in crate::invariants) const RULE: &str = "a quorum that could serve does not";
 const INTERESTS: u128 = kinds::COMMITTED
     | kinds::CONDITIONS
     | kinds::CRASHED
@@ -161,7 +162,7 @@ impl Availability {
         let Seen { at, event, .. } = *seen;
         Some(Box::new(Violation {
             invariant: NAME,
-            rule: "a quorum that could serve does not",
+            rule: RULE,
             at,
             event,
             replicas: self.group,

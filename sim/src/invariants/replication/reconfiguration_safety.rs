@@ -25,6 +25,7 @@ use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::config::membership::{Configuration, quorum};
 use crate::config::spec::{Cluster, Config};
 use crate::invariants::support::{Context, Invariant, Violation, kinds};
+use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::{Observation, Status};
 
 /// The invariant's name.
@@ -105,15 +106,21 @@ fn reported(context: &Context<'_>, epoch: u64, members: ReplicaSet) -> Option<Bo
     )
 }
 
+/// Whether a replica is a member, or does not know yet that its removal is committed.
+pub(in crate::invariants) fn may_lead(id: ReplicaId, cluster_view: &ClusterView) -> bool {
+    let me = &cluster_view.replicas[id.index()];
+    let (known, configuration) = (&me.configurations, cluster_view.configuration(me));
+    let committed = known.iter().rfind(|known| known.op <= me.commit);
+    // The one before the last is committed, too, even if a restart has set the commit number back.
+    let leaves = configuration.op > me.commit && known.iter().nth_back(1).is_some_and(|before| before.has(id));
+    let was_member = committed.map_or(cluster_view.initial.has(id), |committed| committed.has(id));
+    configuration.has(id) || was_member || leaves
+}
+
 /// Rule 2.
 fn started(context: &Context<'_>, view: u64) -> Option<Box<Violation>> {
     let (id, configuration) = (context.id, context.cluster_view.configuration(context.me));
-    let known = &context.me.configurations;
-    let committed = known.iter().rfind(|known| known.op <= context.me.commit);
-    // The one before the last is committed, too, even if a restart has set the commit number back.
-    let leaves = configuration.op > context.me.commit && known.iter().nth_back(1).is_some_and(|before| before.has(id));
-    let was_member = committed.map_or(context.cluster_view.initial.has(id), |committed| committed.has(id));
-    if configuration.has(id) || was_member || leaves {
+    if may_lead(id, context.cluster_view) {
         return None;
     }
     context.violation(

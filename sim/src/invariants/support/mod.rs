@@ -10,6 +10,7 @@ pub(in crate::invariants) mod scrub_conditions;
 #[cfg(test)]
 mod second_opinion;
 pub(in crate::invariants) mod session_history;
+mod syncs;
 pub(in crate::invariants) mod violation;
 pub(in crate::invariants) mod witness;
 
@@ -19,6 +20,7 @@ pub(in crate::invariants) use by_view::ByView;
 pub use context::Context;
 pub(in crate::invariants) use context::{Answered, set};
 pub use nearness::Nearness;
+pub(crate) use syncs::Syncs;
 pub use violation::Violation;
 
 use std::fmt::Debug;

@@ -17,6 +17,9 @@ pub fn settings(setup: &Setup) -> (ThresholdParams, ValuePayload) {
     if Planted::QuorumOfHalf.is_in(setup.bugs) {
         thresholds.quorum = ThresholdParam::new(1, 2);
     }
+    if Planted::SkipsOnAnyVote.is_in(setup.bugs) {
+        thresholds.honest = ThresholdParam::new(0, 1);
+    }
     (thresholds, if setup.has_parts { ValuePayload::ProposalAndParts } else { ValuePayload::ProposalOnly })
 }
 

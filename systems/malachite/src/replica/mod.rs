@@ -333,8 +333,11 @@ impl<C: Consensus> System for Replica<C> {
 
     const NAME: &'static str = C::NAME;
     const VERSION: &'static str = C::VERSION;
-    const PROFILE: Profile =
-        Profile::BFT.with(&[Feature::Weights, Feature::Disk, Feature::Sessions, Feature::Forwarding]);
+    const PROFILE: Profile = Profile::BFT.with(&[Feature::TendermintRules, Feature::Weights]).with(&[
+        Feature::Disk,
+        Feature::Sessions,
+        Feature::Forwarding,
+    ]);
     const BUGS: &'static [Bug] = BUGS;
     const DERIVED_LIES: Option<DerivedLies<Message>> = Some(DerivedLies::new().signed(Message::sign_as));
 

@@ -1,5 +1,8 @@
 //! For each rule, a script that keeps it, and the same with the one step that breaks it.
 
+mod members;
+mod promises;
+
 use crate::base::ids::{ClientId, ReplicaId};
 use crate::base::time::MILLISECOND;
 use crate::config::spec::Config;

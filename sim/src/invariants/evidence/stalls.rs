@@ -1,0 +1,117 @@
+//! Raft: the [diagnosis](crate::invariants::diagnosis) of a stall, from the logs, members and links of the replicas.
+//!
+//! A diagnosis is never a violation by itself. Lists of known causes store these words, so they never change.
+
+use crate::base::ids::{ReplicaId, ReplicaSet};
+use crate::config::membership::lacking;
+use crate::config::spec::Cluster;
+use crate::invariants::support::{Context, set};
+use crate::observers::cluster_view::{ClusterView, ReplicaView};
+use crate::protocol::observation::Observation;
+
+use super::those;
+
+/// A snapshot that so many leaders in a row have sent after the faults never arrives.
+const INTERRUPTIONS: u32 = 4;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Stalls {
+    /// The replicas with a new disk. The members that a log names may be the nodes that these replicas were before.
+    replaced: ReplicaSet,
+    /// The replicas that have installed another replica's snapshot since their last start.
+    restored: ReplicaSet,
+    /// The last view in which a snapshot was sent, and in how many views of the heal phase one was.
+    snapshots: (u64, u32),
+}
+
+impl Stalls {
+    pub fn observe(&mut self, context: &Context<'_>) {
+        match context.seen.what {
+            Observation::DiskReplaced => self.replaced.insert(context.id),
+            Observation::StateInstalled { .. } if !context.me.loading => self.restored.insert(context.id),
+            Observation::Loading => self.restored = self.restored.without(set([context.id])),
+            _ => {}
+        }
+    }
+
+    pub fn sends_snapshot(&mut self, from: ReplicaId, cluster_view: &ClusterView) {
+        let view = cluster_view.replicas[from.index()].view;
+        if cluster_view.healed && view > self.snapshots.0 {
+            self.snapshots = (view, self.snapshots.1 + 1);
+        }
+    }
+
+    pub fn diagnose(&self, cluster: &Cluster, cluster_view: &ClusterView) -> Option<&'static str> {
+        let state = |id: ReplicaId| &cluster_view.replicas[id.index()];
+        let members = |id| cluster_view.configuration(state(id));
+        let up = those(cluster, |id| state(id).up && !state(id).loading);
+        // The replicas that are members by their own logs.
+        let inside = up.and(those(cluster, |id| members(id).has(id)));
+        let can_elect = |voters: ReplicaSet| {
+            inside.iter().any(|candidate| {
+                let willing = those(cluster, |voter| rank(state(voter)) <= rank(state(candidate)));
+                let votes = voters.and(willing).or(set([candidate]));
+                lacking(cluster, &members(candidate), votes, cluster.view_change_quorum).is_none()
+            })
+        };
+        let lacks_links = |id: ReplicaId| {
+            let linked = up.and(those(cluster, |other| other == id || cluster_view.linked(id, other)));
+            lacking(cluster, &members(id), linked, cluster.replication_quorum).is_some()
+        };
+        let is_obeyed = |leader: ReplicaId| {
+            let follows = |other| state(other).view == state(leader).view && state(other).hears.has(leader);
+            up.without(set([leader])).iter().any(follows)
+        };
+        if up.iter().any(|id| state(id).primary && lacks_links(id) && is_obeyed(id)) {
+            return Some("a leader without a quorum keeps its followers from electing another");
+        }
+        let is_disruptive = |id: ReplicaId| {
+            let disturbs = |other| other != id && state(other).hears.has(id) && !state(id).hears.has(other);
+            !state(id).primary && lacks_links(id) && up.iter().any(disturbs)
+        };
+        if inside.iter().any(is_disruptive) {
+            return Some("a candidate that hears no quorum keeps disrupting the elections");
+        }
+        if !can_elect(up) && up.without(inside).iter().any(|id| state(id).op() > 0) {
+            return Some("the members need the vote of a removed replica that has a newer log");
+        }
+        if self.snapshots.1 >= INTERRUPTIONS {
+            return Some("elections keep interrupting a snapshot");
+        }
+        // A leader counts as long as most of its members have not left its view.
+        let is_followed = |leader: ReplicaId| {
+            let left = members(leader).members().iter().filter(|id| state(*id).view > state(leader).view);
+            2 * left.count() <= members(leader).members().len() as usize
+        };
+        let leaders = up.iter().filter(|id| state(*id).primary && is_followed(*id));
+        let Some(leader) = leaders.max_by_key(|id| state(*id).view) else {
+            let needs_outsider = can_elect(up) && !can_elect(inside.without(self.replaced));
+            return needs_outsider
+                .then_some("the candidates need the vote of a replica that is no member by its own log");
+        };
+        let (current, is_committed) = (members(leader), members(leader).op <= state(leader).commit);
+        let is_estranged = |id: ReplicaId| {
+            let known = members(id).members().and(current.members()).without(self.replaced).without(set([id]));
+            state(id).view > state(leader).view && (known.is_empty() || !inside.has(id))
+        };
+        let is_settled = || current.members().iter().all(|id| state(id).commit == state(leader).op());
+        if is_committed && !current.has(leader) {
+            Some("a leader that has committed its removal stays in office")
+        } else if is_committed && current.is_joint() {
+            Some("the leader does not end a committed joint configuration")
+        } else if current.members().iter().any(is_estranged) {
+            Some("a member in a later term than the leader asks none of the present members for a vote")
+        } else if current.members() == set([leader]) && state(leader).commit < state(leader).op() {
+            Some("a leader that is the only member does not commit")
+        } else if is_committed && !cluster_view.asked.is_empty() && self.restored.has(leader) && is_settled() {
+            Some("a leader that has installed a snapshot does not begin a change of the members")
+        } else {
+            None
+        }
+    }
+}
+
+/// Voters compare logs by this: the view and the op of the last entry.
+fn rank(state: &ReplicaView) -> (u64, u64) {
+    (state.log.last().map_or(0, |last| last.view), state.op())
+}
