@@ -182,7 +182,13 @@ impl IgnoreArguments {
     pub fn resolve(&self, system: &SystemEntry) -> Result<Vec<String>, Error> {
         let named = self.ignore.iter().map(|entry| ignored::stored(system, entry, "--ignore"));
         let only = self.only.iter().map(|entry| ignored::stored(system, entry, "--only"));
-        let only = only.map(|entry| Ok(format!("{}{}", sim::invariants::ignored::ONLY, entry?)));
+        let only = only.map(|entry| match entry? {
+            // A violation gets its diagnosis only after the run has decided to check its rule.
+            entry if entry.split(": ").next() == Some(sim::invariants::diagnosis::NAME) => {
+                Err(Error::usage("--only takes an invariant or a rule, and not a diagnosis alone"))
+            }
+            entry => Ok(format!("{}{entry}", sim::invariants::ignored::ONLY)),
+        });
         let mut all = named.chain(only).collect::<Result<Vec<_>, _>>()?;
         for file in &self.ignore_file {
             all.extend(ignored::read(system, file)?);

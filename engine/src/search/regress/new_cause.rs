@@ -54,13 +54,13 @@ impl Regress<'_> {
     /// change has removed then stalls the cluster by itself.
     fn stalls_anyway(&self, builds: &mut Builds<'_>, flip: &Flip, small: &Case) -> Result<bool, Error> {
         let run = &flip.results[1];
-        let (Ended::Violated(stall), None) = (&run.ended, wrong_at(run)) else { return Ok(false) };
+        let (Ended::Violated(failure), None) = (&run.ended, wrong_at(run)) else { return Ok(false) };
         let (mut passed, mut stalled) = (0, 0);
         for number in 0..CASES_MAX as u64 {
             let case = Case { seed: seeds::mix(self.seed, "control", number), ..small.clone() };
             let now = builds.case(Side::Now, &case);
             if builds.judges[1].run(&now)?.is_clean {
-                let before = builds.case(Side::Before, &checking_only(&case, &rule_of(stall)));
+                let before = builds.case(Side::Before, &checking_only(&case, &rule_of(failure)));
                 passed += 1;
                 stalled += u32::from(builds.judges[0].run(&before)?.failed());
             }
