@@ -47,3 +47,12 @@ fn a_bug_behind_a_known_one_fails_and_replays_without_the_list() {
     assert_ne!(first(&[])["rule"], behind["rule"]);
     assert_eq!(first(&["--only", "exactly_once: prepares a committed request again"])["digest"], behind["digest"]);
 }
+
+/// `vopr init` of that release copied this list into checkouts, when runs still ended at a known cause.
+#[test]
+fn the_list_of_an_earlier_release_keeps_the_gate_green() {
+    let here = directory();
+    let mut run = vopr(here.path(), &format!("{RUN} --scenario swizzle_clogging --iterations 5 --known"));
+    let text = stdout(run.arg(root().join("tests/stored/158eeb1b/kimberlite-known.toml")), 0);
+    assert!(text.contains("of 54 known causes met"), "{text}");
+}
