@@ -40,7 +40,9 @@ fn runs_end_at_a_known_cause_and_fail_at_a_new_one() {
         1,
     );
     assert!(new["scenarios"][0]["violations"]["commit_quorum"].as_u64() > Some(0), "{new}");
-    let fixed = stdout(&mut vopr(here.path(), &format!("{RUN} --known known.toml")), 0);
+    let brief = stdout(&mut vopr(here.path(), &format!("{RUN} --known known.toml")), 0);
+    assert!(brief.contains("0 of 1 known cause met") && !brief.contains(CAUSE), "{brief}");
+    let fixed = stdout(&mut vopr(here.path(), &format!("{RUN} --known known.toml --verbose")), 0);
     assert!(fixed.contains(&format!("known, but not met: {CAUSE}")), "{fixed}");
 }
 
@@ -56,7 +58,8 @@ fn a_campaign_lists_known_causes_and_keeps_their_states() {
         json(&mut vopr(here.path(), &format!("repro {file} --format json")), 1)["result"],
         "same_violation_same_digest"
     );
-    assert!(stdout(&mut vopr(here.path(), "stats"), 0).contains(" ended at a known cause\n0 failures"));
+    let stats = stdout(&mut vopr(here.path(), "stats"), 0);
+    assert!(stats.contains(" ended at a known cause\n") && stats.contains("\n0 failures"), "{stats}");
     let corpus =
         json(&mut vopr(here.path(), &format!("corpus stats byzantine_dvc {OLD} --known known.toml --format json")), 0);
     assert!(corpus["known"].as_u64() > Some(0), "{corpus}");

@@ -29,7 +29,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
     ("vopr-raft", &["vopr-host", "vopr-properties", "vopr-sim"]),
     ("vopr-textbook-raft", &["vopr-host", "vopr-sim"]),
     ("vopr-omnipaxos", &["vopr-api"]),
-    ("vopr-raftbare", &["vopr-host", "vopr-sim"]),
+    ("vopr-raftbare", &["vopr-host", "vopr-properties", "vopr-sim"]),
     ("vopr-noraft", &["vopr-host", "vopr-sim"]),
     ("vopr-async-host", &["vopr-host", "vopr-sim"]),
     ("vopr-openraft", &["vopr-api"]),

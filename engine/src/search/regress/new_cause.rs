@@ -21,6 +21,8 @@ const CASES_MAX: usize = 30;
 const SEEDS: u64 = 300;
 /// The same number once a regression is certain, since the exit code then is, too.
 const SEEDS_AFTER_A_REGRESSION: u64 = 30;
+/// With fewer stalls of this build, it means nothing that the earlier build has even fewer.
+const STALLS_MIN: u32 = 8;
 
 impl Regress<'_> {
     /// Decides on the cause at which these cases end in this build. `small` is the first of them, minimized.
@@ -41,7 +43,7 @@ impl Regress<'_> {
         // change has removed what ended these runs before.
         let is_convincing = self.is_local(ended) || 2 * unmasked > flips.len() || survey.gets_further(Side::Now);
         Ok(match evidence {
-            Ok(file) if is_convincing && !self.stalls_anyway(builds, flips[0], small)? => {
+            Ok(file) if is_convincing && !self.is_another_stall(builds, flips[0], small)? => {
                 Basis::HiddenBefore(Box::new(file))
             }
             Ok(file) => Basis::PerhapsAConsequence(Box::new(file)),
@@ -50,22 +52,25 @@ impl Regress<'_> {
         })
     }
 
-    /// Whether the cause is a stall that the earlier build also shows under many seeds that this build passes. The bug that the
-    /// change has removed then stalls the cluster by itself.
-    fn stalls_anyway(&self, builds: &mut Builds<'_>, flip: &Flip, small: &Case) -> Result<bool, Error> {
+    /// Whether the cause is a stall, and the earlier build stalls under other seeds than this build. Almost any bug can stall a
+    /// cluster later, so the stalls of the earlier build may then come from the bug that the change has removed.
+    fn is_another_stall(&self, builds: &mut Builds<'_>, flip: &Flip, small: &Case) -> Result<bool, Error> {
         let run = &flip.results[1];
         let (Ended::Violated(failure), None) = (&run.ended, wrong_at(run)) else { return Ok(false) };
-        let (mut passed, mut stalled) = (0, 0);
-        for number in 0..CASES_MAX as u64 {
-            let case = Case { seed: seeds::mix(self.seed, "control", number), ..small.clone() };
+        // The seeds that this build passes, and those under which it stalls; and how many of each stall the earlier build.
+        let (mut seeds, mut stalled_before) = ([0, 0], [0, 0]);
+        for (number, plan) in (0..CASES_MAX as u64).zip([small, &flip.case].into_iter().cycle()) {
+            let case = Case { seed: seeds::mix(self.seed, "control", number), ..plan.clone() };
             let now = builds.case(Side::Now, &case);
-            if builds.judges[1].run(&now)?.is_clean {
+            let now = builds.judges[1].run(&now)?;
+            if now.is_clean || now.ended == run.ended {
                 let before = builds.case(Side::Before, &checking_only(&case, &rule_of(failure)));
-                passed += 1;
-                stalled += u32::from(builds.judges[0].run(&before)?.failed());
+                seeds[usize::from(now.failed())] += 1;
+                stalled_before[usize::from(now.failed())] += u32::from(builds.judges[0].run(&before)?.failed());
             }
         }
-        Ok(4 * stalled > passed)
+        let stalls_anyway = 4 * stalled_before[0] > seeds[0];
+        Ok(stalls_anyway || seeds[1] >= STALLS_MIN && 4 * stalled_before[1] < seeds[1])
     }
 
     fn is_local(&self, ended: &Ended) -> bool {
