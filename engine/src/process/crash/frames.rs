@@ -184,8 +184,8 @@ mod tests {
         ];
         let inlined = [
             ("abort", "/rustc/0123/library/std/src/process.rs"),
-            ("append<fn() -> sim::Time>", "/work/mine/src/log.rs"),
-            ("deliver", "/work/mine/src/lib.rs"),
+            ("append<fn() -> sim::Time>", "/home/user/mine/src/log.rs"),
+            ("deliver", "/home/user/mine/src/lib.rs"),
             ("step<mine::Replica>", "/registry/vopr-sim-0.1.0/src/world/mod.rs"),
             ("main", ""),
         ];
