@@ -56,3 +56,13 @@ fn the_list_of_an_earlier_release_keeps_the_gate_green() {
     let text = stdout(run.arg(root().join("tests/stored/158eeb1b/kimberlite-known.toml")), 0);
     assert!(text.contains("of 54 known causes met"), "{text}");
 }
+
+#[test]
+fn only_warns_that_a_misspelt_rule_checks_nothing() {
+    let here = directory();
+    let warns = |only| {
+        let output = vopr(here.path(), "run --scenario baseline --iterations 1 --seed 1 --only").arg(only).output();
+        String::from_utf8_lossy(&output.expect("it runs").stderr).contains("A misspelt rule matches nothing")
+    };
+    assert!(warns("commit_quorum: comitted without a quorum") && !warns("commit_quorum"));
+}

@@ -190,6 +190,11 @@ impl IgnoreArguments {
             entry => Ok(format!("{}{entry}", sim::invariants::ignored::ONLY)),
         });
         let mut all = named.chain(only).collect::<Result<Vec<_>, _>>()?;
+        if self.only.iter().any(|entry| entry.contains(':')) {
+            engine::base::terminal::tell(
+                "warning: vopr cannot check the spelling of a rule in --only. A misspelt rule matches nothing, and then every run passes",
+            );
+        }
         for file in &self.ignore_file {
             all.extend(ignored::read(system, file)?);
         }
