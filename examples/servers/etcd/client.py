@@ -1,4 +1,4 @@
-"""A client of etcd for the workloads register, transactions and log: client.py ADDRESS [serializable]."""
+"""A client of etcd for the workloads register, transactions, ids and log: client.py ADDRESS [serializable]."""
 
 import json
 import sys
@@ -59,6 +59,11 @@ def carry_out(request: Body) -> Body:
             return {"type": "cas_ok"} if post(ADDRESS, "kv/txn", swap).get("succeeded") else {"type": "error", "code": OTHER_VALUE}
         case {"type": "txn", "txn": steps}:
             return transact(steps)
+        case {"type": "generate"}:
+            # A lock is a key, and the revision of its creation is a fencing token.
+            token = post(ADDRESS, "kv/put", put("lock", 0))["header"]["revision"]
+            post(ADDRESS, "kv/deleterange", {"key": encode("lock")})
+            return {"type": "generate_ok", "id": token}
         case {"type": "send", "key": key, "msg": message}:
             return {"type": "send_ok", "offset": post(ADDRESS, "kv/put", put(key, message))["header"]["revision"]}
     return {"type": "poll_ok", "msgs": {key: watch(key, start) for key, start in request["offsets"].items()}}
