@@ -6,7 +6,7 @@ use sim::plan::{Detail, Target};
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Case, Mark, MessageKind, ReplicaId, ReplicaSet, Trigger, When};
 
-use crate::neutral::{ADMINISTRATION, KILL, MIXED, POWER_LOSS};
+use crate::neutral::{ADMINISTRATION, KILL, MIXED, PAUSE, POWER_LOSS};
 use crate::script::at;
 use crate::{Scenario, Setup};
 
@@ -119,8 +119,10 @@ impl Scenario {
             // The machine of a driver is added to each case. A palette cannot draw links for a single node.
             let nodes = layout.nodes.unwrap_or(self.config.cluster.replicas).max(2);
             Layout::default().resize(&mut self.config.cluster, nodes);
+            faults.retain(|fault| *fault != Fault::Starvation);
             match self.name {
-                MIXED => faults.extend([Fault::Stranding].iter().chain(&layout.operations)),
+                MIXED => faults.extend([Fault::Stranding, Fault::Starvation].iter().chain(&layout.operations)),
+                PAUSE => faults.extend([Fault::Starvation; 2]),
                 ADMINISTRATION => faults.extend(&layout.operations),
                 _ => {}
             }

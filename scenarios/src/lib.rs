@@ -18,6 +18,8 @@ use sim::{
 mod bft;
 mod choice;
 mod derived;
+#[doc(hidden)]
+pub mod described;
 mod draw;
 mod earlier;
 mod entry;

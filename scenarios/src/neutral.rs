@@ -18,7 +18,7 @@ pub(crate) const POWER_LOSS: &str = "power_loss";
 pub(crate) const MIXED: &str = "mixed";
 pub(crate) const ADMINISTRATION: &str = "administration";
 const PARTITION: &str = "partition";
-const PAUSE: &str = "pause";
+pub(crate) const PAUSE: &str = "pause";
 const SLOW_DISK: &str = "slow_disk";
 const DISK_DAMAGE: &str = "disk_damage";
 

@@ -18,6 +18,8 @@ mod switch;
 mod threads;
 
 use core::arch::global_asm;
+use core::ffi::CStr;
+use core::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 use self::linux::{call, exit, must, syscall};
 use self::protocol::{BUSY_MILLISECONDS, Header, Order, RawEvent, Turn, failure, order, report};
@@ -25,6 +27,11 @@ use self::protocol::{BUSY_MILLISECONDS, Header, Order, RawEvent, Turn, failure, 
 const ORDERS: u64 = 0;
 const REPORTS: u64 = 1;
 const STACK_BYTES: usize = 128 << 10;
+
+/// The names of the process. vopr's memory limit leaves out a copy that has never run.
+const NODE: &CStr = c"vopr-node";
+const COPY: &CStr = c"vopr-copy";
+static IS_COPY: AtomicBool = AtomicBool::new(false);
 
 /// The loader starts on this stack, and Linux delivers all signals on it. Nothing on it outlives the switch to a thread.
 static mut STACK: [u128; STACK_BYTES / 16] = [0; STACK_BYTES / 16];
@@ -54,8 +61,7 @@ unsafe extern "C" fn start(arguments: *const u64) -> ! {
         // SAFETY: the pointer is to a live local.
         unsafe { syscall(call::SETRLIMIT, [resource, limit.as_ptr() as u64]) };
     }
-    // SAFETY: PR_SET_NAME reads a string that ends with a zero.
-    unsafe { syscall(call::PRCTL, [15, c"vopr-node".as_ptr() as u64]) };
+    set_name(NODE);
     switch::catch_signals(&raw mut STACK as u64, STACK_BYTES as u64);
     // SAFETY: PR_SET_TSC with PR_TSC_SIGSEGV has no pointers.
     must(unsafe { syscall(call::PRCTL, [26, 2]) }, failure::TICKS);
@@ -63,6 +69,11 @@ unsafe extern "C" fn start(arguments: *const u64) -> ! {
     attach();
     done(0, &[]);
     obey()
+}
+
+fn set_name(name: &CStr) {
+    // SAFETY: PR_SET_NAME reads a string that ends with a zero.
+    unsafe { syscall(call::PRCTL, [15, name.as_ptr() as u64]) };
 }
 
 /// Sets up what a copy of the process does not inherit.
@@ -100,7 +111,12 @@ fn obey() -> ! {
         // SAFETY: vopr orders only calls about the program's memory, and keeps them away from the loader's.
         let result = unsafe {
             match kind {
-                order::RUN => threads::begin(Turn::decode(order)),
+                order::RUN => {
+                    if IS_COPY.swap(false, Relaxed) {
+                        set_name(NODE);
+                    }
+                    threads::begin(Turn::decode(order))
+                }
                 order::MAP_FILE => {
                     let [file] = linux::receive_descriptors();
                     let result = syscall(number, [first, second, third, fourth, file, sixth]);
@@ -127,6 +143,8 @@ fn fork() -> i64 {
             must(syscall(call::DUP2, [orders, ORDERS]), failure::SET_UP);
             must(syscall(call::DUP2, [reports, REPORTS]), failure::SET_UP);
             attach();
+            set_name(COPY);
+            IS_COPY.store(true, Relaxed);
         }
         syscall(call::CLOSE, [orders]);
         syscall(call::CLOSE, [reports]);

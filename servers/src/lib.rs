@@ -15,7 +15,7 @@ mod kernel;
 mod model;
 mod process;
 
-pub use cluster::{Cluster, Copies, Servers, difference, try_out, with_copies, world};
+pub use cluster::{Servers, describe};
 pub use kernel::{Effect, Ending, Machine, Returned, prepare};
 pub use model::files::{FileSystem, Files, Losses};
 pub use process::{Launch, Program};

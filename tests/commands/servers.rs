@@ -265,6 +265,9 @@ fn a_report_has_the_files_around_a_crash_and_replays_in_its_own_folder() {
     let when = "when = { After = { watch = 'Renamed', count = 6, delay = '3ms' } }";
     let flip = "what = { BitFlip = { target = 'Subject', zone = 0, record = 0, bit = 112 } }";
     let here = with_store("", "unchecked", &format!("{{ {when}, {flip} }}, {{ {when}, {CRASH} }}"));
+    // The cluster file does not name the module that the node imports.
+    fs::write(here.path().join("store.py"), STORE).expect("a file");
+    fs::write(here.path().join("node.py"), "import sys; sys.path[:0] = [__file__[:-8]]; import store").expect("a file");
     stdout(&mut vopr(here.path(), &format!("{RUN_STORE} --save-failures --no-minimize")), 1);
     let file = &kmb_files(&here.path().join("failures"))[0];
     let report = json(vopr(here.path(), "report --system cluster.toml --output report --json").arg(file), 0);
@@ -275,11 +278,46 @@ fn a_report_has_the_files_around_a_crash_and_replays_in_its_own_folder() {
     };
     let (before, after) = (contents("data/node-0/crash-1-before/"), contents("data/node-0/crash-1-after/"));
     assert!(!before.is_empty() && !after.is_empty() && before != after, "a bit has flipped: {report}");
+    assert!(!contents("data/node-0/end/").is_empty(), "{report}");
     let readme = fs::read_to_string(folder.join("README.md")).expect("a file");
+    assert!(readme.contains("| Python 3."), "{readme}");
     assert!(readme.contains("unmodified servers, scenario own: 1 replica\n") && !readme.contains("digest"), "{readme}");
     let replay = readme.lines().find_map(|line| line.strip_prefix("    vopr ")).expect("a command");
     fs::remove_file(here.path().join("node.py")).expect("the original");
     assert!(stdout(&mut vopr(&folder, replay), 1).contains("the same digest"));
+
+    let paused = vopr(&folder, &format!("{replay} --break-at 50")).env("TMPDIR", here.path()).assert().code(1);
+    let told = String::from_utf8_lossy(&paused.get_output().stderr).into_owned();
+    let script = told.lines().find_map(|line| line.split_once(": gdb -q -x ")).expect("a command").1;
+    let script = fs::read_to_string(script).expect("a file");
+    assert!(script.contains("\nattach ") && script.contains("add-symbol-file \"/"), "{script}");
+    paused.stdout(contains("the same digest"));
+}
+
+#[test]
+fn a_held_thread_shows_a_reply_that_does_not_wait_for_it() {
+    let node = "import json, os, queue, sys, threading
+values, writes, log = {}, queue.Queue(), os.open('log', os.O_CREAT | os.O_WRONLY)
+def apply():
+    for body in iter(writes.get, None):
+        os.write(log, b'.')
+        values[body['key']] = body['value']
+        writes.task_done()
+threading.Thread(target=apply).start()
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message['body']
+    if body['type'] == 'write': writes.put(body)
+    if sys.argv[1] == 'waits': writes.join()
+    reply = {'type': body['type'] + '_ok', 'value': values.get(body.get('key')), 'in_reply_to': body['msg_id']}
+    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)";
+    let starve = "{ when = { At = '1ms' }, what = { Starve = { target = { Replica = 0 }, duration = '2s' } } }";
+    for (how, actions, code) in [("hurries", "", 0), ("hurries", starve, 1), ("waits", starve, 0)] {
+        let here = with_store("", how, actions);
+        fs::write(here.path().join("node.py"), node).expect("a file");
+        let text = stdout(&mut vopr(here.path(), RUN_STORE), code);
+        assert_eq!(text.contains("no order explains the answers"), code == 1, "{text}");
+    }
 }
 
 #[test]

@@ -157,7 +157,7 @@ fn start(is_own: bool) -> ExitCode {
     let _ = signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default());
     engine::process::crash::record();
     let (command, line) = spellings::accept(help::arrange(Arguments::command()), std::env::args_os().collect());
-    let line = crate::servers::take_file(line);
+    let line = crate::system_option::take_file(line);
     let command = match defaults::apply(command, &line, is_own) {
         Ok(command) => command,
         Err(error) => {

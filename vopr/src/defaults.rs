@@ -11,7 +11,7 @@ use clap::{Arg, Command};
 use engine::base::error::Error;
 use engine::base::project::{self, Project};
 use engine::base::terminal::{DOUBTFUL, styled};
-use engine::base::{terminal, text};
+use engine::base::{system_file, terminal, text};
 use engine::process::subprocess::Limits;
 use engine::systems::{SystemEntry, default_system};
 
@@ -66,7 +66,7 @@ pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result
             let source = if variable.is_some() { "VOPR_SYSTEM" } else { &in_file };
             // An error about a cluster names its file.
             let located =
-                |error| if text::servers_file().is_some() { error } else { Error::usage(format!("{source}: {error}")) };
+                |error| if system_file::named().is_some() { error } else { Error::usage(format!("{source}: {error}")) };
             SystemEntry::find(name).map_err(located)?;
         }
     }
@@ -76,13 +76,13 @@ pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result
     let built_in = default_system().name;
     let is_its_system = named.unwrap_or(built_in) == project.system.as_deref().unwrap_or(built_in);
     let leaked = |path: &Path| -> &'static OsStr { path.as_os_str().to_os_string().leak() };
-    let (runs_processes, limits) = (text::servers_file().is_some(), Limits::OF_SERVERS);
+    let (limits, are_own) = (Limits::usual(), Limits::usual() != Limits::OF_A_RUN);
     Ok(each_argument(command, &|argument| match (argument.get_id().as_str(), &project.data_dir) {
         ("system", _) if let Some(name) = project::named_system() => argument.default_value(name),
-        ("time_limit", _) if runs_processes => {
+        ("time_limit", _) if are_own => {
             argument.default_value(&*format!("{}s", limits.time_of_a_run().as_secs()).leak())
         }
-        ("memory_limit", _) if runs_processes => argument.default_value(&*limits.megabytes.to_string().leak()),
+        ("memory_limit", _) if are_own => argument.default_value(&*limits.megabytes.to_string().leak()),
         ("known", _) if is_its_system => argument.default_values(project.known.iter().map(|file| leaked(file))),
         (_, Some(folder)) if argument.get_env() == Some("VOPR_DATA_DIR".as_ref()) => {
             argument.default_value(leaked(folder))

@@ -68,9 +68,9 @@ mod libfuzzer;
 #[cfg(not(fuzzing))]
 mod reports;
 #[cfg(not(fuzzing))]
-mod servers;
 #[cfg(not(fuzzing))]
 mod spellings;
+mod system_option;
 #[cfg(all(feature = "tui", not(fuzzing)))]
 mod tui;
 

@@ -1,13 +1,16 @@
-//! What a process takes together with the servers that it has started. Linux tells that in `/proc`.
+//! What a process takes together with the nodes that it has started. Linux tells that in `/proc`.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use crate::base::stopwatch::Stopwatch;
+use crate::base::system_file;
 
 /// Reading all of `/proc` takes milliseconds, so a reading is used for this long.
 const FRESH: Duration = Duration::from_millis(200);
 const PAGE_BYTES: u64 = 4096;
+/// The name of the processes in a snapshot. Snapshots have a memory limit of their own.
+const IN_SNAPSHOT: &str = "vopr-copy";
 
 /// Some fields of `proc_pid_stat(5)`.
 struct Stat {
@@ -40,8 +43,10 @@ impl Stat {
 }
 
 /// The usage of a process with its descendants. Further processes of vopr are left out: they have limits of their own.
+/// Returns `None` unless a file describes the system, since no other system starts processes.
 pub(crate) fn usage(process: u32) -> Option<Usage> {
     static LATEST: Mutex<Option<(Stopwatch, Vec<Stat>)>> = Mutex::new(None);
+    system_file::named()?;
     let mut latest = LATEST.lock().unwrap_or_else(PoisonError::into_inner);
     if latest.as_mut().is_none_or(|(age, _)| age.elapsed() > FRESH) {
         let ids = std::fs::read_dir("/proc").ok()?.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok());
@@ -52,7 +57,8 @@ pub(crate) fn usage(process: u32) -> Option<Usage> {
     let (mut ticks, mut pages, mut parents) = (root.ticks, 0, vec![process]);
     while let Some(parent) = parents.pop() {
         for child in all.iter().filter(|stat| stat.parent == parent && stat.name != root.name) {
-            (ticks, pages) = (ticks + child.ticks, pages + child.pages);
+            ticks += child.ticks;
+            pages += if child.name == IN_SNAPSHOT { 0 } else { child.pages };
             parents.push(child.id);
         }
     }

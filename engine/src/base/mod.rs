@@ -12,6 +12,7 @@ pub mod project;
 pub(crate) mod row;
 pub mod run_time;
 pub mod stopwatch;
+pub mod system_file;
 pub mod table;
 pub mod terminal;
 pub mod text;

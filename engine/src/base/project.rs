@@ -8,7 +8,7 @@ use serde::Deserialize;
 use toml::{Spanned, Value};
 
 use crate::base::error::{Error, suggestion};
-use crate::base::{files, text};
+use crate::base::{files, system_file, text};
 
 /// The name of the file.
 pub const FILE: &str = "vopr.toml";
@@ -86,11 +86,10 @@ impl Project {
 
 /// The system that `VOPR_SYSTEM` names. An empty variable counts as not set, and the file of a cluster overrides it.
 pub fn system_variable() -> Option<String> {
-    let of_servers = text::servers_variables().next().map(|(_, name)| name.to_os_string());
-    of_servers
-        .or_else(|| std::env::var_os("VOPR_SYSTEM"))
-        .filter(|name| !name.is_empty())
-        .map(|name| name.to_string_lossy().into_owned())
+    if system_file::is_on_command_line() {
+        return Some(system_file::SYSTEM.into());
+    }
+    std::env::var_os("VOPR_SYSTEM").filter(|name| !name.is_empty()).map(|name| name.to_string_lossy().into_owned())
 }
 
 static NAMED: OnceLock<String> = OnceLock::new();

@@ -6,8 +6,8 @@
 use std::path::Path;
 use std::time::Duration;
 
+use crate::base::descendants;
 use crate::base::stopwatch::Stopwatch;
-use crate::base::{descendants, text};
 
 /// The unit of the times in `/proc`, on all architectures that Rust supports.
 const TICK: Duration = Duration::from_millis(10);
@@ -61,9 +61,9 @@ fn look(process: u32) -> Option<(Duration, u32)> {
     let awake = threads.filter(|thread| matches!(stat(&thread.path()), Some(('R' | 'D', _)))).count() as u32;
     // The thread that looks is awake, too.
     let awake = awake.saturating_sub((process == std::process::id()).into());
-    if text::servers_file().is_some() {
-        // A run sleeps while one of its servers computes.
-        return Some((TICK.saturating_mul(descendants::usage(process)?.ticks as u32), awake.max(1)));
+    if let Some(usage) = descendants::usage(process) {
+        // A run sleeps while one of its nodes computes.
+        return Some((TICK.saturating_mul(usage.ticks as u32), awake.max(1)));
     }
     Some((TICK.saturating_mul(ticks), awake))
 }

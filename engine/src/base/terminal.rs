@@ -210,6 +210,14 @@ pub fn rate(count: u64, elapsed: Duration) -> u64 {
     if seconds > 0.0 { (count as f64 / seconds) as u64 } else { 0 }
 }
 
+/// The same for people. A rate below ten has decimals, since a run of servers takes seconds.
+pub fn shown_rate(count: u64, elapsed: Duration) -> String {
+    match rate(count, elapsed) {
+        0..10 if count > 0 && !elapsed.is_zero() => format!("{:.2}", count as f64 / elapsed.as_secs_f64()),
+        whole => grouped(whole),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -221,5 +229,6 @@ mod tests {
         assert_eq!(grouped(1_234_567), "1,234,567");
         assert_eq!(rate(10, Duration::from_millis(500)), 20);
         assert_eq!(rate(10, Duration::ZERO), 0);
+        assert_eq!([1, 4_000].map(|count| shown_rate(count, Duration::from_secs(4))), ["0.25", "1,000"]);
     }
 }

@@ -6,6 +6,8 @@ use std::sync::OnceLock;
 
 use serde::Serializer;
 
+use crate::base::system_file;
+
 /// Whether a terminal interprets a character, or shows nothing or other text for it: control characters, those that
 /// change the direction of the text, and those without a width.
 fn is_deceptive(symbol: char) -> bool {
@@ -49,40 +51,19 @@ pub fn replay(file: &Path) -> String {
 
 /// A command of this program about a file, to be pasted into a shell.
 pub fn about(command: &str, file: &Path) -> String {
-    format!("{} {command} {}{}", program(), path_argument(file), servers_option().unwrap_or_default())
+    format!("{} {command} {}{}", program(), path_argument(file), system_file_option().unwrap_or_default())
 }
 
-/// The variable that names the file of a cluster of servers.
-pub const SERVERS_VARIABLE: &str = "VOPR_SERVERS";
-
-static SERVERS_FILE: std::sync::OnceLock<std::path::PathBuf> = std::sync::OnceLock::new();
-
-/// Records the file of a cluster that the command line names. It takes the place of `VOPR_SYSTEM`.
-pub fn name_servers_file(file: std::path::PathBuf) {
-    let _ = SERVERS_FILE.set(file);
+/// The option that names the [file of the system](system_file) to another command, with a space before it.
+pub fn system_file_option() -> Option<String> {
+    system_file::named().map(|file| format!(" --system {}", path_argument(&file)))
 }
 
-/// The variables that tell another process of vopr what was [recorded](name_servers_file).
-pub fn servers_variables() -> impl Iterator<Item = (&'static str, &'static std::ffi::OsStr)> {
-    let variables =
-        |file: &'static std::path::PathBuf| [("VOPR_SYSTEM", "servers".as_ref()), (SERVERS_VARIABLE, file.as_ref())];
-    SERVERS_FILE.get().into_iter().flat_map(variables)
-}
-
-/// The file of the cluster. For a fuzz target, `VOPR_SYSTEM` names it.
-pub fn servers_file() -> Option<std::path::PathBuf> {
-    let named = |variable| std::env::var_os(variable).map(std::path::PathBuf::from);
-    let is_file = |path: &std::path::PathBuf| path.extension().is_some_and(|extension| extension == "toml");
-    SERVERS_FILE
-        .get()
-        .cloned()
-        .or_else(|| [SERVERS_VARIABLE, "VOPR_SYSTEM"].into_iter().filter_map(named).find(is_file))
-}
-
-/// The option that names it to another command, with a space before it.
-pub fn servers_option() -> Option<String> {
-    servers_file().map(|file| format!(" --system {}", path_argument(&file)))
-}
+// The names of an earlier release.
+#[doc(hidden)]
+pub use self::system_file_option as servers_option;
+#[doc(hidden)]
+pub use system_file::{VARIABLE as SERVERS_VARIABLE, named as servers_file};
 
 /// A path for people.
 pub fn path(path: &Path) -> String {

@@ -140,7 +140,7 @@ impl Judge {
 
     fn start(&mut self) -> Result<(), Error> {
         let mut command = Command::new(&self.program);
-        command.envs(crate::base::text::servers_variables());
+        command.envs(crate::base::system_file::variables());
         command.arg(COMMAND).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
         // Ctrl-C is for the parent: it would look like a death of the system here.
         #[cfg(unix)]
@@ -285,7 +285,7 @@ fn judge(kept: &mut [Option<(Engine, Vec<String>)>; 2], frame: &[u8]) -> Result<
     let (engine, _) = kept.insert(match same {
         Some(same) => same,
         None if kind == COVERAGE => (Engine::for_case(&case)?, case.bugs.clone()),
-        None => (Engine::without_coverage(Engine::for_case(&case)?.system()), case.bugs.clone()),
+        None => (Engine::for_variants(Engine::for_case(&case)?.system()), case.bugs.clone()),
     });
     let mut judged = Judged::of(engine, &case, branch);
     // A system that spins, or does what is not simulated, has not passed. Numbers would make each such run another failure.

@@ -54,7 +54,7 @@ impl Pool {
             let (mut engine, mut results) = (None, Vec::new());
             let mut run = |case: &Case, branch| match judge {
                 Some(judge) => judge.run_branch(case, branch),
-                None => Ok(Judged::of(engine.get_or_insert_with(|| Engine::without_coverage(system)), case, branch)),
+                None => Ok(Judged::of(engine.get_or_insert_with(|| Engine::for_variants(system)), case, branch)),
             };
             while let number = next.fetch_add(1, Ordering::Relaxed)
                 && number < count

@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::error::Error;
 use crate::base::run_time::RunTime;
-use crate::base::{descendants, exit, terminal, text};
+use crate::base::{descendants, exit, system_file, terminal};
 use crate::stored::kmb::FILE_BYTES_MAX;
 use crate::systems::runs_ended;
 
@@ -53,12 +53,12 @@ impl Limits {
     /// A run takes milliseconds, and an engine some ten megabytes. A process that takes so much never stops.
     pub const OF_A_RUN: Limits = Limits { time: Some(TIME_OF_A_RUN), megabytes: 1024 };
 
-    /// A run of servers takes seconds, and each server up to a gigabyte.
-    pub const OF_SERVERS: Limits = Limits { time: Some(Duration::from_mins(2)), megabytes: 8192 };
+    /// A run of real processes takes seconds, and each of them up to a gigabyte.
+    const OF_PROCESSES: Limits = Limits { time: Some(Duration::from_mins(2)), megabytes: 8192 };
 
     /// The limits of a run if the user sets none.
     pub fn usual() -> Limits {
-        if text::servers_file().is_some() { Limits::OF_SERVERS } else { Limits::OF_A_RUN }
+        if system_file::named().is_some() { Limits::OF_PROCESSES } else { Limits::OF_A_RUN }
     }
 
     /// The time that a run may take under these limits.
@@ -138,7 +138,7 @@ pub enum Ending {
 /// The command that runs this program, about the same system.
 pub fn this_program() -> io::Result<Command> {
     let mut command = Command::new(std::env::current_exe()?);
-    command.envs(text::servers_variables());
+    command.envs(system_file::variables());
     Ok(command)
 }
 
@@ -258,8 +258,8 @@ pub fn stop_with_parent(stop: Arc<AtomicBool>) {
     std::thread::spawn(move || {
         wait_for_parent();
         stop.store(true, Ordering::Relaxed);
-        // A run of servers often takes longer than that. Ending it would lose the results of all runs before it.
-        std::thread::sleep(text::servers_file().map_or(PATIENCE, |_| Limits::OF_SERVERS.time_of_a_run()));
+        // Ending a slow run would lose the results of all runs before it.
+        std::thread::sleep(PATIENCE + Limits::usual().time_of_a_run().saturating_sub(TIME_OF_A_RUN));
         std::process::exit(exit::INTERNAL.into());
     });
 }
@@ -285,10 +285,10 @@ pub fn watch_runs(time: Duration, end: impl FnOnce(Excess) + Send + 'static) {
     });
 }
 
-/// The memory of a process with its servers; unknown on other systems than Linux.
+/// The memory of a process with its nodes; unknown on other systems than Linux.
 fn megabytes(process: u32) -> Option<u64> {
     let status = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
-    let of_servers = text::servers_file().and_then(|_| descendants::usage(process)).unwrap_or_default().megabytes;
+    let of_nodes = descendants::usage(process).unwrap_or_default().megabytes;
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
-    Some(line.trim().trim_end_matches(" kB").parse::<u64>().ok()? / 1024 + of_servers)
+    Some(line.trim().trim_end_matches(" kB").parse::<u64>().ok()? / 1024 + of_nodes)
 }

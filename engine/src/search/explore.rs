@@ -207,7 +207,7 @@ impl Exploration {
 
     /// Where two traces of the same case part, in one line.
     fn difference(&self, case: &Case) -> String {
-        if let Some(call) = crate::systems::servers::difference(case) {
+        if let Some(call) = self.system.description().and_then(|it| it.difference(case)) {
             return call;
         }
         let record = || {

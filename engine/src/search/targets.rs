@@ -78,7 +78,7 @@ pub fn scenarios(names: &[String], phase: Option<u8>) -> Result<Vec<Scenario>, E
     scenarios_of(&SYSTEMS[0], names, phase)
 }
 
-/// The same for a system. Phase 11 is among `all` for BFT consensus only. For servers, `all` is `baseline` and the neutral
+/// The same for a system. Phase 11 is among `all` for BFT consensus only. For a system that a file describes, `all` is `baseline` and the neutral
 /// scenarios; other systems run a neutral scenario only if it is named.
 pub fn scenarios_of(system: &SystemEntry, names: &[String], phase: Option<u8>) -> Result<Vec<Scenario>, Error> {
     if let Some(phase) = phase.filter(|phase| *phase > PHASE_MAX) {
@@ -88,7 +88,7 @@ pub fn scenarios_of(system: &SystemEntry, names: &[String], phase: Option<u8>) -
     for name in names.iter().filter(|name| *name != "all") {
         scenario(name)?;
     }
-    let all = if system.runs_processes() { 1 } else { Scenario::all().count() + system.attacks().count() };
+    let all = if system.is_described() { 1 } else { Scenario::all().count() + system.attacks().count() };
     let is_listed = |scenario: &Scenario| names.iter().any(|name| name == scenario.name);
     let meant = |(place, scenario): (usize, Scenario)| {
         let is_named = phase == Some(scenario.phase) || is_listed(&scenario);
@@ -97,8 +97,7 @@ pub fn scenarios_of(system: &SystemEntry, names: &[String], phase: Option<u8>) -
     let mut selection: Vec<_> = Scenario::all().chain(Scenario::attacks()).enumerate().filter_map(meant).collect();
     // A scenario that the program has added may have the name of a neutral one.
     let is_free = |neutral: &Scenario| Scenario::all().all(|other| other.name != neutral.name);
-    selection
-        .extend(Scenario::neutral().filter(|it| (every && system.runs_processes() || is_listed(it)) && is_free(it)));
+    selection.extend(Scenario::neutral().filter(|it| (every && system.is_described() || is_listed(it)) && is_free(it)));
     Ok(selection)
 }
 
@@ -140,7 +139,7 @@ impl Target {
             let scenario = system.scenario(if is_about_lies(target) { scenario.named() } else { scenario });
             system.not_applicable(&scenario).is_none().then_some(scenario)
         };
-        if name == swarm::NAME && system.runs_processes() {
+        if name == swarm::NAME && system.is_described() {
             let choice = Choice::of_neutral(applicable).expect("`mixed` applies to every cluster");
             return Ok(Target { name: name.to_string(), system, choice, ignored: Vec::new(), toward: None });
         }

@@ -265,6 +265,6 @@ impl<'a> Replayer<'a> {
 /// Whether the file's case may run differently on this system than when the file was written.
 pub fn has_changed(kmb: &KmbFile, system: &SystemEntry) -> bool {
     // The version of this system is that of the model of Linux.
-    let is_other_model = system.runs_processes() && kmb.system_version != system.version;
+    let is_other_model = system.is_described() && kmb.system_version != system.version;
     revision::has_changed(system.name, kmb.revision) || is_other_model
 }

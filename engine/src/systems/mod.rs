@@ -1,9 +1,11 @@
 //! The engine: runs a case of any system that is built in. Every command goes through it.
 
+mod described;
 #[cfg(vopr_edges)]
 pub mod edges;
 mod isolation;
 mod narrator;
+#[doc(hidden)]
 pub mod servers;
 mod with_data;
 mod wording;
@@ -17,6 +19,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use scenarios::Scenario;
+use scenarios::described::{Description, Inspection};
 use sim::invariants::guarantees::HARDENING;
 use sim::invariants::{linearizability, mvcc_visibility, tenant_isolation};
 use sim::observers::coverage::{Goal, Moment};
@@ -31,7 +34,7 @@ use sim::{
 };
 
 use crate::base::error::{Error, suggestion};
-use crate::base::{format, printed, project};
+use crate::base::{format, printed, project, system_file, text};
 use crate::cases::cause::Stepped;
 use crate::cases::{limits, revision};
 
@@ -58,7 +61,8 @@ pub struct SystemEntry {
     /// Whether its runs can be deterministic on this machine; if not, why.
     supported: fn() -> Result<(), &'static str>,
     create: fn() -> Box<dyn Runner>,
-    deployed: Option<servers::Deployed>,
+    /// Reads the file that describes the system, if there has to be one.
+    read: Option<described::Read>,
 }
 
 impl SystemEntry {
@@ -89,7 +93,7 @@ impl SystemEntry {
             not_applicable: Scenario::not_applicable::<S>,
             supported: || Ok(()),
             create: sim::runner::<S>,
-            deployed: None,
+            read: None,
         }
     }
 
@@ -100,12 +104,17 @@ impl SystemEntry {
 
     /// The scenario as it is for this system, see [`Scenario::of_system`].
     pub fn scenario(&self, scenario: Scenario) -> Scenario {
-        (self.scenario)(scenario)
+        let scenario = (self.scenario)(scenario);
+        match self.description() {
+            Some(description) => scenario.in_layout(description.layout()),
+            None => scenario,
+        }
     }
 
     /// Why the scenario makes no sense for the system; `None` where it does.
     pub fn not_applicable(&self, scenario: &Scenario) -> Option<&'static str> {
-        (self.not_applicable)(scenario)
+        let fitted = self.is_described().then(|| self.scenario(scenario.clone()));
+        (self.not_applicable)(fitted.as_ref().unwrap_or(scenario))
     }
 
     /// The scenarios of phase 11, if they are among all of its scenarios.
@@ -115,23 +124,24 @@ impl SystemEntry {
 
     /// The system with this name.
     pub fn find(name: &str) -> Result<&'static SystemEntry, Error> {
-        let is_cluster = crate::base::text::servers_file().is_some_and(|file| file == Path::new(name));
-        let name = if is_cluster { servers::NAME } else { name };
+        let is_named_file = system_file::named().is_some_and(|file| file == Path::new(name));
+        let name = if is_named_file { system_file::SYSTEM } else { name };
         let found = systems().find(|system| system.name == name).ok_or_else(|| {
             let names: Vec<_> = systems().map(|system| system.name).collect();
             // A variant has the name of its system, a `+`, and its own.
             let base = name.split('+').next().unwrap_or(name);
             let next = match FEATURES.iter().find(|feature| **feature == base && !names.contains(feature)) {
-                _ if name == servers::NAME => "it takes Linux on x86-64, and a build with the feature `servers`".into(),
-                _ if Path::new(name).extension().is_some_and(|extension| extension == "toml") => {
-                    "only --system and VOPR_SYSTEM can name the file of a cluster".into()
+                _ if name == system_file::SYSTEM => {
+                    "it takes Linux on x86-64, and a build with the feature `servers`".into()
                 }
+                _ if system_file::is_one(name) => "only --system and VOPR_SYSTEM can name the file of a cluster".into(),
                 Some(feature) => format!("this build lacks it; `cargo build --release --features {feature}` has it"),
                 None => suggestion(name, names.iter().copied(), &format!("there is {}", names.join(", "))),
             };
             Error::usage(format!("unknown system `{}`; {next}", name.escape_debug()))
         })?;
-        (found.supported)().map_err(|why| Error::usage(format!("system {name} cannot be run here: {why}")))?;
+        let supported = found.read.map_or_else(found.supported, |read| described::load(read).map(drop));
+        supported.map_err(|why| Error::usage(format!("system {name} cannot be run here: {why}")))?;
         found.check_local_rules()?;
         Ok(found)
     }
@@ -150,7 +160,11 @@ impl SystemEntry {
 
     /// The invariant of the workload that it names in [`System::clients`].
     pub fn workload_invariant(&self) -> Option<&'static str> {
-        (self.clients)()?.invariant()
+        self.clients()?.invariant()
+    }
+
+    fn clients(&self) -> Option<sim::history::Clients> {
+        if self.is_described() { self.description().map(Description::clients) } else { (self.clients)() }
     }
 
     /// Those of them that are checked.
@@ -158,14 +172,14 @@ impl SystemEntry {
         let is_exempt = |name| self.exempt.iter().any(|(exempt, _)| stored_name(exempt) == name);
         // Without a log, `linearizability` has nothing to check under a workload with another promise.
         let is_replaced = self.profile.misses(Feature::Commits)
-            && (self.clients)().is_some_and(|clients| clients.invariant() != Some(linearizability::NAME));
+            && self.clients().is_some_and(|clients| clients.invariant() != Some(linearizability::NAME));
         // These are about the operations of the simulator's store.
-        let has_workload = (self.clients)().is_some();
+        let has_workload = self.clients().is_some();
         self.invariants()
             .filter(move |name| !has_workload || ![tenant_isolation::NAME, mvcc_visibility::NAME].contains(name))
             .filter(move |name| !is_replaced || *name != linearizability::NAME)
             .filter(move |name| self.profile.is_judged_by(name) && !is_exempt(*name))
-            .filter(|name| *name != HARDENING && !self.deployed.is_some_and(|it| (it.is_blind_to)(name)))
+            .filter(|name| *name != HARDENING && !self.description().is_some_and(|it| it.is_blind_to(name)))
     }
 
     /// The rules that runs still check after a known cause, see [`System::LOCAL_RULES`]; in the words of stored files.
@@ -194,17 +208,16 @@ impl SystemEntry {
     /// Its name and its version, for a heading.
     pub fn title(&self) -> String {
         // The version of a cluster is that of vopr's model, and says nothing about the programs.
-        if self.runs_processes() { "unmodified servers".into() } else { format!("{} {}", self.name, self.version) }
-    }
-
-    /// Whether its replicas are real processes. A run then takes seconds, and the neutral scenarios are its own.
-    pub fn runs_processes(&self) -> bool {
-        self.deployed.is_some()
+        if self.is_described() {
+            format!("unmodified {}", self.name)
+        } else {
+            format!("{} {}", self.name, self.version)
+        }
     }
 
     /// Its words.
     pub fn wording(&self) -> Wording {
-        Wording::new(self.profile, self.deployed.map(|deployed| deployed.describe))
+        Wording::new(self.profile, self.description())
     }
 
     /// The properties in the source of the system that some run has to reach: all in this program, except for those in the
@@ -275,7 +288,10 @@ pub const SYSTEMS: &[SystemEntry] = &[
         ..SystemEntry::built_in::<c_host::Replica<c_host::Library>>(c_host::library_world)
     },
     #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
-    servers::ENTRY,
+    SystemEntry {
+        read: Some(door::describe),
+        ..SystemEntry::built_in::<door::Servers>(|| unreachable!("the file of the system makes its worlds"))
+    },
     #[cfg(feature = "c-raft")]
     SystemEntry::built_in::<c_host::Replica<c_host::Raft>>(c_host::raft_world),
     #[cfg(feature = "openraft")]
@@ -314,7 +330,7 @@ pub fn default_system() -> &'static SystemEntry {
 
 /// The option that names a system other than the default, with a space before it.
 pub fn system_option(name: &str) -> String {
-    if let Some(option) = crate::base::text::servers_option().filter(|_| name == servers::NAME) {
+    if let Some(option) = text::system_file_option().filter(|_| name == system_file::SYSTEM) {
         return option;
     }
     let is_implied = name == default_system().name && project::named_system().is_none_or(|named| named == name);
@@ -351,6 +367,8 @@ pub fn runs_ended() -> u64 {
 const SNAPSHOTS: usize = 16;
 /// The memory for all of them: an eighth of what a worker may take before that counts as a failure of the system.
 const SNAPSHOT_BYTES: usize = 256 << 20;
+/// The same two limits if the replicas are real processes.
+const SNAPSHOTS_OF_PROCESSES: (usize, usize) = (4, 1 << 30);
 
 /// Runs cases of one system, one after another.
 pub struct Engine {
@@ -366,11 +384,16 @@ pub struct Engine {
 impl Engine {
     /// An engine for this system.
     pub fn new(system: &'static SystemEntry) -> Self {
+        Engine::inspected(system, Inspection::default())
+    }
+
+    /// The same; if a file describes the system, its nodes show their files or processes.
+    pub fn inspected(system: &'static SystemEntry, inspection: Inspection) -> Self {
         // Here, since everything that could install a hook of its own (libFuzzer does) has done so by now.
         sim::base::panics::silence();
         Engine {
             system,
-            runner: (system.create)(),
+            runner: system.description().map_or_else(system.create, |it| it.world(inspection)),
             simulated: 0,
             #[cfg(vopr_edges)]
             last_turn: None,
@@ -397,9 +420,21 @@ impl Engine {
     /// An engine for a search: if the system can be copied, a run continues from the state of an earlier one that is the same up
     /// to a branch of its plan.
     pub fn for_search(system: &'static SystemEntry) -> Self {
-        let mut engine = Engine::new(system);
-        engine.runner.keep_snapshots(SNAPSHOTS, SNAPSHOT_BYTES);
-        engine
+        Engine::new(system).with_snapshots()
+    }
+
+    /// An engine for many variants of one case, as `minimize` and `bisect` run them.
+    pub(crate) fn for_variants(system: &'static SystemEntry) -> Self {
+        let engine = Engine::without_coverage(system);
+        // A mistake in a user's `System::copy` must not change a minimized file, and other runs take milliseconds.
+        if system.is_described() { engine.with_snapshots() } else { engine }
+    }
+
+    fn with_snapshots(mut self) -> Self {
+        let (most, bytes) =
+            if self.system.is_described() { SNAPSHOTS_OF_PROCESSES } else { (SNAPSHOTS, SNAPSHOT_BYTES) };
+        self.runner.keep_snapshots(most, bytes);
+        self
     }
 
     /// The next runs count how close they come to this goal, as a slot of the coverage map for each step.

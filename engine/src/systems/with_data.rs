@@ -34,7 +34,7 @@ impl SystemEntry {
     pub fn without_data(&self, with_data: WithData) -> Vec<&'static str> {
         let lacks = |set: u64, place: Option<usize>| place.is_some_and(|place| place < 64 && set >> place & 1 == 0);
         // A server prints its properties, so it is not known whether it has any.
-        let has_properties = self.runs_processes() || self.properties().next().is_some();
+        let has_properties = self.is_described() || self.properties().next().is_some();
         let is_without = |name: &&str| match *name {
             // These hold of every call and every event.
             no_panic::NAME | resource_limits::NAME => false,

@@ -1,6 +1,7 @@
 //! Describes runs and violations in the words of their system. What the system itself wrote stays as it is: the message of a
 //! panic, a property, an invariant of its own.
 
+use scenarios::described::Description;
 use sim::invariants::diagnosis;
 use sim::invariants::process::{no_panic, property};
 use sim::protocol::terms::stored_name;
@@ -19,27 +20,25 @@ pub struct Wording {
     terms: &'static Terms,
     /// Whether the system need not report a status. The simulator then stores its steps as [`SILENT`].
     may_be_silent: bool,
-    describe: Option<Describe>,
+    /// It has words of its own for some actions.
+    description: Option<&'static dyn Description>,
 }
-
-/// A system's own words for some actions.
-type Describe = fn(&ActionKind) -> Option<String>;
 
 /// The end of a stored step of a replica that has reported no status.
 const SILENT: &str = " while recovering";
 
 impl Default for Wording {
     fn default() -> Self {
-        Wording { terms: &Terms::VSR, may_be_silent: false, describe: None }
+        Wording { terms: &Terms::VSR, may_be_silent: false, description: None }
     }
 }
 
 impl Wording {
-    pub(super) fn new(profile: &'static Profile, describe: Option<Describe>) -> Self {
+    pub(super) fn new(profile: &'static Profile, description: Option<&'static dyn Description>) -> Self {
         Wording {
             terms: profile.terms(),
             may_be_silent: profile.misses(Feature::Log) && profile.misses(Feature::Elections),
-            describe,
+            description,
         }
     }
 
@@ -91,7 +90,7 @@ impl Wording {
 
     /// The system's own words for an action that has a meaning of its own there.
     pub(crate) fn own_words(self, what: &ActionKind) -> Option<String> {
-        self.describe.and_then(|describe| describe(what)).map(|own| format::printable(&own))
+        self.description?.describe(what).map(|own| format::printable(&own))
     }
 
     /// A violation, for people only.
@@ -160,7 +159,7 @@ fn is_worded_here(invariant: &str) -> bool {
 mod tests {
     use super::*;
 
-    const RAFT: Wording = Wording { terms: &Terms::RAFT, may_be_silent: false, describe: None };
+    const RAFT: Wording = Wording { terms: &Terms::RAFT, may_be_silent: false, description: None };
 
     #[test]
     fn what_the_system_wrote_stays() {

@@ -4,13 +4,16 @@
 use sim::protocol::observation::SkipReason;
 use sim::{ActionKind, ReplicaId, ReplicaSet};
 
+use super::file::PowerLoss;
 use crate::model::files::Files;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Damage {
     /// The nodes that have lost data, and those of them whose files are damaged.
     hit: ReplicaSet,
     damaged: ReplicaSet,
+    /// The nodes that have lost power.
+    unpowered: ReplicaSet,
     /// The damaged nodes that have ended.
     pub stopped: ReplicaSet,
     /// The damage that the machines still have to do to their files.
@@ -30,6 +33,14 @@ impl Damage {
         self.damaged.insert(node);
         self.due.push((node, what));
         Ok(())
+    }
+
+    /// Whether a crash of this node is a power failure, and not only a kill.
+    pub fn cuts_power(&mut self, node: ReplicaId, nodes: u8, of: PowerLoss) -> bool {
+        if of == PowerLoss::All || of == PowerLoss::Minority && self.unpowered.len() < minority(nodes) {
+            self.unpowered.insert(node);
+        }
+        self.unpowered.has(node)
     }
 
     pub fn wiped(&mut self, node: ReplicaId) {
@@ -58,6 +69,16 @@ fn minority(nodes: u8) -> u32 {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_same_minority_loses_power_throughout_a_run() {
+        let cuts = |of| {
+            let mut damage = Damage::default();
+            [1, 0, 2, 1].map(|node| damage.cuts_power(ReplicaId(node), 3, of))
+        };
+        assert_eq!(cuts(PowerLoss::Minority), [true, false, false, true]);
+        assert_eq!((cuts(PowerLoss::All), cuts(PowerLoss::None)), ([true; 4], [false; 4]));
+    }
 
     #[test]
     fn a_minority_is_damaged_or_a_single_node() {

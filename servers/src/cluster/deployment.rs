@@ -1,9 +1,11 @@
 //! The state of a run that all machines of a world share, and the answers that the world needs about the cluster.
 
+use std::any::Any;
 use std::cell::{RefCell, RefMut};
 use std::collections::BTreeMap;
 
 use scenarios::Scenario;
+use scenarios::described::Inspection;
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
@@ -19,6 +21,7 @@ use super::node::{Event, Node};
 use super::operator::Operator;
 use super::pace;
 use super::ready::{Machines, Originals, Ready};
+use super::services::Services;
 use super::shared::Shared;
 use crate::kernel::Returned;
 use crate::model::files::FileSystem;
@@ -35,11 +38,15 @@ pub(super) struct Site {
     pub is_trial: bool,
     /// All system calls, each with its machine and its time, if somebody asks for them.
     pub calls: Option<RefCell<Vec<(ReplicaId, Time, Returned)>>>,
+    pub inspection: Inspection,
+    pub shared: Shared,
     originals: RefCell<Originals>,
+    /// The machines that the set-up has left, until the world starts them, or why it has failed; `None` before the set-up.
+    ready: RefCell<Option<Result<Machines, String>>>,
     run: RefCell<Run>,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 #[allow(clippy::struct_excessive_bools, reason = "independent facts about a run")]
 pub(super) struct Run {
     seed: u64,
@@ -53,16 +60,14 @@ pub(super) struct Run {
     /// Whether any fault was injected.
     pub has_faults: bool,
 
-    /// The machines that the set-up has left, until the world starts them, or why it has failed; `None` before the set-up.
-    ready: Option<Result<Machines, String>>,
     /// How long the set-up took.
     pub origin: Time,
     /// The nodes that did not answer Maelstrom's greeting in the set-up. They get requests all the same.
     pub ungreeted: ReplicaSet,
-    /// `None` if the set-up has failed.
-    pub shared: Option<Shared>,
 
     pub leader: Leader,
+    /// How often a node has announced that it leads.
+    pub elections: u64,
     pub operator: Operator,
     pub damage: Damage,
     /// The nodes whose processes are to be killed.
@@ -90,8 +95,8 @@ pub(super) struct Run {
 
 impl Site {
     pub fn new(cluster: &'static Cluster) -> Site {
-        let originals = Originals::new(Shared::new(cluster)).into();
-        Site { cluster, is_trial: false, calls: None, originals, run: RefCell::default() }
+        let (shared, (calls, inspection, originals, ready, run)) = (Shared::new(cluster), Default::default());
+        Site { cluster, is_trial: false, calls, inspection, shared, originals, ready, run }
     }
 
     pub fn run(&self) -> RefMut<'_, Run> {
@@ -100,21 +105,18 @@ impl Site {
 
     /// The machine as the set-up has left it, with its events so far; `None` if the world has started it before.
     pub fn take_ready(&self, id: ReplicaId) -> Result<Option<(Node, Vec<Event>)>, String> {
-        let run = &mut *self.run();
-        if run.ready.is_none() {
-            run.ready = Some(self.set_up(run));
-        }
-        match run.ready.as_mut().expect("the set-up has run") {
+        match self.ready.borrow_mut().get_or_insert_with(|| self.set_up(&mut self.run())) {
             Ok(ready) => Ok(ready.remove(&id.0)),
             Err(why) => Err(why.clone()),
         }
     }
 
     fn set_up(&self, run: &mut Run) -> Result<Machines, String> {
-        let Ready { machines: ready, shared, origin, leader, tickets } =
-            self.originals.borrow_mut().next((run.nodes, run.machines), self.calls.is_some())?;
-        shared.services.borrow_mut().seed = run.seed;
-        (run.origin, run.leader, run.tickets, run.shared) = (origin, leader, tickets, Some(shared));
+        let Ready { machines: ready, mut services, origin, leader, tickets } =
+            self.originals.borrow_mut().next(&self.shared, (run.nodes, run.machines), self.calls.is_some())?;
+        services.seed = run.seed;
+        self.shared.services.replace(services);
+        (run.origin, run.leader, run.tickets) = (origin, leader, tickets);
         run.ungreeted =
             ReplicaSet(ready.iter().map(|(id, (node, _))| u8::from(node.ungreeted().is_some()) << id).sum());
         Ok(ready)
@@ -126,8 +128,9 @@ impl Deployment for Site {
         let (cluster, machines) = (self.cluster, config.cluster.replicas);
         let (nodes, is_neutral) = (cluster.nodes_among(machines), Scenario::is_neutral(&case.scenario));
         let speed = Time::from(cluster.keys.speed.or_else(|| is_neutral.then(|| pace::speed(cluster))).unwrap_or(1));
-        let (ready, nodes) = (nodes.clone().err().map(Err), nodes.unwrap_or(1));
-        let mut run = Run { seed: case.seed, machines, nodes, speed, is_neutral, ready, ..Run::default() };
+        self.ready.replace(nodes.clone().err().map(Err));
+        let nodes = nodes.unwrap_or(1);
+        let mut run = Run { seed: case.seed, machines, nodes, speed, is_neutral, ..Run::default() };
         run.operator.insists = self.is_trial;
         *self.run() = run;
 
@@ -221,5 +224,17 @@ impl Deployment for Site {
 
     fn checks(&self) -> u64 {
         if self.cluster.keys.driver.is_some() { self.run().checks } else { 0 }
+    }
+
+    fn save(&self) -> Option<Box<dyn Any>> {
+        let have_all_started = matches!(&*self.ready.borrow(), Some(Ok(machines)) if machines.is_empty());
+        have_all_started.then(|| Box::new((self.run().clone(), self.shared.services.borrow().clone())) as Box<dyn Any>)
+    }
+
+    fn restore(&self, saved: &dyn Any) {
+        let (run, services): &(Run, Services) = saved.downcast_ref().expect("`save` has made it");
+        self.run().clone_from(run);
+        self.shared.services.replace(services.clone());
+        self.ready.replace(Some(Ok(Machines::new())));
     }
 }

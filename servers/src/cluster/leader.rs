@@ -16,11 +16,10 @@ impl Leader {
         self.node
     }
 
-    /// Takes in a line that a node has printed.
-    pub fn hear(&mut self, node: u8, line: &str, patterns: &Patterns) {
-        if let Some(claim) = patterns.claim(line).filter(|claim| claim.term >= self.term) {
-            (self.node, self.term) = (Some(node), claim.term);
-        }
+    /// Takes in a line that a node has printed. Returns whether the node has announced that it leads.
+    pub fn hear(&mut self, node: u8, line: &str, patterns: &Patterns) -> bool {
+        let claim = patterns.claim(line).filter(|claim| claim.term >= self.term);
+        claim.map(|claim| (self.node, self.term) = (Some(node), claim.term)).is_some()
     }
 
     /// Takes in the output of the command. Returns whether its last line has the address or the name of a node.

@@ -58,11 +58,6 @@ impl Endpoint {
         Endpoint { place, has_topology, greeting: VecDeque::new(), services, travelling: BTreeMap::new(), sent: 0 }
     }
 
-    /// The same endpoint in another run.
-    pub fn with_services(self, services: Rc<RefCell<Services>>) -> Self {
-        Endpoint { services, ..self }
-    }
-
     /// A new process of the node has started. Returns its first line.
     pub fn greet(&mut self) -> String {
         let Place { id, nodes, .. } = self.place;

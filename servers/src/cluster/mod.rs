@@ -7,15 +7,15 @@
 //! | `stage`, `setup`, `pace`, `ready` | the cluster before the world's time 0, and the copy from which runs begin |
 //! | `deployment`, `shared`, `leader`, `operator`, `damage` | what the machines of a run share |
 //! | `replica`, `chores`, `invariants` | a machine in the world, and its findings |
-//! | `trial` | the run without faults that precedes a search |
+//! | `trial`, `inspection` | the run without faults that precedes a search; files, processes and versions for people |
 
 mod chores;
 mod client;
-mod copies;
 mod damage;
 mod deployment;
 mod ending;
 mod file;
+mod inspection;
 mod invariants;
 mod leader;
 mod maelstrom;
@@ -31,15 +31,52 @@ mod stage;
 mod statements;
 mod trial;
 
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-pub use copies::{Copies, with_copies};
-pub use file::Cluster;
+use file::Cluster;
 pub use replica::Servers;
-use sim::{Runner, World};
-pub use trial::{difference, try_out};
+use scenarios::Layout;
+use scenarios::described::{Description, Inspection};
+use sim::history::Clients;
+use sim::{ActionKind, Case, Runner, World};
 
-/// A world of this cluster.
-pub fn world(cluster: &'static Cluster) -> Box<dyn Runner> {
-    Box::new(World::<Servers>::of_deployment(Rc::new(deployment::Site::new(cluster))))
+/// Reads the text of the cluster file at this absolute path, and checks its programs without running them.
+///
+/// # Errors
+/// One line that says what is wrong.
+pub fn describe(text: &str, file: &Path) -> Result<Box<dyn Description>, String> {
+    Ok(Box::new(Cluster::parse(text, file)?))
+}
+
+impl Description for Cluster {
+    fn layout(&self) -> &Layout {
+        Cluster::layout(self)
+    }
+    fn clients(&self) -> Clients {
+        Cluster::clients(self)
+    }
+    fn world(&'static self, inspection: Inspection) -> Box<dyn Runner> {
+        let mut site = deployment::Site::new(self);
+        site.inspection = inspection;
+        Box::new(World::<Servers>::of_deployment(Rc::new(site)))
+    }
+    fn try_out(&'static self) -> Result<(), String> {
+        trial::try_out(self)
+    }
+    fn difference(&'static self, case: &Case) -> Option<String> {
+        trial::difference(self, case)
+    }
+    fn is_blind_to(&self, invariant: &str) -> bool {
+        Cluster::is_blind_to(self, invariant)
+    }
+    fn why_no_data(&self, invariant: &str) -> Option<&'static str> {
+        Cluster::why_no_data(invariant)
+    }
+    fn describe(&self, what: &ActionKind) -> Option<String> {
+        Cluster::describe(self, what)
+    }
+    fn programs(&self) -> Vec<(PathBuf, Option<String>)> {
+        self.server_launches().into_iter().map(|(path, launch)| (path, inspection::version(launch))).collect()
+    }
 }

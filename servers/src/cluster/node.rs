@@ -36,6 +36,7 @@ pub(super) enum Version {
 }
 
 /// What a machine keeps through a crash.
+#[derive(Clone)]
 pub struct Disk {
     files: Files,
     version: Version,
@@ -135,6 +136,10 @@ impl Disk {
         Disk { files, version, is_prepared: false }
     }
 
+    pub(super) fn is_prepared(&self) -> bool {
+        self.is_prepared
+    }
+
     pub(super) fn files(&mut self) -> &mut Files {
         &mut self.files
     }
@@ -172,10 +177,9 @@ impl Node {
     }
 
     /// Copies the machine with its processes, for another run.
-    pub fn copy(&mut self, shared: &Shared) -> Result<Node, String> {
-        let endpoint = self.endpoint.clone().map(|endpoint| endpoint.with_services(shared.services.clone()));
+    pub fn copy(&self) -> Result<Node, String> {
         let (machine, processes, offsets) = (self.machine.snapshot()?, self.processes.clone(), self.offsets.clone());
-        Ok(Node { shared: shared.clone(), machine, processes, offsets, endpoint, ..*self })
+        Ok(Node { shared: self.shared.clone(), machine, processes, offsets, endpoint: self.endpoint.clone(), ..*self })
     }
 
     /// The machine stops, with a power failure or with a kill of all its processes.
@@ -270,6 +274,11 @@ impl Node {
 
     pub fn server(&self, position: usize) -> Option<Id> {
         self.find(|job| matches!(job, Job::Server(own) if *own == position))
+    }
+
+    /// The node's own process and its sidecars.
+    pub fn servers(&self) -> Vec<Id> {
+        self.processes.iter().filter(|(_, it)| matches!(it.job, Job::Server(_))).map(|(id, _)| *id).collect()
     }
 
     fn kill(&mut self, is_wanted: impl Fn(&Job) -> bool) {

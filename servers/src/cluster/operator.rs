@@ -39,7 +39,7 @@ pub(super) struct Step {
     pub failures: u32,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Operator {
     steps: VecDeque<Step>,
     /// The node that is outside of the cluster once all steps are done.

@@ -6,6 +6,7 @@ use sim::Time;
 
 use super::leader::Leader;
 use super::node::{Event, Node};
+use super::services::Services;
 use super::setup::Setup;
 use super::shared::Shared;
 
@@ -14,7 +15,7 @@ pub(super) type Machines = BTreeMap<u8, (Node, Vec<Event>)>;
 
 pub(super) struct Ready {
     pub machines: Machines,
-    pub shared: Shared,
+    pub services: Services,
     /// How long the set-up took.
     pub origin: Time,
     pub leader: Leader,
@@ -23,26 +24,26 @@ pub(super) struct Ready {
 }
 
 impl Ready {
-    fn set_up(shared: Shared, (nodes, machines): (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
-        let Setup { stage, leader, kept, tickets, .. } = Setup::run(&shared, nodes, machines, keeps_calls)?;
+    fn set_up(shared: &Shared, (nodes, machines): (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
+        shared.services.take();
+        let Setup { stage, leader, kept, tickets, .. } = Setup::run(shared, nodes, machines, keeps_calls)?;
         let mut machines: Machines = (0..).zip(stage.nodes.into_iter().map(|node| (node, Vec::new()))).collect();
         for (id, event) in kept.into_iter().chain(stage.under_way) {
             machines.get_mut(&id).expect("an event has a machine").1.push(event);
         }
-        Ok(Ready { machines, shared, origin: stage.now, leader, tickets })
+        Ok(Ready { machines, services: shared.services.take(), origin: stage.now, leader, tickets })
     }
 
-    fn copy(&mut self) -> Result<Ready, String> {
-        let shared = self.shared.copy();
-        let machines =
-            self.machines.iter_mut().map(|(id, (node, events))| Ok((*id, (node.copy(&shared)?, events.clone()))));
-        Ok(Ready { machines: machines.collect::<Result<_, String>>()?, shared, leader: self.leader.clone(), ..*self })
+    fn copy(&self) -> Result<Ready, String> {
+        let machines = self.machines.iter().map(|(id, (node, events))| Ok((*id, (node.copy()?, events.clone()))));
+        let (services, leader) = (self.services.clone(), self.leader.clone());
+        Ok(Ready { machines: machines.collect::<Result<_, String>>()?, services, leader, ..*self })
     }
 }
 
 /// The ready clusters that a world keeps, by their numbers of nodes and of machines.
+#[derive(Default)]
 pub(super) struct Originals {
-    shared: Shared,
     /// The one that was used last is at the end.
     kept: Vec<((u8, u8), Ready)>,
 }
@@ -51,18 +52,14 @@ impl Originals {
     /// Each takes the memory of a whole cluster. Only a file that states no number of nodes needs more than one.
     const KEPT_MAX: usize = 2;
 
-    pub fn new(shared: Shared) -> Originals {
-        Originals { shared, kept: Vec::new() }
-    }
-
     /// A ready cluster for one run. The first run gets the processes of the set-up itself, as a replay does.
-    pub fn next(&mut self, size: (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
-        let mut ready = match self.kept.iter().position(|(own, _)| *own == size) {
+    pub fn next(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
+        let ready = match self.kept.iter().position(|(own, _)| *own == size) {
             Some(place) => {
                 self.kept[place..].rotate_left(1);
-                return self.kept.last_mut().expect("it was just found").1.copy();
+                return self.kept.last().expect("it was just found").1.copy();
             }
-            None => Ready::set_up(self.shared.copy(), size, keeps_calls)?,
+            None => Ready::set_up(shared, size, keeps_calls)?,
         };
         self.kept.drain(..(self.kept.len() + 1).saturating_sub(Self::KEPT_MAX));
         self.kept.push((size, ready.copy()?));

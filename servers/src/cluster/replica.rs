@@ -10,18 +10,20 @@ use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
 use sim::devices::clock;
 use sim::history::Clients;
-use sim::world::deployment::WAKE;
+use sim::observers::coverage::Signal;
+use sim::protocol::observation::Fault;
+use sim::world::deployment::{Visit, WAKE};
 use sim::{
-    ClusterSpec, CustomKind, Env, Feature, IoId, IoResult, Mark, Observation, OwnInvariant, Profile, ReplicaId,
-    Request, System, Time, TimerId,
+    ClusterSpec, Env, Feature, IoId, IoResult, Mark, Observation, OwnInvariant, Profile, ReplicaId, Request, System,
+    Time, TimerId,
 };
 
-use super::copies;
 use super::deployment::Site;
 use super::file::Place;
+use super::inspection;
 use super::invariants::{self, FinalCheck, OneLeader, OneLog, ValidMessages};
 use super::node::{Disk, Event, Message, Node, Version};
-use super::shared::{BOOTED, EPOCH, Shared};
+use super::shared::{BOOTED, EPOCH};
 use crate::kernel::Effect;
 use crate::model::files::Sync;
 
@@ -29,10 +31,8 @@ use crate::model::files::Sync;
 const PRINTED_MAX: usize = 4 << 20;
 /// The least time between two readings of a node's edges. A large program has a megabyte of them.
 const EDGES_AFTER: Time = 200 * MILLISECOND;
-
-/// These put all that a machine's threads have written so far into the digest of the run.
-static SYNC: CustomKind<1> = CustomKind::new("sync", ["digest"]);
-static REPLY: CustomKind<2> = CustomKind::new("reply", ["client", "digest"]);
+/// Later elections of a run are no new states.
+const ELECTIONS_MAX: u64 = 8;
 
 pub(super) type World<'a> = Env<'a, Servers>;
 
@@ -55,7 +55,7 @@ pub(super) enum Chore {
     AbortCheck,
 }
 
-/// A machine of a cluster of servers. Only a [world of a cluster](super::world) can run it.
+/// A machine of a cluster of servers. Only the world of a [cluster file](super::describe) can run it.
 pub struct Servers {
     pub(super) site: Rc<Site>,
     pub(super) id: ReplicaId,
@@ -81,8 +81,9 @@ impl System for Servers {
     type Durable = Option<Disk>;
 
     const NAME: &'static str = "servers";
-    const VERSION: &'static str = "3";
+    const VERSION: &'static str = "4";
     const PROFILE: Profile = Profile::BLACK_BOX.with(&[Feature::Disk, Feature::Files, Feature::DamagedDisks]);
+    const FAULTS: &'static [Fault] = &[Fault::Starvation];
     const INVARIANTS: &'static [OwnInvariant] = &[
         OwnInvariant::of::<OneLeader>(),
         OwnInvariant::of::<OneLog>(),
@@ -119,6 +120,7 @@ impl System for Servers {
         let (mut node, events) = ready.ok().flatten().unwrap_or_else(|| (reboot(env, &site, id, disk), Vec::new()));
         if !is_restart {
             node.machine.reseed(env.random());
+            inspection::copy_machine(&site.inspection, &mut node.machine, id, "start");
         }
         let (agenda, syncs, has_failed_sync, is_reported_down, since, spins, received, edges_due) = Default::default();
         let mut this = Servers {
@@ -142,10 +144,50 @@ impl System for Servers {
     }
 
     fn crash(mut self) -> Option<Disk> {
-        let (count, is_kill) = &mut self.site.run().crashes[self.id.index()];
+        let run = &mut *self.site.run();
+        let (count, is_kill) = &mut run.crashes[self.id.index()];
         *count += 1;
-        copies::take(self.node.machine.files(), self.id, *count, "before");
-        Some(self.node.crash(!std::mem::take(is_kill) && self.site.cluster.loses_power()))
+        inspection::copy_machine(
+            &self.site.inspection,
+            &mut self.node.machine,
+            self.id,
+            &format!("crash-{count}-before"),
+        );
+        let of = self.site.cluster.keys.power_loss;
+        Some(self.node.crash(!std::mem::take(is_kill) && run.damage.cuts_power(self.id, run.nodes, of)))
+    }
+
+    /// If the host has no room for a copy, the run begins at the start instead.
+    fn copy(&self) -> Option<Self> {
+        Some(Servers {
+            site: self.site.clone(),
+            node: self.node.copy().ok()?,
+            agenda: self.agenda.clone(),
+            syncs: self.syncs.clone(),
+            received: self.received.clone(),
+            ..*self
+        })
+    }
+
+    fn copy_durable(disk: &Option<Disk>) -> Option<Option<Disk>> {
+        Some(disk.clone())
+    }
+
+    fn bytes_outside(&self) -> usize {
+        self.node.machine.bytes()
+    }
+
+    fn visit(&mut self, visit: Visit) {
+        if visit == Visit::Pause {
+            inspection::show_processes(&self.site.inspection, &self.node.machine, self.id, &self.node.servers());
+        } else {
+            inspection::copy_machine(&self.site.inspection, &mut self.node.machine, self.id, "end");
+        }
+    }
+
+    fn starve(&mut self, env: &mut World<'_>, span: Time) {
+        let until = self.now(env) + span * self.site.run().speed;
+        self.node.machine.hold_threads(self.node.servers(), until);
     }
 
     fn deliver(&mut self, env: &mut World<'_>, from: ReplicaId, message: Message) {
@@ -198,11 +240,16 @@ impl System for Servers {
 pub(super) fn reboot(env: &mut World<'_>, site: &Site, id: ReplicaId, disk: Option<Disk>) -> Node {
     let run = &mut *site.run();
     let place = Place::of(id.0, run.nodes);
+    let is_replaced = disk.as_ref().is_none_or(|disk| !disk.is_prepared());
     let mut disk = disk.unwrap_or_else(|| Disk::new(site.cluster, place, Version::First));
     let missed = run.damage.carry_out(id, disk.files(), run.nodes);
     let mut remarks: Vec<_> = missed.iter().map(|what| format!("no durable write is there to {what}")).collect();
     disk.files().reload();
-    copies::take(disk.files(), id, run.crashes[id.index()].0, "after");
+    let moment = match run.crashes[id.index()].0 {
+        _ if is_replaced => "new-disk".into(),
+        count => format!("crash-{count}-after"),
+    };
+    inspection::copy_files(&site.inspection, disk.files(), id, &moment);
     let losses = disk.files().take_losses();
     run.needs_posix |= losses.needs_posix;
     remarks.extend(losses.lines);
@@ -212,8 +259,7 @@ pub(super) fn reboot(env: &mut World<'_>, site: &Site, id: ReplicaId, disk: Opti
     for line in remarks {
         env.print(&format!("vopr: {line}"));
     }
-    let shared = run.shared.get_or_insert_with(|| Shared::new(site.cluster));
-    Node::new(shared, (place, run.machines), disk, env.random())
+    Node::new(&site.shared, (place, run.machines), disk, env.random())
 }
 
 impl Servers {
@@ -248,7 +294,7 @@ impl Servers {
         let has_more = has_more.map_err(|why| env.cut_off(why)) == Ok(true);
         if let Some(node) = self.node.server(0).filter(|_| env.monotonic() >= self.edges_due) {
             self.edges_due = env.monotonic() + EDGES_AFTER;
-            self.node.machine.new_edges(node).into_iter().for_each(|edge| env.cover(prf(1, edge, 0, 0)));
+            self.node.machine.new_edges(node).into_iter().for_each(|edge| env.signal(Signal::Code, prf(1, edge, 0, 0)));
         }
         let of_processes = self.node.deadline().filter(|_| !self.agenda.contains_key(&Chore::Thaw));
         let now = self.now(env);
@@ -308,28 +354,40 @@ impl Servers {
         match *effect {
             Effect::Wrote => env.wrote(),
             Effect::Renamed => env.observe(Observation::Renamed),
+            Effect::FileStep(word) => env.signal(Signal::File, self.in_role(word)),
             Effect::Sync(sync) => {
-                env.observe(Observation::Custom { what: SYNC.with([self.node.machine.digest()]) });
+                env.digest(self.node.machine.digest());
                 self.syncs.push((env.sync(), sync));
             }
             Effect::Returned(call) => {
                 if let Some(calls) = &self.site.calls {
                     calls.borrow_mut().push((self.id, env.monotonic(), call));
                 }
-                env.cover(call.word());
+                env.signal(Signal::Code, call.word());
             }
             // The node has turned these into other events.
             Effect::Send(..) | Effect::Line(..) | Effect::Ended(..) => {}
         }
     }
 
+    /// The same step is another state at the leader than at a follower.
+    fn in_role(&self, word: u64) -> u64 {
+        prf(word, (self.site.run().leader.node() == Some(self.id.0)).into(), 0, 0)
+    }
+
     fn log(&mut self, env: &mut World<'_>, line: &str) {
         let patterns = &self.site.cluster.keys.observations;
-        env.cover(without_numbers(line));
+        env.signal(Signal::LogLine, self.in_role(without_numbers(line)));
         self.print(env, line);
         // The set-up has already seen its own lines, in their order.
         if env.monotonic() > 0 {
-            self.site.run().leader.hear(self.id.0, line, patterns);
+            let run = &mut *self.site.run();
+            let has_led = run.leader.node() == Some(self.id.0);
+            if run.leader.hear(self.id.0, line, patterns) {
+                run.elections += 1;
+                let (count, has_crashed) = (run.elections.min(ELECTIONS_MAX), run.crashes[self.id.index()].0 > 0);
+                env.signal(Signal::Election, prf(0, count, has_led.into(), has_crashed.into()));
+            }
         }
         if let Some(what) = patterns.read(line) {
             env.observe(Observation::Custom { what });
@@ -339,7 +397,7 @@ impl Servers {
     /// A reply that comes after its client has gone on is dropped.
     fn reply(&mut self, env: &mut World<'_>, ticket: u64, reply: &Value) {
         let Some(request) = self.site.run().pending.remove(&ticket) else { return };
-        env.observe(Observation::Custom { what: REPLY.with([request.client.0.into(), self.node.machine.digest()]) });
+        env.digest(self.node.machine.digest());
         if reply["type"] == "error" {
             self.print(env, &format!("client: {reply}"));
             self.site.run().client_trouble = format!("the last error was `{:.300}`", reply.to_string());

@@ -218,7 +218,7 @@ impl Setup {
         let (limit, mut rest) = (self.restarts.iter().map(|(due, _)| *due).fold(limit, Time::min), Vec::new());
         for (id, event) in self.stage.step(limit)? {
             match &event {
-                Event::Log(line) => self.leader.hear(id, line, &self.cluster.keys.observations),
+                Event::Log(line) => _ = self.leader.hear(id, line, &self.cluster.keys.observations),
                 Event::Remark(_) | Event::Stated(_) => {}
                 Event::Kernel(Effect::Returned(_)) if self.keeps_calls => {}
                 // Faults that wait for the n-th write count from the start of the run.

@@ -22,6 +22,7 @@ type Spares = BTreeMap<(u8, u8, u8), Option<Spare>>;
 #[derive(Clone)]
 pub(super) struct Shared {
     pub cluster: &'static Cluster,
+    /// Those of the run that is under way. Whoever keeps a copy of the machines keeps the content of this cell, too.
     pub services: Rc<RefCell<Services>>,
     spares: Rc<RefCell<Spares>>,
 }
@@ -29,11 +30,6 @@ pub(super) struct Shared {
 impl Shared {
     pub fn new(cluster: &'static Cluster) -> Shared {
         Shared { cluster, services: Rc::default(), spares: Rc::default() }
-    }
-
-    /// For another run, whose services begin in the present state.
-    pub fn copy(&self) -> Shared {
-        Shared { services: Rc::new(RefCell::clone(&self.services)), ..self.clone() }
     }
 
     /// Starts a copy of the spare client of a place. Returns `None` if there is no spare.
@@ -45,7 +41,7 @@ impl Shared {
     ) -> Option<Result<Id, String>> {
         let mut spares = self.spares.borrow_mut();
         let start = || Spare::start(place.id, machines, [BOOTED, EPOCH], launch()?);
-        let spare = spares.entry((place.id, place.nodes, machines)).or_insert_with(start).as_mut()?;
+        let spare = spares.entry((place.id, place.nodes, machines)).or_insert_with(start).as_ref()?;
         Some(machine.start_copy(spare))
     }
 }

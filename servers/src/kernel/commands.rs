@@ -6,7 +6,7 @@ use std::fmt;
 use super::exec::Execution;
 use super::signals::{Info, signal_name};
 use super::{DATA, Effect, Id, Kind, Machine, Stop, Task, Thread};
-use crate::process::Launch;
+use crate::process::{Launch, Process};
 
 /// The memory of a machine is measured after so many turns, and whenever a process computes for long.
 const TURNS_PER_CHECK: u64 = 1024;
@@ -120,10 +120,19 @@ impl Machine {
         self.memory_limit.bytes = Some(bytes);
     }
 
+    /// The real processes of these commands, each with the name of its program.
+    pub(crate) fn real_processes(&self, commands: &[Id]) -> Vec<(String, &Process)> {
+        let tasks = self.tasks.values().filter(|task| commands.contains(&task.command));
+        tasks.filter_map(|task| Some((task.program_name(), &self.images.get(&task.image)?.space.process))).collect()
+    }
+
+    pub(super) fn resident_bytes(&self) -> u64 {
+        self.images.values().map(|image| image.space.process.resident_bytes()).sum()
+    }
+
     pub(super) fn check_memory(&self) -> Result<(), String> {
-        let used = || self.images.values().map(|image| image.space.process.resident_bytes()).sum::<u64>();
         match self.memory_limit.bytes {
-            Some(limit) if used() > limit => {
+            Some(limit) if self.resident_bytes() > limit => {
                 Err(format!("the processes of n{} use more than the memory limit of {} MiB", self.number, limit >> 20))
             }
             _ => Ok(()),

@@ -79,6 +79,15 @@ impl Machine {
         Ok(())
     }
 
+    /// Reports a step of a file, so that a search can aim a fault at it. Parts of the path with a digit only number the files of a
+    /// kind.
+    pub(super) fn note_file_step(&mut self, step: u64, path: &[u8]) {
+        let parts =
+            path.split(|byte| !byte.is_ascii_alphanumeric()).filter(|part| !part.iter().any(u8::is_ascii_digit));
+        let word = parts.flatten().fold(step, |hash, byte| prf(hash, (*byte).into(), 0, 0));
+        self.effects.push(Effect::FileStep(word));
+    }
+
     /// Reports a change of a file, as [`Effect::Wrote`] or [`Effect::Renamed`].
     pub(super) fn after_change(&mut self, effect: Effect) {
         self.effects.push(effect);

@@ -19,6 +19,7 @@ mod edges;
 mod exec;
 mod futex;
 mod handlers;
+mod holding;
 mod identity;
 mod interfaces;
 mod io_calls;
@@ -54,6 +55,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::fs::File;
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use rustix::io::Errno;
@@ -83,6 +85,8 @@ pub enum Effect {
     Wrote,
     /// It has renamed one.
     Renamed,
+    /// It syncs or renames a file. The word is the same for all files of a kind.
+    FileStep(u64),
     /// It waits for [`Machine::synced`].
     Sync(Sync),
     /// A process has printed a line on descriptor 1 or 2. Descriptor 0 stands for a remark of the model.
@@ -193,6 +197,8 @@ struct Thread {
     wait: Wait,
     /// When its call times out.
     deadline: Option<Time>,
+    /// It does not run before this time.
+    held_until: Time,
     /// How many bytes its call has written so far.
     written: usize,
     /// How often in a row it has asked not to wait, and found nothing to do.
@@ -241,6 +247,12 @@ struct Task {
     has_random_data: bool,
     /// How many calls its threads have made.
     calls: u64,
+}
+
+impl Task {
+    fn program_name(&self) -> String {
+        self.program.rsplit(|byte| *byte == b'/').next().unwrap_or_default().escape_ascii().to_string()
+    }
 }
 
 /// A real process with a program in its memory. After `vfork`, two processes share one.
@@ -333,11 +345,14 @@ pub struct Machine {
     files: Files,
     /// Whether a process has looked up a path on the simulated disk.
     has_seen_disk: Cell<bool>,
+    /// The regular files of the host that a process has opened.
+    host_files: BTreeSet<PathBuf>,
     mirrors: BTreeMap<Inode, mapping::Mirror>,
     /// How many bytes its files have taken.
     stored: usize,
     pace: crashes::Pace,
     effort: scheduler::Effort,
+    holding: holding::Holding,
     locks: locks::LockTable,
     aio: aio::Contexts,
     network: Network,
@@ -376,10 +391,12 @@ impl Machine {
             last_object: 0,
             files,
             has_seen_disk: Cell::new(false),
+            host_files: BTreeSet::new(),
             mirrors: BTreeMap::new(),
             stored: 0,
             pace: crashes::Pace::default(),
             effort: scheduler::Effort::default(),
+            holding: holding::Holding::default(),
             locks: locks::LockTable::default(),
             aio: aio::Contexts::new(),
             network,
@@ -418,7 +435,7 @@ impl Machine {
         self.threads
             .values()
             .filter(|thread| !self.is_stopped(thread))
-            .filter_map(|thread| thread.deadline)
+            .filter_map(|thread| if self.is_held(thread) { Some(thread.held_until) } else { thread.deadline })
             .chain(self.network.deadline())
             .chain(self.next_expiry())
             .min()
@@ -432,6 +449,10 @@ impl Machine {
     /// Its files.
     pub(crate) fn files(&mut self) -> &mut Files {
         &mut self.files
+    }
+
+    pub(crate) fn host_files(&self) -> &BTreeSet<PathBuf> {
+        &self.host_files
     }
 
     fn thread(&mut self) -> &mut Thread {

@@ -159,6 +159,7 @@ impl Machine {
             self.files.rename(source.name, target.name)
         }?;
         self.after_change(Effect::Renamed);
+        self.note_file_step(1, &target.path);
         // A working directory moves with its name.
         let moves = [(&source.path, &target.path), (&target.path, &source.path)];
         for directory in self.tasks.values_mut().map(|task| &mut task.directory) {

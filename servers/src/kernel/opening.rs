@@ -94,7 +94,9 @@ impl Machine {
                 Ok(_) if flags.changes() => return self.read_only(&path),
                 Ok(it) if it.is_dir() => Kind::Directory { path, inode: None, entries: Vec::new() },
                 Ok(it) if it.is_file() => {
-                    Kind::Host(std::fs::File::open(real).map_err(|error| host_error(&error))?.into())
+                    let file = std::fs::File::open(&real).map_err(|error| host_error(&error))?;
+                    self.host_files.insert(real);
+                    Kind::Host(file.into())
                 }
                 Ok(_) => return refused(format!(" for the special file {}", path.escape_ascii())),
             },

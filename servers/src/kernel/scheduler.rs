@@ -92,7 +92,7 @@ impl Machine {
 
     fn choose(&self) -> Option<Id> {
         let goes_on = |thread: &Thread| match thread.wait {
-            _ if self.is_stopped(thread) => false,
+            _ if self.is_stopped(thread) || self.is_held(thread) => false,
             Wait::Turn => keeps_turn(thread.call.number as u64) || self.draw(0, TURN_CALLS) > 0,
             Wait::Resume => true,
             _ => false,
@@ -101,6 +101,7 @@ impl Machine {
             return Some(self.current);
         }
         let can_run = |id: Id, thread: &Thread| match &thread.wait {
+            _ if self.is_held(thread) => false,
             Wait::Turn | Wait::Return(_) | Wait::Resume => true,
             _ if thread.deadline.is_some_and(|deadline| deadline <= self.clocks[0]) => true,
             wait if wait.is_interruptible() && self.next_handled(id).is_some() => true,
@@ -116,6 +117,9 @@ impl Machine {
     /// Carries out the call of the current thread and, if it has a result, gives the thread's process a turn.
     fn step(&mut self) -> Result<(), String> {
         let call = self.thread().call;
+        if matches!(self.thread().wait, Wait::Turn) && self.holds(20) {
+            return Ok(());
+        }
         let answer = match self.thread().wait {
             Wait::Return(result) => Ok(result),
             Wait::Resume | Wait::Yielded => Err(Stop::Resume),
@@ -137,11 +141,14 @@ impl Machine {
             }
         };
         self.thread().wait = result.map_or(Wait::Resume, Wait::Return);
+        if result.is_some() && self.holds(22) {
+            return Ok(());
+        }
         if self.deliver_signals() { self.take_turn() } else { Ok(()) }
     }
 
     pub(super) fn program_name(&mut self) -> String {
-        self.task().program.rsplit(|byte| *byte == b'/').next().unwrap_or_default().escape_ascii().to_string()
+        self.task().program_name()
     }
 
     /// Resumes the current thread, and waits until the loader needs vopr again.

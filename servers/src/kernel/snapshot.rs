@@ -40,23 +40,28 @@ impl SharedMemory {
 }
 
 impl Image {
-    pub(super) fn fork(&mut self) -> Result<Image, String> {
+    pub(super) fn fork(&self) -> Result<Image, String> {
         Ok(Image { space: self.space.fork()?, threads: self.threads.clone(), edges: self.edges.clone() })
     }
 }
 
 impl Machine {
+    /// The most memory that a copy keeps in use. It is less while the copy and the original share pages.
+    pub(crate) fn bytes(&self) -> usize {
+        self.resident_bytes() as usize + self.stored
+    }
+
     /// Copies the machine. Nothing that one of the two does later shows in the other.
     ///
     /// # Errors
     /// The host has no room for more processes or memory.
-    pub fn snapshot(&mut self) -> Result<Machine, String> {
+    pub fn snapshot(&self) -> Result<Machine, String> {
         let cannot = |error: io::Error| format!("the memory of a node cannot be copied: {error}");
         let (mut shared, mut mirrors, mut images) = (SharedMemory::default(), BTreeMap::new(), BTreeMap::new());
         for (inode, Mirror { file, is_writable }) in &self.mirrors {
             mirrors.insert(*inode, Mirror { file: copy_file(file).map_err(cannot)?, is_writable: *is_writable });
         }
-        for (key, image) in &mut self.images {
+        for (key, image) in &self.images {
             // After `fork`, both processes still map the same files and the same shared memory.
             let mut copy = image.fork()?;
             let file_of = |inode: u64| mirrors.get(&inode).map(|mirror: &Mirror| &mirror.file);
@@ -84,6 +89,8 @@ impl Machine {
             has_seen_disk: self.has_seen_disk.clone(),
             pace: self.pace.clone(),
             effort: self.effort.clone(),
+            holding: self.holding.clone(),
+            host_files: self.host_files.clone(),
             locks: self.locks.clone(),
             aio: self.aio.clone(),
             network: self.network.clone(),

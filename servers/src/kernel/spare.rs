@@ -70,9 +70,10 @@ impl Machine {
     }
 
     /// Starts a command that is a copy of the spare.
-    pub(crate) fn start_copy(&mut self, Spare { machine, id: original }: &mut Spare) -> Result<Id, String> {
+    pub(crate) fn start_copy(&mut self, Spare { machine, id: original }: &Spare) -> Result<Id, String> {
         let (task, thread) = (machine.tasks[original].clone(), machine.threads[original].clone());
-        let mut image = machine.images.get_mut(&task.image).expect("a process has memory").fork()?;
+        let mut image = machine.images[&task.image].fork()?;
+        self.host_files.extend(machine.host_files.iter().cloned());
         let id = self.new_command();
         image.threads[thread.slot] = Some(id);
         let (image, Task { family, descriptors, .. }) = (self.add_image(image), self.task().clone());
@@ -102,9 +103,9 @@ mod tests {
 
     #[test]
     fn each_copy_has_its_own_input_id_and_random_bytes() {
-        let (mut spare, mut machine) = (spare("").unwrap(), Machine::new(0, 1, prepare(&[]), 7));
+        let (spare, mut machine) = (spare("").unwrap(), Machine::new(0, 1, prepare(&[]), 7));
         let [one, other] = ["one", "other"].map(|word| {
-            let id = machine.start_copy(&mut spare).unwrap();
+            let id = machine.start_copy(&spare).unwrap();
             machine.feed(id, word);
             let printed = |effect| if let Effect::Line(_, 1, line) = effect { Some(line) } else { None };
             let line = machine.run().unwrap().into_iter().find_map(printed).unwrap();

@@ -166,6 +166,7 @@ impl Machine {
         self.take_stores(inode, WHOLE)?;
         let sync = self.files.begin_sync(inode);
         self.effects.push(Effect::Sync(sync));
+        self.note_file_step(0, &self.files.path_of(inode).unwrap_or_default());
         Ok(sync)
     }
 

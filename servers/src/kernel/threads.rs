@@ -28,6 +28,7 @@ impl Thread {
             call: Call::default(),
             wait: Wait::Resume,
             deadline: None,
+            held_until: 0,
             written: 0,
             idle: 0,
             clock_polls: 0,

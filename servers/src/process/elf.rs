@@ -110,9 +110,14 @@ impl Elf {
         Ok(Elf { file, is_relocatable, entry, headers, segments, interpreter })
     }
 
+    /// The address at which its first segment is linked.
+    pub(super) fn first_address(&self) -> u64 {
+        self.segments.iter().map(|it| it.address / PAGE * PAGE).min().unwrap_or(0)
+    }
+
     /// Maps the segments, near `wish` if they can be moved. Returns how far they were moved, and where they end.
     fn map(&self, space: &mut Space, wish: u64) -> Result<(u64, u64), Errno> {
-        let first = self.segments.iter().map(|it| it.address / PAGE * PAGE).min().unwrap_or(0);
+        let first = self.first_address();
         let end = self.segments.iter().map(|it| it.address + it.memory_bytes).max().unwrap_or(0).next_multiple_of(PAGE);
         let (address, fixed) = if self.is_relocatable { (wish, 0) } else { (first, MAP_FIXED_NOREPLACE) };
         let flags = MAP_PRIVATE | MAP_ANONYMOUS | fixed;

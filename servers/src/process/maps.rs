@@ -7,7 +7,7 @@ use std::os::fd::AsFd;
 
 use libc::{MAP_FIXED, MAP_NORESERVE, MAP_PRIVATE, MAP_SHARED, PROT_EXEC, PROT_READ, PROT_WRITE};
 
-use super::{PAGE, Process};
+use super::{Format, PAGE, Process};
 
 pub(crate) struct Mapping {
     pub range: Range<u64>,
@@ -71,6 +71,20 @@ impl Process {
         };
         let text = std::fs::read(format!("/proc/{}/maps", self.id.as_raw_pid()))?;
         Ok(String::from_utf8_lossy(&text).lines().filter_map(parse).collect())
+    }
+
+    /// The programs and libraries that it has mapped, each with the distance by which its addresses were moved.
+    pub fn objects(&self) -> Vec<(String, u64)> {
+        let mut objects: Vec<(String, u64)> = Vec::new();
+        for Mapping { range, offset, file, .. } in self.mappings().unwrap_or_default() {
+            if offset == 0
+                && objects.iter().all(|(known, _)| *known != file)
+                && let Ok(Ok(Format::Elf(elf))) = File::open(&file).map(Format::of)
+            {
+                objects.push((file, range.start.wrapping_sub(elf.first_address())));
+            }
+        }
+        objects
     }
 
     /// The bytes of real memory that it has, without its mapped files. The number differs from run to run.

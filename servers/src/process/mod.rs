@@ -11,6 +11,7 @@ mod raw;
 mod space;
 mod turn;
 
+use std::cell::{Cell, RefCell};
 use std::fs::File;
 use std::io::{self, BufReader, IoSlice, PipeReader, PipeWriter, Read, Write};
 use std::mem::MaybeUninit;
@@ -49,10 +50,10 @@ pub(crate) struct Process {
     orders: PipeWriter,
     /// Keeps a write to a dead process from raising SIGPIPE in vopr.
     _orders_reader: PipeReader,
-    reports: BufReader<PipeReader>,
+    reports: RefCell<BufReader<PipeReader>>,
     /// Carries descriptors to this process, and to its copies.
     socket: Arc<UnixStream>,
-    is_reaped: bool,
+    is_reaped: Cell<bool>,
 }
 
 impl Drop for Process {
@@ -72,10 +73,10 @@ impl Process {
             command.stdin(orders_reader.try_clone()?).stdout(reports_writer).stderr(OwnedFd::from(their_socket));
             // A group of its own keeps the terminal's signals away.
             let child = command.arg0("vopr-node").env_clear().process_group(0).spawn()?;
-            let (id, reports, socket) = (Pid::from_child(&child), BufReader::new(reports), Arc::new(socket));
-            Ok(Process { id, orders, _orders_reader: orders_reader, reports, socket, is_reaped: false })
+            let (id, reports, socket) = (Pid::from_child(&child), BufReader::new(reports).into(), Arc::new(socket));
+            Ok(Process { id, orders, _orders_reader: orders_reader, reports, socket, is_reaped: Cell::new(false) })
         };
-        let mut process = spawn().map_err(|error| format!("vopr's loader does not start: {error}"))?;
+        let process = spawn().map_err(|error| format!("vopr's loader does not start: {error}"))?;
         process.result()?;
         raw::read(process.id, protocol::LOADER.start, &mut [0]).map_err(|error| {
             format!(
@@ -85,8 +86,13 @@ impl Process {
         Ok(process)
     }
 
+    /// Its id on the host.
+    pub fn id(&self) -> i32 {
+        self.id.as_raw_pid()
+    }
+
     /// Copies the process, with the registers of all its threads.
-    pub fn fork(&mut self) -> Result<Process, String> {
+    pub fn fork(&self) -> Result<Process, String> {
         let cannot = |error: io::Error| format!("a process cannot be copied: {error}");
         let (orders_reader, orders) = io::pipe().map_err(cannot)?;
         let (reports, reports_writer) = io::pipe().map_err(cannot)?;
@@ -95,8 +101,8 @@ impl Process {
         self.order(&[order::FORK]);
         let result = self.result()? as i32;
         let id = Pid::from_raw(result.max(0)).ok_or_else(|| cannot(io::Error::from_raw_os_error(-result)))?;
-        let (reports, socket) = (BufReader::new(reports), self.socket.clone());
-        let mut copy = Process { id, orders, _orders_reader: orders_reader, reports, socket, is_reaped: false };
+        let (reports, socket) = (BufReader::new(reports).into(), self.socket.clone());
+        let copy = Process { id, orders, _orders_reader: orders_reader, reports, socket, is_reaped: Cell::new(false) };
         copy.result().map(|_| copy)
     }
 
@@ -122,27 +128,27 @@ impl Process {
         Ok(())
     }
 
-    fn order(&mut self, words: &[u64]) {
+    fn order(&self, words: &[u64]) {
         let mut bytes = [[0; 8]; size_of::<Order>() / 8];
         bytes.iter_mut().zip(words).for_each(|(bytes, word)| *bytes = word.to_le_bytes());
         // The pipe has a reader and room. If the process has died, reading its report fails.
-        let _ = self.orders.write_all(bytes.as_flattened());
+        let _ = (&self.orders).write_all(bytes.as_flattened());
     }
 
-    fn receive<const N: usize>(&mut self) -> Result<[u64; N], String> {
+    fn receive<const N: usize>(&self) -> Result<[u64; N], String> {
         let mut bytes = [[0; 8]; N];
-        self.reports.read_exact(bytes.as_flattened_mut()).map_err(|_| self.cause_of_death())?;
+        self.reports.borrow_mut().read_exact(bytes.as_flattened_mut()).map_err(|_| self.cause_of_death())?;
         Ok(bytes.map(u64::from_le_bytes))
     }
 
     /// The result of an order that runs no thread.
-    fn result(&mut self) -> Result<u64, String> {
+    fn result(&self) -> Result<u64, String> {
         self.receive().map(|[_, value, _]: protocol::Header| value)
     }
 
     /// Returns the exit code, if it has ended by itself.
-    fn reap(&mut self) -> Option<u64> {
-        if std::mem::replace(&mut self.is_reaped, true) {
+    fn reap(&self) -> Option<u64> {
+        if self.is_reaped.replace(true) {
             return None;
         }
         let _ = kill_process(self.id, Signal::KILL);
@@ -151,7 +157,7 @@ impl Process {
     }
 
     /// The loader catches all faults of a program, so a process dies only of something outside of the run.
-    fn cause_of_death(&mut self) -> String {
+    fn cause_of_death(&self) -> String {
         match self.reap() {
             Some(failure::SECCOMP) => "Linux refuses the seccomp filter that confines a node",
             Some(failure::PROCESSOR) => "servers need Linux 5.9 or later, and a processor with FSGSBASE and XSAVE",

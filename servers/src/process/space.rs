@@ -101,7 +101,7 @@ impl Space {
         Ok(Space { process: Process::spawn()?, regions: BTreeMap::new(), heap: 0..0 })
     }
 
-    pub fn fork(&mut self) -> Result<Space, String> {
+    pub fn fork(&self) -> Result<Space, String> {
         Ok(Space { process: self.process.fork()?, regions: self.regions.clone(), heap: self.heap.clone() })
     }
 

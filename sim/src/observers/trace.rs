@@ -127,6 +127,11 @@ impl Trace {
         self.recorded.push(*seen);
     }
 
+    /// Adds a word to the digest that no observation has.
+    pub(crate) fn mix_in(&mut self, word: u64) {
+        self.pair(word, 0);
+    }
+
     /// The digest so far.
     pub fn digest(&self) -> u64 {
         finish(self.a ^ finish(self.b ^ self.len))

@@ -15,7 +15,7 @@
 //! A plan can have branches as well (`ActionKind::Branch`). A fuzzer changes what comes behind them, and leaves a part before
 //! them that many plans share. If the system can be copied, the world keeps the state of some recent runs at their last branch, as
 //! snapshots, and a run that is the same up to there continues from it. Its outcome is that of the whole run, digest
-//! included.
+//! included. A run with a [`Branch`] likewise leaves a snapshot shortly before its event, for later branches of the same case.
 //!
 //! A snapshot is made in the memory of the one that it displaces, and restored into that of the last run. The standard `derive(Clone)`
 //! has no `clone_from` that keeps allocations, so the parts of the state that have many derive `Clone` with `educe`.
@@ -23,18 +23,22 @@
 //! Left out: random numbers that a system draws by itself instead of through `Env`; these stay those of the case's
 //! seed. Runs that are recorded, and those with twins, are not continued from a snapshot.
 
+use std::any::Any;
 use std::rc::Rc;
 
 use crate::plan::ActionKind;
 use crate::world::World;
 use crate::world::case::{Case, Outcome};
 use crate::world::core::Core;
+use crate::world::deployment::Deployment;
 use crate::world::event::Event;
 use crate::world::inject::replays;
 use crate::world::system::System;
 
 /// What a replica and the invariants keep of an entry besides its payload, roughly, in bytes.
 const ENTRY_BYTES: usize = 256;
+/// The snapshot for a [`Branch`] is taken at most this many events before it.
+const BEFORE_BRANCH: u64 = 16;
 
 /// The event at which a run branches off, and what changes after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,16 +81,17 @@ impl<S: System> Core<S> {
     }
 }
 
-/// The state of a run when a branch of its plan began.
+/// The state of a run when a branch of its plan began, or before the event of a [`Branch`].
 struct Snapshot<S: System> {
     case: Rc<Case>,
-    /// The number of actions before the branch.
-    actions: usize,
+    /// The number of actions before the branch of the plan; `None` for a [`Branch`].
+    actions: Option<usize>,
     /// Its size, by `Core::bytes`.
     bytes: usize,
     core: Box<Core<S>>,
     replicas: Vec<Option<S>>,
     left: Vec<Option<S::Durable>>,
+    deployment: Option<Box<dyn Any>>,
 }
 
 /// The snapshots of a world.
@@ -97,8 +102,8 @@ pub(crate) struct Snapshots<S: System> {
     bytes_max: usize,
     /// The oldest use comes first.
     kept: Vec<Snapshot<S>>,
-    /// The case that is running, if its plan has branches and snapshots are kept.
-    case: Option<Rc<Case>>,
+    /// The case that is running, while its run is to leave a snapshot, and whether that is for a [`Branch`].
+    case: Option<(Rc<Case>, bool)>,
     /// How many events of its run were taken from one of them.
     resumed: u64,
 }
@@ -122,13 +127,18 @@ impl<S: System> Snapshots<S> {
 }
 
 impl<S: System> Snapshot<S> {
-    /// Whether the run of `case` is the same up to the branch.
-    fn fits(&self, case: &Case) -> bool {
+    /// Whether the run of `case` is the same up to the snapshot.
+    fn fits(&self, case: &Case, branch: Option<Branch>) -> bool {
+        let shared = match (self.actions, branch) {
+            (Some(shared), None) => shared,
+            (None, Some(Branch { after, .. })) => return self.core.event < after && *self.case == *case,
+            _ => return false,
+        };
         let Case { system, scenario: _, config, seed, liars, actions, bugs, marks, ignored } = &*self.case;
         *seed == case.seed
-            && case.actions.starts_with(&actions[..self.actions])
-            && case.actions.get(self.actions).is_some_and(|action| {
-                matches!(action.what, ActionKind::Branch { .. }) && action.when == actions[self.actions].when
+            && case.actions.starts_with(&actions[..shared])
+            && case.actions.get(shared).is_some_and(|action| {
+                matches!(action.what, ActionKind::Branch { .. }) && action.when == actions[shared].when
             })
             && (config, liars) == (&case.config, &case.liars)
             && (system, bugs, marks, ignored) == (&case.system, &case.bugs, &case.marks, &case.ignored)
@@ -149,26 +159,28 @@ impl<S: System> World<S> {
     }
 
     /// Whether a run that continued from a snapshot has the outcome of the whole run. Only some runs are repeated to find out.
-    pub(crate) fn is_whole(&self, case: &Case, outcome: &Outcome) -> bool {
-        let repeated = self.snapshots.resumed > 0 && outcome.digest.is_multiple_of(16);
-        !repeated || World::<S>::new().run(case, false) == *outcome
+    pub(crate) fn is_whole(&self, (case, branch): (&Case, Option<Branch>), outcome: &Outcome) -> bool {
+        if self.snapshots.resumed == 0 || !outcome.digest.is_multiple_of(16) {
+            return true;
+        }
+        let mut world = World::<S>::new();
+        world.core.deployment.clone_from(&self.core.deployment);
+        world.run_branch(case, branch, false) == *outcome
     }
 
-    /// Begins the run of a case at the last branch of its plan for which there is a snapshot, unless it has to be run as a
-    /// `whole`. Returns whether it does.
-    pub(crate) fn resume(&mut self, case: &Case, whole: bool) -> bool {
+    /// Begins the run of a case at the latest snapshot that fits, unless the run is recorded. Returns whether it does.
+    pub(crate) fn resume(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> bool {
         (self.snapshots.case, self.snapshots.resumed) = (None, 0);
-        if whole
-            || self.snapshots.most == 0
-            || !case.actions.iter().any(|action| matches!(action.what, ActionKind::Branch { .. }))
-        {
+        let has_branch = || case.actions.iter().any(|action| matches!(action.what, ActionKind::Branch { .. }));
+        if record || self.snapshots.most == 0 || !(branch.is_some() || has_branch()) {
             return false;
         }
         let case = Rc::new(case.clone());
-        self.snapshots.case = Some(case.clone());
+        self.snapshots.case = Some((case.clone(), branch.is_some()));
         let kept = &mut self.snapshots.kept;
-        let fitting = kept.iter().enumerate().filter(|(_, snapshot)| snapshot.fits(&case));
-        let Some((index, _)) = fitting.max_by_key(|(_, snapshot)| snapshot.actions) else { return false };
+        let fitting = kept.iter().enumerate().filter(|(_, snapshot)| snapshot.fits(&case, branch));
+        let latest = fitting.max_by_key(|(_, snapshot)| (snapshot.actions, snapshot.core.event));
+        let Some((index, _)) = latest else { return false };
         let snapshot = kept.remove(index);
         if !(copy(&snapshot.replicas, &mut self.replicas, S::copy)
             && copy(&snapshot.left, &mut self.left, S::copy_durable))
@@ -177,43 +189,76 @@ impl<S: System> World<S> {
         }
         self.twins.clear();
         self.core.clone_from(&snapshot.core);
+        if let Some((deployment, saved)) = self.core.deployment().zip(snapshot.deployment.as_deref()) {
+            deployment.restore(saved);
+        }
         self.core.actions.clone_from(&case.actions);
         self.core.outcomes.expect(case.actions.len());
         self.spec = self.core.spec();
-        let branch = snapshot.actions;
+        let actions = snapshot.actions;
         kept.push(snapshot);
-        self.next_part(branch);
+        if let Some(actions) = actions {
+            self.next_part(actions);
+        } else if branch.is_some_and(|branch| branch.after <= self.core.event + BEFORE_BRANCH) {
+            self.snapshots.case = None;
+        }
         self.snapshots.resumed = self.core.event;
         true
     }
 
     /// A branch of the plan begins: keeps a snapshot, if there are to be any and the system can be copied. A search changes
     /// what comes behind the last branch; snapshots at earlier ones would only displace those that are in use.
-    // A new core takes 20 KiB of the stack, which the function that handles every event must not reserve.
-    #[inline(never)]
     pub(crate) fn branch_begins(&mut self, action: u16) {
         let branch = usize::from(action);
-        if let Some(case) = self.snapshots.case.clone()
+        if let Some((case, false)) = self.snapshots.case.clone()
             && !case.actions[branch + 1..].iter().any(|action| matches!(action.what, ActionKind::Branch { .. }))
-            && self.core.violation.is_none()
-            && self.twins.is_empty()
-            && let Some(bytes) = Some(self.core.bytes()).filter(|bytes| *bytes <= self.snapshots.bytes_max)
         {
-            let oldest = self.snapshots.make_room(bytes);
-            let (core, mut replicas, mut left) =
-                oldest.map(|oldest| (Some(oldest.core), oldest.replicas, oldest.left)).unwrap_or_default();
-            if copy(&self.replicas, &mut replicas, S::copy) && copy(&self.left, &mut left, S::copy_durable) {
-                let mut core = core.unwrap_or_else(|| Box::new(Core::new()));
-                Core::clone_from(&mut core, &self.core);
-                for (node, copy) in self.core.nodes.iter_mut().zip(&mut core.nodes) {
-                    node.device.disk.take_unused(&mut copy.device.disk);
-                }
-                self.snapshots.kept.push(Snapshot { case, actions: branch, bytes, core, replicas, left });
-            }
-            #[cfg(vopr_edges)]
-            self.core.coverage.forget_edges();
+            self.keep(case, Some(branch));
         }
         self.next_part(branch);
+    }
+
+    /// The next event after which a run has something to do for a [`Branch`] after this event.
+    pub(crate) fn next_stop_toward(&self, after: u64) -> u64 {
+        if self.snapshots.case.is_none() {
+            return after;
+        }
+        after.saturating_sub(BEFORE_BRANCH).max(self.core.event + 1).min(after)
+    }
+
+    /// Keeps the snapshot for the [`Branch`] of this run.
+    pub(crate) fn keep_before_branch(&mut self) {
+        if let Some((case, _)) = self.snapshots.case.take() {
+            self.keep(case, None);
+        }
+    }
+
+    // A new core takes 20 KiB of the stack, which the function that handles every event must not reserve.
+    #[inline(never)]
+    fn keep(&mut self, case: Rc<Case>, actions: Option<usize>) {
+        let bytes = self.core.bytes() + self.replicas.iter().flatten().map(S::bytes_outside).sum::<usize>();
+        let deployment = self.core.deployment().and_then(Deployment::save);
+        let lacks_deployment = self.core.deployment().is_some() && deployment.is_none();
+        if self.core.violation.is_some()
+            || !self.twins.is_empty()
+            || lacks_deployment
+            || bytes > self.snapshots.bytes_max
+        {
+            return;
+        }
+        let oldest = self.snapshots.make_room(bytes);
+        let (core, mut replicas, mut left) =
+            oldest.map(|oldest| (Some(oldest.core), oldest.replicas, oldest.left)).unwrap_or_default();
+        if copy(&self.replicas, &mut replicas, S::copy) && copy(&self.left, &mut left, S::copy_durable) {
+            let mut core = core.unwrap_or_else(|| Box::new(Core::new()));
+            Core::clone_from(&mut core, &self.core);
+            for (node, copy) in self.core.nodes.iter_mut().zip(&mut core.nodes) {
+                node.device.disk.take_unused(&mut copy.device.disk);
+            }
+            self.snapshots.kept.push(Snapshot { case, actions, bytes, core, replicas, left, deployment });
+        }
+        #[cfg(vopr_edges)]
+        self.core.coverage.forget_edges();
     }
 
     /// Begins the part of the plan behind a branch.

@@ -6,12 +6,14 @@ use std::rc::Rc;
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::config::workload::{Answer, Reply, Request};
 use crate::invariants::Violation;
+use crate::observers::coverage::Signal;
 use crate::observers::cut_off::{CutOff, CutOffKind};
 use crate::plan::ActionKind;
 use crate::protocol::observation::{Observation, SkipReason, Who};
 use crate::protocol::profile::Feature;
+use crate::world::World;
 use crate::world::core::Core;
-use crate::world::deployment::{Deployment, Period, WAKE};
+use crate::world::deployment::{Deployment, Period, Visit, WAKE};
 use crate::world::event::Said;
 use crate::world::inject::Effect;
 use crate::world::system::{Env, System};
@@ -69,6 +71,16 @@ impl<S: System> Core<S> {
     }
 }
 
+impl<S: System> World<S> {
+    /// Lets the replicas of a deployment show themselves.
+    #[cold]
+    pub(super) fn visit(&mut self, visit: Visit) {
+        if self.core.deployment().is_some() {
+            self.replicas.iter_mut().flatten().for_each(|replica| replica.visit(visit));
+        }
+    }
+}
+
 #[doc(hidden)]
 impl<S: System> Env<'_, S> {
     /// The deployment of the world, if it has one of this type.
@@ -80,6 +92,16 @@ impl<S: System> Env<'_, S> {
     /// Lets the timer [`WAKE`] of all replicas expire now.
     pub fn wake_all(&mut self) {
         self.core.wake_all();
+    }
+
+    /// Counts a word as coverage of this replica and this moment. It is no observation, and not part of the digest.
+    pub fn signal(&mut self, signal: Signal, word: u64) {
+        self.core.coverage.signal((self.core.now, self.id), signal, word);
+    }
+
+    /// Adds a word to the digest of the run, so that two runs differ if it does.
+    pub fn digest(&mut self, word: u64) {
+        self.core.trace.mix_in(word);
     }
 
     /// Reports that this replica has broken a rule of an invariant.

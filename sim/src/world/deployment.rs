@@ -26,6 +26,16 @@ pub enum Period {
     Final,
 }
 
+/// A moment at which the replicas of a deployment may be looked at from outside.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Visit {
+    /// The run pauses for a debugger.
+    Pause,
+    /// The run is over.
+    End,
+}
+
 /// The state of a run that the replicas of a system with [files](crate::Feature::Files) share.
 pub trait Deployment: Any {
     /// A run begins. The deployment may adjust the timeouts of the configuration. Returns its clients.
@@ -49,4 +59,8 @@ pub trait Deployment: Any {
     fn circumstances(&self) -> &'static str;
     /// How many checks of its own have passed. They count like answered requests.
     fn checks(&self) -> u64;
+    /// Its state for a snapshot of the run; `None` if it cannot be copied now.
+    fn save(&self) -> Option<Box<dyn Any>>;
+    /// Goes on from a state that [`Deployment::save`] has returned. This takes the place of [`Deployment::begin`].
+    fn restore(&self, saved: &dyn Any);
 }

@@ -65,7 +65,7 @@ use crate::protocol::step::Handling;
 use crate::world::branch::Snapshots;
 use crate::world::case::{Case, Outcome, Verdict};
 use crate::world::core::ALL_EFFECTS;
-use crate::world::deployment::{Deployment, Period};
+use crate::world::deployment::{Deployment, Period, Visit};
 use crate::world::event::Event;
 use crate::world::inject::Effect;
 use crate::world::system::{Bug, ClusterSpec, Env, System};
@@ -136,13 +136,13 @@ impl<S: System> World<S> {
 
     /// Like [`World::run`], but the run changes after the event of `branch`.
     pub fn run_branch(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
-        if !self.resume(case, record || branch.is_some()) {
+        if !self.resume(case, branch, record) {
             self.reset(case, record);
             self.begin();
         }
         #[cfg(vopr_edges)]
         self.core.coverage.forget_edges();
-        let mut branch = branch;
+        let (whole_branch, mut branch) = (branch, branch);
         loop {
             match panics::caught(|| self.live(branch)) {
                 Ok(Ending::Healed) => self.finish(),
@@ -165,8 +165,12 @@ impl<S: System> World<S> {
             }
             break;
         }
+        self.visit(Visit::End);
         let outcome = self.outcome();
-        debug_assert!(self.is_whole(case, &outcome), "a copy of a replica goes on differently: see `System::copy`");
+        debug_assert!(
+            self.is_whole((case, whole_branch), &outcome),
+            "a copy of a replica goes on differently: see `System::copy`"
+        );
         outcome
     }
 
@@ -276,13 +280,13 @@ impl<S: System> World<S> {
         let mut stop = events_max + 1;
         match branch {
             Some(Branch { after: 0, onward }) => self.core.branch(onward),
-            Some(Branch { after, .. }) => stop = stop.min(after),
+            Some(Branch { after, .. }) => stop = stop.min(self.next_stop_toward(after)),
             None => {}
         }
         if let Some((event, pause)) = self.pause.filter(|(event, _)| *event > self.core.event || self.core.event == 0) {
             match event.checked_sub(1) {
                 Some(before @ 1..) => stop = stop.min(before),
-                _ => pause(),
+                _ => self.pause(pause),
             }
         }
         let is_brief = self.core.checkers.ignored.is_brief() && branch.is_none() && self.pause.is_none();
@@ -309,16 +313,24 @@ impl<S: System> World<S> {
                     self.runaway(events_max);
                     return Ending::Broken;
                 }
-                if let Some(Branch { onward, .. }) = branch {
-                    self.core.branch(onward);
+                if let Some(Branch { after, .. }) = branch.filter(|branch| self.core.event < branch.after) {
+                    // A run that goes on from the snapshot skips the checks below, so they must have nothing to do.
+                    if !(check || self.core.progress || self.core.is_cut_off()) {
+                        self.keep_before_branch();
+                    }
+                    stop = self.next_stop_toward(after).min(events_max + 1);
+                } else {
+                    if let Some(Branch { onward, .. }) = branch {
+                        self.core.branch(onward);
+                    }
+                    if let Some((_, pause)) = self.pause {
+                        self.pause(pause);
+                    }
+                    if is_brief && self.core.has_run_long_enough() {
+                        return Ending::Broken;
+                    }
+                    stop = if is_brief { self.core.event + BRIEF_CHECK_EVENTS } else { events_max + 1 };
                 }
-                if let Some((_, pause)) = self.pause {
-                    pause();
-                }
-                if is_brief && self.core.has_run_long_enough() {
-                    return Ending::Broken;
-                }
-                stop = if is_brief { self.core.event + BRIEF_CHECK_EVENTS } else { events_max + 1 };
             }
             if self.core.violation.is_some() || self.core.is_cut_off() {
                 return Ending::Broken;
@@ -332,6 +344,11 @@ impl<S: System> World<S> {
             }
         }
         Ending::Healed
+    }
+
+    fn pause(&mut self, pause: fn()) {
+        self.visit(Visit::Pause);
+        pause();
     }
 
     #[inline]

@@ -219,6 +219,14 @@ pub trait System: Sized + 'static {
     fn copy_durable(_durable: &Self::Durable) -> Option<Self::Durable> {
         None
     }
+    /// The memory that a [copy](System::copy) keeps in use outside of this process, in bytes.
+    #[doc(hidden)]
+    fn bytes_outside(&self) -> usize {
+        0
+    }
+    /// A replica of a deployment may show its processes or its files now. The run must stay the same.
+    #[doc(hidden)]
+    fn visit(&mut self, _visit: crate::world::deployment::Visit) {}
     /// A message arrived.
     fn deliver(&mut self, env: &mut Env<'_, Self>, from: ReplicaId, message: Self::Message);
     /// A client's request arrived.

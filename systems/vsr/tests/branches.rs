@@ -3,7 +3,7 @@
 
 use scenarios::{Draw, Scenario, ScenarioType};
 use sim::base::time::MILLISECOND;
-use sim::{Action, ActionKind, Case, Observation, Plan, Verdict, When, World};
+use sim::{Action, ActionKind, Branch, Case, Observation, Onward, Plan, Verdict, When, World};
 use vsr::Vsr;
 
 /// How many plans of each scenario are branched off from.
@@ -68,6 +68,28 @@ fn a_run_that_continues_from_a_snapshot_is_the_whole_run() {
         resumed += resumed_here;
     }
     assert!(resumed * 2 > runs, "only {resumed} of {runs} runs continued from a snapshot");
+}
+
+#[test]
+fn the_continuations_of_a_bisection_begin_at_a_snapshot() {
+    let scenario = ScenarioType::Combined.create_scenario().of_system::<Vsr>();
+    let (mut world, mut whole) = (World::<Vsr>::new(), World::<Vsr>::new());
+    world.keep_snapshots(2, usize::MAX);
+    for seed in 0..plans() {
+        let case = scenario.random_case("vsr", &[], seed.into());
+        let events = whole.run(&case, false).events;
+        for after in [0, 1, 20, events / 2, events / 4, events / 2 + 3, events - 1] {
+            for onward in [Onward::Planless, Onward::Reseeded(1), Onward::Reseeded(2)] {
+                let branch = Some(Branch { after, onward });
+                assert_eq!(
+                    world.run_branch(&case, branch, false),
+                    whole.run_branch(&case, branch, false),
+                    "{branch:?}"
+                );
+            }
+            assert!(after != events / 4 || world.resumed() + 16 >= after, "{} of {after}", world.resumed());
+        }
+    }
 }
 
 /// Without other random decisions, a branch changes nothing but the time of what comes behind it.

@@ -163,7 +163,7 @@ impl SystemArguments {
         Ok((system, system.normalized_bugs(&self.bugs)?))
     }
 
-    /// The same, and a cluster of servers is tried out.
+    /// The same, and a system that a file describes is tried out.
     pub fn resolve(&self) -> Result<(&'static SystemEntry, Vec<String>), Error> {
         self.resolve_within(Limits::usual())
     }
@@ -171,8 +171,8 @@ impl SystemArguments {
     /// The same with these limits for the trial.
     pub fn resolve_within(&self, limits: Limits) -> Result<(&'static SystemEntry, Vec<String>), Error> {
         let (system, bugs) = self.look_up()?;
-        if system.runs_processes() {
-            limits.enforce("the first run, without faults", || engine::systems::servers::try_out(system.name))?;
+        if system.is_described() {
+            limits.enforce("the first run, without faults", || system.try_out())?;
         }
         Ok((system, bugs))
     }

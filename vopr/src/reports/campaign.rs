@@ -66,7 +66,7 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
         if let Some(smaller) = &finding.minimized {
             let replay = format::replay(&smaller.file);
             let (now, before) = (smaller.actions, smaller.actions_before);
-            let _ = writeln!(why, "    {replay} ({now} of {before} actions)");
+            let _ = writeln!(why, "    {replay} (minimized from {before} actions to {now})");
         }
         findings.extend(Found::saved(&finding.file, finding.minimized.as_ref()));
     }
@@ -141,7 +141,7 @@ fn without_findings(fails: bool, cut_off: u64) -> String {
 /// The command that runs a raw input of a campaign, which names neither its target nor its system.
 pub(super) fn replay_input(input: &std::path::Path, target: &str, campaign: &Campaign) -> String {
     let (replay, system) = (format::replay(input), system_option(campaign.system.name));
-    // That of servers is in every command.
+    // The file of a system is in every command.
     let replay = replay.strip_suffix(&system).unwrap_or(&replay);
     format!("{replay} --target {target}{system}{}", format::bug_options(&campaign.bugs))
 }

@@ -59,8 +59,8 @@ pub(super) fn judged(system: &SystemEntry, without_data: &[String]) -> String {
     let list = |names: Vec<&str>| system.wording().text(&names.join(", "));
     let with_data = system.judged_by().filter(|name| !without_data.iter().any(|other| other == name));
     let mut text = format!("invariants checked: {}\n", list(with_data.collect()));
-    // Unmodified servers can report nothing.
-    let next = system.profile.next_step().filter(|_| !system.runs_processes());
+    // Unmodified programs can report nothing.
+    let next = system.profile.next_step().filter(|_| !system.is_described());
     if let Some(NextStep { feature, observations, invariants }) = next {
         let more = list(invariants);
         let _ = writeln!(text, "to also check {more}: report {observations}, and declare `Feature::{feature:?}`");

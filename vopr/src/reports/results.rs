@@ -195,7 +195,7 @@ impl Found {
     pub fn how(&self) -> String {
         let Violation { at, replicas, expected, seen, .. } = &self.wording.violation(&self.violation);
         let actions = match (self.plan.len(), self.actions_before) {
-            (now, Some(before)) => format!(" ({now} of {before} actions)"),
+            (now, Some(before)) => format!(" (minimized from {before} actions to {now})"),
             (_, None) => String::new(),
         };
         format!(

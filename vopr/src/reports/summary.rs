@@ -6,7 +6,7 @@ use std::fmt::Write;
 use crate::reports::known;
 use crate::reports::results::{Found, Results};
 use engine::base::format;
-use engine::base::terminal::{grouped, rate};
+use engine::base::terminal::{grouped, shown_rate};
 
 /// More findings are counted only: such a page has a limit, and a reader, too.
 const FINDINGS_MAX: usize = 20;
@@ -31,7 +31,7 @@ pub(super) fn markdown(results: &Results) -> String {
     let _ = writeln!(text, "| {what} | runs | seconds | runs/s | verdict |\n| --- | ---: | ---: | ---: | --- |");
     for part in &results.parts {
         let seconds = part.elapsed.as_secs_f64();
-        let (runs, rate) = (grouped(part.runs), grouped(rate(part.runs, part.elapsed)));
+        let (runs, rate) = (grouped(part.runs), shown_rate(part.runs, part.elapsed));
         let _ = writeln!(text, "| {} | {runs} | {seconds:.1} | {rate} | {} |", cell(&part.name), cell(part.outcome()));
     }
     if !results.known.is_empty() {

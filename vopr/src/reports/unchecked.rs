@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use engine::base::terminal::{BAD, DOUBTFUL, styled};
 use engine::base::{format, text};
 use engine::campaigns::unchecked::{CutOffRuns, Example, Unchecked};
-use engine::systems::{SystemEntry, servers, wording};
+use engine::systems::{SystemEntry, wording};
 
 /// The runs of a scenario or a target that were cut off for one reason.
 #[derive(Serialize)]
@@ -96,8 +96,10 @@ impl UncheckedReport {
 
     /// A sentence with the invariants that saw no data, in the words of this system.
     pub fn no_data(&self, system: &str) -> Option<String> {
+        let description = SystemEntry::find(system).ok().and_then(SystemEntry::description);
         let name = |invariant: &String| {
-            let why = servers::why_no_data(system, invariant).map_or(String::new(), |why| format!(" ({why})"));
+            let why =
+                description.and_then(|it| it.why_no_data(invariant)).map_or(String::new(), |why| format!(" ({why})"));
             format::printable(&wording(system).name(invariant)) + &why
         };
         let names: Vec<_> = self.without_data.iter().map(name).collect();

@@ -244,7 +244,7 @@ impl Shrink<Work<'_, '_>> {
         let system = SystemEntry::find(&self.best.system).ok();
         let cost = if system.is_some_and(SystemEntry::is_async) { ASYNC_COST } else { 1 };
         // A run of real processes takes as long as hundreds of others, with no more events.
-        let most = if system.is_some_and(SystemEntry::runs_processes) { ALIKE_AT_ONCE / 2 } else { ALIKE_MAX / cost };
+        let most = if system.is_some_and(SystemEntry::is_described) { ALIKE_AT_ONCE / 2 } else { ALIKE_MAX / cost };
         let (runs, events) = (self.test.runs + most, self.test.events + ALIKE_EVENTS / cost);
         while self.test.runs < runs && self.test.events < events && !self.test.is_over() {
             let alike =

@@ -165,6 +165,12 @@ pub fn run_until(options: &Options, wanted: Option<Entry>, driver: Driver) -> Re
     }
 }
 
+/// The CPU time of this process, with that of its nodes.
+fn cpu_time() -> Duration {
+    let usage = descendants::usage(std::process::id());
+    usage.map_or_else(|| ProcessTime::now().as_duration(), |usage| Duration::from_millis(10 * usage.ticks))
+}
+
 /// A header and some actions, of random bytes.
 fn random_input(seed: u64) -> Vec<u8> {
     let mut draw = Draw::new(seed, "input");
@@ -208,7 +214,7 @@ impl Trial {
         Ok(false)
     }
 
-    /// Saves the first case of each kind of ending, if the system is a cluster of servers. One rule may be broken by several bugs,
+    /// Saves the first case of each kind of ending, if a file describes the system. One rule may be broken by several bugs,
     /// so somebody has to look at the run.
     fn keep(
         &mut self,
@@ -219,17 +225,11 @@ impl Trial {
     ) -> std::io::Result<()> {
         let system = self.engine.system();
         let is_wanted = matches!(outcome.verdict, Verdict::Violated(_)) && !self.met_another;
-        if system.runs_processes() && (is_wanted || self.unplanted.insert(ending)) {
+        if system.is_described() && (is_wanted || self.unplanted.insert(ending)) {
             KmbFile::new(case.clone(), system.version, origin(&self.target), Some(outcome))
                 .write_new(&self.failures)?;
         }
         Ok(())
-    }
-
-    /// With that of the servers.
-    fn cpu_time(&self) -> Duration {
-        let usage = self.engine.system().runs_processes().then(|| descendants::usage(std::process::id())).flatten();
-        usage.map_or_else(|| ProcessTime::now().as_duration(), |usage| Duration::from_millis(10 * usage.ticks))
     }
 
     fn run_input(&mut self, input: &[u8]) -> Next {
@@ -264,7 +264,7 @@ impl Trial {
             }
             _ => None,
         };
-        let time = self.cpu_time();
+        let time = cpu_time();
         if invariant.is_none() && self.runs < self.runs_max && time < self.time_max {
             return Next::Continue;
         }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use crate::base::error::Error;
 use crate::base::files::try_to_write;
-use crate::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, grouped, rate, styled};
+use crate::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, grouped, shown_rate, styled};
 use crate::base::text;
 use crate::campaigns::counts;
 use crate::campaigns::finding::Finding;
@@ -455,7 +455,7 @@ impl Workers<'_, '_> {
             self.target.name,
             share.elapsed.as_secs(),
             grouped(share.runs),
-            grouped(rate(share.runs, share.elapsed)),
+            shown_rate(share.runs, share.elapsed),
             grouped(share.states.count() as u64),
             self.last_new.elapsed().as_secs(),
             grouped(share.corpus as u64)

@@ -202,7 +202,11 @@ impl Mutator {
             choice: choice.clone(),
             swarm,
             without: Vec::new(),
-            ways: Ways::new(swarm.is_some()),
+            ways: if choice.scenarios().iter().all(Scenario::has_layout) {
+                Ways::of_deployment()
+            } else {
+                Ways::new(swarm.is_some())
+            },
             frontier: Frontier::default(),
             inputs: Vec::new(),
             was_new: false,
@@ -291,7 +295,7 @@ impl Mutator {
         write_plan(data, &plan)
     }
 
-    /// The next of the [classic](Scenario::classics) plans, if the target has their scenarios. A run of servers takes seconds,
+    /// The next of the [classic](Scenario::classics) plans, if the target has their scenarios. A run of real processes takes seconds,
     /// so the faults that most often find something come first.
     fn next_classic(&mut self, seed: u32) -> Option<Plan> {
         let (choice, is_wanted) = (&self.choice, !self.without.contains(&Change::Fresh));

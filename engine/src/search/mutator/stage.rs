@@ -8,7 +8,7 @@ use std::ops::Deref;
 
 use scenarios::{Draw, Scenario};
 use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, Plan, Trigger, When};
+use sim::{Action, ActionKind, MessageKind, Plan, Trigger, When};
 
 /// Nearly every bug needs another leader, or a restart: the percentage of plans that have each of these kinds.
 const COMMON: [(Fault, u64); 3] = [(Fault::Crash, 65), (Fault::Partition, 65), (Fault::Cut, 25)];
@@ -16,6 +16,18 @@ const COMMON: [(Fault, u64); 3] = [(Fault::Crash, 65), (Fault::Partition, 65), (
 const OTHERS: [u64; 8] = [0, 0, 0, 1, 1, 2, 3, 6];
 /// The percentage of changed plans that may get one more kind.
 const WIDENED: u64 = 20;
+
+/// What can be seen of unmodified programs. A trigger that is listed twice is drawn twice as often.
+const OF_DEPLOYMENTS: [Trigger; 8] = [
+    Trigger::Wrote,
+    Trigger::Wrote,
+    Trigger::Synced,
+    Trigger::Synced,
+    Trigger::Renamed,
+    Trigger::Crashed,
+    Trigger::Delivered(MessageKind::Request),
+    Trigger::Delivered(MessageKind::Other),
+];
 
 /// A scenario in the cluster of a plan.
 pub struct Stage<'a> {
@@ -109,6 +121,9 @@ impl<'a> Stage<'a> {
 
     /// A random observation to wait for.
     pub fn trigger(&self, draw: &mut Draw) -> Trigger {
+        if self.has_layout() {
+            return draw.pick(&OF_DEPLOYMENTS);
+        }
         // Every system gets requests, so this ends.
         loop {
             let watch = draw.pick(&Trigger::ALL);

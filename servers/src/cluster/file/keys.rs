@@ -8,7 +8,7 @@ use sim::base::time::{MILLISECOND, SECOND};
 use toml::{Spanned, Value};
 
 use super::observations::Patterns;
-use super::values::{Command, Commands, Span};
+use super::values::{Command, Commands, PowerLoss, Span};
 use crate::model::files::FileSystem;
 
 /// The operations of the register workload.
@@ -77,7 +77,7 @@ pub(crate) struct Keys {
     pub final_check: Option<Command>,
 
     pub crashes: Option<bool>,
-    pub power_loss: Option<bool>,
+    pub power_loss: PowerLoss,
     pub disk_errors: Option<bool>,
     pub file_system: FileSystem,
     pub restarts: bool,

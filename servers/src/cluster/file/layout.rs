@@ -1,10 +1,11 @@
 //! What a cluster file means for scenarios: which faults the cluster lacks, and what the actions of a plan stand for.
 
 use scenarios::Layout;
+use sim::base::words::time;
 use sim::protocol::observation::Fault;
 use sim::{ActionKind, ReplicaId};
 
-use super::{Cluster, Custom};
+use super::{Cluster, Custom, PowerLoss};
 
 const NETWORK: [Fault; 9] = [
     Fault::Partition,
@@ -27,8 +28,7 @@ const DAMAGE: [Fault; 6] = [
     Fault::LostWrite,
     Fault::MisdirectedWrite,
 ];
-const NEVER: [Fault; 6] =
-    [Fault::Lie, Fault::Twins, Fault::Garbling, Fault::StaleRead, Fault::DuplicateRequest, Fault::Starvation];
+const NEVER: [Fault; 5] = [Fault::Lie, Fault::Twins, Fault::Garbling, Fault::StaleRead, Fault::DuplicateRequest];
 
 impl Cluster {
     /// What scenarios have to know of the cluster.
@@ -70,7 +70,8 @@ impl Cluster {
             nodes,
             has_driver,
             lacks: lacking.flat_map(|(_, faults, why)| faults.iter().map(|fault| (*fault, *why))).collect(),
-            only_kills: (!self.loses_power()).then_some("it cuts the power, and the file says `power_loss = false`"),
+            only_kills: (keys.power_loss == PowerLoss::None)
+                .then_some("it cuts the power, and the file says `power_loss = false`"),
             operations: those(true),
         }
     }
@@ -79,6 +80,9 @@ impl Cluster {
     pub fn describe(&self, what: &ActionKind) -> Option<String> {
         match *what {
             ActionKind::Kill { target } => Some(format!("kill the processes of {target}, and restart them")),
+            ActionKind::Starve { target, duration } => {
+                Some(format!("hold threads of {target} between their system calls, for {}", time(duration)))
+            }
             ActionKind::Tune { draws } => Some(match self.admin.select(draws, self.usual_nodes())? {
                 (Custom::Command(name, _), node) => format!("run `{name}` on {}", ReplicaId(node)),
                 (Custom::Upgrade, node) => format!("upgrade {}", ReplicaId(node)),

@@ -21,7 +21,7 @@ use sim::workloads::{self, Register};
 pub(crate) use admin::{Admin, Custom};
 use keys::{Keys, Operation, Role};
 pub(crate) use placeholders::Place;
-pub(crate) use values::Command;
+pub(crate) use values::{Command, PowerLoss};
 
 use crate::kernel::{DATA, TEMPORARY};
 use crate::process::{Launch, Program};
@@ -86,6 +86,17 @@ impl Cluster {
             all.extend(self.admin.commands().map(|command| (command, Place { target: Some(place.id), ..place })));
         }
         all
+    }
+
+    /// A start of each program that nodes and their sidecars run.
+    pub(crate) fn server_launches(&self) -> BTreeMap<PathBuf, Launch> {
+        let nodes = self.usual_nodes();
+        let of_node = |id| {
+            let Role { node, sidecars, join, upgrade, .. } = self.role(id, nodes);
+            let commands = [node, join, upgrade].into_iter().flatten().chain(&sidecars.0);
+            commands.filter_map(move |command| self.launch(command, Place::of(id, nodes)).ok())
+        };
+        (0..nodes).flat_map(of_node).map(|launch| (launch.program.path.components().collect(), launch)).collect()
     }
 
     /// The number of nodes that the file states.
@@ -165,10 +176,6 @@ impl Cluster {
     /// Whether nodes promise to survive a crash. Maelstrom never crashes a node, so those written for its workloads do not.
     pub(crate) fn crashes(&self) -> bool {
         self.keys.crashes.unwrap_or(!self.keys.maelstrom || self.keys.workload.is_none())
-    }
-
-    pub(crate) fn loses_power(&self) -> bool {
-        self.keys.power_loss != Some(false)
     }
 
     /// Whether the network may deliver a message twice. Maelstrom's never does.
@@ -282,6 +289,7 @@ mod tests {
             ("nodes = 0", "`nodes` must be"),
             ("operations = ['cas']", "`operations` needs"),
             ("operations = ['read', 'write']\nworkload = 'set'", "`operations` is for"),
+            ("power_loss = 'some'", "line 3: `power_loss` is true, false or"),
             ("timeout = 'soon'", "line 3: \"soon\" is no duration"),
             ("files = { '../a' = '' }", "a key of `files`"),
             ("member = '{members}'", "`member` cannot"),

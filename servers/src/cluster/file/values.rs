@@ -1,4 +1,4 @@
-//! The values of a cluster file, as people type them: commands and durations.
+//! The values of a cluster file, as people type them: commands, durations, and which nodes lose power.
 
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
@@ -17,6 +17,16 @@ pub(crate) struct Commands(pub Vec<Command>);
 /// A duration with a unit, or a number of milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Span(pub Time);
+
+/// The nodes whose crashes can be power failures.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum PowerLoss {
+    #[default]
+    All,
+    /// The first ones that crash in a run, as long as they are a minority.
+    Minority,
+    None,
+}
 
 impl Command {
     pub fn of(value: &Value) -> Result<Command, String> {
@@ -75,6 +85,17 @@ impl<'de> Deserialize<'de> for Span {
             _ => None,
         };
         time.map(Span).ok_or_else(|| D::Error::custom(format!("{value} is no duration such as \"500ms\" or \"2s\"")))
+    }
+}
+
+impl<'de> Deserialize<'de> for PowerLoss {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        match Value::deserialize(from)? {
+            Value::Boolean(true) => Ok(PowerLoss::All),
+            Value::Boolean(false) => Ok(PowerLoss::None),
+            Value::String(word) if word == "minority" => Ok(PowerLoss::Minority),
+            other => Err(D::Error::custom(format!("`power_loss` is true, false or \"minority\", not {other}"))),
+        }
     }
 }
 

@@ -101,6 +101,21 @@ struct Cause {
     followed: u128,
 }
 
+/// What a word of a deployment stands for. Each kind is counted in another region, so a search learns which of them lead on.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Signal {
+    /// A place in the code of a process.
+    Code,
+    /// A line of a log.
+    LogLine,
+    /// A change of the leader.
+    Election,
+    /// A sync or a rename of a kind of file.
+    File,
+}
+
 /// When and where a run reached a slot.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Moment {
@@ -363,6 +378,20 @@ impl Coverage {
     pub(crate) fn own_word(&mut self, word: u64) {
         if self.counted {
             self.hashed(LOGS, word);
+        }
+    }
+
+    /// Counts a word that a replica of a deployment has reported at this time.
+    pub(crate) fn signal(&mut self, (at, id): (Time, ReplicaId), signal: Signal, word: u64) {
+        if self.counted {
+            (self.now.at, self.now.replica) = (at, Some(id));
+            let region = match signal {
+                Signal::Code => LOGS,
+                Signal::LogLine => REPLICAS,
+                Signal::Election => TRANSITIONS,
+                Signal::File => STEPS,
+            };
+            self.hashed(region, word);
         }
     }
 

@@ -17,7 +17,7 @@ use crate::reports::unchecked::UncheckedReport;
 use engine::base::error::Error;
 use engine::base::table::Table;
 use engine::base::terminal;
-use engine::base::terminal::{BAD, DOUBTFUL, count, grouped, rate, span, styled};
+use engine::base::terminal::{BAD, DOUBTFUL, count, grouped, rate, shown_rate, span, styled};
 use engine::campaigns::campaign_log::{Progress, now};
 use engine::campaigns::data_dir::{Active, Directory, Past, Sums, date};
 use engine::cases::cause::Cause;
@@ -75,7 +75,7 @@ fn human(arguments: &Arguments, data: &Directory, unchecked: &UncheckedReport, c
         count(data.campaigns.len(), "campaign", "campaigns"),
         grouped(runs),
         span(elapsed),
-        grouped(rate(runs, elapsed)),
+        shown_rate(runs, elapsed),
         grouped(violated)
     );
     if let Some(copy) = copy {
@@ -121,7 +121,7 @@ fn campaigns(data: &Directory, text: &mut String) {
                 printable(&progress.target),
                 span(time),
                 grouped(progress.runs),
-                grouped(rate(progress.runs, time)),
+                shown_rate(progress.runs, time),
                 grouped(progress.reached.states as u64),
                 grouped(progress.corpus as u64),
             ]);
@@ -150,14 +150,15 @@ fn coverage(data: &Directory, text: &mut String) {
             );
             let _ = writeln!(
                 text,
-                "    {} states in {} runs; an estimate of all that there are: at least {} (Chao1); some {} of them share a slot",
+                "    {} states in {} runs; at least {} states can be reached (Chao1 estimate); about {} were counted as another state",
                 grouped(reached.states as u64),
                 grouped(*runs),
                 grouped(reached.estimated() as u64),
                 grouped(reached.collisions())
             );
             if let Some(runs) = reached.runs_to_a_new_one(*runs) {
-                let _ = writeln!(text, "    a new one is to be expected every {} runs (Good-Turing)", grouped(runs));
+                let _ =
+                    writeln!(text, "    runs until the next new state: about {} (Good-Turing estimate)", grouped(runs));
             }
             // The campaign may be that of a build with edges.
             let has_edges = !REGIONS.contains(&EDGES) && reached.of_region(&EDGES) > 0;
@@ -174,12 +175,15 @@ fn coverage(data: &Directory, text: &mut String) {
 /// How far the runs went by each waypoint, and since when none went further.
 fn waypoints(series: &[(u64, Progress)], text: &mut String) {
     let Some((_, last)) = series.last() else { return };
+    if !last.reached.waypoints.is_empty() {
+        text.push_str("    the highest value of each waypoint:\n");
+    }
     for (name, meaning) in WAYPOINTS.iter().filter(|(name, _)| last.reached.waypoints.contains_key(*name)) {
         let value = |progress: &Progress| progress.reached.waypoints.get(*name).copied().unwrap_or(0);
         let first = series.iter().find(|(_, progress)| value(progress) == value(last));
         let since = first.map_or(0, |(_, progress)| progress.runs);
         let stuck = if since * 2 < last.runs {
-            format!("; no further since {} runs", grouped(last.runs - since))
+            format!("; no higher value in the last {} runs", grouped(last.runs - since))
         } else {
             String::new()
         };

@@ -55,7 +55,7 @@ pub(crate) fn run(arguments: Arguments) -> Result<u8, Error> {
     let (system, bugs) = arguments.system.resolve()?;
     let Arguments { target, arm, seed, cpu_milliseconds, runs, corpus, failures, without, rule, step, .. } = arguments;
     // The rule of a cluster comes from the user's list. A misspelt one would look like a bug that was not found.
-    if let Some(rule) = rule.as_ref().filter(|rule| system.runs_processes() && *rule != trial::ANY_RULE) {
+    if let Some(rule) = rule.as_ref().filter(|rule| system.is_described() && *rule != trial::ANY_RULE) {
         named::of_option(system, "`breaks`", rule)?;
     }
     let options = Options { target, arm, system, bugs, seed, cpu_milliseconds, runs, corpus, failures, without };

@@ -134,7 +134,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let limits = Limits { time: Some(arguments.time_limit), megabytes: arguments.memory_limit };
     let (system, bugs) = arguments.system.resolve_within(limits)?;
     // The seeds are those of the reference protocol. Real processes would take minutes to run them.
-    if arguments.no_seeds || system.runs_processes() {
+    if arguments.no_seeds || system.is_described() {
         engine::search::fuzzing::seed_corpus::leave_out_built_in();
     }
     let (known, ignored) = (arguments.known.resolve(system)?, arguments.ignore.resolve(system)?);

@@ -11,7 +11,7 @@ use crate::dashboard::parts::charts::{curve, sparkline};
 use crate::dashboard::parts::frame;
 use crate::dashboard::sources::campaign::{Campaigns, MINUTES_MAX};
 use engine::base::format;
-use engine::base::terminal::{count, grouped, rate, span};
+use engine::base::terminal::{count, grouped, rate, shown_rate, span};
 use engine::campaigns::campaign_log::{Progress, now};
 use engine::campaigns::data_dir::{Directory, Past, Sums, date};
 
@@ -56,7 +56,7 @@ pub fn changing(data: &Directory, now: u64) -> Markup {
             @if active.campaigns > 1 {
                 (frame::tile(&grouped(active.campaigns as u64), "campaigns running", &format!("{} workers, {} runs/s", grouped(active.jobs as u64), grouped(active.runs_per_second))))
             }
-            (frame::tile(&grouped(runs), "runs", &format!("{}/s in {}", grouped(rate(runs, elapsed)), span(elapsed))))
+            (frame::tile(&grouped(runs), "runs", &format!("{}/s in {}", shown_rate(runs, elapsed), span(elapsed))))
             (frame::tile(&grouped(violated), "runs with a violation", ""))
             (frame::tile(&grouped(data.failures.len() as u64), "failures", &format!("of {}", count(causes, "cause", "causes"))))
             @if let Some(most) = most {

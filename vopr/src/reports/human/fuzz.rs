@@ -6,7 +6,7 @@ use crate::reports::results::Results;
 use crate::reports::{known, notes};
 use engine::base::format;
 use engine::base::table::Table;
-use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, rate, styled};
+use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, shown_rate, styled};
 use engine::campaigns::causes::Group;
 use engine::campaigns::counts::{self, Counts};
 use engine::campaigns::finding::{Finding, Smaller};
@@ -65,8 +65,8 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
             writeln!(text, "{}{}", styled(BAD, "CUT OFF"), results.cut_off_share())
         }
         (0, true) => writeln!(text, "{}", styled(BAD, "the system, or vopr, died")),
-        (1, _) => writeln!(text, "{}, in {runs}", styled(BAD, "1 kind of violation")),
-        (count, _) => writeln!(text, "{}, in {runs}", styled(BAD, format_args!("{count} kinds of violations"))),
+        (1, _) => writeln!(text, "{}; {runs} failed", styled(BAD, "1 kind of violation")),
+        (count, _) => writeln!(text, "{}; {runs} failed", styled(BAD, format_args!("{count} kinds of violations"))),
     };
     text
 }
@@ -120,7 +120,8 @@ fn found(summary: &Summary, group: &Group, wording: Wording, text: &mut String) 
         };
         let _ = writeln!(text, "    {}", format::replay(file));
         if let Some(Smaller { file, actions, actions_before }) = &finding.minimized {
-            let _ = writeln!(text, "    {} ({actions} of {actions_before} actions)", format::replay(file));
+            let _ =
+                writeln!(text, "    {} (minimized from {actions_before} actions to {actions})", format::replay(file));
         }
         let same =
             |other: &&Finding| summary.cause(other) == summary.cause(finding) && other.scenario == finding.scenario;
@@ -139,7 +140,7 @@ fn heading(campaign: &Campaign, summary: &Summary) -> String {
             target.name,
             grouped(share.runs),
             share.elapsed.as_secs_f64(),
-            grouped(rate(share.runs, share.elapsed)),
+            shown_rate(share.runs, share.elapsed),
             grouped(share.states.count() as u64),
             grouped(share.corpus as u64),
         );
@@ -153,7 +154,7 @@ fn heading(campaign: &Campaign, summary: &Summary) -> String {
             share.turns.to_string(),
             format!("{:.0} s", share.elapsed.as_secs_f64()),
             grouped(share.runs),
-            grouped(rate(share.runs, share.elapsed)),
+            shown_rate(share.runs, share.elapsed),
             grouped(share.states.count() as u64),
             grouped(share.last_turn.0 as u64),
             grouped(share.corpus as u64),

@@ -10,7 +10,7 @@ use crate::reports::results::{Found, Results};
 use crate::reports::scenario::{self, ScenarioReport, ScenarioVerdict};
 use crate::reports::{known, notes};
 use engine::base::table::Table;
-use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, styled};
+use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, shown_rate, styled};
 use engine::campaigns::counts::{self, Counts};
 use engine::cases::cause::Cause;
 use engine::systems::{SystemEntry, Wording, wording};
@@ -134,7 +134,7 @@ fn table(scenarios: &[ScenarioReport], wording: Wording) -> Table {
             milliseconds(scenario.latency_median),
             milliseconds(scenario.latency_p99),
             milliseconds(scenario.outage_median),
-            grouped(scenario.runs_per_second),
+            shown_rate(scenario.runs, scenario.elapsed),
         ]);
         row.extend(coverage.then(|| grouped(scenario.states.unwrap_or(0) as u64)));
         row.push(scenario.verdict.word().to_string());

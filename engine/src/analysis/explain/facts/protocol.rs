@@ -6,7 +6,6 @@ use sim::{EntryHash, MessageKind, Observation, PropertyKind, ReplicaId, Seen, St
 use crate::analysis::explain::facts::{Facts, Merge, REPORTS, short};
 use crate::analysis::explain::phrase;
 use crate::base::format;
-use crate::systems::servers;
 
 use std::collections::BTreeSet;
 
@@ -211,9 +210,6 @@ impl Facts<'_> {
             Observation::PropertyBroken { property } => {
                 self.record(seen, 96, Merge::Run, format!("break[s] the property {:?}", property.message));
             }
-            // Servers report their replies and syncs as digests, which tell a reader nothing.
-            Observation::Custom { what }
-                if self.case.system == servers::NAME && what.to_string().contains("digest: ") => {}
             Observation::Custom { what } => {
                 // No invariant of all systems knows it, so it matters to the system's own ones.
                 let weight = if self.focus.kinds == 0 && self.focus.names(id) { 86 } else { 40 };

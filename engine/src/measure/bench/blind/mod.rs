@@ -10,12 +10,11 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use serde::{Deserialize, Serialize};
 
 use crate::base::error::Error;
-use crate::base::{terminal, text};
+use crate::base::{system_file, terminal};
 use crate::cases::seeds;
 use crate::measure::bench::journal::{Journal, cannot, result_of};
 use crate::measure::bench::trial::{Arm, Found};
 use crate::search::mutator::Change;
-use crate::systems::servers;
 
 pub use hidden::{HIDDEN, Hidden};
 pub use listed::listed;
@@ -166,8 +165,8 @@ impl Blind {
         };
         let program = self.earlier.clone().filter(|_| search == Search::Earlier);
         let mut command = Command::new(program.map_or_else(std::env::current_exe, Ok).map_err(cannot)?);
-        let system = if bug.is_cluster() { servers::NAME } else { bug.system };
-        command.envs(bug.is_cluster().then_some((text::SERVERS_VARIABLE, bug.system)));
+        let system = if bug.is_cluster() { system_file::SYSTEM } else { bug.system };
+        command.envs(bug.is_cluster().then_some((system_file::VARIABLE, bug.system)));
         command.args(["worker-bench", target, "--system", system, "--arm", arm.name()]);
         command.arg("--corpus").arg(corpus.path()).arg("--failures");
         command.arg(if bug.is_cluster() { self.failures().join(bug.name) } else { self.failures() });

@@ -1,19 +1,25 @@
 //! `vopr report`: writes a folder about a failure, for a maintainer who does not know vopr.
 
+mod described;
+
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fmt::Write;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use clap::Args;
 use engine::analysis::export::{Tool, export};
 use engine::analysis::timeline::Drawings;
 use engine::analysis::timeline::downsample::TOLD_APART;
 use engine::base::error::Error;
-use engine::base::{exit, files, format, printed, terminal, text};
+use engine::base::{exit, files, format, printed, system_file, terminal};
 use engine::stored::kmb::KmbFile;
-use engine::systems::{Engine, servers};
+use engine::systems::{Engine, SystemEntry};
+use scenarios::described::{Inspection, NodeFiles};
 use serde_json::json;
 
+use self::described::Described;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format};
 use crate::commands::failure::explain::{Report, escaped};
@@ -21,10 +27,8 @@ use crate::commands::failure::guard;
 
 /// The name of the failure file in the folder.
 const FAILURE: &str = "failure.kmb";
-/// The folder for the file of a cluster of servers, and for the files that it names.
+/// The folder for the file that describes the system, and for the files that it names.
 const CLUSTER: &str = "cluster";
-/// The maximum size of such a file. A larger one is a server's program, which the maintainer has.
-const COPIED_BYTES_MAX: u64 = 4 << 20;
 
 /// The arguments of `vopr report`.
 #[derive(Args)]
@@ -48,15 +52,18 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         if folder.exists() && !folder.read_dir().is_ok_and(|mut entries| entries.next().is_none()) {
             return Err(Error::usage(format!("{} exists; name a new folder with --output", format::path(&folder))));
         }
-        let files = contents(kmb, &arguments.file)?;
+        let system = Engine::for_case(&kmb.case)?.system();
+        let described = system.description().zip(system_file::named());
+        let described = described.map(|(description, file)| Described { file, programs: description.programs() });
+        let files = contents(kmb, &arguments.file, described.as_ref())?;
         for (name, bytes) in &files {
             let path = folder.join(name);
             let written = std::fs::create_dir_all(path.parent().unwrap_or(&folder));
             let written = written.and_then(|()| files::replace(&path, bytes));
             written.map_err(|error| Error::io("write", &path, &error, "choose another folder with --output"))?;
         }
-        if let Some(cluster) = text::servers_file() {
-            keep_rights(&files, &folder, cluster.parent().unwrap_or(Path::new(".")))?;
+        if let Some(described) = described {
+            keep_rights(&files, &folder, &described.folder())?;
         }
         match common.format {
             Format::Json => terminal::print_json(&json!({
@@ -79,10 +86,15 @@ fn keep_rights(files: &Files, folder: &Path, origin: &Path) -> Result<(), Error>
     Ok(())
 }
 
-fn contents(kmb: &KmbFile, file: &Path) -> Result<Files, Error> {
-    let mut engine = Engine::for_case(&kmb.case)?;
-    let (outcome, data) = servers::with_files(|| printed::recorded(|| engine.run(&kmb.case, true)));
-    let outcome = outcome?;
+fn contents(kmb: &KmbFile, file: &Path, described: Option<&Described>) -> Result<Files, Error> {
+    let of_nodes = Rc::<RefCell<NodeFiles>>::default();
+    let inspection = Inspection { files: Some(of_nodes.clone()), process: None };
+    let mut engine = Engine::inspected(SystemEntry::find(&kmb.case.system)?, inspection);
+    let outcome = printed::recorded(|| engine.run(&kmb.case, true))?;
+    let NodeFiles { copies, left_out, read, .. } = of_nodes.take();
+    if left_out > 0 {
+        terminal::tell(&format!("note: {left_out} files of the nodes are too large for the report"));
+    }
     let explained = Report::of(kmb, &engine, &outcome, file)?;
     let mut drawings = Drawings::of(kmb, &engine, &outcome);
     let mut whole = drawings.clone();
@@ -107,8 +119,8 @@ fn contents(kmb: &KmbFile, file: &Path) -> Result<Files, Error> {
         add(&format!("logs/node-{node}.log"), log.into(), &format!("what node {node} printed, with its crashes"));
     }
     let mut replay = format!("{} repro {FAILURE}", format::program());
-    if let Some(cluster) = text::servers_file().filter(|_| kmb.case.system == servers::NAME) {
-        for (number, (name, content)) in cluster_files(&cluster)?.into_iter().enumerate() {
+    if let Some(described) = described {
+        for (number, (name, content)) in described.files(&read)?.into_iter().enumerate() {
             let name = format!("{CLUSTER}/{name}");
             if number == 0 {
                 let _ = write!(replay, " --system {}", format::quoted(&format!("./{name}")));
@@ -116,18 +128,19 @@ fn contents(kmb: &KmbFile, file: &Path) -> Result<Files, Error> {
             add(
                 &name,
                 content,
-                if number == 0 { "how the nodes are started" } else { "named by the file of the cluster" },
+                if number == 0 { "how the nodes are started" } else { "a file that the cluster needs" },
             );
         }
     }
-    if !data.is_empty() {
-        index += "| data/node-N/ | the files of node N just before each of its crashes, and as it found them after the crash |\n";
-        files.extend(data.into_iter().map(|(name, content)| (Path::new("data").join(name), content)));
+    if !copies.is_empty() {
+        index += "| data/node-N/ | the files of node N at the start, before and after each of its crashes, and at the end |\n";
+        files.extend(copies.into_iter().map(|(name, content)| (Path::new("data").join(name), content)));
     }
     let readme = format!(
-        "{}\n![The run](timeline.svg)\n\n{}\n## Files\n\n| file | content |\n| --- | --- |\n{index}",
+        "{}\n![The run](timeline.svg)\n\n{}\n{}## Files\n\n| file | content |\n| --- | --- |\n{index}",
         explained.steps_in_markdown(),
-        how_to_replay(kmb, &engine, &replay)
+        how_to_replay(kmb, &engine, &replay),
+        described.map(|described| described.versions(&engine)).transpose()?.unwrap_or_default()
     );
     files.insert("README.md".into(), readme.into());
     Ok(files)
@@ -135,8 +148,8 @@ fn contents(kmb: &KmbFile, file: &Path) -> Result<Files, Error> {
 
 fn how_to_replay(kmb: &KmbFile, engine: &Engine, replay: &str) -> String {
     let (system, version) = (engine.system(), env!("CARGO_PKG_VERSION"));
-    let (tested, found) = if system.name == servers::NAME {
-        ("the programs that the cluster file starts".into(), "not recorded".into())
+    let (tested, found) = if system.is_described() {
+        ("the programs below".into(), "not recorded".into())
     } else {
         (escaped(&format!("{} {}", system.name, system.version)), escaped(&kmb.system_version))
     };
@@ -174,26 +187,4 @@ fn logs(engine: &Engine) -> BTreeMap<u8, String> {
         (node, text)
     };
     lines.into_iter().map(log).collect()
-}
-
-/// The file of a cluster, and then the small files in its folder that it names, such as the script of a client.
-fn cluster_files(cluster: &Path) -> Result<Vec<(String, Vec<u8>)>, Error> {
-    let content = files::read_toml(cluster, "file of a cluster")?;
-    let folder = cluster.parent().unwrap_or(Path::new("."));
-    let words = content.split(|symbol: char| symbol.is_whitespace() || "\"'=,".contains(symbol));
-    let mut names: Vec<_> = words.filter_map(|word| word.strip_prefix("./").or(word.strip_prefix("{here}/"))).collect();
-    names.sort_unstable();
-    names.dedup();
-    let mut all = vec![(cluster.file_name().unwrap_or_default().to_string_lossy().into(), content.clone().into())];
-    for name in names {
-        let path = folder.join(name);
-        let is_inside = Path::new(name).components().all(|part| matches!(part, Component::Normal(_)));
-        if is_inside && path.symlink_metadata().is_ok_and(|file| file.is_file() && file.len() <= COPIED_BYTES_MAX) {
-            let bytes = std::fs::read(&path).map_err(|error| Error::io("read", &path, &error, "check its rights"))?;
-            all.push((name.to_string(), bytes));
-        } else if path.exists() {
-            terminal::tell(&format!("note: the report has no copy of {}, which the replay needs", format::path(&path)));
-        }
-    }
-    Ok(all)
 }

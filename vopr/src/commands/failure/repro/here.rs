@@ -3,10 +3,11 @@
 use std::path::Path;
 
 use scenarios::Release;
+use scenarios::described::Inspection;
 use sim::{Case, Verdict};
 
-use super::Arguments;
 use super::report::Report;
+use super::{Arguments, attach};
 use crate::arguments::{Common, Printed};
 use engine::base::error::Error;
 use engine::base::{debugger, exit, files, printed, terminal};
@@ -28,7 +29,10 @@ pub(super) fn run(common: &Common, arguments: &Arguments, kmb: &KmbFile, record:
     let behind = if arguments.break_at.is_none() { behind_known(kmb, &known, &mut engine) } else { None };
     let kmb = behind.as_ref().unwrap_or(kmb);
     let mut replayer = Replayer::new(kmb, &known);
-    if let Some(event) = arguments.break_at {
+    if let Some(event) = arguments.break_at.filter(|_| engine.system().is_described()) {
+        engine = Engine::inspected(engine.system(), Inspection { files: None, process: Some(attach::offer) });
+        engine.pause_before(event, attach::wait);
+    } else if let Some(event) = arguments.break_at {
         engine.pause_before(event, debugger::stop);
     } else if !arguments.no_check_invariants {
         replayer = replayer.with_other_seeds(arguments.other_seeds, arguments.limits.of_a_run().time_of_a_run() / 4);

@@ -3,6 +3,7 @@
 //! The case runs in a separate process (`here.rs`), because the system under test may abort or hang. A raw input is saved as a
 //! `.kmb` file before it is run.
 
+mod attach;
 mod here;
 mod report;
 mod sources;
@@ -50,7 +51,7 @@ pub(crate) struct Arguments {
     /// The files are raw inputs (libFuzzer's crash-..., AFL++'s crashes) of this fuzz target [default: the target in their path]
     #[arg(long, value_name = "NAME")]
     target: Option<String>,
-    /// When running under a debugger, stop before the event with this number
+    /// Stop before the event with this number: in the debugger that runs vopr, or for servers until you have attached one to a node
     #[arg(long, value_name = "EVENT", conflicts_with = "target", value_parser = clap::value_parser!(u64).range(1..))]
     break_at: Option<u64>,
     /// Only compare the traces; ignore violations
@@ -94,7 +95,9 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     if arguments.break_at.is_some() {
         let kmb = source.read(arguments)?;
         // A debugger follows this process, not another one.
-        debugger::expect(format::program())?;
+        if !SystemEntry::find(&kmb.case.system)?.is_described() {
+            debugger::expect(format::program())?;
+        }
         return here::run(common, arguments, &guard::restored(&kmb)?, None);
     }
     let (code, output) = run_in_another_process(common, arguments, source)?;

@@ -133,7 +133,7 @@ fn corpora(system: &'static SystemEntry, arguments: &Arguments) -> Result<Vec<Co
     }
     if all > arguments.inputs {
         tell(&format!(
-            "{} of {} kept inputs are run; --inputs allows more",
+            "{} of the {} seed and corpus inputs are run; --inputs allows more",
             grouped(arguments.inputs as u64),
             grouped(all as u64)
         ));

@@ -135,7 +135,7 @@ impl Printed for Report<'_> {
         let Counts { cases, changed, worse, better, deaths, left_out, stops_at_known, .. } = self.counts;
         let [cases, changed, worse, better] = [cases, changed, worse, better].map(grouped);
         let mut text = format!(
-            "system {}, seed {}: {cases} cases in both builds; {changed} take another course, {worse} fail only now, {better} only before\n",
+            "system {}, seed {}: {cases} cases in both builds; {changed} run differently, {worse} fail only now, {better} failed only before\n",
             self.regress.system.name, self.regress.seed
         );
         if deaths > 0 {

@@ -1,0 +1,40 @@
+//! The file that describes the system under test, if the user has named one: `--system cluster.toml`.
+//!
+//! A failure file names only a kind of system. So it never decides which programs are started: whoever replays it does.
+
+use std::ffi::OsStr;
+use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
+
+/// The name of the system that such a file describes.
+pub const SYSTEM: &str = "servers";
+/// The variable that names the file. `VOPR_SYSTEM` can, too.
+pub const VARIABLE: &str = "VOPR_SERVERS";
+
+static OF_COMMAND_LINE: OnceLock<PathBuf> = OnceLock::new();
+
+/// Whether the name of a system is the path of a file.
+pub fn is_one(name: impl AsRef<OsStr>) -> bool {
+    Path::new(&name).extension().is_some_and(|extension| extension == "toml")
+}
+
+/// Records the file that the command line names. It takes the place of `VOPR_SYSTEM`.
+pub fn name(file: PathBuf) {
+    let _ = OF_COMMAND_LINE.set(file);
+}
+
+/// Whether the command line has named one.
+pub(super) fn is_on_command_line() -> bool {
+    OF_COMMAND_LINE.get().is_some()
+}
+
+/// The file, from the command line or from a variable.
+pub fn named() -> Option<PathBuf> {
+    let of_variables = || [VARIABLE, "VOPR_SYSTEM"].into_iter().filter_map(std::env::var_os).find(|it| is_one(it));
+    OF_COMMAND_LINE.get().cloned().or_else(|| of_variables().map(PathBuf::from))
+}
+
+/// The variables that tell another process of vopr what the command line has named.
+pub fn variables() -> impl Iterator<Item = (&'static str, &'static OsStr)> {
+    OF_COMMAND_LINE.get().into_iter().flat_map(|file| [("VOPR_SYSTEM", SYSTEM.as_ref()), (VARIABLE, file.as_ref())])
+}

@@ -1,0 +1,51 @@
+//! Systems that a file describes at run time: reads the file, and tries the system out.
+
+use std::path::Path;
+use std::sync::OnceLock;
+
+use scenarios::described::Description;
+
+use super::SystemEntry;
+use crate::base::error::Error;
+use crate::base::{files, system_file, terminal, text};
+
+/// Reads the text of a file, which has this absolute path.
+pub(super) type Read = fn(&str, &Path) -> Result<Box<dyn Description>, String>;
+
+/// Reads the [named](system_file::named) file, once.
+pub(super) fn load(read: Read) -> Result<&'static dyn Description, &'static str> {
+    static LOADED: OnceLock<Result<Box<dyn Description>, String>> = OnceLock::new();
+    let load = || {
+        let file = system_file::named().ok_or("name the file of its cluster, as in `--system ./cluster.toml`")?;
+        let wrong = |why: String| format!("{}: {}", text::path(&file), text::printable(&why));
+        let content = files::read_toml(&file, "file of a cluster").map_err(|error| error.to_string())?;
+        let absolute = file.canonicalize().map_err(|error| wrong(error.to_string()))?;
+        read(&content, &absolute).map_err(wrong)
+    };
+    LOADED.get_or_init(load).as_deref().map_err(String::as_str)
+}
+
+impl SystemEntry {
+    /// The content of its file, if a file describes it.
+    pub fn description(&self) -> Option<&'static dyn Description> {
+        load(self.read?).ok()
+    }
+
+    /// Whether a file describes it. Its replicas are real processes then, a run takes seconds, and the neutral scenarios are its own.
+    pub fn is_described(&self) -> bool {
+        self.read.is_some()
+    }
+
+    /// If a file describes it, makes one run without faults. So a mistake of the set-up is an error before any search.
+    pub fn try_out(&self) -> Result<(), Error> {
+        let Some(Err(why)) = self.description().map(Description::try_out) else { return Ok(()) };
+        // An error is one line, so the lines that a process has printed come before it.
+        let (first, rest) = why.split_once('\n').unwrap_or((&why, ""));
+        let (hints, lines): (Vec<_>, Vec<_>) = rest.lines().partition(|line| line.starts_with("hint: "));
+        for line in lines {
+            terminal::tell(&text::printable(line));
+        }
+        let hint = hints.first().copied().unwrap_or("see docs/guides/servers.md");
+        Err(Error::usage(format!("these {} cannot be run: {first}; {hint}", self.name)))
+    }
+}

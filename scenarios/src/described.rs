@@ -1,0 +1,72 @@
+//! A system that a file describes at run time, such as a cluster of servers. This is all that commands know about such a system.
+
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+use std::fmt::Debug;
+use std::path::PathBuf;
+use std::rc::Rc;
+
+use sim::history::Clients;
+use sim::{ActionKind, Case, ReplicaId, Runner};
+
+use crate::Layout;
+
+/// The content of the file that describes a system. It answers what the constants of [`System`](sim::System) answer for others.
+pub trait Description: Debug + Send + Sync {
+    /// What scenarios have to know of the system.
+    fn layout(&self) -> &Layout;
+    /// The clients of its workload.
+    fn clients(&self) -> Clients;
+    /// A world of the system.
+    fn world(&'static self, inspection: Inspection) -> Box<dyn Runner>;
+    /// Makes a run without faults.
+    ///
+    /// # Errors
+    /// A mistake in the set-up. The first line names it; a line that begins with `hint: ` says what to do.
+    fn try_out(&'static self) -> Result<(), String>;
+    /// Where two runs of a case first differ, in words.
+    fn difference(&'static self, case: &Case) -> Option<String>;
+    /// Whether an invariant needs something that the system does not report.
+    fn is_blind_to(&self, invariant: &str) -> bool;
+    /// Why an invariant has seen no data, if that can be said.
+    fn why_no_data(&self, invariant: &str) -> Option<&'static str>;
+    /// The words for an action that means something else than for other systems.
+    fn describe(&self, what: &ActionKind) -> Option<String>;
+    /// The programs of its nodes, each with the version that it states.
+    fn programs(&self) -> Vec<(PathBuf, Option<String>)>;
+}
+
+/// What a world shows of its nodes besides their observations. None of it changes a run.
+#[derive(Clone, Default)]
+pub struct Inspection {
+    /// Where to put copies of the nodes' files.
+    pub files: Option<Rc<RefCell<NodeFiles>>>,
+    /// Is called with each process of a node when the run pauses.
+    pub process: Option<fn(&NodeProcess)>,
+}
+
+/// The files of the nodes in one run.
+#[derive(Debug, Default)]
+pub struct NodeFiles {
+    /// Copies of their data. Each path is `node-N/MOMENT/NAME`.
+    pub copies: Vec<(PathBuf, Vec<u8>)>,
+    /// The size of these copies.
+    pub bytes: usize,
+    /// The number of files for which there was no room.
+    pub left_out: usize,
+    /// The files of the host that they have read.
+    pub read: BTreeSet<PathBuf>,
+}
+
+/// A real process of a node, for a debugger.
+#[derive(Debug)]
+pub struct NodeProcess {
+    /// The node.
+    pub node: ReplicaId,
+    /// The name of its program.
+    pub name: String,
+    /// Its process id on the host.
+    pub id: i32,
+    /// Its program and its libraries, each with the distance by which its addresses were moved.
+    pub objects: Vec<(String, u64)>,
+}

@@ -1,0 +1,84 @@
+//! What the nodes show to people besides their logs: copies of their files, their processes, and the versions of their programs.
+
+use std::ffi::OsStr;
+use std::os::unix::ffi::OsStrExt;
+use std::path::PathBuf;
+
+use libc::{S_IFDIR, S_IFREG};
+use scenarios::described::{Inspection, NodeProcess};
+use sim::ReplicaId;
+use sim::base::time::SECOND;
+
+use super::shared::{BOOTED, EPOCH};
+use crate::kernel::{Effect, Ending, Machine, prepare};
+use crate::model::files::{Files, ROOT};
+use crate::process::Launch;
+
+/// The maximum size of all copies together.
+const BYTES_MAX: usize = 256 << 20;
+/// A program that is asked for its version gets this many turns, and this much time.
+const VERSION_TURNS: u32 = 2_000;
+const VERSION_TIME: sim::Time = 5 * SECOND;
+
+/// Copies the files of a node as a process would read them, if copies are wanted.
+pub(super) fn copy_files(inspection: &Inspection, files: &Files, node: ReplicaId, moment: &str) {
+    let Some(all) = &inspection.files else { return };
+    let all = &mut *all.borrow_mut();
+    let mut directories = vec![(ROOT, PathBuf::from(format!("node-{}/{moment}", node.0)))];
+    while let Some((directory, path)) = directories.pop() {
+        for (name, inode) in files.list(directory) {
+            let (path, content) = (path.join(OsStr::from_bytes(name)), files.content(inode));
+            match files.type_of(inode) {
+                S_IFDIR => directories.push((inode, path)),
+                S_IFREG if content.len() > BYTES_MAX - all.bytes => all.left_out += 1,
+                S_IFREG => {
+                    all.bytes += content.len();
+                    all.copies.push((path, content.read(0, content.len())));
+                }
+                _ => {}
+            }
+        }
+    }
+}
+
+/// The same for a machine that runs. Also notes which files of the host it has read.
+pub(super) fn copy_machine(inspection: &Inspection, machine: &mut Machine, node: ReplicaId, moment: &str) {
+    let Some(all) = &inspection.files else { return };
+    all.borrow_mut().read.extend(machine.host_files().iter().cloned());
+    copy_files(inspection, machine.files(), node, moment);
+}
+
+/// Shows the processes of these commands to a debugger, if there is one.
+pub(super) fn show_processes(inspection: &Inspection, machine: &Machine, node: ReplicaId, commands: &[u32]) {
+    let Some(show) = inspection.process else { return };
+    for (name, process) in machine.real_processes(commands) {
+        show(&NodeProcess { node, name, id: process.id(), objects: process.objects() });
+    }
+}
+
+/// The first line that a program prints for `--version`, if it then ends without an error. It runs on a simulated machine, since
+/// a server that ignores the option would start.
+pub(super) fn version(launch: Launch) -> Option<String> {
+    let mut machine = Machine::new(0, 1, prepare(&[]), 0);
+    machine.set_clocks(BOOTED, EPOCH);
+    let id = machine.start(&Launch { arguments: vec!["--version".into()], ..launch }).ok()?;
+    machine.close_input(id);
+    let mut first = None;
+    for _ in 0..VERSION_TURNS {
+        for effect in machine.run().ok()? {
+            match effect {
+                Effect::Line(_, 1.., line) if line.contains(|it: char| it.is_ascii_digit()) => {
+                    first.get_or_insert(line);
+                }
+                Effect::Sync(sync) => machine.synced(sync, true),
+                _ => {}
+            }
+        }
+        if let Some(ending) = machine.ending(id) {
+            return first.filter(|_| ending == Ending::Exited(0));
+        }
+        let next = machine.deadline().filter(|next| *next < BOOTED + VERSION_TIME)?;
+        machine.set_clocks(next, EPOCH + next - BOOTED);
+    }
+    None
+}

@@ -1,0 +1,52 @@
+//! A fault: threads are held between two system calls while the other threads go on, as on a machine with too few processors.
+//!
+//! It widens windows that are otherwise microseconds long, such as the one between a reply and the write behind it.
+
+use sim::Time;
+use sim::base::time::MILLISECOND;
+use syscalls::Sysno as S;
+
+use super::{Id, Machine, Thread};
+
+/// A thread is held before one in so many of the calls below, and after as many.
+const ONE_IN: u64 = 16;
+/// The calls that other processes can notice. A thread that is held at any other one would mostly hold its whole runtime.
+#[rustfmt::skip]
+const NOTICED: &[S] = &[
+    S::write, S::writev, S::pwrite64, S::pwritev, S::sendto, S::sendmsg, S::connect, S::fsync, S::fdatasync, S::ftruncate,
+    S::rename, S::renameat, S::renameat2, S::unlink, S::unlinkat,
+];
+
+/// The commands whose threads may be held, and until when.
+#[derive(Clone, Default)]
+pub(super) struct Holding {
+    commands: Vec<Id>,
+    until: Time,
+}
+
+impl Machine {
+    /// Holds random threads of these commands for random spans, until this time of the monotonic clock at the latest.
+    pub fn hold_threads(&mut self, commands: Vec<Id>, until: Time) {
+        self.holding = Holding { commands, until };
+    }
+
+    pub(super) fn is_held(&self, thread: &Thread) -> bool {
+        thread.held_until > self.clocks[0]
+    }
+
+    /// Decides whether the current thread is held at its call. `purpose` tells the draws before and after a call apart.
+    pub(super) fn holds(&mut self, purpose: u64) -> bool {
+        let (left, number) = (self.holding.until.saturating_sub(self.clocks[0]), self.thread().call.number);
+        if left == 0 || !NOTICED.iter().any(|call| *call as i64 == number) || self.draw(purpose, ONE_IN) > 0 {
+            return false;
+        }
+        let command = self.task().command;
+        if !self.holding.commands.contains(&command) {
+            return false;
+        }
+        // A window may be as short as a sync or as long as an election, so each order of magnitude is as likely.
+        let span = left >> self.draw(purpose + 1, u64::from((left / MILLISECOND).max(1).ilog2()) + 1);
+        self.thread().held_until = self.clocks[0] + span;
+        true
+    }
+}
