@@ -23,18 +23,24 @@ class Connection:
         self.server.connect((sys.argv[1], 4222))
         self.lines = self.server.makefile("rb")
         self.inbox = f"_INBOX.{os.urandom(8).hex()}"
-        self.server.sendall(f'CONNECT {{"verbose":false,"headers":true,"no_responders":true}}\r\nSUB {self.inbox} 1\r\n'.encode())
+        self.requests = 0
+        self.server.sendall(f'CONNECT {{"verbose":false,"headers":true,"no_responders":true}}\r\nSUB {self.inbox}.* 1\r\n'.encode())
 
     def request(self, subject: str, payload: object) -> Body:
-        text = json.dumps(payload)
-        self.server.sendall(f"PUB {subject} {self.inbox} {len(text)}\r\n{text}\r\n".encode())
+        """Each request has its own subject for the reply, because an old and a new leader may both answer it."""
+        self.requests += 1
+        text, inbox = json.dumps(payload), f"{self.inbox}.{self.requests}"
+        self.server.sendall(f"PUB {subject} {inbox} {len(text)}\r\n{text}\r\n".encode())
         for line in self.lines:
             if line.startswith(b"PING"):
                 self.server.sendall(b"PONG\r\n")
-            elif line.startswith(b"MSG"):
-                return dict(json.loads(self.lines.read(int(line.split()[-1]))))
-            elif line.startswith(b"HMSG"):
-                raise ValueError("no responders")
+            elif line.startswith((b"MSG", b"HMSG")):
+                kind, to, *_, length = line.decode().split()
+                body = self.lines.read(int(length))
+                if to == inbox and kind == "HMSG":
+                    raise ValueError("no responders")
+                if to == inbox:
+                    return dict(json.loads(body))
         raise ValueError("the connection has ended")
 
     def poll(self, key: str, offset: int) -> list[list[int]]:
@@ -71,6 +77,5 @@ for line in sys.stdin:
         connection = connection or Connection()
         reply = connection.carry_out(json.loads(line))
     except (OSError, ValueError) as error:
-        # A new connection has a new inbox, so a late answer is not taken for that of the next request.
         reply, connection = {"type": "error", "code": UNKNOWN if connection else UNAVAILABLE, "text": str(error)}, None
     print(json.dumps(reply), flush=True)
