@@ -48,9 +48,9 @@ pub struct Inspection {
 /// The files of the nodes in one run.
 #[derive(Debug, Default)]
 pub struct NodeFiles {
-    /// Copies of their data. Each path is `node-N/MOMENT/NAME`.
-    pub copies: Vec<(PathBuf, Vec<u8>)>,
-    /// The size of these copies.
+    /// Copies of their data: the path `node-N/MOMENT/NAME`, the first bytes, and the length. The rest of a file is zeros.
+    pub copies: Vec<(PathBuf, Vec<u8>, u64)>,
+    /// The number of bytes that these copies hold.
     pub bytes: usize,
     /// The number of files for which there was no room.
     pub left_out: usize,

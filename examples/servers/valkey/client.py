@@ -1,6 +1,7 @@
-"""A client of Valkey for the set workload: client.py [wait].
+"""A client of Valkey for the set workload: client.py [wait|ready].
 
 It asks the Sentinel on its own machine for the primary. With `wait`, a result counts only once all three nodes have synced it.
+With `ready`, it only checks that the Sentinels know each other and both replicas, without which they cannot fail over.
 """
 
 import json
@@ -47,6 +48,11 @@ def carry_out(primary: Connection, request: dict[str, Any]) -> dict[str, Any]:
             raise ValueError("not all nodes have synced the result")
     return reply
 
+
+if "ready" in sys.argv:
+    peers = [fields[fields.index("ip") + 1] for fields in Connection("127.0.0.1", 26379).call("SENTINEL SENTINELS main")]
+    replicas = [len(Connection(host, 26379).call("SENTINEL REPLICAS main")) for host in ["127.0.0.1", *peers]]
+    sys.exit(replicas != [2, 2, 2])
 
 for line in sys.stdin:
     primary = None

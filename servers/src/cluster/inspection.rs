@@ -30,10 +30,10 @@ pub(super) fn copy_files(inspection: &Inspection, files: &Files, node: ReplicaId
             let (path, content) = (path.join(OsStr::from_bytes(name)), files.content(inode));
             match files.type_of(inode) {
                 S_IFDIR => directories.push((inode, path)),
-                S_IFREG if content.len() > BYTES_MAX - all.bytes => all.left_out += 1,
+                S_IFREG if content.head().len() > BYTES_MAX - all.bytes => all.left_out += 1,
                 S_IFREG => {
-                    all.bytes += content.len();
-                    all.copies.push((path, content.read(0, content.len())));
+                    all.bytes += content.head().len();
+                    all.copies.push((path, content.head().into(), content.len() as u64));
                 }
                 _ => {}
             }

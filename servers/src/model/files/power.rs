@@ -160,7 +160,12 @@ impl Node {
                 Change::Write(start, ref bytes) if place < kept => start + bytes.len(),
                 Change::Write(start, ref bytes) if place == kept && tears => {
                     let end = start + draw(Draw::Tear, bytes.len().max(1));
-                    if end > length { end } else { end / SECTOR * SECTOR }
+                    match () {
+                        () if end <= length => end / SECTOR * SECTOR,
+                        // Any later record of a log may lie across the end of a page, but the first write always lies here.
+                        () if start == 0 && !is_posix => end / PAGE * PAGE,
+                        () => end,
+                    }
                 }
                 _ => 0,
             };
@@ -291,6 +296,15 @@ mod tests {
         assert_eq!(fates(&files), ["xab", "xabc"]);
         files.set_file_system(FileSystem::Posix);
         assert_eq!(fates(&files), ["xab", "xab0", "xabc"]);
+    }
+
+    #[test]
+    fn only_under_posix_a_small_file_that_is_written_in_one_call_is_torn() {
+        for (file_system, is_torn) in [(FileSystem::Ext4, false), (FileSystem::Posix, true)] {
+            let (mut files, inode) = synced(file_system, b"");
+            files.write(inode, 0, b"ab".into());
+            assert_eq!(fates(&files).contains(&"a".into()), is_torn);
+        }
     }
 
     #[test]

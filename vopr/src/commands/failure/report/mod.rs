@@ -42,8 +42,14 @@ pub(crate) struct Arguments {
     limits: LimitArguments,
 }
 
-/// The files of a report, by their paths in its folder.
-type Files = BTreeMap<PathBuf, Vec<u8>>;
+/// The files of a report, by their paths in its folder: the first bytes of each, and its length. Servers allocate large logs in
+/// advance, and the zeros at their ends stay holes.
+type Files = BTreeMap<PathBuf, (Vec<u8>, u64)>;
+
+fn whole(bytes: Vec<u8>) -> (Vec<u8>, u64) {
+    let length = bytes.len() as u64;
+    (bytes, length)
+}
 
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
@@ -56,10 +62,11 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         let described = system.description().zip(system_file::named());
         let described = described.map(|(description, file)| Described { file, programs: description.programs() });
         let files = contents(kmb, &arguments.file, described.as_ref())?;
-        for (name, bytes) in &files {
+        for (name, (bytes, length)) in &files {
             let path = folder.join(name);
             let written = std::fs::create_dir_all(path.parent().unwrap_or(&folder));
             let written = written.and_then(|()| files::replace(&path, bytes));
+            let written = written.and_then(|()| std::fs::File::options().write(true).open(&path)?.set_len(*length));
             written.map_err(|error| Error::io("write", &path, &error, "choose another folder with --output"))?;
         }
         if let Some(described) = described {
@@ -97,8 +104,8 @@ fn contents(kmb: &KmbFile, file: &Path, described: Option<&Described>) -> Result
     }
     let explained = Report::of(kmb, &engine, &outcome, file)?;
     let mut drawings = Drawings::of(kmb, &engine, &outcome);
-    let mut whole = drawings.clone();
-    whole.timeline.thin(TOLD_APART);
+    let mut complete = drawings.clone();
+    complete.timeline.thin(TOLD_APART);
     drawings.timeline.keep_relevant();
     drawings.timeline.thin(TOLD_APART);
 
@@ -106,12 +113,12 @@ fn contents(kmb: &KmbFile, file: &Path, described: Option<&Described>) -> Result
     let mut index = String::new();
     let mut add = |name: &str, content: Vec<u8>, about: &str| {
         let _ = writeln!(index, "| {} | {about} |", escaped(name));
-        files.insert(name.into(), content);
+        files.insert(name.into(), whole(content));
     };
     let original = std::fs::read(file).map_err(|error| Error::io("read", file, &error, "check the path"))?;
     add(FAILURE, original, "the input of the run: its configuration, its seed and its faults");
     add("timeline.svg", drawings.svg().into(), "the picture above");
-    add("timeline.html", whole.page().into(), "the same in a browser, with all operations and messages");
+    add("timeline.html", complete.page().into(), "the same in a browser, with all operations and messages");
     add("history.edn", export(kmb, Tool::Elle)?.into(), "what the clients asked and got, as a Jepsen history");
     let events: String = engine.story(|_| true).into_iter().map(|line| line + "\n").collect();
     add("events.txt", events.into(), "all events and all logs in one list, with their times and event numbers");
@@ -134,7 +141,7 @@ fn contents(kmb: &KmbFile, file: &Path, described: Option<&Described>) -> Result
     }
     if !copies.is_empty() {
         index += "| data/node-N/ | the files of node N at the start, before and after each of its crashes, and at the end |\n";
-        files.extend(copies.into_iter().map(|(name, content)| (Path::new("data").join(name), content)));
+        files.extend(copies.into_iter().map(|(name, bytes, length)| (Path::new("data").join(name), (bytes, length))));
     }
     let readme = format!(
         "{}\n![The run](timeline.svg)\n\n{}\n{}## Files\n\n| file | content |\n| --- | --- |\n{index}",
@@ -142,7 +149,7 @@ fn contents(kmb: &KmbFile, file: &Path, described: Option<&Described>) -> Result
         how_to_replay(kmb, &engine, &replay),
         described.map(|described| described.versions(&engine)).transpose()?.unwrap_or_default()
     );
-    files.insert("README.md".into(), readme.into());
+    files.insert("README.md".into(), whole(readme.into()));
     Ok(files)
 }
 
