@@ -1,42 +1,34 @@
-//! The engine: runs a case of any system that is built in. Every command goes through it.
+//! The registry of the systems under test, which gives all of them one type.
 
 mod described;
 #[cfg(vopr_edges)]
 pub mod edges;
 mod isolation;
 mod narrator;
+mod running;
 #[doc(hidden)]
 pub mod servers;
 mod with_data;
 mod wording;
 
 pub use narrator::Narrator;
+pub use running::{Engine, runs_ended};
 pub use with_data::WithData;
 pub use wording::Wording;
 
 use std::path::Path;
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use scenarios::Scenario;
-use scenarios::described::{Description, Inspection};
+use scenarios::described::Description;
 use sim::invariants::guarantees::HARDENING;
 use sim::invariants::{linearizability, mvcc_visibility, tenant_isolation};
-use sim::observers::coverage::{Goal, Moment};
-use sim::observers::cut_off::CutOff;
-use sim::observers::outcomes::Outcomes;
-use sim::observers::trace::Note;
-use sim::protocol::property::{Met, declared};
+use sim::protocol::property::declared;
 use sim::protocol::terms::stored_name;
-use sim::{
-    Branch, Bug, Case, Feature, Observation, Outcome, OwnInvariant, OwnWorkload, Profile, Property, Runner, Seen,
-    System,
-};
+use sim::{Bug, Feature, OwnInvariant, OwnWorkload, Profile, Property, Runner, System};
 
 use crate::base::error::{Error, suggestion};
-use crate::base::{format, printed, project, system_file, text};
-use crate::cases::cause::Stepped;
-use crate::cases::{limits, revision};
+use crate::base::{format, project, system_file, text};
 
 /// A system under test that is built in.
 pub struct SystemEntry {
@@ -353,216 +345,6 @@ pub fn add(systems: &'static [SystemEntry]) {
 /// The built-in systems and the added ones.
 pub fn systems() -> impl Iterator<Item = &'static SystemEntry> {
     SYSTEMS.iter().chain(ADDED.get().copied().unwrap_or_default())
-}
-
-/// How many runs of this process have ended.
-static ENDED: AtomicU64 = AtomicU64::new(0);
-
-/// How many runs of this process have ended, on all threads. The number stands still while a run hangs.
-pub fn runs_ended() -> u64 {
-    ENDED.load(Ordering::Relaxed)
-}
-
-/// How many states of earlier runs a search keeps. Its mutator stays with one of them for a while.
-const SNAPSHOTS: usize = 16;
-/// The memory for all of them: an eighth of what a worker may take before that counts as a failure of the system.
-const SNAPSHOT_BYTES: usize = 256 << 20;
-/// The same two limits if the replicas are real processes.
-const SNAPSHOTS_OF_PROCESSES: (usize, usize) = (4, 1 << 30);
-
-/// Runs cases of one system, one after another.
-pub struct Engine {
-    system: &'static SystemEntry,
-    runner: Box<dyn Runner>,
-    /// How many events the last run simulated.
-    simulated: u64,
-    /// Held while the fields before it are dropped.
-    #[cfg(vopr_edges)]
-    last_turn: Option<edges::Turn>,
-}
-
-impl Engine {
-    /// An engine for this system.
-    pub fn new(system: &'static SystemEntry) -> Self {
-        Engine::inspected(system, Inspection::default())
-    }
-
-    /// The same; if a file describes the system, its nodes show their files or processes.
-    pub fn inspected(system: &'static SystemEntry, inspection: Inspection) -> Self {
-        // Here, since everything that could install a hook of its own (libFuzzer does) has done so by now.
-        sim::base::panics::silence();
-        Engine {
-            system,
-            runner: system.description().map_or_else(system.create, |it| it.world(inspection)),
-            simulated: 0,
-            #[cfg(vopr_edges)]
-            last_turn: None,
-        }
-    }
-
-    /// An engine whose runs are faster, because nobody will ask for their coverage.
-    pub fn without_coverage(system: &'static SystemEntry) -> Self {
-        let mut engine = Engine::new(system);
-        engine.runner.leave_out_coverage();
-        engine
-    }
-
-    /// An engine for the system that `case` is about, if the case can be run: everything in it is known and in bounds.
-    pub fn for_case(case: &Case) -> Result<Self, Error> {
-        let system = SystemEntry::find(&case.system)?;
-        for bug in case.bugs.iter().filter(|bug| revision::withdrawn(system.name, bug).is_none()) {
-            system.find_bug(bug)?;
-        }
-        limits::check_stored(case).map_err(Error::Usage)?;
-        Ok(Engine::new(system))
-    }
-
-    /// An engine for a search: if the system can be copied, a run continues from the state of an earlier one that is the same up
-    /// to a branch of its plan.
-    pub fn for_search(system: &'static SystemEntry) -> Self {
-        Engine::new(system).with_snapshots()
-    }
-
-    /// An engine for many variants of one case, as `minimize` and `bisect` run them.
-    pub(crate) fn for_variants(system: &'static SystemEntry) -> Self {
-        let engine = Engine::without_coverage(system);
-        // A mistake in a user's `System::copy` must not change a minimized file, and other runs take milliseconds.
-        if system.is_described() { engine.with_snapshots() } else { engine }
-    }
-
-    fn with_snapshots(mut self) -> Self {
-        let (most, bytes) =
-            if self.system.is_described() { SNAPSHOTS_OF_PROCESSES } else { (SNAPSHOTS, SNAPSHOT_BYTES) };
-        self.runner.keep_snapshots(most, bytes);
-        self
-    }
-
-    /// The next runs count how close they come to this goal, as a slot of the coverage map for each step.
-    pub fn search_toward(&mut self, goal: Goal) {
-        self.runner.search_toward(goal);
-    }
-
-    /// The next runs call this function before the event with this number.
-    pub fn pause_before(&mut self, event: u64, pause: fn()) {
-        self.runner.pause_before(event, pause);
-    }
-
-    /// The system.
-    pub fn system(&self) -> &'static SystemEntry {
-        self.system
-    }
-
-    /// Runs a case; with `record`, every observation is kept.
-    pub fn run(&mut self, case: &Case, record: bool) -> Outcome {
-        self.run_branch(case, None, record)
-    }
-
-    /// The same, with what it takes to know the [cause](crate::cases::cause::Cause) of a violation.
-    pub fn run_with_step(&mut self, case: &Case, record: bool) -> Stepped {
-        self.run_branch_with_step(case, None, record)
-    }
-
-    /// The same for a branch of the case.
-    pub(crate) fn run_branch_with_step(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Stepped {
-        Stepped { outcome: self.run_branch(case, branch, record), step: self.runner.trace().wrong_step() }
-    }
-
-    /// Runs a case that becomes another run at some event; with `record`, every observation is kept.
-    pub fn run_branch(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
-        debug_assert_eq!(case.system, self.system.name, "an engine runs the cases of its own system");
-        if record && printed::is_recorded() {
-            self.runner.record_output(printed::take);
-        }
-        #[cfg(vopr_edges)]
-        let _turn = edges::turn();
-        let outcome = revision::run_with_old_names(case, |case| self.runner.run(case, branch, record));
-        self.simulated = outcome.events.saturating_sub(self.runner.resumed());
-        ENDED.fetch_add(1, Ordering::Relaxed);
-        outcome
-    }
-
-    /// Whether the last run reached the situation that its scenario tests.
-    pub fn reached_its_situation(&self) -> bool {
-        self.runner.trace().reached_its_situation()
-    }
-
-    /// Why the last run was not checked to its end, if it has no violation and was not. Such a run is no pass, even if its
-    /// verdict is `Passed`.
-    pub fn cut_off(&self) -> Option<&CutOff> {
-        self.runner.cut_off()
-    }
-
-    /// The coverage slots that the last run reached, each once.
-    pub fn reached(&self) -> &[u32] {
-        self.runner.reached()
-    }
-
-    /// When and where the last run reached each of these slots.
-    pub fn moments(&self) -> &[Moment] {
-        self.runner.moments()
-    }
-
-    /// How many events the last run simulated: all but those before the snapshot that it continued from.
-    pub fn simulated(&self) -> u64 {
-        self.simulated
-    }
-
-    /// The observations of the last run, if it was recorded.
-    pub fn recorded(&self) -> &[Seen] {
-        self.runner.trace().recorded()
-    }
-
-    /// The history of the last run in words, if it was recorded and the system has a workload of its own.
-    pub fn transcript(&self) -> Option<&sim::history::Transcript> {
-        self.runner.trace().transcript()
-    }
-
-    /// The witness of the last run's violation, in the words of its workload.
-    pub fn witness(&self) -> Option<&sim::history::Witness> {
-        self.transcript()?.witness.as_ref()
-    }
-
-    /// The transcript, unless it has only a witness.
-    pub(crate) fn calls(&self) -> Option<&sim::history::Transcript> {
-        self.transcript().filter(|transcript| !transcript.calls.is_empty())
-    }
-
-    /// What the replicas printed in the last run, if it was recorded inside of [`printed::recorded`].
-    pub fn notes(&self) -> &[Note] {
-        self.runner.trace().notes()
-    }
-
-    /// The words for the observations of the last run.
-    pub fn narrator(&self) -> Narrator<'_> {
-        Narrator::new(self.system.wording(), self.recorded(), self.transcript())
-    }
-
-    /// The observations and the notes of the last run as lines; only observations that are `wanted`.
-    pub fn story(&self, wanted: fn(&Observation) -> bool) -> Vec<String> {
-        let mut notes = self.notes().iter().peekable();
-        let (narrator, mut lines) = (self.narrator(), Vec::new());
-        for (place, seen) in self.recorded().iter().enumerate() {
-            lines.extend(std::iter::from_fn(|| notes.next_if(|note| note.place <= place)).map(format::note));
-            lines.extend(wanted(&seen.what).then(|| narrator.line(seen)));
-        }
-        lines.extend(notes.map(format::note));
-        lines
-    }
-
-    /// What became of the last run's actions and, if it was recorded, of its messages.
-    pub fn outcomes(&self) -> &Outcomes {
-        self.runner.outcomes()
-    }
-
-    /// How often each invariant was checked in the last run, in the order of `sim::invariants::NAMES`.
-    pub fn checks(&self) -> Vec<u64> {
-        self.runner.checks()
-    }
-
-    /// The properties of the system that the last run came to.
-    pub fn properties(&self) -> &[Met] {
-        self.runner.properties()
-    }
 }
 
 /// Whether a path in the name of a type begins with this crate.
