@@ -40,6 +40,11 @@ pub(crate) struct Printed {
     error: Option<(Certainty, Time, String)>,
 }
 
+/// Stack traces are indented with tabs, which would be shown as control characters.
+pub(super) fn untabbed(line: &str) -> String {
+    line.replace('\t', "    ")
+}
+
 impl Printed {
     pub fn add(&mut self, line: &str, now: Time) {
         if line.trim().is_empty() {
@@ -70,7 +75,7 @@ impl Printed {
     pub fn excerpt(&self) -> String {
         let is_shown = |error: &&String| self.lines.iter().any(|line| line.contains(&**error));
         let error = self.error.as_ref().map(|(.., error)| error).filter(|error| !is_shown(error));
-        error.into_iter().chain(&self.lines).flat_map(|line| ["\n    | ", line]).collect()
+        error.into_iter().chain(&self.lines).flat_map(|line| ["\n    | ".into(), untabbed(line)]).collect()
     }
 
     fn recognize(&mut self, line: &str) -> Option<(Certainty, String)> {

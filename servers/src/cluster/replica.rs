@@ -19,6 +19,7 @@ use sim::{
 };
 
 use super::deployment::Site;
+use super::ending::untabbed;
 use super::file::Place;
 use super::inspection;
 use super::invariants::{self, FinalCheck, OneLeader, OneLog, ValidMessages};
@@ -408,7 +409,7 @@ impl Servers {
     pub(super) fn print(&self, env: &mut World<'_>, line: &str) {
         let printed = &mut self.site.run().printed;
         match std::mem::replace(printed, *printed + line.len() + 1) {
-            before if before + line.len() < PRINTED_MAX => env.print(line),
+            before if before + line.len() < PRINTED_MAX => env.print(&untabbed(line)),
             before if before < PRINTED_MAX => env.print("vopr: all further lines of this run are left out"),
             _ => {}
         }
