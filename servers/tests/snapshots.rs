@@ -10,7 +10,7 @@ use scenarios::{Draw, Scenario};
 use sim::base::time::MILLISECOND;
 use sim::{Action, ActionKind, Branch, Case, Onward, Plan, Runner, System, Target, When};
 
-/// Nodes that keep a counter in Maelstrom's service, which is state outside of the machines.
+/// Two nodes of the example for Maelstrom's workload `lin-kv`.
 fn cluster() -> &'static dyn Description {
     let python = Command::new("python3").args(["-c", "import sys; print(sys.executable)"]).output().unwrap();
     let python = String::from_utf8(python.stdout).unwrap();

@@ -25,10 +25,10 @@ impl Described {
         self.file.canonicalize().ok().and_then(|file| Some(file.parent()?.into())).unwrap_or_else(|| ".".into())
     }
 
-    /// A section that identifies the programs. A server in Java or Python is not the program, so its log is quoted, too.
+    /// A section that identifies the programs. For Java or Python that is only the runtime, so the log is quoted, too.
     pub fn versions(&self, engine: &Engine) -> Result<String, Error> {
         let mut text = String::from(
-            "## Versions\n\nThe replay needs these programs. Put one with a relative path there, below `cluster`.\n\n\
+            "## Versions\n\nThe replay needs these programs. A relative path starts at the folder `cluster`.\n\n\
              | program | `--version` | BLAKE3 |\n| --- | --- | --- |\n",
         );
         for (program, version) in &self.programs {
