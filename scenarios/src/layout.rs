@@ -6,7 +6,7 @@ use sim::plan::{Detail, Target};
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Case, Mark, MessageKind, ReplicaId, ReplicaSet, Trigger, When};
 
-use crate::neutral::{ADMINISTRATION, KILL, MIXED, PAUSE, POWER_LOSS};
+use crate::neutral::{self, ADMINISTRATION, IDLE, KILL, MIXED, PAUSE, POWER_LOSS};
 use crate::script::at;
 use crate::{Scenario, Setup};
 
@@ -83,13 +83,18 @@ impl Layout {
         When::After { watch: seen, replica: replica.map(|id| ReplicaId(id.0 % nodes)), count, delay }
     }
 
-    /// The script of the scenario `administration`.
-    pub(crate) fn administer(&self, scenario: &Scenario, setup: &mut Setup<'_>) -> Vec<Action> {
-        let operation = |begin| {
-            let fault = setup.draw.pick(&self.operations);
-            at(setup.span(begin, begin + 400), scenario.palette.random(fault, &mut setup.draw, setup.config))
-        };
-        if self.operations.is_empty() { Vec::new() } else { [200, 800, 1_400, 2_000].map(operation).into() }
+    /// The script with this name, if it has administrative operations of the deployment.
+    pub(crate) fn script(&self, name: &str, scenario: &Scenario, setup: &mut Setup<'_>) -> Option<Vec<Action>> {
+        let operation = |fault, setup: &mut Setup<'_>| scenario.palette.random(fault, &mut setup.draw, setup.config);
+        match name {
+            _ if self.operations.is_empty() => None,
+            ADMINISTRATION => Some(Vec::from([200, 800, 1_400, 2_000].map(|begin| {
+                let fault = setup.draw.pick(&self.operations);
+                at(setup.span(begin, begin + 400), operation(fault, setup))
+            }))),
+            IDLE => Some(neutral::idle(setup, |setup| Some(operation(setup.draw.pick(&self.operations), setup)))),
+            _ => None,
+        }
     }
 }
 
@@ -123,7 +128,7 @@ impl Scenario {
             match self.name {
                 MIXED => faults.extend([Fault::Stranding, Fault::Starvation].iter().chain(&layout.operations)),
                 PAUSE => faults.extend([Fault::Starvation; 2]),
-                ADMINISTRATION => faults.extend(&layout.operations),
+                ADMINISTRATION | IDLE => faults.extend(&layout.operations),
                 _ => {}
             }
         }
@@ -146,6 +151,9 @@ impl Scenario {
             return Some("it runs the operations under `[admin]` in a cluster file, and there are none");
         }
         let layout = self.layout?;
+        if is_named(IDLE) && layout.has_driver {
+            return Some("it silences the clients, and a `driver` chooses its own pace");
+        }
         let of_marks = self.marks.iter().find_map(|mark| layout.lacks(needed_for(*mark)?));
         let script: Vec<Action> = (0..8).flat_map(|seed| self.script_actions(seed, None)).collect();
         let faults = script.iter().map(|action| action.what.fault()).filter(|fault| *fault != Fault::Burst);

@@ -469,10 +469,8 @@ impl Scenario {
     fn script_actions(&self, seed: u64, liar: Option<ReplicaId>) -> Vec<Action> {
         let Some(script) = self.own.script.filter(|_| !self.own.bare) else { return Vec::new() };
         let setup = &mut Setup { config: &self.config, liar, draw: Draw::new(seed, script.name) };
-        let mut actions = match self.layout {
-            Some(layout) if script.name == neutral::ADMINISTRATION => layout.administer(self, setup),
-            _ => (script.baseline)(setup),
-        };
+        let of_layout = self.layout.and_then(|layout| layout.script(script.name, self, setup));
+        let mut actions = of_layout.unwrap_or_else(|| (script.baseline)(setup));
         if liar.is_some() && self.derives_lies && self.profile.misses(Feature::Liars) {
             actions = derived::restaged(&actions, setup, self.profile);
         }

@@ -17,6 +17,7 @@ pub(crate) const KILL: &str = "kill";
 pub(crate) const POWER_LOSS: &str = "power_loss";
 pub(crate) const MIXED: &str = "mixed";
 pub(crate) const ADMINISTRATION: &str = "administration";
+pub(crate) const IDLE: &str = "idle";
 const PARTITION: &str = "partition";
 pub(crate) const PAUSE: &str = "pause";
 const SLOW_DISK: &str = "slow_disk";
@@ -28,7 +29,7 @@ const CLIENTS: u16 = 4;
 const SERVED: Mark = Mark::Committed(5);
 
 /// The scenarios and variants with which a campaign begins. Most published failures of real servers need only one of them.
-const CLASSICS: [(&str, u64); 15] = [
+const CLASSICS: [(&str, u64); 16] = [
     (POWER_LOSS, 0),
     (POWER_LOSS, 1),
     (POWER_LOSS, 2),
@@ -44,6 +45,7 @@ const CLASSICS: [(&str, u64); 15] = [
     ("clock_skew", 0),
     (ADMINISTRATION, 0),
     (MIXED, 0),
+    (IDLE, 0),
 ];
 
 /// Inputs of a campaign select a scenario by its position, so a new one goes to the end.
@@ -139,6 +141,16 @@ const SCENARIOS: &[Entry] = &[
         baseline: mixed,
         marks: &[SERVED],
     },
+    Entry {
+        name: IDLE,
+        description: "Faults hit while the clients are silent, so no new write repairs what a fault has left behind.",
+        faults: "crashes, power failures and an isolated leader, in a cluster of servers also during its administrative operations",
+        invariants: &[],
+        config: idle_config,
+        palette: Palette::faults(&[Fault::Crash, Fault::Crash, Fault::PowerLoss, Fault::Partition, Fault::Pause]),
+        baseline: |setup| idle(setup, |_| None),
+        marks: &[SERVED],
+    },
 ];
 
 /// A fault that is listed twice is drawn twice as often.
@@ -200,18 +212,25 @@ fn config() -> Config {
     config
 }
 
+/// After a burst, the clients are silent for longer than a fault lasts.
+fn idle_config() -> Config {
+    let mut config = config();
+    config.workload = Workload { requests: 20, think_min: ms(1_400), think_max: ms(1_600), ..config.workload };
+    config
+}
+
 /// Selects one of `count` variants, which has to divide [`VARIANTS`], and makes its faults twice with a pause between them.
 fn twice(setup: &mut Setup<'_>, count: u64, faults: fn(&mut Setup<'_>, u64, Time) -> Vec<Action>) -> Vec<Action> {
     let variant = setup.draw.below(VARIANTS) % count;
     let begins = [setup.span(250, 550), setup.span(1_700, 2_000)];
     let mut actions: Vec<_> = begins.into_iter().flat_map(|begin| faults(setup, variant, begin)).collect();
-    actions.extend(begins.into_iter().flat_map(|begin| burst(begin - setup.span(0, 4))));
+    actions.extend(begins.into_iter().flat_map(|begin| burst(begin - setup.span(0, 4), 3)));
     actions
 }
 
 /// All clients ask at once. So their requests race, and a fault that follows meets some of them under way.
-fn burst(begin: Time) -> impl Iterator<Item = Action> {
-    (0..CLIENTS).map(move |client| at(begin, ActionKind::Burst { client: ClientId(client), requests: 3 }))
+fn burst(begin: Time, requests: u8) -> impl Iterator<Item = Action> {
+    (0..CLIENTS).map(move |client| at(begin, ActionKind::Burst { client: ClientId(client), requests }))
 }
 
 /// A time that is longer than a failover.
@@ -309,6 +328,26 @@ fn clock_skew(setup: &mut Setup<'_>) -> Vec<Action> {
             at(begin + setup.span(0, 200), ActionKind::Isolate { target: Target::Primary, duration: long(setup) }),
         ]
     })
+}
+
+/// Twice: a burst, silence, the administrative operation that `operation` draws, and a fault that may interrupt it.
+pub(crate) fn idle(setup: &mut Setup<'_>, operation: impl Fn(&mut Setup<'_>) -> Option<ActionKind>) -> Vec<Action> {
+    let mut actions = Vec::new();
+    for (begin, requests) in [(ms(20), 2), (ms(1_400), 1)] {
+        actions.extend(burst(begin, requests));
+        let silent = begin + setup.span(100, 200);
+        actions.extend(operation(setup).map(|what| at(silent, what)));
+        let fault = match setup.draw.below(4) {
+            0 => ActionKind::PowerLoss { down: setup.span(10, 60) },
+            1 => ActionKind::Crash { target: setup.anyone(), down: downtime(setup) },
+            2 => ActionKind::Crash { target: Target::Primary, down: downtime(setup) },
+            _ => ActionKind::Isolate { target: Target::Primary, duration: long(setup) },
+        };
+        actions.push(at(silent + setup.draw.magnitude(ms(1), 8), fault));
+    }
+    // Further silence would only make the run longer.
+    actions.extend(burst(ms(2_900), 8));
+    actions
 }
 
 fn mixed(setup: &mut Setup<'_>) -> Vec<Action> {

@@ -9,6 +9,9 @@ if operation == "compact":
     revision = post(address, "kv/range", {"key": encode(0)})["header"]["revision"]
     post(address, "kv/compaction", {"revision": revision, "physical": True})
     sys.exit()
+if operation == "defragment":
+    post(address, "maintenance/defragment", {})
+    sys.exit()
 
 # A linearizable read first, since each node lists the members from its own state.
 post(address, "kv/range", {"key": encode(0)})

@@ -1,4 +1,4 @@
-"""A client of NATS JetStream for the log workload: client.py ADDRESS [create].
+"""A client of NATS JetStream for the log workload: client.py ADDRESS [create | stepdown].
 
 All logs are subjects of one stream, and the sequence number of a message is its offset.
 """
@@ -69,6 +69,10 @@ def checked(answer: Body) -> Body:
 if "create" in sys.argv:
     socket.setdefaulttimeout(2)
     checked(Connection().request("$JS.API.STREAM.CREATE.log", {"name": "log", "subjects": ["log.*"], "num_replicas": 3}))
+    sys.exit()
+if "stepdown" in sys.argv:
+    socket.setdefaulttimeout(2)
+    checked(Connection().request("$JS.API.STREAM.LEADER.STEPDOWN.log", {}))
     sys.exit()
 
 connection = None
