@@ -223,6 +223,17 @@ mod tests {
     }
 
     #[test]
+    fn in_idle_a_fault_follows_an_operation_without_a_request_between_them() {
+        let scenario = Scenario::find(IDLE).unwrap().in_layout(layout(3, &[]));
+        for seed in 0..20 {
+            let script = scenario.script_actions(seed, None);
+            let is_operation = |pair: &&[Action]| pair[0].what.fault() == Fault::Tuning;
+            let next: Vec<_> = script.windows(2).filter(is_operation).map(|pair| pair[1].what.fault()).collect();
+            assert!(next.len() == 2 && !next.contains(&Fault::Burst), "{script:?}");
+        }
+    }
+
+    #[test]
     fn a_campaign_begins_with_a_power_failure_of_all_nodes() {
         let (name, seed) = Scenario::classics(&mut crate::Draw::new(1, "test"))[0];
         let case = Scenario::find(name).unwrap().random_case("vsr", &[], seed.into());

@@ -26,6 +26,8 @@ mod running;
 mod scenario_files;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod servers_search;
 mod sharing;
 mod stored;
 mod timeline;

@@ -52,8 +52,11 @@ pub(crate) fn usage(process: u32) -> Option<Usage> {
         let ids = std::fs::read_dir("/proc").ok()?.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok());
         *latest = Some((Stopwatch::start(), ids.filter_map(Stat::read).collect()));
     }
-    let all = &latest.as_ref()?.1;
-    let Some(root) = all.iter().find(|stat| stat.id == process) else { return Some(Usage::default()) };
+    Some(add_up(&latest.as_ref()?.1, process))
+}
+
+fn add_up(all: &[Stat], process: u32) -> Usage {
+    let Some(root) = all.iter().find(|stat| stat.id == process) else { return Usage::default() };
     let (mut ticks, mut pages, mut parents) = (root.ticks, 0, vec![process]);
     while let Some(parent) = parents.pop() {
         for child in all.iter().filter(|stat| stat.parent == parent && stat.name != root.name) {
@@ -62,5 +65,25 @@ pub(crate) fn usage(process: u32) -> Option<Usage> {
             parents.push(child.id);
         }
     }
-    Some(Usage { ticks, megabytes: (pages * PAGE_BYTES) >> 20 })
+    Usage { ticks, megabytes: (pages * PAGE_BYTES) >> 20 }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_copy_counts_with_its_time_but_not_its_memory_and_another_worker_not_at_all() {
+        let processes =
+            [(1, "vopr", 0), (2, "vopr-node", 1), (4, IN_SNAPSHOT, 1), (8, "vopr", 1), (16, "vopr-node", 8)];
+        let stat = |(id, name, parent): (u32, &str, u32)| Stat {
+            id,
+            name: name.into(),
+            parent,
+            ticks: id.into(),
+            pages: (u64::from(id) << 20) / PAGE_BYTES,
+        };
+        let usage = add_up(&processes.map(stat), 1);
+        assert_eq!((usage.ticks, usage.megabytes), (1 + 2 + 4, 2));
+    }
 }

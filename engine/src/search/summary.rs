@@ -100,6 +100,8 @@ pub struct Tally {
     pub first_vacuous: Option<(u64, u64)>,
     /// The digest of its trace.
     pub first_vacuous_digest: u64,
+    /// The first run that passed: its index, its seed and the digest of its trace.
+    pub first_passed: Option<(u64, u64, u64)>,
     /// How many runs broke each invariant.
     pub violations: BTreeMap<String, u64>,
     /// How many runs broke each invariant that is not owed.
@@ -174,8 +176,16 @@ impl Tally {
                 kept.push(failure);
                 keep_first(kept);
             }
-            _ => self.passed += u64::from(!is_cut_off),
+            _ if is_cut_off => {}
+            _ => {
+                self.passed += 1;
+                self.met_passed(Some((iteration, seed, outcome.digest)));
+            }
         }
+    }
+
+    fn met_passed(&mut self, run: Option<(u64, u64, u64)>) {
+        self.first_passed = self.first_passed.into_iter().chain(run).min();
     }
 
     fn met_vacuous(&mut self, run: (u64, u64), digest: u64) {
@@ -194,6 +204,7 @@ impl Tally {
     pub fn merge(&mut self, other: Tally) {
         self.runs += other.runs;
         self.passed += other.passed;
+        self.met_passed(other.first_passed);
         self.vacuous += other.vacuous;
         other.first_vacuous.into_iter().for_each(|run| self.met_vacuous(run, other.first_vacuous_digest));
         self.violated += other.violated;

@@ -392,6 +392,11 @@ impl KmbFile {
         self.write_as("goal", &directory.join("goals"))
     }
 
+    /// The same for a run that passed, as `passed/run-YYYYMMDD-HHMMSS.kmb`.
+    pub fn write_passed(&self, directory: &Path) -> std::io::Result<PathBuf> {
+        self.write_as("run", &directory.join("passed"))
+    }
+
     fn write_as(&self, what: &str, directory: &Path) -> std::io::Result<PathBuf> {
         let bytes = self.encode().map_err(|error| std::io::Error::other(error.to_string()))?;
         let stem = format!("{what}-{}", chrono::Utc::now().format("%Y%m%d-%H%M%S"));

@@ -17,12 +17,15 @@ use engine::analysis::bisect::{Bisected, Bisecter, draw};
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, grouped, styled};
-use engine::base::{exit, format};
+use engine::base::{exit, format, system_file};
 use engine::process::judge::Ended;
 use engine::stored::kmb::Kmb;
 
 /// The number of events printed before and after the jump.
 const AROUND: usize = 6;
+/// The default of `--samples`. A run of servers takes about a second.
+const SAMPLES: u32 = 100;
+const SAMPLES_OF_SERVERS: u32 = 10;
 
 /// The arguments of `vopr bisect`.
 #[derive(Args)]
@@ -35,9 +38,9 @@ pub(crate) struct Arguments {
     /// Also write the failure rate by event to this file: a picture (.svg), JSON (.json) or text (.txt)
     #[arg(long, value_name = "FILE", value_parser = parse_output)]
     output: Option<(PathBuf, Kind)>,
-    /// The number of runs for each event that is tested
-    #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=100_000))]
-    samples: u32,
+    /// The number of runs for each event that is tested [default: 100, and 10 for servers]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
+    samples: Option<u32>,
     /// The seed of the random decisions after the event
     #[arg(long, value_name = "S", default_value_t = 1)]
     seed: u64,
@@ -75,11 +78,12 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
 
 fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, stop: &AtomicBool) -> Result<u8, Error> {
     let limits = arguments.limits.of_a_run();
+    let is_described = system_file::named().is_some();
     let bisected = {
         let mut progress = Progress::new(0);
         let mut bisecter = Bisecter {
             interval: arguments.checkpoint_interval,
-            samples: arguments.samples,
+            samples: arguments.samples.unwrap_or(if is_described { SAMPLES_OF_SERVERS } else { SAMPLES }),
             seed: arguments.seed,
             jobs: arguments.jobs,
             stop,

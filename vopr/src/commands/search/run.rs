@@ -20,6 +20,7 @@ use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, Scena
 use engine::analysis::minimize;
 use engine::base::error::Error;
 use engine::base::terminal::{Progress, grouped, tell};
+use engine::base::text;
 use engine::campaigns::unchecked::Example;
 use engine::cases::cause::Cause;
 use engine::cases::fault_classes::FaultClass;
@@ -57,6 +58,9 @@ pub(crate) struct Arguments {
     /// runs
     #[arg(long)]
     save_failures: bool,
+    /// Save the first run of each scenario that passes, to look at its timeline and its logs
+    #[arg(long)]
+    save_passed: bool,
     /// Do not minimize the saved failures
     #[arg(long, requires = "save_failures")]
     no_minimize: bool,
@@ -104,7 +108,7 @@ pub(crate) fn parse_jobs(text: &str) -> Result<usize, String> {
 pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let (system, bugs) = arguments.system.resolve_within(arguments.limits.of_a_run())?;
     let selection = arguments.scenarios.resolve(system)?;
-    if arguments.save_failures {
+    if arguments.save_failures || arguments.save_passed {
         arguments.output_directory.prepare()?;
     }
     arguments.reports.prepare()?;
@@ -138,6 +142,16 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
             let (name, done_here, of) = (scenario.name, grouped(done), grouped(exploration.iterations));
             progress.set(before + done, || format!("{name} ({number} of {applicable}): {done_here} of {of} runs"));
         });
+        if arguments.save_passed
+            && let Ok(Ok(explored)) = &explored
+            && let Some((_, seed, digest)) = explored.tally.first_passed
+        {
+            let run = KmbFile::of_this_revision(kmb_of(&exploration, scenario, seed, digest), None);
+            let directory = &arguments.output_directory;
+            if let Some(file) = written(run.write_passed(&directory.path), directory, &mut failed) {
+                progress.tell(&format!("a run of {} that passed: {} --verbose", scenario.name, text::replay(&file)));
+            }
+        }
         let mut report = match explored {
             Ok(Ok(explored)) => report(&exploration, &tolerance.known, scenario, explored, directory, &mut failed),
             Ok(Err(death)) => died(&exploration, scenario, death, directory, &mut failed),
@@ -196,13 +210,7 @@ fn report(
     failed: &mut Option<Error>,
 ) -> ScenarioReport {
     let Explored { tally, elapsed } = explored;
-    let kmb = |seed: u64, digest: u64| {
-        let origin = Origin::Run { seed, scenario: scenario.name.to_string() };
-        Kmb {
-            digest: Some(digest),
-            ..Kmb::new(exploration.case(scenario, seed), exploration.system.version, origin, None)
-        }
-    };
+    let kmb = |seed, digest| kmb_of(exploration, scenario, seed, digest);
     let of_failure = |cause: &Cause, Failure { seed, digest, violation, .. }: &Failure| {
         if cause.invariant == crash::NAME {
             return KmbFile::of_this_revision(Kmb { digest: None, ..kmb(*seed, *digest) }, None);
@@ -244,6 +252,12 @@ fn report(
         report.vacuous_run = Some(VacuousRun { seed: seed.to_string(), file });
     }
     report
+}
+
+/// The run with this seed, without a violation.
+fn kmb_of(exploration: &Exploration, scenario: &Scenario, seed: u64, digest: u64) -> Kmb {
+    let origin = Origin::Run { seed, scenario: scenario.name.to_string() };
+    Kmb { digest: Some(digest), ..Kmb::new(exploration.case(scenario, seed), exploration.system.version, origin, None) }
 }
 
 /// The report of a scenario at which the system under test died.
