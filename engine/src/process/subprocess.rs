@@ -138,6 +138,11 @@ pub enum Ending {
 /// The command that runs this program, about the same system.
 pub fn this_program() -> io::Result<Command> {
     let mut command = Command::new(std::env::current_exe()?);
+    // The commands that the child prints name this program as the user has called it.
+    #[cfg(unix)]
+    if let Some(name) = std::env::args_os().next() {
+        std::os::unix::process::CommandExt::arg0(&mut command, name);
+    }
     command.envs(system_file::variables());
     Ok(command)
 }

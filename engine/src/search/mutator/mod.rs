@@ -174,6 +174,10 @@ const SOON: Time = 100 * MILLISECOND;
 const SAME_SWARM: u64 = 30;
 /// The percentage of fresh plans for a deployment that only add a few faults to the script of a scenario.
 const SCRIPTED_IN_LAYOUT: u64 = 50;
+/// The most actions of a plan for a deployment, and the most that one continuation adds. Nearly every fault shows a server a new
+/// state, so plans would grow until the cluster does no work, and each restart costs as much as many requests.
+const ACTIONS_IN_LAYOUT: usize = 16;
+const FURTHER_IN_LAYOUT: usize = 4;
 /// The percentage of changed plans that also get another seed.
 const RESEEDED: u64 = 20;
 /// The percentage of changes that are immediately followed by another change.
@@ -184,6 +188,8 @@ pub struct Mutator {
     choice: Choice,
     /// The byte that selects `swarm`, if the target has it.
     swarm: Option<u8>,
+    /// Whether the scenarios were fitted to a deployment.
+    has_layout: bool,
     without: Vec<Change>,
     ways: Ways,
     frontier: Frontier,
@@ -198,15 +204,13 @@ impl Mutator {
     /// Creates a mutator for the target with these scenarios.
     pub fn new(choice: &Choice) -> Self {
         let swarm = choice.scenarios().iter().position(Scenario::is_swarm).map(|index| choice.byte(index));
+        let has_layout = choice.scenarios().iter().all(Scenario::has_layout);
         Mutator {
             choice: choice.clone(),
             swarm,
+            has_layout,
             without: Vec::new(),
-            ways: if choice.scenarios().iter().all(Scenario::has_layout) {
-                Ways::of_deployment()
-            } else {
-                Ways::new(swarm.is_some())
-            },
+            ways: if has_layout { Ways::of_deployment() } else { Ways::new(swarm.is_some()) },
             frontier: Frontier::default(),
             inputs: Vec::new(),
             was_new: false,
@@ -267,6 +271,7 @@ impl Mutator {
         let Some(actions_max) = (max_size / RECORD_BYTES).checked_sub(1) else {
             return bytes.map_or(size, |bytes| bytes(data, size, max_size));
         };
+        let actions_max = if self.has_layout { actions_max.min(ACTIONS_IN_LAYOUT) } else { actions_max };
         if let Some(plan) = self.next_classic(seed) {
             return write_plan(data, &plan);
         }
@@ -281,7 +286,12 @@ impl Mutator {
             Way::Script => self.scripted(actions_max, &mut draw),
             Way::Swarm(size) => self.swarmed(size.into(), actions_max, &mut draw),
             Way::Continue if let Some(place) = self.frontier.pick(|count| draw.below(count)) => {
-                self.continued(&place, actions_max, &mut draw)
+                // A branch, the new faults and an early heal phase have to fit behind the place.
+                if self.has_layout && open_ended(&place.input).actions.len() + FURTHER_IN_LAYOUT + 2 > actions_max {
+                    self.fresh(actions_max, &mut draw)
+                } else {
+                    self.continued(&place, actions_max, &mut draw)
+                }
             }
             Way::Bytes if let Some(bytes) = bytes => return bytes(data, size, max_size),
             Way::Change if let Some(input) = self.known(&mut draw) => self.changed(input, actions_max, &mut draw),
@@ -387,6 +397,9 @@ impl Mutator {
         // What has led to the state may lead on from it.
         if draw.chance(AGAIN) {
             further.extend(last_part(&plan.actions, begin));
+        }
+        if self.has_layout {
+            further.truncate(1 + FURTHER_IN_LAYOUT);
         }
         if self.makes(Change::Heal) && draw.chance(HEALED) {
             further

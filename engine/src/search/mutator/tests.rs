@@ -205,3 +205,19 @@ fn a_plan_goes_on_from_its_place_and_not_from_a_later_branch_or_heal_phase() {
     let actions = Mutator::new(&choice()).continued(&later, 100, &mut Draw::new(0, "on")).actions;
     assert_eq!(actions[1].when, When::At(201 * MILLISECOND + TIME_UNIT), "where its heal phase began");
 }
+
+#[test]
+fn plans_for_a_deployment_stay_short_although_each_reaches_a_new_state() {
+    let layout = &*Box::leak(Box::new(scenarios::Layout { nodes: Some(3), ..scenarios::Layout::default() }));
+    let choice = Choice::of_neutral(|scenario| Some(scenario.in_layout(layout))).expect("scenarios");
+    let mut mutator = Mutator::new(&choice).without(&[Change::Bytes]);
+    let mut branched_twice = 0;
+    for seed in 0..2_000 {
+        let input = mutated(&mut mutator, &[], 2048, seed);
+        let actions = codec::decode(&input).actions;
+        assert!(actions.len() <= ACTIONS_IN_LAYOUT, "{actions:?}");
+        branched_twice += u32::from(actions.iter().filter(|action| is_branch(action)).count() > 1);
+        mutator.saw(&input, &[seed], &[Moment { at: u64::from(seed) * MILLISECOND, ..Moment::default() }], 1_000);
+    }
+    assert!(branched_twice > 100, "{branched_twice} of 2,000");
+}

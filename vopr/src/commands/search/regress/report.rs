@@ -114,7 +114,9 @@ impl Report<'_> {
         let (cases, actions) = (count(*cases, "case", "cases"), count(kmb.case.actions.len(), "action", "actions"));
         let (label, ended) = (saved.verdict.names().1, format::printable(&ended.to_string()));
         let _ = write!(text, "{label} {ended}\n    {cases}; a plan of {actions}");
-        if *seeds > 0 {
+        if *seeds > 0 && *before + *now == 0 {
+            let _ = write!(text, " needs its seed: {seeds} fresh seeds did not repeat the failure");
+        } else if *seeds > 0 {
             let is_new = !matches!(saved.basis, Basis::Rates | Basis::Sooner { .. });
             let does = if is_new { "shows this cause" } else { "fails" };
             let _ = write!(text, " {does} with {before} of {seeds} fresh seeds before, and with {now} of {seeds} now");
