@@ -60,6 +60,12 @@ fn a_system_without_a_log_is_tested_up_to_a_real_bug() {
     walk(directory().path(), &commands, &[(0, "passed"), (1, planted), (1, real), (0, real), (0, "")]);
 }
 
+#[test]
+fn a_list_of_known_causes_turns_a_campaign_green() {
+    let commands = commands("docs/guides/known-bugs.md", "## Known causes", "\n## ");
+    walk(directory().path(), &commands, &[(1, "violation"), (0, "known.toml"), (0, "No new bug found")]);
+}
+
 /// These walks build for minutes, so scripts of `.ci/long` run them.
 #[test]
 fn the_long_checks_run_the_commands_of_their_guides() {
