@@ -281,6 +281,7 @@ fn a_report_has_the_files_around_a_crash_and_replays_in_its_own_folder() {
     assert!(!contents("data/node-0/end/").is_empty(), "{report}");
     let readme = fs::read_to_string(folder.join("README.md")).expect("a file");
     assert!(readme.contains("| Python 3."), "{readme}");
+    assert!(readme.contains("the damage has changed byte ") && readme.contains(" of /vopr/data/log "), "{readme}");
     assert!(readme.contains("unmodified servers, scenario own: 1 replica\n") && !readme.contains("digest"), "{readme}");
     let replay = readme.lines().find_map(|line| line.strip_prefix("    vopr ")).expect("a command");
     fs::remove_file(here.path().join("node.py")).expect("the original");
@@ -324,6 +325,7 @@ for line in sys.stdin:
 fn a_node_states_properties_in_lines() {
     let text = store("claim", "", 1);
     assert!(text.contains("property: a key is stored") && text.contains("details = key "), "{text}");
+    assert!(text.contains("expected the system's own `always` assertion holds"), "{text}");
 }
 
 /// Nodes that stand for election one after the other. The winner commits its name, and it alone serves.

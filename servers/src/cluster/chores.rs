@@ -57,12 +57,12 @@ impl Servers {
     pub(super) fn attend(&mut self, env: &mut World<'_>) -> Result<(), String> {
         let (site, now, own) = (self.site.clone(), self.now(env), ReplicaSet(1 << self.id.0));
         let mut run = site.run();
-        let missed = run.damage.carry_out(self.id, self.node.machine.files(), self.node.place.nodes);
+        let remarks = run.damage.carry_out(self.id, self.node.machine.files(), self.node.place.nodes);
         let (period, step, is_doomed) = (run.period, run.operator.step(), run.doomed.has(self.id));
         run.doomed = run.doomed.without(own);
         drop(run);
-        for what in missed {
-            self.print(env, &format!("vopr: no durable write is there to {what}"));
+        for remark in remarks {
+            self.print(env, &format!("vopr: {remark}"));
         }
         if is_doomed && self.node.server(0).is_some() {
             self.kill(env);

@@ -47,10 +47,13 @@ impl Damage {
         self.hit.insert(node);
     }
 
-    /// Does the damage that is due to the files of a node. Returns the damage for which there was no write.
-    pub fn carry_out(&mut self, node: ReplicaId, files: &mut Files, nodes: u8) -> Vec<ActionKind> {
-        let due = self.due.extract_if(.., |(target, _)| *target == node);
-        due.map(|(_, what)| what).filter(|what| !files.damage(*what, minority(nodes) == 0)).collect()
+    /// Does the damage that is due to the files of a node. Returns a remark about each.
+    pub fn carry_out(&mut self, node: ReplicaId, files: &mut Files, nodes: u8) -> Vec<String> {
+        let damage = |(_, what)| match files.damage(what, minority(nodes) == 0) {
+            Some(bytes) => format!("the damage has changed {bytes} on the disk"),
+            None => format!("no durable write is there to {what}"),
+        };
+        self.due.extract_if(.., |(target, _)| *target == node).map(damage).collect()
     }
 
     pub fn is_damaged(&self, node: ReplicaId) -> bool {

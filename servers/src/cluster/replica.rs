@@ -243,8 +243,7 @@ pub(super) fn reboot(env: &mut World<'_>, site: &Site, id: ReplicaId, disk: Opti
     let place = Place::of(id.0, run.nodes);
     let is_replaced = disk.as_ref().is_none_or(|disk| !disk.is_prepared());
     let mut disk = disk.unwrap_or_else(|| Disk::new(site.cluster, place, Version::First));
-    let missed = run.damage.carry_out(id, disk.files(), run.nodes);
-    let mut remarks: Vec<_> = missed.iter().map(|what| format!("no durable write is there to {what}")).collect();
+    let mut remarks = run.damage.carry_out(id, disk.files(), run.nodes);
     disk.files().reload();
     let moment = match run.crashes[id.index()].0 {
         _ if is_replaced => "new-disk".into(),

@@ -36,8 +36,9 @@ impl Records {
 }
 
 impl Files {
-    /// Damages a record, if there is one. `spares_last`: none of the last sync of its file, whose damage looks like a torn write.
-    pub(crate) fn damage(&mut self, what: ActionKind, spares_last: bool) -> bool {
+    /// Damages a record, if there is one, and returns which bytes have changed, in words. `spares_last`: none of the last sync of
+    /// its file, whose damage looks like a torn write.
+    pub(crate) fn damage(&mut self, what: ActionKind, spares_last: bool) -> Option<String> {
         let all = &self.records.0;
         let is_last = |record: &Record| {
             all.iter().find(|newest| newest.inode == record.inode).is_some_and(|it| it.sync == record.sync)
@@ -55,9 +56,9 @@ impl Files {
             | ActionKind::LostWrite { record, .. } => (record.into(), 0),
             ActionKind::MisdirectedWrite { record, away, .. } => (record.into(), usize::from(away.max(1))),
             ActionKind::StaleRead { away, .. } => (0, away.into()),
-            _ => return false,
+            _ => return None,
         };
-        let Some(number) = usize::checked_rem(number, records.len()) else { return false };
+        let number = usize::checked_rem(number, records.len())?;
         let bytes = self.bytes_of(&records[number]);
         let (written, length) = (bytes.to_vec(), bytes.len());
         let mut flip = |bits: Range<usize>| bits.for_each(|bit| bytes[bit / 8 % length] ^= 1 << (bit % 8));
@@ -76,10 +77,25 @@ impl Files {
                 overwrite(bytes, &records[number].before);
             }
         }
+        let mut changed = Vec::from_iter(self.changed(&records[number], &written));
         if away > 0 {
-            overwrite(self.bytes_of(&records[(number + away) % records.len()]), &written);
+            let other = &records[(number + away) % records.len()];
+            let before = self.bytes_of(other).to_vec();
+            overwrite(self.bytes_of(other), &written);
+            changed.extend(self.changed(other, &before));
         }
-        true
+        Some(if changed.is_empty() { "no byte".into() } else { changed.join(" and ") })
+    }
+
+    /// The bytes of a record that differ from those before, in words.
+    fn changed(&mut self, record: &Record, before: &[u8]) -> Option<String> {
+        let path = self.path_of(record.inode).unwrap_or_else(|| "a removed file".into());
+        let bytes = record.place.clone().zip(self.bytes_of(record).iter().zip(before));
+        let mut offsets = bytes.filter(|(_, (now, before))| now != before).map(|(offset, _)| offset);
+        Some(match (offsets.next()?, offsets.next_back()) {
+            (only, None) => format!("byte {only} of {}", path.escape_ascii()),
+            (first, Some(last)) => format!("bytes {first} to {last} of {}", path.escape_ascii()),
+        })
     }
 
     fn bytes_of(&mut self, record: &Record) -> &mut [u8] {
@@ -106,19 +122,19 @@ mod tests {
     use super::*;
     use crate::model::files::ROOT;
 
-    /// What a file of three synced writes holds before and after a restart.
-    fn damaged(what: ActionKind, spares_last: bool) -> [String; 2] {
+    /// What a file of three synced writes holds before and after a restart, and the words for the damage.
+    fn damaged(what: ActionKind, spares_last: bool) -> [String; 3] {
         let mut files = Files::default();
         let inode = files.create((ROOT, "a".into()), libc::S_IFREG).unwrap();
         for (start, bytes) in [(0, b"abcd"), (4, b"efgh"), (8, b"ijkl")] {
             files.write(inode, start, bytes.into());
             files.end_sync(files.begin_sync(inode), true);
         }
-        assert!(files.damage(what, spares_last));
+        let words = files.damage(what, spares_last).unwrap();
         let text = |files: &Files| String::from_utf8_lossy(&files.content(inode).read(0, 99)).replace('\0', ".");
         let cached = text(&files);
         files.reload();
-        [cached, text(&files)]
+        [cached, text(&files), words]
     }
 
     #[test]
@@ -132,14 +148,18 @@ mod tests {
             (ActionKind::LostWrite { target, zone, record }, "abcd....ijkl"),
             (ActionKind::MisdirectedWrite { target, zone, record, away: 1 }, "efgh....ijkl"),
         ] {
-            assert_eq!(damaged(what, false), ["abcdefghijkl", expected], "{what}");
+            assert_eq!(damaged(what, false)[..2], ["abcdefghijkl", expected], "{what}");
         }
+        let words = |what| damaged(what, false)[2].replace(crate::model::files::MOUNT, "");
+        assert_eq!(words(ActionKind::BitFlip { target, zone, record, bit: 13 }), "byte 5 of /a");
+        let misdirected = ActionKind::MisdirectedWrite { target, zone, record, away: 1 };
+        assert_eq!(words(misdirected), "bytes 4 to 7 of /a and bytes 0 to 3 of /a");
     }
 
     #[test]
     fn the_last_sync_can_be_spared() {
         let lost = ActionKind::LostWrite { target: Target::Primary, zone: 0, record: 0 };
         assert_eq!([false, true].map(|spares| damaged(lost, spares)[1].clone()), ["abcdefgh....", "abcd....ijkl"]);
-        assert!(!Files::default().damage(lost, false));
+        assert_eq!(Files::default().damage(lost, false), None);
     }
 }

@@ -41,12 +41,11 @@ pub fn violation(at: Time, event: u64, replica: ReplicaId, report: &Report) -> V
         at,
         event,
         replicas: set([replica]),
-        expected: format!(
-            "{} `{}` at {}",
-            property.kind.name(),
-            property.condition,
-            place(property.file, property.line)
-        ),
+        expected: match property.line {
+            // A process has stated it, without its place in the source.
+            0 => format!("the system's own `{}` assertion holds", property.kind.name()),
+            line => format!("{} `{}` at {}", property.kind.name(), property.condition, place(property.file, line)),
+        },
         seen: details.to_string(),
     }
 }

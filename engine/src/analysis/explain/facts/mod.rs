@@ -293,13 +293,13 @@ impl<'a> Facts<'a> {
     fn fault(&mut self, seen: &Seen) {
         match seen.what {
             Observation::Injected { fault } => {
-                let Some((begun, rest)) = self.begun.split_first() else { return };
-                let mut what = self.case.actions[usize::from(begun.action)].what;
-                // If there are several liars, a lie action is observed once for each of them.
-                if begun.event != seen.event || what.fault() != fault {
-                    return;
-                }
-                self.begun = rest;
+                let what_of = |begun: &Begun| self.case.actions[usize::from(begun.action)].what;
+                // A branch is begun and not observed. If there are several liars, a lie is observed once for each of them.
+                let is_meant = |begun: &Begun| begun.event == seen.event && what_of(begun).fault() == fault;
+                let Some(place) = self.begun.iter().position(is_meant) else { return };
+                let begun = &self.begun[place];
+                let mut what = what_of(begun);
+                self.begun = &self.begun[place + 1..];
                 // A lie is described when it is told, and a reconfiguration by its own observations.
                 if matches!(what, ActionKind::Lie(_) | ActionKind::Falsify(_) | ActionKind::Reconfigure { .. }) {
                     return;
