@@ -50,7 +50,9 @@ fn a_run_that_passes_can_be_saved_and_shows_its_logs() {
     let told = String::from_utf8_lossy(&saved.get_output().stderr).into_owned();
     let replay = told.lines().find_map(|line| line.split_once(" repro ")).expect("a command").1;
     let text = stdout(&mut vopr(here.path(), &format!("repro {replay}")), 0);
-    assert!(text.contains("INFO hello") && text.contains("the same digest"), "{text}");
+    let stored = stdout(&mut vopr(here.path(), &format!("show {}", replay.trim_end_matches(" --verbose"))), 0);
+    let digest = stored.lines().find_map(|line| line.strip_prefix("digest")).expect("a digest").trim();
+    assert!(text.contains("INFO hello") && text.contains(digest), "{text}");
     assert_eq!(kmb_files(&here.path().join("failures/passed")).len(), 1);
 }
 
