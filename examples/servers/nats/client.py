@@ -15,6 +15,8 @@ Body = dict[str, Any]
 UNAVAILABLE, UNKNOWN = 11, 13
 NO_MESSAGE_FOUND = 10037
 POLL_MAX = 16
+# It remembers the ids of messages for an hour, given in nanoseconds.
+STREAM = {"name": "log", "subjects": ["log.*"], "num_replicas": 3, "duplicate_window": 3600 * 10**9}
 
 
 class Connection:
@@ -30,7 +32,9 @@ class Connection:
         """Each request has its own subject for the reply, because an old and a new leader may both answer it."""
         self.requests += 1
         text, inbox = json.dumps(payload), f"{self.inbox}.{self.requests}"
-        self.server.sendall(f"PUB {subject} {inbox} {len(text)}\r\n{text}\r\n".encode())
+        # NATS forwards a message to the old and the new leader. Without an id, both may store it.
+        head = f"NATS/1.0\r\nNats-Msg-Id: {inbox}\r\n\r\n"
+        self.server.sendall(f"HPUB {subject} {inbox} {len(head)} {len(head + text)}\r\n{head}{text}\r\n".encode())
         for line in self.lines:
             if line.startswith(b"PING"):
                 self.server.sendall(b"PONG\r\n")
@@ -68,7 +72,7 @@ def checked(answer: Body) -> Body:
 
 if "create" in sys.argv:
     socket.setdefaulttimeout(2)
-    checked(Connection().request("$JS.API.STREAM.CREATE.log", {"name": "log", "subjects": ["log.*"], "num_replicas": 3}))
+    checked(Connection().request("$JS.API.STREAM.CREATE.log", STREAM))
     sys.exit()
 if "stepdown" in sys.argv:
     socket.setdefaulttimeout(2)
