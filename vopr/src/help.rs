@@ -25,7 +25,7 @@ const OPTIONS: &[(Option<&str>, &[&str])] = &[
     (Some("What to test"), &["targets", "phase", "scenario-file", "faults", "bug", "check-determinism"]),
     (Some("Known bugs"), &["known", "ignore", "ignore-file", "only"]),
     (Some("The search"), &["stop-on-first", "stop-on", "toward", "corpus", "no-seeds"]),
-    (Some("Results"), &["no-minimize", "coverage", "junit-output", "sarif-output", "summary-output"]),
+    (Some("Results"), &["save-passed", "no-minimize", "coverage", "junit-output", "sarif-output", "summary-output"]),
     (Some("Many machines"), &["share", "share-every", "campaign"]),
     (Some("Limits"), &["time-limit", "memory-limit"]),
 ];
