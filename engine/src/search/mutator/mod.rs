@@ -268,10 +268,11 @@ impl Mutator {
         bytes: Option<MutateBytes>,
     ) -> usize {
         let mut draw = Draw::new(seed.into(), "mutate");
+        let max_size = if self.has_layout { max_size.min((1 + ACTIONS_IN_LAYOUT) * RECORD_BYTES) } else { max_size };
+        let size = if self.has_layout { size.min(max_size) } else { size };
         let Some(actions_max) = (max_size / RECORD_BYTES).checked_sub(1) else {
             return bytes.map_or(size, |bytes| bytes(data, size, max_size));
         };
-        let actions_max = if self.has_layout { actions_max.min(ACTIONS_IN_LAYOUT) } else { actions_max };
         if let Some(plan) = self.next_classic(seed) {
             return write_plan(data, &plan);
         }

@@ -210,10 +210,13 @@ fn a_plan_goes_on_from_its_place_and_not_from_a_later_branch_or_heal_phase() {
 fn plans_for_a_deployment_stay_short_although_each_reaches_a_new_state() {
     let layout = &*Box::leak(Box::new(scenarios::Layout { nodes: Some(3), ..scenarios::Layout::default() }));
     let choice = Choice::of_neutral(|scenario| Some(scenario.in_layout(layout))).expect("scenarios");
-    let mut mutator = Mutator::new(&choice).without(&[Change::Bytes]);
+    let mut mutator = Mutator::new(&choice);
     let mut branched_twice = 0;
     for seed in 0..2_000 {
-        let input = mutated(&mut mutator, &[], 2048, seed);
+        // This stand-in for libFuzzer's own mutation uses all the room that it gets.
+        let mut input = vec![0; 2048];
+        let size = mutator.mutate(&mut input, 1024, 2048, seed, Some(|_, _, max_size| max_size));
+        input.truncate(size);
         let actions = codec::decode(&input).actions;
         assert!(actions.len() <= ACTIONS_IN_LAYOUT, "{actions:?}");
         branched_twice += u32::from(actions.iter().filter(|action| is_branch(action)).count() > 1);
