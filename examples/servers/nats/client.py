@@ -15,7 +15,7 @@ Body = dict[str, Any]
 UNAVAILABLE, UNKNOWN = 11, 13
 NO_MESSAGE_FOUND = 10037
 POLL_MAX = 16
-# It remembers the ids of messages for an hour, given in nanoseconds.
+# The stream remembers the ids of messages for an hour. The unit is nanoseconds.
 STREAM = {"name": "log", "subjects": ["log.*"], "num_replicas": 3, "duplicate_window": 3600 * 10**9}
 
 
