@@ -398,9 +398,12 @@ impl Log {
         for (key, from) in ends.filter(|_| call.is_final && !self.is_kafka) {
             let mut later = places.range((key.as_str(), *from)..=(key.as_str(), u64::MAX));
             if let Some(((_, offset), (msg, by))) = later.find(|(_, (_, by))| history[*by].precedes(call)) {
-                let seen = format!(
+                let mut seen = format!(
                     "a final poll of log {key} from offset {from} returned nothing, but offset {offset} held {msg}"
                 );
+                if is_in_a_final_poll(history, key, (*offset, *msg)) {
+                    seen.push_str("; another final poll returned the message, so the first poll may only be stale");
+                }
                 return broken(
                     "a message is lost",
                     format!("log {key} still has {msg} at offset {offset}"),
@@ -411,6 +414,13 @@ impl Log {
         }
         Ok(())
     }
+}
+
+fn is_in_a_final_poll(history: &Calls, key: &str, message: (u64, u64)) -> bool {
+    history.succeeded().any(|(_, call, output)| match output {
+        Output::PollOk { msgs } if call.is_final => msgs.get(key).is_some_and(|pairs| pairs.contains(&message)),
+        _ => false,
+    })
 }
 
 /// The one step of a call in Jepsen's histories of logs, without its name.

@@ -278,6 +278,25 @@ fn a_log_agrees_with_trying_every_order_of_its_sends() {
 }
 
 #[test]
+fn a_message_that_one_final_poll_lacks_and_another_has_is_reported_as_possibly_stale() {
+    use log::{Operation, Output};
+    let seen = |other: Vec<(u64, u64)>| {
+        let mut history = History::default();
+        let send = history.invoke(0, Operation::Send { key: "a".into(), msg: 7 });
+        history.end(send, End::Ok(Output::SendOk { offset: 0 }));
+        for pairs in [Vec::new(), other] {
+            let poll = history.invoke(1, Operation::Poll { offsets: [("a".into(), 0)].into() });
+            history.make_final(poll);
+            history.end(poll, End::Ok(Output::PollOk { msgs: [("a".into(), pairs)].into() }));
+        }
+        let Verdict::Invalid(witness) = Log::new().check(&history) else { panic!("the first poll lacks a message") };
+        witness.seen
+    };
+    assert!(seen(vec![(0, 7)]).ends_with("may only be stale"));
+    assert!(seen(Vec::new()).ends_with("offset 0 held 7"));
+}
+
+#[test]
 fn unique_ids_agree_with_comparing_all_pairs() {
     agrees::<ids::State, _>(&UniqueIds, 4, |history| {
         let ids: Vec<_> = history.succeeded().map(|(.., id)| id).collect();
