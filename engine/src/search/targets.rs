@@ -131,8 +131,11 @@ impl Target {
             }
             return Target::of_scenario(system, scenario);
         };
-        if let Some(only) = only {
-            return Target::restricted(system, target, only);
+        match only {
+            // `swarm` is the default, so the user has not chosen a group, and may name any scenario.
+            Some(only) if name == swarm::NAME => return Target::of_scenario(system, scenario(only)?),
+            Some(only) => return Target::restricted(system, target, only),
+            None => {}
         }
         let applicable = |scenario: Scenario| {
             // In another target, the inputs of a system that trusts its peers keep their meaning.
