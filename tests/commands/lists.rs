@@ -44,6 +44,15 @@ fn scenarios_are_filtered_by_phase_and_text() {
 }
 
 #[test]
+fn a_cluster_of_servers_gets_the_list_of_neutral_scenarios() {
+    let here = directory();
+    let text = stdout(&mut vopr(here.path(), "scenarios --system cluster.toml"), 0);
+    assert!(text.contains(" power_loss ") && !text.contains("byzantine"), "{text}");
+    let all = stdout(&mut vopr(here.path(), "scenarios"), 0);
+    assert!(all.contains(" power_loss ") && all.contains("byzantine"), "{all}");
+}
+
+#[test]
 fn help_and_version_are_no_errors() {
     let here = directory();
     vopr(here.path(), "--help").assert().code(0).stdout(predicate::str::contains("Exit codes"));

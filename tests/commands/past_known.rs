@@ -66,7 +66,7 @@ fn a_campaign_that_hits_only_known_bugs_ends_with_a_summary_and_a_command_that_e
     assert!(summary.starts_with("No new bug found in 20 runs of kimberlite 0.9.1.\n"), "{text}");
     assert!(summary.contains(" %) hit a bug that is listed as known.\n"), "{text}");
     let (_, explain) = summary.rsplit_once("    vopr ").expect("a command");
-    assert!(stdout(&mut vopr(here.path(), explain), 0).contains("promised: "));
+    assert!(stdout(&mut vopr(here.path(), explain), 0).contains("expected: "));
 }
 
 #[test]

@@ -56,6 +56,40 @@ fn a_run_that_passes_can_be_saved_and_shows_its_logs() {
     assert_eq!(kmb_files(&here.path().join("failures/passed")).len(), 1);
 }
 
+/// A set that the node keeps only in its memory.
+const FORGETTER: &str = "import json, sys
+elements = []
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message['body']
+    if body['type'] == 'add': elements.append(body['element'])
+    reply = {'type': body['type'] + '_ok', 'value': elements, 'in_reply_to': body['msg_id']}
+    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)";
+
+#[test]
+fn the_commands_about_a_failure_of_servers_adapt_to_servers() {
+    let here = directory();
+    write(here.path(), FORGETTER, "nodes = 1\nmaelstrom = true\nworkload = 'set'\ncrashes = true\nnode = 'RUN'");
+    let run = |arguments: &str, code| stdout(&mut vopr(here.path(), arguments), code);
+    run(&format!("{RUN} --scenario kill --runs 1 --save-failures"), 1);
+    let files = kmb_files(&here.path().join("failures"));
+    let file = files[0].display();
+
+    let hint = "name the cluster file with --system";
+    assert!(run(&format!("show {file}"), 0).contains(hint));
+    let shown = run(&format!("show {file} --system cluster.toml"), 0);
+    assert!(shown.contains("kill the processes") && !shown.contains(hint), "{shown}");
+
+    let bisect = format!("bisect {file} --system cluster.toml --checkpoint-interval 1000000 --output curve.json");
+    assert!(run(&bisect, 0).contains(".kmb --system cluster.toml` explains"));
+    let curve = fs::read_to_string(here.path().join("curve.json")).expect("a file");
+    assert!(curve.contains(r#""runs":10,"#) && curve.contains("kill the processes"), "{curve}");
+
+    run(&format!("known add {file} --system cluster.toml --reason planted"), 0);
+    let campaign = run("fuzz --system cluster.toml --scenario kill --known known.toml --runs 2 --seed 1", 0);
+    assert!(campaign.contains("No new bug found in 2 runs of cluster.toml."), "{campaign}");
+}
+
 /// A set in a file, which the node rewrites after 150 ms without a request. With `in-place`, the file is empty meanwhile.
 const TIDIER: &str = "import json, os, select, sys, time
 def save(name):

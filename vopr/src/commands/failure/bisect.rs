@@ -140,13 +140,8 @@ impl Printed for Report<'_> {
             let action = &self.case().actions[usize::from(begun.action)];
             let _ = writeln!(text, "    event {:>7}: {}", begun.event, wording.action(action));
         }
-        let file = format::path_argument(self.file);
-        let _ = writeln!(
-            text,
-            "{} runs; `{} explain {file}` explains the failure step by step",
-            grouped(*runs),
-            format::program()
-        );
+        let explain = format::about("explain", self.file);
+        let _ = writeln!(text, "{} runs; `{explain}` explains the failure step by step", grouped(*runs));
         text
     }
 
@@ -168,7 +163,7 @@ impl Printed for Report<'_> {
         });
         let actions = begun[..prefix.needed].iter().map(|begun| {
             let action = &self.case().actions[usize::from(begun.action)];
-            json!({ "event": begun.event, "action": format::action(action) })
+            json!({ "event": begun.event, "action": self.wording().action(action) })
         });
         json!({
             "version": terminal::JSON_VERSION, "command": "bisect", "name": self.kmb.name(),

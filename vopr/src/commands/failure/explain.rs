@@ -70,7 +70,7 @@ impl Printed for Report<'_> {
         }
         let violation = self.worded();
         let _ = writeln!(text, "\n{}: {}", styled(BAD, &violation.invariant), violation.rule);
-        let _ = writeln!(text, "    promised: {}", format::printable(&violation.expected));
+        let _ = writeln!(text, "    expected: {}", format::printable(&violation.expected));
         let _ = writeln!(text, "    seen:     {}", format::printable(&violation.seen));
         for (number, reason) in self.reasons().enumerate() {
             let _ = writeln!(text, "    {:<9} {reason}", if number == 0 { "why:" } else { "" });

@@ -13,10 +13,10 @@ use crate::commands::failure::{guard, read_kmb};
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, styled};
-use engine::base::{exit, format, printed};
+use engine::base::{exit, format, printed, system_file};
 use engine::stored::description;
 use engine::stored::kmb::{KmbFile, Origin};
-use engine::systems::Engine;
+use engine::systems::{Engine, SystemEntry};
 
 /// The arguments of `vopr show`.
 #[derive(Args)]
@@ -125,7 +125,8 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
         size => format!(" ({size} of them members at first)"),
     };
     let wording = engine::systems::wording(&case.system);
-    let cluster = format!("{} replicas{members}{}, liars: {liars}", cluster.replicas, description::quorums(case));
+    let replicas = terminal::count(cluster.replicas.into(), "replica", "replicas");
+    let cluster = format!("{replicas}{members}{}, liars: {liars}", description::quorums(case));
     line("cluster", wording.text(&cluster));
     let workload = &case.config.workload;
     line("workload", format::workload(workload));
@@ -138,6 +139,9 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
     line("actions", case.actions.len().to_string());
     for (number, action) in (1..).zip(description::actions(case, engine)) {
         let _ = writeln!(text, "    {number:>3}. {action}");
+    }
+    if case.system == system_file::SYSTEM && SystemEntry::find(&case.system).is_err() {
+        text.push_str("    Some actions mean something else for servers. To see their meaning, name the cluster file with --system.\n");
     }
     text.push_str(&description::withdrawn(case));
     match &kmb.expected {

@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::arguments::{Common, Format};
 use engine::base::error::Error;
 use engine::base::table::Table;
-use engine::base::terminal;
+use engine::base::{format, system_file, terminal};
 use engine::search::targets;
 
 /// The arguments of `vopr scenarios`.
@@ -90,6 +90,10 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             terminal::print(&lines.collect::<String>())?;
         }
         Format::Human if arguments.describe || arguments.name.is_some() => terminal::print(&described(&entries))?,
+        Format::Human if system_file::named().is_some() && filter.is_none() && arguments.phase.is_none() => {
+            let others = format::command("scenarios --describe");
+            terminal::print(&format!("{}{others} lists the scenarios for replicated logs.\n", neutral_table()))?;
+        }
         Format::Human => {
             let mut table = Table::new(["scenario", "phase", "faults"]);
             for entry in &entries {
@@ -110,7 +114,9 @@ fn described(entries: &[Entry]) -> String {
         let _ = writeln!(text, "{}: {} (phase {})", entry.name, entry.title, entry.phase);
         let _ = writeln!(text, "    {}", entry.description);
         let _ = writeln!(text, "    faults: {}", entry.faults);
-        let _ = writeln!(text, "    invariants: {}", entry.invariants.join(", "));
+        if !entry.invariants.is_empty() {
+            let _ = writeln!(text, "    invariants: {}", entry.invariants.join(", "));
+        }
         if !entry.marks.is_empty() {
             let _ = writeln!(text, "    proves nothing without: {}", entry.marks.join(", "));
         }
@@ -126,9 +132,15 @@ fn targets() -> String {
     for target in TARGETS {
         table.add_row([target.name, target.description, &target.scenarios.len().to_string()]);
     }
-    let neutral: Vec<_> = Scenario::neutral().map(|scenario| scenario.name).collect();
+    format!("{table}\n{}", neutral_table())
+}
+
+fn neutral_table() -> String {
+    let mut table = Table::new(["neutral scenario", "faults"]);
+    for scenario in Scenario::neutral() {
+        table.add_row([scenario.name, scenario.faults]);
+    }
     format!(
-        "{table}\nThe neutral scenarios are the default for servers, and apply to other systems by name:\n{}\n",
-        neutral.join(", ")
+        "{table}\nThe neutral scenarios are the default for servers. For another system, name one with --scenario.\n"
     )
 }

@@ -4,9 +4,9 @@ use std::fmt::Write;
 
 use crate::reports::results::Results;
 use crate::reports::{known, notes};
-use engine::base::format;
 use engine::base::table::Table;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, shown_rate, styled};
+use engine::base::{format, system_file};
 use engine::campaigns::causes::Group;
 use engine::campaigns::counts::{self, Counts};
 use engine::campaigns::finding::{Finding, Smaller};
@@ -74,7 +74,11 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
 /// The closing summary of a campaign that found no bug outside the list of known causes.
 fn nothing_new(results: &Results, summary: &Summary) -> String {
     let (system, version) = results.system;
-    let mut text = format!("{} in {} of {system} {version}.\n", styled(GOOD, "No new bug found"), runs(summary.runs()));
+    let tested = match system_file::named().filter(|_| system == system_file::SYSTEM) {
+        Some(file) => format::path(&file),
+        None => format!("{system} {version}"),
+    };
+    let mut text = format!("{} in {} of {tested}.\n", styled(GOOD, "No new bug found"), runs(summary.runs()));
     let (known, cut_off) = (known::runs(&results.known), results.unchecked.runs());
     if known > 0 {
         let percent = known * 100 / summary.runs().max(1);
