@@ -34,7 +34,8 @@ pub use upgrade::{Upgrade, Versions};
 use ::host::Offers;
 use sim::config::spec::Cluster;
 use sim::{
-    BugSet, Case, DerivedLies, Feature, Mark, MessageKind, OwnWorkload, Profile, ReplicaId, ReplicaSet, Request,
+    BugSet, Case, DerivedLies, Feature, Mark, MessageKind, OwnInvariant, OwnWorkload, Profile, ReplicaId, ReplicaSet,
+    Request,
 };
 
 /// What a library is given when its replica starts.
@@ -64,6 +65,8 @@ pub trait Library: Clone + 'static {
     const PROFILE: Profile = Profile::UNDECLARED;
     /// The invariants or rules that it does not promise although its profile says so, each with the reason.
     const EXEMPT: &'static [(&'static str, &'static str)] = &[];
+    /// Invariants of your own, which are checked beside the built-in ones.
+    const INVARIANTS: &'static [OwnInvariant] = &[];
     #[doc(hidden)]
     const OFFERS: Offers = Offers::of_profile(&Self::PROFILE);
     /// How lies are derived from its messages: `Some(DerivedLies::new())` if those are `Serialize` and `Deserialize`.

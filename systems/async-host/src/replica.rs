@@ -11,8 +11,8 @@ use host::{Disks, OF_A_HOST};
 use sim::history::End;
 use sim::protocol::observation::Fault;
 use sim::{
-    AdminCommand, Bug, Case, ClusterSpec, DerivedLies, Env, Feature, IoId, IoResult, Mark, MessageKind, OwnWorkload,
-    Part, Profile, ReplicaId, Request, System, Time, TimerId,
+    AdminCommand, Bug, Case, ClusterSpec, DerivedLies, Env, Feature, IoId, IoResult, Mark, MessageKind, OwnInvariant,
+    OwnWorkload, Part, Profile, ReplicaId, Request, System, Time, TimerId,
 };
 
 use crate::bugs::{BUGS, Planted};
@@ -164,6 +164,7 @@ impl<L: Library> System for Host<L> {
         L::PROFILE.with(OF_A_HOST).with_if(L::TOKIO && L::PROFILE.is_declared(), &[Feature::Hermetic]);
     const BUGS: &'static [Bug] = BUGS;
     const EXEMPT: &'static [(&'static str, &'static str)] = L::EXEMPT;
+    const INVARIANTS: &'static [OwnInvariant] = L::INVARIANTS;
     const READS_PAST_LOG: bool = L::OFFERS.reads;
     const WORKLOAD: Option<OwnWorkload> = L::WORKLOAD;
     const DERIVED_LIES: Option<DerivedLies<Self::Message>> =

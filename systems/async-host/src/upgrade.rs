@@ -1,7 +1,7 @@
 //! Two versions of a library in one cluster, during a rolling upgrade.
 
 use host::Offers;
-use sim::{Case, Mark, MessageKind, OwnWorkload, Profile, ReplicaId, ReplicaSet, Request};
+use sim::{Case, Mark, MessageKind, OwnInvariant, OwnWorkload, Profile, ReplicaId, ReplicaSet, Request};
 
 use crate::{Encoded, Library, Start};
 
@@ -68,6 +68,7 @@ impl<V: Versions> Library for Upgrade<V> {
     const VERSION: &'static str = V::New::VERSION;
     const PROFILE: Profile = V::Old::PROFILE;
     const EXEMPT: &'static [(&'static str, &'static str)] = V::Old::EXEMPT;
+    const INVARIANTS: &'static [OwnInvariant] = V::Old::INVARIANTS;
     const OFFERS: Offers = V::Old::OFFERS;
     const WORKLOAD: Option<OwnWorkload> = V::Old::WORKLOAD;
     const TOKIO: bool = V::Old::TOKIO || V::New::TOKIO;

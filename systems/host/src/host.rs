@@ -7,7 +7,8 @@ use sim::config::spec::Cluster;
 use sim::protocol::observation::Fault;
 use sim::{
     AdminCommand, Bug, BugSet, Case, ClusterSpec, DerivedLies, Env, Feature, IoId, IoResult, Mark, MessageKind,
-    Observation, OwnWorkload, Part, Profile, RejectReason, ReplicaId, ReplicaSet, Request, System, Time, TimerId,
+    Observation, OwnInvariant, OwnWorkload, Part, Profile, RejectReason, ReplicaId, ReplicaSet, Request, System, Time,
+    TimerId,
 };
 
 use crate::disk::{Disk, Progress};
@@ -258,6 +259,7 @@ impl<L: Library> System for Host<L> {
     const PROFILE: Profile = L::PROFILE.with(OF_A_HOST);
     const BUGS: &'static [Bug] = L::BUGS;
     const EXEMPT: &'static [(&'static str, &'static str)] = L::EXEMPT;
+    const INVARIANTS: &'static [OwnInvariant] = L::INVARIANTS;
     const READS_PAST_LOG: bool = L::READS;
     const WORKLOAD: Option<OwnWorkload> = L::WORKLOAD;
     const DERIVED_LIES: Option<DerivedLies<L::Message>> = L::DERIVED_LIES;

@@ -28,8 +28,8 @@ pub use upgrade::{Upgrade, Versions};
 
 use sim::config::spec::Cluster;
 use sim::{
-    Bug, BugSet, Case, DerivedLies, EntryHash, Feature, Mark, MessageKind, Observation, Options, OwnWorkload, Profile,
-    ReplicaId, ReplicaSet,
+    Bug, BugSet, Case, DerivedLies, EntryHash, Feature, Mark, MessageKind, Observation, Options, OwnInvariant,
+    OwnWorkload, Profile, ReplicaId, ReplicaSet,
 };
 
 /// A request of a library to its host. The host carries them out in order.
@@ -99,6 +99,8 @@ pub trait Library: Sized + 'static {
     const PROFILE: Profile = Profile::UNDECLARED;
     /// The invariants or rules that it does not promise although its profile says so, each with the reason.
     const EXEMPT: &'static [(&'static str, &'static str)] = &[];
+    /// Invariants of your own, which are checked beside the built-in ones.
+    const INVARIANTS: &'static [OwnInvariant] = &[];
     #[doc(hidden)]
     const SNAPSHOTS: bool = Self::PROFILE.has(Feature::Snapshots);
     #[doc(hidden)]

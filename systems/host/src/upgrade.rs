@@ -1,6 +1,6 @@
 //! Two versions of a library in one cluster, during a rolling upgrade.
 
-use sim::{Bug, Case, MessageKind, Options, OwnWorkload, Profile, ReplicaId, ReplicaSet};
+use sim::{Bug, Case, MessageKind, Options, OwnInvariant, OwnWorkload, Profile, ReplicaId, ReplicaSet};
 
 use crate::{Act, Disks, Library, Start};
 
@@ -79,6 +79,7 @@ impl<V: Versions> Library for Upgrade<V> {
     const VERSION: &'static str = V::New::VERSION;
     const PROFILE: Profile = V::Old::PROFILE;
     const EXEMPT: &'static [(&'static str, &'static str)] = V::Old::EXEMPT;
+    const INVARIANTS: &'static [OwnInvariant] = V::Old::INVARIANTS;
     const WORKLOAD: Option<OwnWorkload> = V::Old::WORKLOAD;
     const BUGS: &'static [Bug] = V::Old::BUGS;
 

@@ -5,14 +5,37 @@ use std::cell::Cell;
 use host::{Act, Host, Library, Start};
 use scenarios::Scenario;
 use sim::history::{Clients, NoAnswer};
+use sim::protocol::observation::kinds;
 use sim::workloads::named;
-use sim::{Bug, MessageKind, Profile, ReplicaId, ReplicaSet, System, Verdict, World};
+use sim::{
+    Bug, Context, Invariant, MessageKind, OwnInvariant, Profile, ReplicaId, ReplicaSet, System, Verdict, Violation,
+    World,
+};
 use textbook_raft::library::Replica;
 
 type Message = <Replica as Library>::Message;
 
 thread_local! {
     static CLIENTS: Cell<(&'static str, NoAnswer)> = const { Cell::new(("register", NoAnswer::GiveUp)) };
+    static COMMITS_MAX: Cell<u64> = const { Cell::new(u64::MAX) };
+}
+
+/// An invariant that a test can break, by lowering its limit.
+#[derive(Clone, Debug, Default)]
+struct FewCommits(u64);
+
+impl Invariant for FewCommits {
+    const NAME: &'static str = "few_commits";
+    const SENTENCE: &'static str = "Few commits: the replicas commit no more than the test allows.";
+    const INTERESTS: u128 = kinds::COMMITTED;
+
+    fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+        self.0 += 1;
+        if self.0 <= COMMITS_MAX.get() {
+            return None;
+        }
+        context.violation(Self::NAME, "too many commits", "fewer commits".to_string(), format!("{} commits", self.0))
+    }
 }
 
 /// The textbook's Raft with the clients that the test has chosen.
@@ -24,6 +47,7 @@ impl Library for Raft {
     const VERSION: &'static str = "1";
     const PROFILE: Profile = Replica::PROFILE;
     const BUGS: &'static [Bug] = Replica::BUGS;
+    const INVARIANTS: &'static [OwnInvariant] = &[OwnInvariant::of::<FewCommits>()];
 
     fn clients() -> Option<Clients> {
         let (name, no_answer) = CLIENTS.get();
@@ -85,4 +109,14 @@ fn a_correct_raft_passes_under_each_workload_and_each_kind_of_client() {
             assert!(counts[1] > 20 * counts[0].max(3), "{name}, {no_answer:?}: vacuous and passed runs: {counts:?}");
         }
     }
+}
+
+#[test]
+fn a_library_has_invariants_of_its_own() {
+    type S = Host<Raft>;
+    let case = Scenario::find("baseline").unwrap().of_system::<S>().random_case(S::NAME, &[], 1);
+    assert_eq!(World::<S>::new().run(&case, false).verdict, Verdict::Passed);
+    COMMITS_MAX.set(3);
+    let verdict = World::<S>::new().run(&case, false).verdict;
+    assert!(matches!(&verdict, Verdict::Violated(it) if it.invariant == "few_commits"), "{verdict:?}");
 }
