@@ -128,12 +128,24 @@ impl Request {
     ///
     /// # Panics
     ///
-    /// If the request is not of that type.
+    /// If the request is not of that type. For a request that a liar may have changed, call [`Request::try_operation`].
+    #[track_caller]
     pub fn operation<T: DeserializeOwned>(&self) -> T {
-        serde_json::from_slice(self.json()).unwrap_or_else(|error| {
-            let (json, name) = (String::from_utf8_lossy(self.json()), std::any::type_name::<T>());
-            panic!("the request `{json}` is no {name}: {error}")
-        })
+        match serde_json::from_slice(self.json()) {
+            Ok(operation) => operation,
+            Err(error) => {
+                let (json, name) = (String::from_utf8_lossy(self.json()), std::any::type_name::<T>());
+                // Only the first line names the cause, so all damaged requests share one.
+                panic!(
+                    "a request does not fit its type; after a lie, use `try_operation`\n`{json}` is no {name}: {error}"
+                )
+            }
+        }
+    }
+
+    /// Like [`Request::operation`], but returns `None` if the request is not of that type.
+    pub fn try_operation<T: DeserializeOwned>(&self) -> Option<T> {
+        serde_json::from_slice(self.json()).ok()
     }
 
     /// The same operation as JSON text.
@@ -245,6 +257,23 @@ impl Operation {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_damaged_request_has_no_operation_and_all_such_panics_have_one_cause() {
+        let request = |json: serde_json::Value| Request {
+            client: ClientId(0),
+            session: 1,
+            number: 1,
+            payload: Request::payload_of_call(0, &json),
+        };
+        assert_eq!(request(7.into()).try_operation::<u64>(), Some(7));
+        assert_eq!(request("seven".into()).try_operation::<u64>(), None);
+        let cause = |text: &'static str| {
+            let panic = std::panic::catch_unwind(|| request(text.into()).operation::<u64>()).unwrap_err();
+            crate::invariants::no_panic::message(panic.downcast_ref::<String>().unwrap())
+        };
+        assert_eq!(cause("seven"), cause("eight"));
+    }
 
     #[test]
     fn operations_survive_their_encoding_and_malformed_ones_are_refused() {
