@@ -172,6 +172,7 @@ fn exported_inputs_are_imported_unchanged() {
     assert_eq!(contents("back"), contents("failures/corpus/clock"));
     let again = run("import clock failures/corpus/clock back --corpus merged");
     assert_eq!((&again["added"], &again["known"]), (&count.into(), &count.into()), "merged by content");
+    assert_eq!(run("import clock back")["added"], 0, "the campaign has these inputs under libFuzzer's names");
     // Inputs of another target are left out and reported.
     let other = vopr(here.path(), "corpus import scrub exported --corpus other").assert().code(0).get_output().clone();
     let told = String::from_utf8(other.stderr).expect("text");

@@ -2,7 +2,7 @@
 
 mod packing;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
@@ -199,6 +199,9 @@ fn import(common: &Common, arguments: &Import) -> Result<(), Error> {
             count(write(&folder, Some(scenario.name), &input)?);
         }
     }
+    // libFuzzer names inputs by another hash, so a name does not tell whether an input is there.
+    let mut there: BTreeSet<Vec<u8>> =
+        corpus::read(std::slice::from_ref(&folder))?.inputs.into_iter().map(|it| it.bytes).collect();
     for Input { path, bytes } in read(&from)? {
         if path.extension().is_none_or(|extension| extension != "kmb") {
             let (bytes, lost) = match arguments.release.written_by {
@@ -206,7 +209,7 @@ fn import(common: &Common, arguments: &Import) -> Result<(), Error> {
                 None => (bytes, 0),
             };
             inexact += usize::from(lost > 0);
-            count(write(&folder, None, &bytes)?);
+            count(there.insert(bytes.clone()) && write(&folder, None, &bytes)?);
             continue;
         }
         let expressed = KmbFile::decode(&bytes).map_err(|error| error.to_string()).and_then(|kmb| {
