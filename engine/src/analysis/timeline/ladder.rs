@@ -191,7 +191,10 @@ impl Ladder {
             Some(pair) if pair[1] - pair[0] > kind.len() => {
                 row.put(pair[0] + 1 + (pair[1] - pair[0] - kind.len()) / 2, &kind, style);
             }
-            _ => row.put(right + 2, &kind, style),
+            _ if right + 2 + kind.len() + NOTES <= self.width => row.put(right + 2, &kind, style),
+            // The note would overwrite a label after the arrow.
+            _ if left > TIMES + kind.len() => row.put(left - 1 - kind.len(), &kind, style),
+            _ => row.put(left + 1, &kind, style),
         }
     }
 }

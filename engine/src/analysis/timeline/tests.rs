@@ -210,6 +210,14 @@ fn the_text_of_a_small_failure() {
     assert!(!plain.contains("action") && plain.lines().count() < 25, "{plain}");
 }
 
+#[test]
+fn a_narrow_ladder_keeps_the_names_of_messages_whole() {
+    let timeline = build::replay(&example()).expect("it runs");
+    let count = |width| text::render(&timeline, width, ALL).matches("DoViewChange").count();
+    assert!(count(200) > 0);
+    assert_eq!(count(70), count(200));
+}
+
 /// The picture in docs/guides/read-a-failure.md. `UPDATE_EXPECT=1 cargo test -p vopr-engine --lib picture` updates it.
 #[test]
 fn the_picture_of_the_readme_is_up_to_date() {
