@@ -16,6 +16,23 @@ fn a_system_that_reports_nothing_passes_every_scenario_that_applies() {
     assert!(text.contains("to also check log_consistency, hash_chain") && text.contains("`Feature::Log`"), "{text}");
 }
 
+#[cfg(unix)]
+#[test]
+fn a_printed_command_starts_this_program() {
+    let here = directory();
+    let run =
+        "run --scenario swizzle_clogging --bug stale-reads --iterations 50 --seed 1 --save-failures --no-minimize";
+    let shell = |line: &str| stdout(command(Path::new("sh"), here.path(), "-c").arg(line), 1);
+    std::os::unix::fs::symlink(example("black_box_program"), here.path().join("mine")).expect("a link");
+    let text = shell(&format!("./mine {run}"));
+    let replay = text.lines().map(str::trim).find(|line| line.starts_with("./mine repro ")).expect(&text);
+    assert!(shell(replay).contains("the same violation"));
+
+    std::fs::write(here.path().join("vopr.toml"), "command = 'cargo run --'").expect("a file");
+    let text = stdout(&mut black_box(here.path(), run), 1);
+    assert!(text.contains(" cargo run -- repro "), "{text}");
+}
+
 #[test]
 fn a_stale_read_is_explained_by_a_few_operations() {
     for (program, read, writes) in [

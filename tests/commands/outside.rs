@@ -20,6 +20,8 @@ fn a_new_crate_has_the_name_of_its_folder_and_replaces_nothing() {
         let next = stdout(&mut vopr(here.path(), &format!("new {name} --kind {kind}")), 0);
         assert!(next.contains(&format!("cd {name}")) && next.contains("cargo test"), "{next}");
         let read = |file: &str| fs::read_to_string(here.path().join(name).join(file)).expect("it is there");
+        let has_entries = read("known.toml").contains("[[known]]");
+        assert_eq!(next.contains("delete the entries of known.toml"), has_entries, "{next}");
         assert!(read("Cargo.toml").contains(&format!("name = \"{name}\"")));
         assert!(read("src/main.rs").contains(&format!("{}::{replica}", name.replace('-', "_"))));
         assert!(!read("src/lib.rs").contains("Runner"), "only its program runs cases");

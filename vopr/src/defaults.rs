@@ -58,6 +58,11 @@ pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result
         }
     }
 
+    // The command may name a manifest, so it works only in the project's own folder.
+    if let Some(own) = project.command.as_ref().filter(|_| is_own && project.file == Path::new(project::FILE)) {
+        text::name_command(own);
+    }
+
     let default = variable.as_ref().or(project.system.as_ref());
     if let Some(name) = default {
         project::name_system(name);

@@ -23,20 +23,34 @@ pub fn printable(text: &str) -> String {
     text.chars().map(|symbol| if is_deceptive(symbol) { '\u{FFFD}' } else { symbol }).collect()
 }
 
-/// The name under which this program was started.
+/// The words that start this program from the current folder.
 static PROGRAM: OnceLock<String> = OnceLock::new();
 
-/// The name of this program in commands that are printed to be pasted. A program that embeds vopr has a name of its own.
+/// The words that start this program in commands that are printed to be pasted, such as `vopr` or `cargo run --`.
 pub fn program() -> &'static str {
     PROGRAM.get().map_or("vopr", String::as_str)
 }
 
-/// Takes the name of this program from its command line.
+/// Sets the words of [`program`] to the command of a project. Only the first call of this function or of [`name_program`] counts.
+pub fn name_command(command: &str) {
+    let _ = PROGRAM.set(printable(command));
+}
+
+/// Takes the words of [`program`] from the command line. A relative path, which `cargo run` passes, is kept, because
+/// such a program is rarely in `PATH`.
 pub fn name_program() {
-    let name = std::env::args_os()
-        .next()
-        .and_then(|path| Path::new(&path).file_stem().map(|name| quoted(&name.to_string_lossy())));
-    let _ = PROGRAM.set(name.unwrap_or_else(|| "vopr".to_string()));
+    let path = started_as();
+    let _ = PROGRAM.set(if path.is_relative() { path_argument(&path) } else { program_name() });
+}
+
+/// The name of this program, for a command that runs in another folder. A program that embeds vopr has a name of its own.
+pub fn program_name() -> String {
+    started_as().file_stem().map_or_else(|| "vopr".to_string(), |name| quoted(&name.to_string_lossy()))
+}
+
+/// The first word of the command line.
+pub fn started_as() -> PathBuf {
+    std::env::args_os().next().map_or_else(|| "vopr".into(), PathBuf::from)
 }
 
 /// A command of this program, as messages name it.

@@ -123,6 +123,9 @@ serde = { version = "1.0.229", features = ["derive", "rc"] }
     }
 }
 
+/// An entry such as `liveness: replicas differ in their logs` fits a bug of any library.
+const REPLACE_KNOWN: &str = "When you replace the example, delete the entries of known.toml. They list the example's bugs, and would hide yours.";
+
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let folder = text::not_an_option(&arguments.folder);
@@ -145,8 +148,9 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         format!("{} fuzz {} --time 60s", scaffold.command, example.campaign),
         "cargo test".to_string(),
     ];
+    let known = if example.known.is_some() { format!("\n{REPLACE_KNOWN}") } else { String::new() };
     let human = format!(
-        "a working example, {replica} in src/, to be replaced by your system.\n\n    {}\n    {}    # finds its planted bug\n    {}    # all scenarios, and the bug again",
+        "a working example, {replica} in src/, to be replaced by your system.{known}\n\n    {}\n    {}    # finds its planted bug\n    {}    # all scenarios, and the bug again",
         commands[0], commands[1], commands[2],
     );
     report(common, &folder, &commands, &human)
@@ -161,10 +165,14 @@ fn new_server(common: &Common, folder: &Path) -> Result<u8, Error> {
     let python = if Path::new("/usr/bin/python3").is_file() { "\"/usr/bin/python3 " } else { "\"python3 " };
     let files = files.map(|(name, content)| ((*name).into(), content.replace("\"python3 ", python)));
     scaffold::write(folder, files.collect())?;
+    // A relative path to this program does not work after `cd`.
+    let started_as = text::started_as();
+    let whole = std::path::absolute(&started_as).ok().filter(|_| text::program().contains('/'));
+    let program = whole.map_or_else(text::program_name, |path| text::path_argument(&path));
     let commands = [
         format!("cd {}", text::path_argument(folder)),
-        format!("{} run --system cluster.toml --scenario baseline --iterations 3", text::program()),
-        format!("{} fuzz --system cluster.toml --time 60s --stop-on-first", text::program()),
+        format!("{program} run --system cluster.toml --scenario baseline --iterations 3"),
+        format!("{program} fuzz --system cluster.toml --time 60s --stop-on-first"),
     ];
     let human = format!(
         "cluster.toml describes a small server and its client. Both need python3, and are to be replaced by yours.\n\n    {}\n    {}    # passes without faults\n    {}    # finds its planted bug",
@@ -205,7 +213,10 @@ pub(crate) fn example(
         ("Cargo.toml".to_string(), manifest(origin, name, kind, &example)),
         ("Cargo.lock".to_string(), lock_file::of_vopr()),
         (".gitignore".to_string(), "/target/\n/failures/\n!/Cargo.lock\n".to_string()),
-        ("known.toml".to_string(), example.known.unwrap_or(NO_KNOWN).to_string()),
+        (
+            "known.toml".to_string(),
+            example.known.map_or(NO_KNOWN.into(), |known| format!("# {REPLACE_KNOWN}\n\n{known}")),
+        ),
         ("src/main.rs".to_string(), main_file(&library, replica)),
         ("tests/scenarios.rs".to_string(), test_file(&library, replica)),
     ];

@@ -125,7 +125,7 @@ fn contents(kmb: &KmbFile, file: &Path, described: Option<&Described>) -> Result
     for (node, log) in logs(&engine) {
         add(&format!("logs/node-{node}.log"), log.into(), &format!("what node {node} printed, with its crashes"));
     }
-    let mut replay = format!("{} repro {FAILURE}", format::program());
+    let mut replay = format!("{} repro {FAILURE}", engine::base::text::program_name());
     if let Some(described) = described {
         for (number, (name, content)) in described.files(&read)?.into_iter().enumerate() {
             let name = format!("{CLUSTER}/{name}");

@@ -96,7 +96,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         let kmb = source.read(arguments)?;
         // A debugger follows this process, not another one.
         if !SystemEntry::find(&kmb.case.system)?.is_described() {
-            debugger::expect(format::program())?;
+            debugger::expect(&format::path_argument(&engine::base::text::started_as()))?;
         }
         return here::run(common, arguments, &guard::restored(&kmb)?, None);
     }
