@@ -72,6 +72,8 @@ fn a_vacuous_run_is_no_pass_and_no_death() {
     assert_eq!((&value["verdict"], &value["scenarios"][0]["verdict"]), (&"vacuous".into(), &"inconclusive".into()));
     let shown = stdout(vopr(here.path(), "show").arg(&kmb_files(&here.path().join("failures"))[0]), 0);
     assert!(shown.contains("missed a mark") && !shown.contains("died"), "{shown}");
+    let campaign = stdout(&mut vopr(here.path(), "fuzz --scenario-file mine.toml --runs 30 --seed 1"), 0);
+    assert!(campaign.contains("all runs were vacuous") && !campaign.contains("nothing found"), "{campaign}");
 }
 
 #[test]

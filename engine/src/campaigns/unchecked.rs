@@ -76,6 +76,8 @@ pub struct Unchecked {
     cut_off: BTreeMap<String, (CutOffRuns, Example)>,
     with_data: WithData,
     has_runs: bool,
+    #[serde(default)]
+    vacuous: u64,
 }
 
 impl Unchecked {
@@ -100,6 +102,16 @@ impl Unchecked {
         first
     }
 
+    /// Counts a run of a campaign that missed a mark. `vopr run` counts its own, for each mark.
+    pub fn add_vacuous(&mut self) {
+        self.vacuous += 1;
+    }
+
+    /// How many runs of a campaign missed a mark.
+    pub fn vacuous(&self) -> u64 {
+        self.vacuous
+    }
+
     /// Adds runs that were counted elsewhere.
     pub fn add_runs(&mut self, runs: CutOffRuns, example: Example) {
         let (sum, first) = self.cut_off.entry(runs.key()).or_insert((CutOffRuns { runs: 0, ..runs.clone() }, example));
@@ -112,6 +124,7 @@ impl Unchecked {
     /// Adds the totals of other runs of the same system.
     pub fn merge(&mut self, other: &Unchecked) {
         self.has_runs |= other.has_runs;
+        self.vacuous = self.vacuous.saturating_add(other.vacuous);
         self.with_data.merge(other.with_data);
         other.cut_off.values().for_each(|(runs, example)| self.add_runs(runs.clone(), *example));
     }
@@ -122,6 +135,7 @@ impl Unchecked {
         let mut taken = self.clone();
         taken.cut_off.retain(|_, (sum, _)| sum.runs > 0);
         self.cut_off.values_mut().for_each(|(sum, _)| sum.runs = 0);
+        self.vacuous = 0;
         taken
     }
 

@@ -288,6 +288,9 @@ impl Harness for Worker {
         self.undecided += u64::from(
             matches!(&outcome.verdict, Verdict::Vacuous(missed) if missed.contains(&sim::Mark::OrderDecided)),
         );
+        if matches!(outcome.verdict, Verdict::Vacuous(_)) {
+            self.unchecked.add_vacuous();
+        }
         counts::add_properties(&mut self.properties, self.engine.properties());
         if self.goal_open && self.engine.reached().contains(&slot_of_waypoint(GOAL, MET)) {
             self.goal_open = false;
