@@ -15,7 +15,9 @@ const RUN: &str = "run --scenario byzantine_inflated_commit --iterations 30 --se
 /// Finds the old bug, and writes known.toml for it.
 fn know(here: &Path) {
     stdout(&mut vopr(here, &format!("{RUN} {OLD} --output-dir first")), 1);
-    let added = stdout(&mut vopr(here, "known add first --reason issue-7 --expires 9999-01-01"), 0);
+    let done = vopr(here, "known add first --reason issue-7 --expires 9999-01-01").assert().code(0);
+    let done = done.stderr(predicates::str::contains("has the planted bug dvc-inflated-commit"));
+    let added = String::from_utf8_lossy(&done.get_output().stdout);
     assert!(added.starts_with(&format!("added {CAUSE}\n1 cause added to known.toml")), "{added}");
 }
 

@@ -165,13 +165,16 @@ impl SystemEntry {
         // Without a log, `linearizability` has nothing to check under a workload with another promise.
         let is_replaced = self.profile.misses(Feature::Commits)
             && self.clients().is_some_and(|clients| clients.invariant() != Some(linearizability::NAME));
-        // These are about the operations of the simulator's store.
-        let has_workload = self.clients().is_some();
         self.invariants()
-            .filter(move |name| !has_workload || ![tenant_isolation::NAME, mvcc_visibility::NAME].contains(name))
+            .filter(|name| self.fits_its_clients(name))
             .filter(move |name| !is_replaced || *name != linearizability::NAME)
             .filter(move |name| self.profile.is_judged_by(name) && !is_exempt(*name))
             .filter(|name| *name != HARDENING && !self.description().is_some_and(|it| it.is_blind_to(name)))
+    }
+
+    /// Whether the invariant applies to its clients. Two invariants are about the operations of the simulator's store.
+    pub fn fits_its_clients(&self, invariant: &str) -> bool {
+        ![tenant_isolation::NAME, mvcc_visibility::NAME].contains(&invariant) || self.clients().is_none()
     }
 
     /// The rules that runs still check after a known cause, see [`System::LOCAL_RULES`]; in the words of stored files.

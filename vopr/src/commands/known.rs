@@ -1,6 +1,5 @@
 //! `vopr known add`: writes the causes of failure files into a list of known causes.
 
-use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
@@ -11,6 +10,7 @@ use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed};
 use crate::commands::failure::{kmb_files, read_kmb};
 use engine::base::error::Error;
+use engine::base::terminal::{DOUBTFUL, styled};
 use engine::base::{exit, files, format, terminal};
 use engine::cases::cause::Cause;
 use engine::cases::crash;
@@ -67,21 +67,24 @@ pub(crate) fn run(common: &Common, Command::Add(arguments): &Command) -> Result<
                 refused(&file, &format!("its process dies ({how}), but not at a crash in the code of the system"))
             })?,
         };
-        causes.push((file, system, cause));
+        causes.push((file, system, cause, kmb.case.bugs.clone()));
     }
     let report = add(&path, causes, arguments)?;
     report.print(common.format).map(|()| exit::CLEAN)
 }
 
+/// A failure file, with its system, its cause and its planted bugs.
+type Replayed = (PathBuf, &'static SystemEntry, Cause, Vec<String>);
+
 /// Appends the causes that the list lacks. Another `known add` waits meanwhile, or one would overwrite the other's entries.
-fn add<'a>(path: &'a Path, causes: Vec<(PathBuf, &SystemEntry, Cause)>, arguments: &Add) -> Result<Report<'a>, Error> {
+fn add<'a>(path: &'a Path, causes: Vec<Replayed>, arguments: &Add) -> Result<Report<'a>, Error> {
     let cannot = |error| Error::io("write", path, &error, "name another file with --known");
     // A link to the list stays a link.
     let target = path.canonicalize().ok().filter(|it| it.is_file()).unwrap_or_else(|| path.to_path_buf());
     let _lock = files::lock_folder_of(&target).map_err(cannot)?;
     let mut text = if path.exists() { files::read_toml(path, "a list of known causes")? } else { String::new() };
-    let (mut report, name) = (Report { path, files: Vec::new() }, format::path(path));
-    for (file, system, cause) in causes {
+    let (mut report, name) = (Report { path, files: Vec::new(), told: String::new() }, format::path(path));
+    for (file, system, cause, bugs) in causes {
         let is_new = !Known::parse(system, &text, &name)?.covers(&cause);
         if is_new {
             known::append(&mut text, &Entry::of(&cause, &arguments.reason), arguments.expires);
@@ -90,6 +93,12 @@ fn add<'a>(path: &'a Path, causes: Vec<(PathBuf, &SystemEntry, Cause)>, argument
             if !written.map_err(|error| Error::usage(format!("{error}; nothing was added")))?.covers(&cause) {
                 return Err(refused(&file, &format!("no entry can name its rule; list its id, {}", cause.id())));
             }
+            report.told += &added(system, &cause);
+            if !bugs.is_empty() {
+                let (file, bugs) = (format::path(&file), format::printable(&bugs.join(", ")));
+                let hides = "its entry also hides a real bug with the same cause";
+                terminal::tell(&format!("{} {file} has the planted bug {bugs}; {hides}", styled(DOUBTFUL, "warning:")));
+            }
         }
         report.files.push((file, cause, is_new));
     }
@@ -97,6 +106,15 @@ fn add<'a>(path: &'a Path, causes: Vec<(PathBuf, &SystemEntry, Cause)>, argument
         files::write_named(&target, text.as_bytes()).map_err(cannot)?;
     }
     Ok(report)
+}
+
+/// The lines about a new entry.
+fn added(system: &SystemEntry, cause: &Cause) -> String {
+    let mut text = format!("added {}\n", format::printable(&system.wording().cause(cause).to_string()));
+    if is_broad(cause) {
+        text += "    this cause has no step, so its entry also hides any other bug that breaks the same rule\n";
+    }
+    text
 }
 
 /// Whether the cause names only a symptom. The rule of a panic, a crash or a property names a place in the code.
@@ -114,6 +132,8 @@ struct Report<'a> {
     path: &'a Path,
     /// Each failure file with its cause, and whether that was added.
     files: Vec<(PathBuf, Cause, bool)>,
+    /// The lines about the new entries.
+    told: String,
 }
 
 impl Report<'_> {
@@ -124,16 +144,9 @@ impl Report<'_> {
 
 impl Printed for Report<'_> {
     fn human(&self) -> String {
-        let mut text = String::new();
-        for (_, cause, _) in self.files.iter().filter(|(.., is_new)| *is_new) {
-            let _ = writeln!(text, "added {}", format::printable(&cause.to_string()));
-            if is_broad(cause) {
-                text += "    this cause has no step, so its entry also hides any other bug that breaks the same rule\n";
-            }
-        }
         let (added, files) =
             (terminal::count(self.added(), "cause", "causes"), terminal::count(self.files.len(), "file", "files"));
-        text + &format!("{added} added to {}, from {files}\n", format::path(self.path))
+        format!("{}{added} added to {}, from {files}\n", self.told, format::path(self.path))
     }
 
     fn json(&self) -> Value {

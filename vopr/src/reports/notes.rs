@@ -62,7 +62,7 @@ pub(super) fn judged(system: &SystemEntry, without_data: &[String]) -> String {
     // Unmodified programs can report nothing.
     let next = system.profile.next_step().filter(|_| !system.is_described());
     if let Some(NextStep { feature, observations, invariants }) = next {
-        let more = list(invariants);
+        let more = list(invariants.into_iter().filter(|name| system.fits_its_clients(name)).collect());
         let _ = writeln!(text, "to also check {more}: report {observations}, and declare `Feature::{feature:?}`");
     }
     text

@@ -52,7 +52,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             for bug in system.bugs {
                 let _ = writeln!(text, "{}\n    breaks: {}", bug.name, bug.breaks);
                 let _ = writeln!(text, "    origin: {}", bug.origin);
-                let _ = writeln!(text, "    caught by: {}", bug.caught_by.join(", "));
+                let _ = writeln!(text, "    caught by: {}", system.wording().text(&bug.caught_by.join(", ")));
                 if !bug.scenarios.is_empty() {
                     let _ = writeln!(text, "    scenarios that must catch it: {}", bug.scenarios.join(", "));
                 }
@@ -65,7 +65,8 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             let mut table =
                 Table::new(["bug", "breaks", "caught by", "fuzz target"]).spare(&["fuzz target", "caught by"]);
             for bug in system.bugs {
-                table.add_row([bug.name, bug.breaks, bug.caught_by.first().copied().unwrap_or("-"), bug.target]);
+                let caught_by = system.wording().name(bug.caught_by.first().unwrap_or(&"-"));
+                table.add_row([bug.name, bug.breaks, &caught_by, bug.target]);
             }
             terminal::print(&format!("{table}\n"))?;
         }

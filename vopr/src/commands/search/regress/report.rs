@@ -112,7 +112,11 @@ impl Report<'_> {
     fn paragraph(&self, saved: &Saved, text: &mut String) {
         let Difference { ended, cases, kmb, rates: Rates { seeds, before, now }, .. } = &saved.difference;
         let (cases, actions) = (count(*cases, "case", "cases"), count(kmb.case.actions.len(), "action", "actions"));
-        let (label, ended) = (saved.verdict.names().1, format::printable(&ended.to_string()));
+        let ended = match ended {
+            Ended::Violated(cause) => engine::systems::wording(&kmb.case.system).cause(cause).to_string(),
+            _ => ended.to_string(),
+        };
+        let (label, ended) = (saved.verdict.names().1, format::printable(&ended));
         let _ = write!(text, "{label} {ended}\n    {cases}; a plan of {actions}");
         if *seeds > 0 && *before + *now == 0 {
             let _ = write!(text, " needs its seed: {seeds} fresh seeds did not repeat the failure");
