@@ -163,11 +163,11 @@ impl Ladder {
         }
         row.put(source, "o", style);
         let most = columns().map(|column| columns().filter(|other| *other == column).count()).max().unwrap_or(1);
-        self.label(first, most, (left, source, right), row, style);
-        row.put(self.width - NOTES + 1, &note(at, &targets), Style::new());
+        let end = self.label(first, most, (left, source, right), row, style);
+        row.put(end.max(self.width - NOTES) + 1, &note(at, &targets), Style::new());
     }
 
-    /// Writes the kind of the message into the widest gap between two signs of the arrow, or after its end.
+    /// Writes the kind of the message into the widest gap between two signs of the arrow, or after its end. Returns where the label ends.
     fn label(
         &self,
         message: &Message,
@@ -175,7 +175,7 @@ impl Ladder {
         (left, source, right): (usize, usize, usize),
         row: &mut Row,
         style: Style,
-    ) {
+    ) -> usize {
         let copy = if message.copy { " again" } else { "" };
         let times = if times > 1 { format!(" x{times}") } else { String::new() };
         let kind = format!("{}{copy}{times}", self.wording.message(message.kind));
@@ -187,15 +187,12 @@ impl Ladder {
             let beside = !pair.contains(&source);
             (std::cmp::Reverse(pair[1] - pair[0]), beside)
         });
-        match widest {
-            Some(pair) if pair[1] - pair[0] > kind.len() => {
-                row.put(pair[0] + 1 + (pair[1] - pair[0] - kind.len()) / 2, &kind, style);
-            }
-            _ if right + 2 + kind.len() + NOTES <= self.width => row.put(right + 2, &kind, style),
-            // The note would overwrite a label after the arrow.
-            _ if left > TIMES + kind.len() => row.put(left - 1 - kind.len(), &kind, style),
-            _ => row.put(left + 1, &kind, style),
-        }
+        let start = match widest {
+            Some(pair) if pair[1] - pair[0] > kind.len() => pair[0] + 1 + (pair[1] - pair[0] - kind.len()) / 2,
+            _ => right + 2,
+        };
+        row.put(start, &kind, style);
+        start + kind.len()
     }
 }
 

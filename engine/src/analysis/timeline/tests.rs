@@ -213,7 +213,7 @@ fn the_text_of_a_small_failure() {
 #[test]
 fn a_narrow_ladder_keeps_the_names_of_messages_whole() {
     let timeline = build::replay(&example()).expect("it runs");
-    let count = |width| text::render(&timeline, width, ALL).matches("DoViewChange").count();
+    let count = |width| text::render(&timeline, width, ALL).matches("StartView").count();
     assert!(count(200) > 0);
     assert_eq!(count(70), count(200));
 }
