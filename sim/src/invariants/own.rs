@@ -54,6 +54,8 @@ impl<I: Invariant + 'static> Judge for I {
     }
 
     fn begin(&mut self, config: &Config, liars: ReplicaSet) -> bool {
+        // `reset` is optional, and state from an earlier run would give false violations.
+        *self = I::default();
         self.reset(config, liars);
         I::promised(config, liars)
     }

@@ -115,7 +115,10 @@ fn a_correct_raft_passes_under_each_workload_and_each_kind_of_client() {
 fn a_library_has_invariants_of_its_own() {
     type S = Host<Raft>;
     let case = Scenario::find("baseline").unwrap().of_system::<S>().random_case(S::NAME, &[], 1);
-    assert_eq!(World::<S>::new().run(&case, false).verdict, Verdict::Passed);
+    // One run stays below this limit, and all runs together do not.
+    COMMITS_MAX.set(2_000);
+    let mut world = World::<S>::new();
+    assert!((0..30).all(|_| world.run(&case, false).verdict == Verdict::Passed), "each run has a fresh invariant");
     COMMITS_MAX.set(3);
     let verdict = World::<S>::new().run(&case, false).verdict;
     assert!(matches!(&verdict, Verdict::Violated(it) if it.invariant == "few_commits"), "{verdict:?}");

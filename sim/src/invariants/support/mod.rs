@@ -52,7 +52,7 @@ pub trait Invariant: Clone + Debug + Default {
         true
     }
 
-    /// Resets the state for a new run.
+    /// Prepares for a new run with this configuration. An invariant of your own begins each run as its `Default` value, before this call.
     fn reset(&mut self, _config: &Config, _liars: ReplicaSet) {}
 
     /// Checks an observation of a correct replica against the state before it, in constant time. Invariants that check
