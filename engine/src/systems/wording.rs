@@ -70,6 +70,10 @@ impl Wording {
 
     /// A rule of this invariant, or a text about its violation.
     pub fn of(self, invariant: &str, text: &str) -> String {
+        // The simulator writes the step, whoever has written the rule.
+        if let Some((rule, step)) = text.rsplit_once(", on ").filter(|(_, step)| is_step(step)) {
+            return format!("{}, on {}", self.of(invariant, rule), self.text(step));
+        }
         // Lists of known causes have a diagnosis as it is shown.
         let (own, diagnosis) = text.split_at(diagnosis::split(text).0.len());
         if is_worded_here(invariant) { self.text(own) + diagnosis } else { self.without_status(text).to_string() }
@@ -164,6 +168,7 @@ mod tests {
     #[test]
     fn what_the_system_wrote_stays() {
         assert_eq!(RAFT.of("no_panic", "no view for this op"), "no view for this op");
+        assert_eq!(RAFT.of("mine", "no view, on a timer while changing views"), "no view, on a timer while electing");
         assert_eq!(RAFT.stored_rule("no_panic: no term for this index"), "no_panic: no term for this index");
     }
 

@@ -87,7 +87,7 @@ fn add<'a>(path: &'a Path, causes: Vec<Replayed>, arguments: &Add) -> Result<Rep
     for (file, system, cause, bugs) in causes {
         let is_new = !Known::parse(system, &text, &name)?.covers(&cause);
         if is_new {
-            known::append(&mut text, &Entry::of(&cause, &arguments.reason), arguments.expires);
+            known::append(&mut text, &Entry::of(&system.wording().cause(&cause), &arguments.reason), arguments.expires);
             // What is written can be read: the reason is not empty, and the day is not over.
             let written = Known::parse(system, &text, &name);
             if !written.map_err(|error| Error::usage(format!("{error}; nothing was added")))?.covers(&cause) {

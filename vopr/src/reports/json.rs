@@ -17,7 +17,7 @@ use engine::search::fuzzing::campaign::{Campaign, Summary};
 /// The document, as one line.
 pub(super) fn text(results: &Results) -> Result<String, Error> {
     match results.own {
-        Own::Run { iterations, verdict, scenarios } => {
+        Own::Run { iterations, verdict, scenarios, .. } => {
             terminal::json_line(&Run::of(results, iterations, verdict, scenarios))
         }
         Own::Fuzz { campaign, summary } => {

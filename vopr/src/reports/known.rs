@@ -9,6 +9,7 @@ use engine::base::terminal::{DOUBTFUL, count, grouped, styled};
 use engine::base::{format, text};
 use engine::campaigns::counts::Counts;
 use engine::stored::known::{Entry, Known};
+use engine::systems::Wording;
 
 /// A known cause, and the runs that ended at it.
 #[derive(Serialize)]
@@ -58,18 +59,18 @@ pub(super) fn share(reports: &[KnownReport], all: u64) -> String {
 }
 
 /// The totals. With `verbose`, also a paragraph for each reason whose causes were met, and a line for each cause that was not.
-pub(super) fn text(reports: &[KnownReport], verbose: bool) -> String {
+pub(super) fn text(reports: &[KnownReport], wording: Wording, verbose: bool) -> String {
     let mut text = String::new();
     let (met, others): (Vec<_>, Vec<_>) = reports.iter().partition(|report| report.runs > 0);
     for KnownReport { entry, .. } in others.iter().filter(|_| verbose) {
-        let _ = writeln!(text, "known, but not met: {}", format::printable(&entry.to_string()));
+        let _ = writeln!(text, "known, but not met: {}", in_terms(&entry.to_string(), wording));
     }
     let lists_met = verbose || met.len() <= LISTED_MAX;
     for same in met.chunk_by(|one, other| one.entry.reason == other.entry.reason).filter(|_| lists_met) {
         let _ = writeln!(text, "{} {}", styled(DOUBTFUL, "known:"), format::printable(&same[0].entry.reason));
         for KnownReport { entry, runs, file } in same {
             let runs = count(*runs as usize, "run", "runs");
-            let _ = writeln!(text, "    {} ({runs})", format::printable(&entry.to_string()));
+            let _ = writeln!(text, "    {} ({runs})", in_terms(&entry.to_string(), wording));
             if let Some(file) = file {
                 let _ = writeln!(text, "        {}", format::replay(file));
             }
@@ -84,4 +85,9 @@ pub(super) fn text(reports: &[KnownReport], verbose: bool) -> String {
         text.push_str(if is_complete { "\n" } else { "; --verbose lists all causes\n" });
     }
     text
+}
+
+/// An invariant, a rule or a cause in the terms of its system.
+pub(super) fn in_terms(entry: &str, wording: Wording) -> String {
+    format::printable(&wording.of(entry.split([':', ',']).next().unwrap_or_default(), entry))
 }

@@ -105,6 +105,8 @@ pub(crate) enum Own<'a> {
         verdict: ScenarioVerdict,
         /// The scenarios, in the order of the parts.
         scenarios: &'a [ScenarioReport],
+        /// The entries of `--ignore` and `--only`.
+        ignored: &'a [String],
     },
     /// A campaign.
     Fuzz {

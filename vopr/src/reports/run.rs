@@ -24,7 +24,7 @@ impl<'a> Results<'a> {
     /// The results of an exploration. `scenarios` are the reports of the first of the selected scenarios; there are fewer
     /// reports than scenarios if the exploration was interrupted. `directory` is where runs were saved.
     pub fn of_run(
-        exploration: &Exploration,
+        exploration: &'a Exploration,
         tolerance: &Tolerance,
         selection: &[Scenario],
         scenarios: &'a [ScenarioReport],
@@ -64,7 +64,7 @@ impl<'a> Results<'a> {
                 .zip(scenarios)
                 .map(|(scenario, report)| part(exploration, tolerance.limits, scenario, report))
                 .collect(),
-            own: Own::Run { iterations: exploration.iterations, verdict, scenarios },
+            own: Own::Run { iterations: exploration.iterations, verdict, scenarios, ignored: &exploration.ignored },
             known: known::reports(&tolerance.known, &known, directory),
         }
     }
@@ -167,7 +167,7 @@ fn remarks(exploration: &Exploration, limits: Limits, scenario: &Scenario, repor
             "no request was committed".to_string()
         } else {
             format!(
-                "{} of {} runs missed a mark ({})",
+                "{} of {} runs missed a mark (runs that missed {})",
                 report.vacuous,
                 report.runs,
                 scenario::counts(&report.missing_marks)

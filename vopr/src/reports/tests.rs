@@ -57,7 +57,7 @@ fn results() -> Results<'static> {
             part("three", Ending::Skipped, "it makes no sense", Vec::new()),
             died,
         ],
-        own: Own::Run { iterations: 1_000, verdict: ScenarioVerdict::Violated, scenarios: &[] },
+        own: Own::Run { iterations: 1_000, verdict: ScenarioVerdict::Violated, scenarios: &[], ignored: &[] },
         known: Vec::new(),
         unchecked: unchecked::UncheckedReport::default(),
     }
@@ -137,7 +137,7 @@ fn the_json_of_a_run_is_pinned() {
     let report = ScenarioReport::new(&kind, Tally::default(), Duration::from_millis(500), &exploration, vec![failure]);
     let exploration = Exploration { coverage: false, ..exploration };
     let scenarios = [report, ScenarioReport::not_applicable(&kind, &exploration, "why")];
-    let own = Own::Run { iterations: 9, verdict: ScenarioVerdict::NotRun, scenarios: &scenarios };
+    let own = Own::Run { iterations: 9, verdict: ScenarioVerdict::NotRun, scenarios: &scenarios, ignored: &[] };
     let text = json::text(&Results { own, ..results() }).unwrap();
     assert_eq!(
         keys(&text),

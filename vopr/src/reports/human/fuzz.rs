@@ -34,7 +34,7 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
     text.push_str(&notes::ignored(&ignored, summary.findings.iter().map(|finding| &finding.rule)));
     text.push_str(&notes::properties_briefly(&reached, verbose));
     text.push_str(&results.unchecked_text());
-    text.push_str(&known::text(&results.known, verbose));
+    text.push_str(&known::text(&results.known, campaign.system.wording(), verbose));
     let groups = summary.groups();
     for group in &groups {
         found(summary, group, campaign.system.wording(), &mut text);

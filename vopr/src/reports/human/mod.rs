@@ -8,7 +8,7 @@ mod run;
 /// The text.
 pub(super) fn text(results: &Results, verbose: bool) -> String {
     match results.own {
-        Own::Run { verdict, scenarios, .. } => run::text(results, verdict, scenarios, verbose),
+        Own::Run { verdict, scenarios, ignored, .. } => run::text(results, verdict, scenarios, ignored, verbose),
         Own::Fuzz { campaign, summary } => fuzz::text(results, campaign, summary, verbose),
     }
 }

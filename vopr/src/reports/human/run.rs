@@ -16,13 +16,19 @@ use engine::cases::cause::Cause;
 use engine::systems::{SystemEntry, Wording, wording};
 
 /// The text.
-pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[ScenarioReport], verbose: bool) -> String {
+pub(super) fn text(
+    results: &Results,
+    verdict: ScenarioVerdict,
+    scenarios: &[ScenarioReport],
+    entries: &[String],
+    verbose: bool,
+) -> String {
     let mut text = format!("system {}, base seed {}", results.system.0, results.seed);
     if !results.bugs.is_empty() {
         let _ = write!(text, ", planted bugs: {}", results.bugs.join(", "));
     }
     let _ = writeln!(text, "\n{}", table(scenarios, wording(results.system.0)));
-    text.push_str(&known::text(&results.known, verbose));
+    text.push_str(&known::text(&results.known, wording(results.system.0), verbose));
     text.push_str(&mostly_untested(scenarios));
     found(results, &mut text);
     let mut reasons: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
@@ -46,9 +52,14 @@ pub(super) fn text(results: &Results, verdict: ScenarioVerdict, scenarios: &[Sce
     if results.interrupted {
         let _ = writeln!(text, "interrupted: the table holds the runs that were done");
     }
-    text.extend(
-        SystemEntry::find(results.system.0).map(|system| notes::judged(system, &results.unchecked.without_data)),
-    );
+    let only = entries.iter().filter_map(|entry| entry.strip_prefix(sim::invariants::ignored::ONLY));
+    let only: Vec<_> = only.map(|entry| known::in_terms(entry, wording(results.system.0))).collect();
+    if only.is_empty() {
+        let system = SystemEntry::find(results.system.0);
+        text.extend(system.map(|system| notes::judged(system, &results.unchecked.without_data)));
+    } else {
+        let _ = writeln!(text, "checked only (--only): {}", only.join("; "));
+    }
     text.push_str(&results.unchecked_text());
     text.push_str(results.whose_code());
     if verdict == ScenarioVerdict::NotRun {

@@ -160,11 +160,19 @@ fn how_to_replay(kmb: &KmbFile, engine: &Engine, replay: &str) -> String {
     } else {
         (escaped(&format!("{} {}", system.name, system.version)), escaped(&kmb.system_version))
     };
+    let program = if system.is_described() {
+        String::new()
+    } else {
+        format!(
+            "The program is a build of vopr that contains the system {}; ask the reporter for its source.\n\n",
+            escaped(system.name)
+        )
+    };
     format!(
         "## Replay it\n\n\
          vopr found this failure. It runs the nodes on a simulated network, with simulated disks and clocks, and injects faults. \
          All times here are simulated. The same input gives the same run, so this command shows the failure each time, and exits \
-         with 1. Run it in this folder:\n\n    {replay}\n\n\
+         with 1. Run it in this folder:\n\n    {replay}\n\n{program}\
          | | this report | when it was found |\n| --- | --- | --- |\n\
          | system | {tested} | {found} |\n| vopr | {version} | {} |\n",
         escaped(&kmb.vopr_version)
