@@ -6,19 +6,20 @@ use std::fmt::Write;
 use sim::invariants::ignored::ONLY;
 use sim::invariants::needs::NextStep;
 
+use super::known::in_terms;
 use engine::base::error::suggestion;
 use engine::base::format;
 use engine::base::terminal::{DOUBTFUL, count, grouped, styled};
 use engine::campaigns::counts::Counts;
 use engine::cases::violation::BrokenRule;
-use engine::systems::SystemEntry;
+use engine::systems::{SystemEntry, Wording};
 
 /// A line for each known violation with the number of runs that saw it. One that no run saw may be fixed, or misspelt: then a
 /// rule that was found resembles it.
-pub(crate) fn ignored<'a>(seen: &Counts, found: impl Iterator<Item = &'a BrokenRule>) -> String {
-    let found: Vec<String> = found.map(BrokenRule::to_string).collect();
+pub(crate) fn ignored<'a>(seen: &Counts, found: impl Iterator<Item = &'a BrokenRule>, wording: Wording) -> String {
+    let found: Vec<String> = found.map(|rule| in_terms(&rule.to_string(), wording)).collect();
     let line = |(entry, runs): (&String, &u64)| {
-        let entry = format::printable(entry);
+        let entry = in_terms(entry, wording);
         if *runs > 0 {
             return format!("{} {entry}, in {}\n", styled(DOUBTFUL, "ignored:"), count(*runs as usize, "run", "runs"));
         }

@@ -31,7 +31,11 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
     for (target, share) in campaign.targets.iter().zip(&summary.shares) {
         text.push_str(&goal(target, share));
     }
-    text.push_str(&notes::ignored(&ignored, summary.findings.iter().map(|finding| &finding.rule)));
+    text.push_str(&notes::ignored(
+        &ignored,
+        summary.findings.iter().map(|finding| &finding.rule),
+        campaign.system.wording(),
+    ));
     text.push_str(&notes::properties_briefly(&reached, verbose));
     text.push_str(&results.unchecked_text());
     text.push_str(&known::text(&results.known, campaign.system.wording(), verbose));

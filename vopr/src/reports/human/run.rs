@@ -47,7 +47,7 @@ pub(super) fn text(
         counts::add(&mut reached, &scenario.properties);
     }
     let rules: Vec<_> = results.parts.iter().flat_map(|part| &part.findings).map(|it| it.violation.broken()).collect();
-    text.push_str(&notes::ignored(&ignored, rules.iter()));
+    text.push_str(&notes::ignored(&ignored, rules.iter(), wording(results.system.0)));
     text.push_str(&notes::properties_briefly(&reached, verbose));
     if results.interrupted {
         let _ = writeln!(text, "interrupted: the table holds the runs that were done");

@@ -216,7 +216,7 @@ impl Facts<'_> {
                 self.record(seen, weight, Merge::Last, format!("report[s]{REPORTS}{what}"));
             }
             Observation::PropertyReached { property } if is_milestone(property.kind) => {
-                self.record(seen, 53, Merge::Run, format!("come[s] to {:?}", property.message));
+                self.record(seen, 53, Merge::Run, format!("meet[s] the property {:?}", property.message));
             }
             _ => {}
         }

@@ -119,7 +119,7 @@ impl Report<'_> {
         let (label, ended) = (saved.verdict.names().1, format::printable(&ended));
         let _ = write!(text, "{label} {ended}\n    {cases}; a plan of {actions}");
         if *seeds > 0 && *before + *now == 0 {
-            let _ = write!(text, " needs its seed: {seeds} fresh seeds did not repeat the failure");
+            let _ = write!(text, " fails with its saved seed, but with none of {seeds} other seeds");
         } else if *seeds > 0 {
             let is_new = !matches!(saved.basis, Basis::Rates | Basis::Sooner { .. });
             let does = if is_new { "shows this cause" } else { "fails" };
