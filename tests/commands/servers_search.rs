@@ -40,6 +40,13 @@ fn log_lines_kinds_of_files_and_elections_are_states_and_their_numbers_are_not()
     assert_eq!(states("a,b,c log.1,log.1,log.1", ""), plain + 2);
     assert_eq!(states("a,a,a log.1,wal.1,old.1", ""), plain + 2);
     assert!(states("a,a,a log.1,log.1,log.1", "observations.leads = 'INFO'") > plain + 1);
+
+    // `signals` leaves out what it does not name.
+    let only_logs = |arguments| states(arguments, "signals = ['logs']");
+    let few = only_logs("a,a,a log.1,log.1,log.1");
+    assert!(few < plain);
+    assert_eq!(only_logs("a,b,c log.1,wal.1,old.1"), few + 2);
+    assert_eq!(states("a,b,c log.1,wal.1,old.1", "signals = []"), few - 1);
 }
 
 #[test]

@@ -20,7 +20,7 @@ use sim::{
 
 use super::deployment::Site;
 use super::ending::untabbed;
-use super::file::Place;
+use super::file::{Place, Source};
 use super::inspection;
 use super::invariants::{self, FinalCheck, OneLeader, OneLog, ValidMessages};
 use super::node::{Disk, Event, Message, Node, Version};
@@ -294,7 +294,9 @@ impl Servers {
         let has_more = has_more.map_err(|why| env.cut_off(why)) == Ok(true);
         if let Some(node) = self.node.server(0).filter(|_| env.monotonic() >= self.edges_due) {
             self.edges_due = env.monotonic() + EDGES_AFTER;
-            self.node.machine.new_edges(node).into_iter().for_each(|edge| env.signal(Signal::Code, prf(1, edge, 0, 0)));
+            for edge in self.node.machine.new_edges(node) {
+                self.signal(env, Source::Edges, prf(1, edge, 0, 0));
+            }
         }
         let of_processes = self.node.deadline().filter(|_| !self.agenda.contains_key(&Chore::Thaw));
         let now = self.now(env);
@@ -354,7 +356,7 @@ impl Servers {
         match *effect {
             Effect::Wrote => env.wrote(),
             Effect::Renamed => env.observe(Observation::Renamed),
-            Effect::FileStep(word) => env.signal(Signal::File, self.in_role(word)),
+            Effect::FileStep(word) => self.signal(env, Source::Files, self.in_role(word)),
             Effect::Sync(sync) => {
                 env.digest(self.node.machine.digest());
                 self.syncs.push((env.sync(), sync));
@@ -363,10 +365,23 @@ impl Servers {
                 if let Some(calls) = &self.site.calls {
                     calls.borrow_mut().push((self.id, env.monotonic(), call));
                 }
-                env.signal(Signal::Code, call.word());
+                self.signal(env, Source::Calls, call.word());
             }
             // The node has turned these into other events.
             Effect::Send(..) | Effect::Line(..) | Effect::Ended(..) => {}
+        }
+    }
+
+    /// Counts a word as coverage, unless the cluster file leaves its source out.
+    fn signal(&self, env: &mut World<'_>, source: Source, word: u64) {
+        let signal = match source {
+            Source::Logs => Signal::LogLine,
+            Source::Elections => Signal::Election,
+            Source::Files => Signal::File,
+            Source::Calls | Source::Edges => Signal::Code,
+        };
+        if self.site.cluster.keys.steers_by(source) {
+            env.signal(signal, word);
         }
     }
 
@@ -377,7 +392,7 @@ impl Servers {
 
     fn log(&mut self, env: &mut World<'_>, line: &str) {
         let patterns = &self.site.cluster.keys.observations;
-        env.signal(Signal::LogLine, self.in_role(without_numbers(line)));
+        self.signal(env, Source::Logs, self.in_role(without_numbers(line)));
         self.print(env, line);
         // The set-up has already seen its own lines, in their order.
         if env.monotonic() > 0 {
@@ -386,7 +401,7 @@ impl Servers {
             if run.leader.hear(self.id.0, line, patterns) {
                 run.elections += 1;
                 let (count, has_crashed) = (run.elections.min(ELECTIONS_MAX), run.crashes[self.id.index()].0 > 0);
-                env.signal(Signal::Election, prf(0, count, has_led.into(), has_crashed.into()));
+                self.signal(env, Source::Elections, prf(0, count, has_led.into(), has_crashed.into()));
             }
         }
         if let Some(what) = patterns.read(line) {

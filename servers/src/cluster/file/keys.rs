@@ -20,6 +20,17 @@ pub(crate) enum Operation {
     Cas,
 }
 
+/// What a campaign watches in the nodes, to find the states from which it continues.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Source {
+    Logs,
+    Elections,
+    Files,
+    Calls,
+    Edges,
+}
+
 /// A group of nodes that run the same commands.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -91,6 +102,8 @@ pub(crate) struct Keys {
     pub slack: Option<Span>,
     pub warm_up: Option<Span>,
     pub speed: Option<u8>,
+
+    signals: Option<Vec<Source>>,
 }
 
 /// The number of the line at this offset of the text.
@@ -117,6 +130,10 @@ impl Keys {
         keys.check(&roles)?;
         keys.observations.check()?;
         Ok((keys, roles))
+    }
+
+    pub fn steers_by(&self, source: Source) -> bool {
+        self.signals.as_ref().is_none_or(|signals| signals.contains(&source))
     }
 
     /// Each role gets the client, the variables and the files at the top of the file, unless it has its own.

@@ -19,6 +19,7 @@ use sim::history::Clients;
 use sim::workloads::{self, Register};
 
 pub(crate) use admin::{Admin, Custom};
+pub(crate) use keys::Source;
 use keys::{Keys, Operation, Role};
 pub(crate) use placeholders::Place;
 pub(crate) use values::{Command, PowerLoss};
