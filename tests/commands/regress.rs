@@ -5,7 +5,7 @@ use std::path::Path;
 use predicates::prelude::*;
 use serde_json::Value;
 
-use crate::support::{directory, json, vopr};
+use crate::support::{directory, json, stdout, vopr};
 
 /// The differences that a comparison finds, if it exits with `code`.
 fn regress(here: &Path, bugs: &str, code: i32) -> Vec<Value> {
@@ -83,6 +83,18 @@ fn a_new_stall_behind_a_fixed_bug_is_undecided() {
 #[test]
 fn equal_builds_do_not_differ() {
     assert_eq!(regress(directory().path(), "--before-bug skipped-fsync --bug skipped-fsync", 0), [Value::Null; 0]);
+}
+
+#[test]
+fn a_comparison_of_a_build_with_itself_says_so() {
+    let here = directory();
+    let printed = |bugs: &str, code| {
+        let options = "--scenario baseline --iterations 2 --inputs 0 --runs 0 --seed 1";
+        let mut command = vopr(here.path(), &format!("regress {options} {bugs}"));
+        stdout(command.args(["--before", env!("CARGO_BIN_EXE_vopr")]), code)
+    };
+    assert!(printed("", 0).contains("both builds behave the same"));
+    assert!(!printed("--bug commit-quorum-minus-one", 1).contains("both builds behave the same"));
 }
 
 #[test]

@@ -144,6 +144,9 @@ impl Printed for Report<'_> {
             "system {}, seed {}: {cases} cases in both builds; {changed} run differently, {worse} fail only now, {better} failed only before\n",
             self.regress.system.name, self.regress.seed
         );
+        if self.counts.changed == 0 {
+            text.push_str("both builds behave the same: check that --before was built without your change\n");
+        }
         if deaths > 0 {
             let _ = writeln!(text, "this build died at {}", count(deaths as usize, "case", "cases"));
         }
