@@ -68,8 +68,8 @@ pub fn read(system: &SystemEntry, path: &Path) -> Result<Vec<String>, Error> {
 
 fn parse(system: &SystemEntry, text: &str, today: Date, name: &str) -> Result<Vec<String>, String> {
     let checked = |Entry { rule, reason, expires }| {
-        let rule = stored(system, &rule, name).map_err(|error| error.to_string())?;
-        check_reason(&rule, &reason, expires, today).map(|()| rule)
+        let stored = stored(system, &rule, name).map_err(|error| error.to_string())?;
+        check_reason(&rule, &reason, expires, today).map(|()| stored)
     };
     from_toml::<File>(text)?.ignore.into_iter().map(checked).collect()
 }

@@ -52,7 +52,7 @@ impl Written {
     /// The causes that the entry names, if it has no mistake.
     fn check(&self, system: &SystemEntry, today: Date) -> Result<Named, String> {
         let mut named = Named::parse(system, &self.rule)?;
-        ignored::check_reason(&named.rule, &self.reason, self.expires, today)?;
+        ignored::check_reason(&self.rule, &self.reason, self.expires, today)?;
         if let Some(step) = &self.step {
             let step = named::stored_step(system.wording(), step.trim().trim_start_matches("on "))?;
             if let Some(other) = named.step.as_ref().filter(|other| **other != step) {

@@ -93,7 +93,9 @@ fn run_here(
     let small = minimized.judged.kmb(minimized.case.clone(), system.version, kmb.origin.clone());
     let bytes = small.encode().map_err(|error| Error::Internal(error.to_string()))?;
     write_output(&path, &bytes)?;
-    let report = Report { before: kmb, after: &small, minimized: &minimized, path, elapsed: started.elapsed() };
+    let elapsed = started.elapsed();
+    let is_out_of_time = arguments.time.is_some_and(|time| elapsed >= time);
+    let report = Report { before: kmb, after: &small, minimized: &minimized, path, elapsed, is_out_of_time };
     report.print(common.format)?;
     Ok(exit::CLEAN)
 }
@@ -104,6 +106,7 @@ struct Report<'a> {
     minimized: &'a Shrunk,
     path: PathBuf,
     elapsed: Duration,
+    is_out_of_time: bool,
 }
 
 impl Report<'_> {
@@ -133,6 +136,8 @@ impl Printed for Report<'_> {
         }
         let verdict = if self.minimized.minimal {
             styled(GOOD, "no action can be left out")
+        } else if self.is_out_of_time {
+            styled(DOUBTFUL, "--time ran out: the smallest so far")
         } else {
             styled(DOUBTFUL, "interrupted: the smallest so far")
         };
