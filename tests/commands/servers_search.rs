@@ -1,5 +1,6 @@
 //! What a search of servers sees, and the situations that it makes.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
@@ -61,6 +62,23 @@ fn a_run_that_passes_can_be_saved_and_shows_its_logs() {
     let digest = stored.lines().find_map(|line| line.strip_prefix("digest")).expect("a digest").trim();
     assert!(text.contains("INFO hello") && text.contains(digest), "{text}");
     assert_eq!(kmb_files(&here.path().join("failures/passed")).len(), 1);
+}
+
+/// Servers seed their election timeouts with a clock. With equal seeds, every vote is split.
+#[test]
+fn nodes_that_start_together_read_different_microseconds() {
+    let here = directory();
+    let script =
+        format!("import os, time\nos.write(2, b'seeds %d %d\\n' % (time.time_ns(), time.monotonic_ns()))\n{TALKER}");
+    write(here.path(), &script, "nodes = 3\nmaelstrom = true\nworkload = 'echo'\nnode = 'RUN hello log'");
+    stdout(&mut vopr(here.path(), &format!("{RUN} --scenario baseline --runs 1 --save-passed")), 0);
+    let file = kmb_files(&here.path().join("failures/passed")).remove(0);
+    let text = stdout(vopr(here.path(), "repro --system cluster.toml --verbose").arg(file), 0);
+    for clock in 0..2 {
+        let readings = text.lines().filter_map(|line| line.split_once("| seeds ")?.1.split(' ').nth(clock));
+        let micros: BTreeSet<_> = readings.map(|nanos| nanos.parse::<u64>().expect("a number") / 1_000).collect();
+        assert_eq!(micros.len(), 3, "{text}");
+    }
 }
 
 /// A set that the node keeps only in its memory.

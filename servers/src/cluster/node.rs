@@ -16,6 +16,10 @@ use crate::kernel::{Effect, Id, Machine, TEMPORARY, prepare};
 use crate::model::files::{Content, Files};
 use crate::model::network::Packet;
 
+/// How far the clocks of a machine are ahead of those of the machine before it. Servers seed their random timeouts with the
+/// nanoseconds or microseconds of a clock, so equal clocks would split every vote. No message is fast enough to show the difference.
+const LEAD: Time = 1_001;
+
 /// A message between machines.
 #[derive(Clone)]
 pub enum Message {
@@ -193,7 +197,11 @@ impl Node {
 
     pub fn set_clocks(&mut self, monotonic: Time, wall: Time) {
         self.now = monotonic;
-        self.machine.set_clocks(monotonic, wall);
+        self.machine.set_clocks(monotonic + self.lead(), wall + self.lead());
+    }
+
+    fn lead(&self) -> Time {
+        Time::from(self.place.id) * LEAD
     }
 
     /// Starts the servers that are not running. On a new disk, the commands of `prepare` come first.
@@ -353,7 +361,8 @@ impl Node {
 
     /// When the machine has to run again. A timer of a process may be late by the `slack` of the cluster.
     pub fn deadline(&self) -> Option<Time> {
-        let timers = self.machine.deadline().map(|deadline| deadline.max(self.now + self.cluster.slack()));
+        let soonest = self.now + self.cluster.slack();
+        let timers = self.machine.deadline().map(|deadline| deadline.saturating_sub(self.lead()).max(soonest));
         timers.into_iter().chain(self.endpoint.as_ref().and_then(Endpoint::deadline)).min()
     }
 
