@@ -92,7 +92,8 @@ impl Unchecked {
     pub fn add_cut_off(&mut self, cut_off: &CutOff, example: Example) -> Option<CutOffRuns> {
         let CutOff { kind, .. } = *cut_off;
         // The details of the other kinds are in the replay. A green result should be short.
-        let reason = if kind.fails() { format::clipped(&cut_off.to_string()) } else { kind.words().to_string() };
+        let one_line = || cut_off.to_string().lines().map(str::trim).collect::<Vec<_>>().join(" ");
+        let reason = if kind.fails() { format::clipped(&one_line()) } else { kind.words().to_string() };
         let mut run = CutOffRuns { kind: kind.name().to_string(), reason, runs: 1, fails: kind.fails() };
         if self.cut_off.len() >= REASONS_MAX && !self.cut_off.contains_key(&run.key()) {
             run.reason = kind.words().to_string();
@@ -178,6 +179,13 @@ mod tests {
 
     fn add(unchecked: &mut Unchecked, kind: CutOffKind, details: &str, seed: u64) -> bool {
         unchecked.add_cut_off(&CutOff::new(kind, details), Example { seed, digest: 0 }).is_some()
+    }
+
+    #[test]
+    fn a_reason_has_one_line() {
+        let mut unchecked = Unchecked::default();
+        add(&mut unchecked, CutOffKind::NotSimulated, "it ended\n    | its last line", 1);
+        assert_eq!(unchecked.cut_off().next().unwrap().0.reason, "it ended | its last line");
     }
 
     #[test]
