@@ -1,6 +1,7 @@
 //! Each checker in whole runs: systems that keep its promise pass, and those that break it are caught under its name.
 
 mod central;
+mod lingering;
 mod membership;
 
 use central::{Central, Mode, TRIAL};

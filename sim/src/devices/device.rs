@@ -191,6 +191,11 @@ impl Device {
         (self.busy_until, self.busy_until - self.busy_without)
     }
 
+    /// When the last read or sync that was started on a slow disk ends.
+    pub(crate) fn slow_until(&self) -> Time {
+        self.slow_until
+    }
+
     /// Whether a read or sync that was started on a slow disk is still in progress.
     pub fn held_up(&self, now: Time) -> bool {
         now < self.slow_until

@@ -49,6 +49,8 @@ pub struct Network {
     sent: [[u64; REPLICAS_MAX]; REPLICAS_MAX],
     /// When the last in-order message of each link arrives.
     last: [[Time; REPLICAS_MAX]; REPLICAS_MAX],
+    /// When the last message arrives that was sent while a fault delayed it or limited a bandwidth.
+    delayed_until: Time,
 }
 
 /// What waits for a link with a bandwidth.
@@ -119,7 +121,15 @@ impl Network {
             *at = (*at).max(self.last[source][target]);
             self.last[source][target] = *at;
         }
+        if extra > 0 || effects.throttled {
+            self.delayed_until = self.delayed_until.max(*at);
+        }
         arrivals
+    }
+
+    /// When the last message that a fault has delayed arrives.
+    pub(crate) fn delayed_until(&self) -> Time {
+        self.delayed_until
     }
 
     /// Ends all faults: from now on no message is lost, duplicated or reordered, and a message that was delayed for

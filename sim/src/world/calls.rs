@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet};
 use crate::base::random::hash;
+use crate::base::time::Time;
 use crate::config::workload::{Operation, Reply};
 use crate::devices::callers::{Callers, Phase};
 use crate::history::{End, NoAnswer, Verdict, Witness};
@@ -169,7 +170,11 @@ impl<S: System> Core<S> {
     pub(super) fn phase_ends(&mut self) -> bool {
         let Some(callers) = &mut self.callers else { return true };
         if callers.phase == Phase::Healed {
-            let end = self.now.saturating_add(callers.settings.calm);
+            // A delayed sync or message outlasts its fault, and the system cannot converge until it has ended.
+            let disks = self.nodes.iter().map(|node| node.device.slow_until());
+            let delayed_until = disks.fold(self.network.delayed_until(), Time::max);
+            let undisturbed = delayed_until.clamp(self.now, self.now.saturating_add(self.config.heal_max));
+            let end = undisturbed.saturating_add(callers.settings.calm);
             (callers.phase, callers.calm) = (Phase::Calm, Some((self.now, end)));
             self.queue.push(end, Event::FinalReads);
             self.queue.push(end.saturating_add(self.config.heal_max), Event::End);

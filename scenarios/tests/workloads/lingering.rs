@@ -1,0 +1,77 @@
+//! A delayed sync or message may outlast its fault. The calm period waits for it.
+
+use scenarios::Scenario;
+use sim::base::time::{MILLISECOND, SECOND};
+use sim::history::{Clients, StateMachine, Value};
+use sim::workloads::named;
+use sim::{
+    Action, ActionKind, ClusterSpec, Env, Feature, IoId, IoResult, Profile, ReplicaId, Request, System, Target,
+    Verdict, When, World,
+};
+
+/// A node of an eventual set. It shows an element of another node only after a sync, or never if it is not correct.
+struct Node<const IS_CORRECT: bool> {
+    set: StateMachine,
+    unsynced: Vec<(IoId, Request)>,
+}
+
+fn clients() -> Clients {
+    named("set", Some("eventual")).unwrap().clients()
+}
+
+impl<const IS_CORRECT: bool> System for Node<IS_CORRECT> {
+    type Message = Request;
+    type Durable = ();
+
+    const NAME: &'static str = "lingering";
+    const VERSION: &'static str = "1";
+    const PROFILE: Profile = Profile::BLACK_BOX.with(&[Feature::Disk]);
+
+    fn clients() -> Option<Clients> {
+        Some(clients())
+    }
+
+    fn boot(_: &mut Env<'_, Self>, _: ReplicaId, _: &ClusterSpec, (): ()) -> Self {
+        Node { set: clients().state_machine().unwrap(), unsynced: Vec::new() }
+    }
+
+    fn crash(self) {}
+
+    fn request(&mut self, env: &mut Env<'_, Self>, request: Request) {
+        if request.operation::<Value>()["type"] == "add" {
+            env.broadcast(&request);
+        }
+        env.ok(&request, &self.set.execute(request.json()).unwrap());
+    }
+
+    fn deliver(&mut self, env: &mut Env<'_, Self>, _: ReplicaId, add: Request) {
+        self.unsynced.push((env.sync(), add));
+    }
+
+    fn disk_done(&mut self, _: &mut Env<'_, Self>, io: IoId, _: IoResult<'_>) {
+        for (_, add) in self.unsynced.extract_if(.., |(own, _)| *own == io).filter(|_| IS_CORRECT) {
+            self.set.execute(add.json()).unwrap();
+        }
+    }
+}
+
+fn broken<S: System>(what: ActionKind) -> Option<&'static str> {
+    let baseline = Scenario::all().find(|scenario| scenario.name == "baseline").unwrap();
+    let mut case = baseline.of_system::<S>().random_case(S::NAME, &[], 1);
+    (case.config.network.loss, case.config.heal_at) = (0, SECOND);
+    case.actions = vec![Action { when: When::At(MILLISECOND), what }];
+    match World::<S>::new().run(&case, false).verdict {
+        Verdict::Violated(violation) => Some(violation.invariant),
+        Verdict::Vacuous(marks) => panic!("the run shows nothing: {marks:?}"),
+        Verdict::Passed => None,
+    }
+}
+
+#[test]
+fn the_final_reads_wait_for_syncs_and_messages_that_a_fault_has_delayed() {
+    let (target, extra, duration) = (Target::Replica(ReplicaId(2)), 8 * SECOND, SECOND);
+    for what in [ActionKind::DiskSlow { target, extra, duration }, ActionKind::Delay { target, extra, duration }] {
+        assert_eq!(broken::<Node<true>>(what), None, "{what}");
+        assert_eq!(broken::<Node<false>>(what), Some("set"), "{what}");
+    }
+}
