@@ -1,5 +1,8 @@
 //! `kimberlite-node node` starts the server, in the mode that its variables choose. `kimberlite-node client ADDRESS` reads one
 //! operation a line. A key is a stream. It is a log of events, or a register whose value is the last event.
+//! With `table` in the place of `client`, a key is a row of the table that `kimberlite-node create ADDRESS` creates.
+
+mod table;
 
 use std::error::Error;
 use std::net::SocketAddr;
@@ -11,6 +14,8 @@ use kimberlite_types::{DataClass, Offset, StreamId, TenantId};
 use serde_json::{Value, json};
 
 const PORT: u16 = 5432;
+
+type Execute = fn(&mut Client, &Value) -> Result<Value, (u8, ClientError)>;
 
 fn node() -> Result<(), Box<dyn Error>> {
     tracing_subscriber::fmt().without_time().init();
@@ -69,17 +74,22 @@ fn execute(client: &mut Client, request: &Value) -> Result<Value, (u8, ClientErr
     }
 }
 
-fn client(host: &str) -> Result<(), Box<dyn Error>> {
+fn connect(host: &str) -> Result<Client, ClientError> {
     let config = ClientConfig { auto_reconnect: false, buffer_size: 1 << 16, ..ClientConfig::default() };
+    Client::connect((host, PORT), TenantId::new(1), config)
+}
+
+fn client(host: &str, execute: Execute) -> Result<(), Box<dyn Error>> {
     let mut connected = None;
     for line in std::io::stdin().lines() {
         let request = serde_json::from_str(&line?)?;
-        let client = connected.take().map_or_else(|| Client::connect((host, PORT), TenantId::new(1), config.clone()), Ok);
+        let client = connected.take().map_or_else(|| connect(host), Ok);
         let reply = client.map_err(|error| (11, error)).and_then(|client| execute(connected.insert(client), &request));
         if reply.as_ref().is_err_and(|(_, error)| error.code().is_none()) {
             connected = None;
         }
-        let error = |(code, error): (u8, ClientError)| json!({"type": "error", "code": code, "text": error.to_string()});
+        let error =
+            |(code, error): (u8, ClientError)| json!({"type": "error", "code": code, "text": error.to_string()});
         println!("{}", reply.unwrap_or_else(error));
     }
     Ok(())
@@ -88,7 +98,9 @@ fn client(host: &str) -> Result<(), Box<dyn Error>> {
 fn main() -> Result<(), Box<dyn Error>> {
     match &std::env::args().skip(1).collect::<Vec<_>>()[..] {
         [role] if role == "node" => node(),
-        [role, host] if role == "client" => client(host),
-        _ => Err("usage: kimberlite-node node | kimberlite-node client ADDRESS".into()),
+        [role, host] if role == "client" => client(host, execute),
+        [role, host] if role == "table" => client(host, table::execute),
+        [role, host] if role == "create" => Ok(table::create(&mut connect(host)?)?),
+        _ => Err("usage: kimberlite-node node | kimberlite-node (client | table | create) ADDRESS".into()),
     }
 }
