@@ -81,9 +81,10 @@ fn nodes_that_start_together_read_different_microseconds() {
     }
 }
 
-/// A set that the node keeps only in its memory.
+/// A set that the node keeps only in its memory. A file counts its starts.
 const FORGETTER: &str = "import json, sys
 elements = []
+with open('starts', 'a') as starts: starts.write('.')
 for line in sys.stdin:
     message = json.loads(line)
     body = message['body']
@@ -109,6 +110,12 @@ fn the_commands_about_a_failure_of_servers_adapt_to_servers() {
     assert!(run(&bisect, 0).contains(".kmb --system cluster.toml` explains"));
     let curve = fs::read_to_string(here.path().join("curve.json")).expect("a file");
     assert!(curve.contains(r#""runs":10,"#) && curve.contains("kill the processes"), "{curve}");
+
+    run(&format!("report {file} --system cluster.toml --output report"), 0);
+    let starts =
+        |moment| fs::read(here.path().join("report/data/node-0").join(moment).join("data/starts")).expect("a file");
+    assert_eq!(starts("kill-1"), b".");
+    assert!(starts("end").len() > 1);
 
     run(&format!("known add {file} --system cluster.toml --reason planted"), 0);
     let campaign = run("fuzz --system cluster.toml --scenario kill --known known.toml --runs 2 --seed 1", 0);

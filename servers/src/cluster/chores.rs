@@ -7,10 +7,10 @@ use sim::world::deployment::{Deployment, Period};
 use sim::{Observation, ReplicaSet, Time};
 
 use super::deployment::Run;
-use super::invariants;
 use super::node::{Disk, Ended, Purpose, Version};
 use super::operator::{Step, Task};
 use super::replica::{Chore, Servers, World, reboot};
+use super::{inspection, invariants};
 
 /// The times here are in the world's time. A server or a driver that has ended stays away for this long.
 const AWAY: Time = 100 * MILLISECOND;
@@ -144,6 +144,9 @@ impl Servers {
     fn kill(&mut self, env: &mut World<'_>) {
         self.print(env, "vopr: the servers are killed; the machine keeps running, so no write is lost");
         self.node.kill_servers();
+        self.site.run().kills[self.id.index()] += 1;
+        let moment = format!("kill-{}", self.site.run().kills[self.id.index()]);
+        inspection::copy_machine(&self.site.inspection, &mut self.node.machine, self.id, &moment);
         self.report_down(env, true);
         let (least, spread) = if below(env.random(), 2) == 0 { (10, 50) } else { (600, 400) };
         let down = (least + below(env.random(), spread)) * MILLISECOND;

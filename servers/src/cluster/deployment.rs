@@ -74,6 +74,8 @@ pub(super) struct Run {
     pub doomed: ReplicaSet,
     /// For each machine, how often it has crashed, and whether its next crash leaves the page cache.
     pub crashes: [(u64, bool); REPLICAS_MAX],
+    /// For each machine, how often its servers were killed while it kept running.
+    pub kills: [u64; REPLICAS_MAX],
     /// Whether a power failure has dropped something that ext4 would have kept.
     pub needs_posix: bool,
 

@@ -140,7 +140,7 @@ fn contents(kmb: &KmbFile, file: &Path, described: Option<&Described>) -> Result
         }
     }
     if !copies.is_empty() {
-        index += "| data/node-N/ | the files of node N at the start, before and after each of its crashes, and at the end |\n";
+        index += "| data/node-N/ | the files of node N at the start, before and after each of its crashes, at each kill, and at the end |\n";
         files.extend(copies.into_iter().map(|(name, bytes, length)| (Path::new("data").join(name), (bytes, length))));
     }
     let readme = format!(
