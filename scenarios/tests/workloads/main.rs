@@ -1,7 +1,8 @@
 //! Each checker in whole runs: systems that keep its promise pass, and those that break it are caught under its name.
 
+mod calm_period;
 mod central;
-mod lingering;
+mod final_reads;
 mod membership;
 
 use central::{Central, Mode, TRIAL};

@@ -49,6 +49,8 @@ struct FinalRead {
     chosen: Chosen,
     node: ReplicaId,
     needs: Needs,
+    /// Whether the node is asked again after an error, which may only mean that the client's connection was stale.
+    has_second_try: bool,
 }
 
 /// A call whose end a client waits for.
@@ -262,11 +264,8 @@ impl Callers {
         let (kind, has_succeeded) = (recorder.footprint(call, false).kind, outcome == End::Ok(()));
         let next = match (read, has_succeeded) {
             (Some(read), true) => recorder.next_final_read(call).map(|chosen| FinalRead { chosen, node, ..read }),
-            (Some(read @ FinalRead { needs: Needs::ThisNode, .. }), false) => Some(read),
-            (Some(read @ FinalRead { needs: Needs::AnyNode, .. }), false) => {
-                Some(FinalRead { node: after(self.settings.nodes, read.node), ..read })
-            }
-            _ => None,
+            (Some(read), false) => self.after_failure(read, from.is_some()),
+            (None, _) => None,
         };
         if let Some(read) = next {
             self.reads.push_front(read);
@@ -283,6 +282,17 @@ impl Callers {
             self.start_over(id, read.is_none(), outcome == End::Unknown);
         }
         Some((call, outcome))
+    }
+
+    /// The read that takes the place of a final read that has not succeeded.
+    fn after_failure(&mut self, read: FinalRead, has_reply: bool) -> Option<FinalRead> {
+        let again = FinalRead { has_second_try: false, ..read };
+        if read.needs == Needs::ThisNode || read.has_second_try && has_reply {
+            return Some(again);
+        }
+        // This node does not serve. Its optional reads would use up the time that the other reads have.
+        self.reads.retain(|it| !(it.node == read.node && it.needs == Needs::Nobody && it.has_second_try));
+        (read.needs == Needs::AnyNode).then(|| FinalRead { node: after(self.settings.nodes, read.node), ..again })
     }
 
     fn succeed(&mut self, keys: &Keys, id: ClientId, (call, node): (usize, ReplicaId)) {
@@ -345,17 +355,22 @@ impl Callers {
         let Some(recorder) = &mut self.settings.recorder else { return };
         let nodes = Some(self.settings.nodes.without(lasting)).filter(|nodes| !nodes.is_empty());
         let (nodes, all) = (nodes.unwrap_or(self.settings.nodes), recorder.final_reads());
+        let (reads, width) = (all.len(), nodes.len() as usize);
+        let of_any_node = |turn: usize, place: usize, has_second_try| FinalRead {
+            chosen: all[turn % reads],
+            node: nth(nodes, self.run_key % 64 + place as u64),
+            needs: if turn < reads { Needs::AnyNode } else { Needs::Nobody },
+            has_second_try,
+        };
         if needs_each_node {
-            let everywhere = |chosen| nodes.iter().map(move |node| FinalRead { chosen, node, needs: Needs::ThisNode });
-            self.reads.extend(all.into_iter().flat_map(everywhere));
-        } else {
-            // Each read is answered once, and each node is asked once.
-            let turns = all.iter().cycle().take(all.len().max(nodes.len() as usize)).enumerate();
-            self.reads.extend(turns.map(|(turn, chosen)| FinalRead {
-                chosen: *chosen,
-                node: nth(nodes, self.run_key % 64 + turn as u64),
-                needs: if turn < all.len() { Needs::AnyNode } else { Needs::Nobody },
-            }));
+            let of_node = |chosen, node| FinalRead { chosen, node, needs: Needs::ThisNode, has_second_try: false };
+            self.reads.extend(all.iter().flat_map(|chosen| nodes.iter().map(move |node| of_node(*chosen, node))));
+        } else if !self.settings.seek_a_leader {
+            // Each node is asked each read, since one key of one node may have diverged.
+            self.reads.extend((0..reads * width).map(|turn| of_any_node(turn, turn % reads + turn / reads, true)));
+        } else if reads > 0 {
+            // Only a leader answers, so each node is asked once.
+            self.reads.extend((0..reads.max(width)).map(|turn| of_any_node(turn, turn, false)));
         }
     }
 

@@ -67,11 +67,24 @@ fn broken<S: System>(what: ActionKind) -> Option<&'static str> {
     }
 }
 
+const TARGET: Target = Target::Replica(ReplicaId(2));
+
+fn assert_waits_for(what: ActionKind) {
+    assert_eq!(broken::<Node<true>>(what), None);
+    assert_eq!(broken::<Node<false>>(what), Some("set"));
+}
+
 #[test]
-fn the_final_reads_wait_for_syncs_and_messages_that_a_fault_has_delayed() {
-    let (target, extra, duration) = (Target::Replica(ReplicaId(2)), 8 * SECOND, SECOND);
-    for what in [ActionKind::DiskSlow { target, extra, duration }, ActionKind::Delay { target, extra, duration }] {
-        assert_eq!(broken::<Node<true>>(what), None, "{what}");
-        assert_eq!(broken::<Node<false>>(what), Some("set"), "{what}");
-    }
+fn the_final_reads_wait_for_a_slow_sync() {
+    assert_waits_for(ActionKind::DiskSlow { target: TARGET, extra: 8 * SECOND, duration: SECOND });
+}
+
+#[test]
+fn the_final_reads_wait_for_a_delayed_message() {
+    assert_waits_for(ActionKind::Delay { target: TARGET, extra: 8 * SECOND, duration: SECOND });
+}
+
+#[test]
+fn the_final_reads_wait_for_a_message_on_a_slow_link() {
+    assert_waits_for(ActionKind::Throttle { target: TARGET, bandwidth: 200, duration: SECOND });
 }
