@@ -47,8 +47,36 @@ struct Search {
     before_calm: Vec<usize>,
 }
 
+/// The result of the search.
+pub(crate) enum Order {
+    Exists,
+    GaveUp,
+    /// These calls contradict each other.
+    Refuted(Vec<Access>),
+}
+
+/// Searches for an order of all calls.
+pub(crate) fn order(accesses: Vec<Access>, patience: u64) -> Order {
+    let of_all = has_order(&accesses, patience);
+    if of_all == Some(true) {
+        return Order::Exists;
+    }
+    // A part without an order refutes the whole. It may do so where the whole search gives up, and is easier to reduce.
+    let keys: BTreeSet<_> = accesses.iter().map(|access| access.key).collect();
+    let part = |key: u64, only_final: bool| {
+        let calls = accesses.iter().filter(|access| access.key == key && (access.is_final || !only_final));
+        with_sources(&accesses, calls.map(|access| access.index).collect())
+    };
+    let mut parts = [true, false].into_iter().flat_map(|only_final| keys.iter().map(move |key| part(*key, only_final)));
+    let refuted = parts.find(|part| has_order(part, patience / keys.len() as u64) == Some(false));
+    match refuted.or((of_all == Some(false)).then_some(accesses)) {
+        Some(calls) => Order::Refuted(essential(calls, patience / 64)),
+        None => Order::GaveUp,
+    }
+}
+
 /// Whether there is an order; `None` if the search gave up.
-pub(crate) fn has_order(accesses: &[Access], patience: u64) -> Option<bool> {
+fn has_order(accesses: &[Access], patience: u64) -> Option<bool> {
     let mut sessions = BTreeMap::<_, Vec<_>>::new();
     for access in accesses {
         sessions.entry(access.process).or_default().push(*access);
@@ -142,7 +170,7 @@ impl Search {
 }
 
 /// Fewer of these calls, which have no order either. Only reads are left out, and writes that no remaining call depends on.
-pub(crate) fn essential(mut accesses: Vec<Access>, patience: u64) -> Vec<Access> {
+fn essential(mut accesses: Vec<Access>, patience: u64) -> Vec<Access> {
     let (mut size, mut searches) = (accesses.len(), 400);
     loop {
         let before = accesses.len();

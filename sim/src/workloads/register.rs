@@ -11,7 +11,7 @@ use super::replies::{field, no_such};
 use crate::base::ids::ClientId;
 use crate::history::import::{Entry, Importable, Names};
 use crate::history::linearizable::{Found, Item, search};
-use crate::history::sequential::{self, Access, Finds};
+use crate::history::sequential::{self, Access, Finds, Order};
 use crate::history::{Call, Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload, essential};
 
 const KEYS: usize = 3;
@@ -319,12 +319,13 @@ impl Register {
             (!call.has_failed() && (output.is_some() || writes.is_some())).then_some(access)
         };
         let accesses: Vec<_> = history.iter().enumerate().filter_map(access).collect();
-        match sequential::has_order(&accesses, history.patience) {
-            Some(true) => return Verdict::Valid,
-            None => return Verdict::Undecided("the search for a sequential order gave up".into()),
-            Some(false) => {}
-        }
-        let calls: Vec<_> = sequential::essential(accesses, history.patience / 64).iter().map(|it| it.index).collect();
+        let refuted = match sequential::order(accesses, history.patience) {
+            Order::Exists => return Verdict::Valid,
+            Order::GaveUp => return Verdict::Undecided("the search for a sequential order gave up".into()),
+            Order::Refuted(refuted) => refuted,
+        };
+        let left_out = refuted.len().saturating_sub(2 * essential::CALLS_MAX);
+        let calls: Vec<_> = refuted[left_out..].iter().map(|it| it.index).collect();
         let last = calls.last().copied().unwrap_or_default();
         let seen =
             format!("client {} got `{}`, which fits no such order", history[last].client, self.words(history, last));
@@ -338,6 +339,9 @@ impl Register {
                     .arrow(from, *to, "same session")
                     .because(format!("#{from} comes before #{to} in one session."));
             }
+        }
+        if left_out > 0 {
+            witness = witness.because(format!("{left_out} earlier operations may take part, and are not listed."));
         }
         if history[last].is_final {
             witness = witness

@@ -128,6 +128,28 @@ fn registers_agree_with_trying_every_order() {
     });
 }
 
+/// The many sessions have too many orders to try.
+#[test]
+fn two_final_reads_that_disagree_refute_a_long_sequential_history() {
+    use register::{Operation, Output};
+    let with_final_reads = |values: [u64; 2]| {
+        let mut history = History::default();
+        for value in 1..=90 {
+            let index = history.invoke(value as u32, Operation::Write { key: value % 3, value });
+            history.end(index, End::Ok(Output::WriteOk));
+        }
+        for (process, value) in (100..).zip(values) {
+            let index = history.invoke(process, Operation::Read { key: 0 });
+            history.make_final(index);
+            history.end(index, End::Ok(Output::ReadOk { value: Some(value) }));
+        }
+        Register::sequential().check(&history)
+    };
+    assert_eq!(with_final_reads([90, 90]), Verdict::Valid);
+    let Verdict::Invalid(witness) = with_final_reads([90, 30]) else { panic!("the nodes have diverged") };
+    assert_eq!(witness.calls, [29, 89, 90, 91]);
+}
+
 #[test]
 fn a_model_with_repeated_values_agrees_with_trying_every_order() {
     use register::{Operation, State};
