@@ -1,4 +1,4 @@
-//! Registers as the rows of a table, through Kimberlite's SQL.
+//! Registers, or the elements of a set, as the rows of a table, through Kimberlite's SQL.
 
 use kimberlite_client::{Client, ClientError, QueryParam, QueryValue};
 use serde_json::{Value, json};
@@ -9,17 +9,26 @@ pub fn create(client: &mut Client) -> Result<(), ClientError> {
     Ok(())
 }
 
+/// Anything but one number stands for a number that nobody has written.
+fn number(row: &[QueryValue]) -> Value {
+    if let [QueryValue::BigInt(value)] = row { (*value).into() } else { u64::MAX.into() }
+}
+
 /// An error comes with its code: 11 if nothing was written.
 pub fn execute(client: &mut Client, request: &Value) -> Result<Value, (u8, ClientError)> {
     let field = |name: &str| QueryParam::BigInt(request[name].as_i64().unwrap_or(0));
+    if request["type"] == "add" {
+        let added = client.execute("INSERT INTO registers (id, content) VALUES ($1, $1)", &[field("element")]);
+        return added.map(|_| json!({"type": "add_ok"})).map_err(|error| (13, error));
+    }
+    if request["type"] == "read" && request["key"].is_null() {
+        let found = client.query("SELECT id FROM registers WHERE content >= 0", &[]).map_err(|error| (11, error))?;
+        return Ok(json!({"type": "read_ok", "value": found.rows.iter().map(|row| number(row)).collect::<Vec<_>>()}));
+    }
     if request["type"] == "read" {
         let found = client.query("SELECT content FROM registers WHERE id = $1", &[field("key")]);
-        let value = match found.map_err(|error| (11, error))?.rows.concat()[..] {
-            [] => Value::Null,
-            [QueryValue::BigInt(value)] => value.into(),
-            // Anything else stands for a number that nobody has written.
-            _ => u64::MAX.into(),
-        };
+        let row = found.map_err(|error| (11, error))?.rows.concat();
+        let value = if row.is_empty() { Value::Null } else { number(&row) };
         return Ok(json!({"type": "read_ok", "value": value}));
     }
     let reply = if request["type"] == "write" {
