@@ -23,12 +23,16 @@ impl<const IS_CORRECT: bool> System for Node<IS_CORRECT> {
     type Message = Request;
     type Durable = ();
 
-    const NAME: &'static str = "lingering";
+    const NAME: &'static str = "set-with-syncs";
     const VERSION: &'static str = "1";
     const PROFILE: Profile = Profile::BLACK_BOX.with(&[Feature::Disk]);
 
     fn clients() -> Option<Clients> {
         Some(clients())
+    }
+
+    fn size(_: &Request) -> u64 {
+        50
     }
 
     fn boot(_: &mut Env<'_, Self>, _: ReplicaId, _: &ClusterSpec, (): ()) -> Self {
