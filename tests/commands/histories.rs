@@ -45,6 +45,17 @@ fn the_exit_code_of_a_check_is_its_verdict() {
 }
 
 #[test]
+fn a_check_suggests_an_initial_value_and_says_what_it_examined() {
+    let here = directory();
+    fs::write(here.path().join("zero.txt"), "0 :invoke :read nil\n0 :ok :read 0").expect("written");
+    let check = |arguments: &str| vopr(here.path(), &format!("check zero.txt --workload {arguments}"));
+    assert!(stdout(&mut check("register"), 1).contains("--initial-value 0"));
+    assert!(stdout(&mut check("register --initial-value 0"), 0).contains("reads checked: 1"));
+    assert_eq!(json(&mut check("register --initial-value 0 --json"), 0)["examined"]["count"], 1);
+    check("set --initial-value 0").assert().code(2);
+}
+
+#[test]
 fn a_check_that_cannot_be_made_has_one_line_of_error() {
     let here = with_histories();
     fs::write(here.path().join("cut.edn"), "{:process 0 :type :invoke :f :read}\n{:process 0").expect("written");

@@ -5,6 +5,9 @@
 
 use std::collections::VecDeque;
 
+use super::budget::{Budget, GaveUp};
+use super::topological::{Link, Topological};
+
 /// The number of nodes of a cycle from which a shorter cycle is looked for.
 const STARTS_MAX: usize = 8;
 const NONE: u32 = u32::MAX;
@@ -22,6 +25,8 @@ pub(crate) enum Kind {
     RealTime,
     /// The first does not see what the second wrote.
     ReadWrite,
+    /// This reader has seen the first, and reads from the second a key that both write. Every search follows it.
+    SeenBy(u32),
     /// An edge that leaves a hub continues the edge that entered it.
     Onward,
 }
@@ -78,6 +83,7 @@ impl Graph {
         let Edge { to, kind, .. } = self.edges[edge];
         match kind {
             Kind::Onward => Some(2 * to + state % 2),
+            Kind::SeenBy(_) => Some(2 * to),
             _ if !wanted.kinds.contains(&kind) => None,
             Kind::ReadWrite if !wanted.adjacent => state.is_multiple_of(2).then_some(2 * to + 1),
             _ => Some(2 * to),
@@ -94,6 +100,31 @@ impl Graph {
         let is_transaction = |state: &u32| self.edges_of(*state).all(|edge| self.edges[edge].kind != Kind::Onward);
         let starts = states.into_iter().filter(is_transaction).take(STARTS_MAX);
         starts.filter_map(|start| self.shortest(start, wanted)).min_by_key(Vec::len)
+    }
+
+    /// A cycle with exactly one read-write edge, in a graph that has no cycle without such an edge.
+    pub fn single_read_write(&self, transactions: usize, budget: &mut Budget) -> Result<Option<Vec<Edge>>, GaveUp> {
+        // Hubs begin just before the first transaction that they lead to.
+        let mut times: Vec<u64> = (0..u64::from(self.nodes)).map(|node| 2 * node + 1).collect();
+        for hub in (transactions..times.len()).rev() {
+            let targets = self.edges_of(2 * hub as u32).map(|edge| times[self.edges[edge].to as usize] & !1);
+            times[hub] = targets.min().unwrap_or(u64::MAX);
+        }
+        let mut order = Topological::new(&times);
+        let is_read_write = |link: &Link| self.edges[link.label as usize].kind == Kind::ReadWrite;
+        let link = |(label, edge): (u32, &Edge)| Link { from: edge.from, to: edge.to, label, weight: 0 };
+        let mut links: Vec<Link> = (0..).zip(&self.edges).map(link).collect();
+        links.sort_by_key(|link| (is_read_write(link), order.is_before(link.to, link.from)));
+        for link in links {
+            let cycle = if is_read_write(&link) { order.cycle(link, budget)? } else { order.insert(link, budget)? };
+            if let Some(cycle) = cycle {
+                let edges = cycle.iter().map(|link| self.edges[link.label as usize]);
+                let direct = edges.filter(|edge| edge.kind != Kind::Onward);
+                let next = direct.clone().cycle().skip(1);
+                return Ok(Some(direct.zip(next).map(|(edge, next)| Edge { to: next.from, ..edge }).collect()));
+            }
+        }
+        Ok(None)
     }
 
     /// The states of the first cycle that a depth-first search meets.

@@ -3,36 +3,49 @@
 //! A call is left out by making it optional: it may take effect within its time or not at all, with any output. That only allows
 //! more orders. So the calls that remain contradict each other whatever the others did.
 
-use super::linearizable::{Found, Item, search};
+use super::budget::Budget;
+use super::linearizable::{Item, search};
 use super::{Call, Model, Verdict, Witness};
 
 /// The rule of linearizability. Lists of known causes have these words.
 pub(crate) const NO_ORDER: &str = "no order explains the answers";
 
-/// The most searches for one witness, and the patience of each.
-const SEARCHES_MAX: usize = 400;
-const PATIENCE: u64 = 5_000;
+/// Explaining a violation may take this fraction of a history's patience, and one search this fraction of what is left.
+const FRACTION: u64 = 8;
 /// A witness has at most this many calls besides the sources of their values.
 pub(crate) const CALLS_MAX: usize = 8;
 
-/// The indices of the calls without which the call `culprit` would fit, in the order of invocation.
-pub(crate) fn essential<M: Model>(items: &[Item<'_, M>], initial: &[M], culprit: usize) -> Vec<usize> {
+/// The budget for all the work on the witness of a history with this patience.
+pub(crate) fn budget(patience: u64) -> Budget {
+    Budget::of(patience / FRACTION)
+}
+
+/// The indices of the calls without which the call `culprit` would fit, in the order of invocation. If the budget ends,
+/// some needless calls remain.
+pub(crate) fn essential<M: Model>(
+    items: &[Item<'_, M>],
+    initial: &[M],
+    culprit: usize,
+    budget: &mut Budget,
+) -> Vec<usize> {
     let end = items.iter().find(|item| item.index == culprit).and_then(|item| item.ended).unwrap_or(u64::MAX);
     let mut items: Vec<_> = items.iter().copied().filter(|item| item.invoked < end).collect();
     let needed = |items: &[Item<'_, M>]| -> Vec<usize> {
         (0..items.len()).filter(|place| items[*place].output.is_some() && items[*place].index != culprit).collect()
     };
-    let (mut size, mut searches) = (items.len(), 0);
+    let mut size = items.len();
     while size > 1 {
         size = size.min(needed(&items).len()).div_ceil(2).max(1);
-        for chunk in needed(&items).chunks(size).take(SEARCHES_MAX - searches) {
-            searches += 1;
+        for chunk in needed(&items).chunks(size) {
+            if budget.left() == 0 {
+                break;
+            }
             let mut relaxed = items.clone();
             for place in chunk {
                 relaxed[*place].output = None;
             }
-            let found = search(&relaxed, initial, PATIENCE + 8 * items.len() as u64);
-            if matches!(found, Found::Stuck { index, is_certain: true, .. } if index == culprit) {
+            let most = budget.left() / FRACTION + 4 * items.len() as u64;
+            if budget.share(most, |budget| search(&relaxed, initial, most, budget)).refutes(culprit) {
                 items = relaxed;
             }
         }

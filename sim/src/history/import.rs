@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use super::{End, History, Transcript, Verdict, Workload};
+use super::evidence::Conclusion;
+use super::{End, History, Transcript, Verdict, Workload, closing_reads};
 use crate::base::time::Time;
 
 /// The number of steps without progress after which the check of a file gives up. It takes some seconds.
@@ -13,6 +14,7 @@ const PATIENCE: u64 = 3_000_000;
 const DESCRIBED_MAX: usize = 2_000;
 /// Numbers from here on stand for other values. They all have 19 digits.
 const FIRST_NAME: u64 = 9_100_000_000_000_000_000;
+pub(crate) const NO_INITIAL_VALUE: &str = "only registers and counters have an initial value";
 
 /// The `:type` of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,6 +46,10 @@ pub struct Entry {
     pub key: Option<Value>,
     /// Whether it has `:final? true`.
     pub is_final: bool,
+    /// Whether it has no `:value` at all, not even `nil`.
+    pub lacks_value: bool,
+    /// Whether it lets a reader of logs begin anew, by `:seek-to-beginning?` or a `:rebalance-log`.
+    pub moves_reader: bool,
     /// The `:time`, and the line in the file.
     pub place: (Time, u64),
 }
@@ -51,7 +57,17 @@ pub struct Entry {
 impl Entry {
     /// An entry without a key or a place.
     pub fn new(kind: Kind, process: u32, function: String, value: Value) -> Self {
-        Entry { kind, process, function, value, key: None, is_final: false, place: (0, 0) }
+        Entry {
+            kind,
+            process,
+            function,
+            value,
+            key: None,
+            is_final: false,
+            lacks_value: false,
+            moves_reader: false,
+            place: (0, 0),
+        }
     }
 }
 
@@ -123,10 +139,10 @@ pub(crate) trait Importable: Workload {
 
     /// The operation of an invocation; `None` if it does not concern the data.
     fn operation(&mut self, entry: &Entry, names: &mut Names) -> Result<Option<Self::Operation>, String>;
-    /// The output of a successful completion.
+    /// The output of a successful completion. It may add to the operation what only the completion shows.
     fn completion(
         &mut self,
-        operation: &Self::Operation,
+        operation: &mut Self::Operation,
         entry: &Entry,
         names: &mut Names,
     ) -> Result<Self::Output, String>;
@@ -134,6 +150,26 @@ pub(crate) trait Importable: Workload {
     /// Whether this is a read that stands for the final reads if it is the last one, and the file marks none as final.
     fn may_be_final(_operation: &Self::Operation) -> bool {
         false
+    }
+
+    /// Whether a successful completion of this operation needs a value.
+    fn returns_a_value(_operation: &Self::Operation) -> bool {
+        true
+    }
+
+    /// Sets the value that each key has before its first write.
+    fn begin_with(&mut self, _value: &Value, _names: &mut Names) -> Result<(), String> {
+        Err(NO_INITIAL_VALUE.into())
+    }
+
+    /// The value that the call `culprit` has found, if an initial value would explain it.
+    fn likely_initial(&self, _history: &History<Self::Operation, Self::Output>, _culprit: usize) -> Option<i128> {
+        None
+    }
+
+    /// What a file without a violation leaves unchecked, since it lacks the final reads of a run.
+    fn unchecked(_history: &History<Self::Operation, Self::Output>) -> Option<String> {
+        None
     }
 }
 
@@ -143,6 +179,17 @@ pub trait Import {
     fn add(&mut self, entry: Entry) -> Result<(), String>;
     /// Checks the history. The transcript has the witness, too.
     fn check(self: Box<Self>) -> (Verdict, Transcript);
+
+    /// Sets the value that each key has before its first write. Call it before the first entry.
+    fn begin_with(&mut self, _value: &Value) -> Result<(), String> {
+        Err(NO_INITIAL_VALUE.into())
+    }
+
+    /// Like `check`, and also returns what was [examined](Workload::examined) if the history is valid.
+    fn conclude(self: Box<Self>) -> (Verdict, Transcript, Option<(u64, &'static str)>) {
+        let (verdict, transcript) = self.check();
+        (verdict, transcript, None)
+    }
 }
 
 /// The call that a process waits for.
@@ -212,7 +259,7 @@ impl<W: Importable> Importer<W> {
             let history = self.histories.entry(key).or_default();
             let index = history.invoke(entry.process, operation);
             let call = &mut history.calls[index];
-            (call.invoked.order, call.is_final) = (self.entries, entry.is_final);
+            (call.invoked.order, call.is_final) = (self.entries, entry.is_final || entry.function == "final-read");
             (call.invoked.at, call.invoked.event) = entry.place;
             (key, index)
         });
@@ -230,6 +277,13 @@ impl<W: Importable> Importer<W> {
         let Some((key, index)) = open.call else { return Ok(()) };
         let history = self.histories.entry(key).or_default();
         let is_read = entry.kind == Kind::Ok && W::may_be_final(&history[index].operation);
+        if entry.kind == Kind::Ok && entry.lacks_value && W::returns_a_value(&history[index].operation) {
+            return Err("the entry has no `value`; write `nil` or `null` if the operation returned nothing".into());
+        }
+        if W::SPLITS && entry.key.as_ref().is_some_and(|own| Some(self.names.number(own)) != key) {
+            return Err(format!("the key differs from the key of line {}", open.line));
+        }
+        entry.is_final |= history[index].is_final;
         if is_read && entry.key.is_none() && !matches!(self.pairs, Pairs::AreValues) {
             entry.value = match entry.value.as_array_mut().map(Vec::as_mut_slice) {
                 Some([first, second]) if Some(self.names.number(first)) == key => second.take(),
@@ -237,13 +291,15 @@ impl<W: Importable> Importer<W> {
             };
         }
         let end = match entry.kind {
-            Kind::Ok => End::Ok(self.workload.completion(&history[index].operation, &entry, &mut self.names)?),
+            Kind::Ok => {
+                End::Ok(self.workload.completion(&mut history.calls[index].operation, &entry, &mut self.names)?)
+            }
             Kind::Fail => End::Fail,
             _ => End::Unknown,
         };
         let call = &mut history.calls[index];
         (call.end, call.ended) = (end, Some(super::Moment::new(self.entries, entry.place.0, entry.place.1)));
-        call.is_final |= entry.is_final;
+        call.is_final = entry.is_final;
         Ok(())
     }
 }
@@ -272,32 +328,58 @@ impl<W: Importable> Import for Importer<W> {
         if entry.kind == Kind::Invoke { self.invoke(entry) } else { self.complete(entry) }
     }
 
+    fn begin_with(&mut self, value: &Value) -> Result<(), String> {
+        self.workload.begin_with(value, &mut self.names)
+    }
+
     fn check(self: Box<Self>) -> (Verdict, Transcript) {
+        let (verdict, transcript, _) = self.conclude();
+        (verdict, transcript)
+    }
+
+    fn conclude(self: Box<Self>) -> (Verdict, Transcript, Option<(u64, &'static str)>) {
         let total = self.histories.values().map(|history| history.len()).sum();
         let has_succeeded = self.histories.values().any(|history| history.succeeded().next().is_some());
         let mut worst: Option<(u8, Verdict, _, _)> = None;
+        let patience = PATIENCE / self.histories.len().max(1) as u64;
+        let mut examined = (0, "");
         for (key, mut history) in self.histories {
-            history.patience = PATIENCE;
-            let last = history.succeeded().filter(|(_, call, _)| W::may_be_final(&call.operation)).last();
-            if let Some((last, ..)) = last.filter(|_| !history.iter().any(|call| call.is_final)) {
-                history.make_final(last);
+            history.patience = patience;
+            let verdict = match closing_reads::check(&self.workload, &mut history, W::may_be_final) {
+                Verdict::Valid => W::unchecked(&history).map_or(Verdict::Valid, Verdict::Undecided),
+                verdict => verdict,
+            };
+            let (count, noun) = self.workload.examined(&history);
+            if count > 0 || examined.0 == 0 {
+                examined = (examined.0 + count, noun);
             }
-            let verdict = self.workload.check(&history);
             let rank = u8::from(verdict != Verdict::Valid) + u8::from(matches!(verdict, Verdict::Invalid(_)));
             if worst.as_ref().is_none_or(|(worst, ..)| *worst < rank) {
                 worst = Some((rank, verdict, key, history));
             }
         }
         let Some((_, mut verdict, key, history)) = worst else {
-            return (Verdict::Undecided("the history has no operation of a client".into()), Transcript::default());
+            return (
+                Verdict::Undecided("the history has no operation of a client".into()),
+                Transcript::default(),
+                None,
+            );
         };
         if !has_succeeded {
             verdict = Verdict::Undecided("no operation succeeded".into());
         }
+        let conclusion = Conclusion::of(verdict, examined);
+        let examined = conclusion.examined();
+        let mut verdict = conclusion.verdict();
         let of_key = key.map_or_else(String::new, |key| format!(" (key {key})"));
         let mut witness = None;
         if let Verdict::Invalid(found) = &mut verdict {
             found.seen += &of_key;
+            if let Some(value) = found.calls.last().and_then(|last| self.workload.likely_initial(&history, *last)) {
+                found
+                    .reasons
+                    .push(format!("If the test begins with the value {value}, add `--initial-value {value}`."));
+            }
             let labels = found.arrows.iter_mut().map(|arrow| &mut arrow.label);
             let texts = [&mut found.expected, &mut found.seen].into_iter().chain(&mut found.reasons).chain(labels);
             texts.for_each(|text| self.names.restore(text));
@@ -313,6 +395,6 @@ impl<W: Importable> Import for Importer<W> {
             // They would have numbers in the place of the file's values.
             (call.request, call.output) = (Value::Null, Value::Null);
         }
-        (verdict, transcript)
+        (verdict, transcript, examined)
     }
 }

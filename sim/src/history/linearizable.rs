@@ -10,12 +10,18 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use super::budget::Budget;
 use super::{Call, Model};
 
 /// The most calls with a known end that may be open at once.
 const OPEN_MAX: usize = u128::BITS as usize;
 /// The most outputs that are kept to say what would have fitted.
 const FITTING_MAX: usize = 4;
+/// The steps that a search may take for each call, besides its patience.
+pub(crate) const STEPS_PER_CALL: u64 = 256;
+/// The bytes that a search may take, with more for each call. What a model keeps on the heap is not counted.
+const BYTES_MAX: usize = 256 << 20;
+const BYTES_PER_CALL: usize = 2048;
 
 /// A call, as the search sees it.
 pub(crate) struct Item<'a, M: Model> {
@@ -27,6 +33,9 @@ pub(crate) struct Item<'a, M: Model> {
     pub invoked: u64,
     /// Without an end, it may take effect at any later time.
     pub ended: Option<u64>,
+    /// Whether a call without an end may take effect any number of times. That allows more orders, and spares the
+    /// search from counting. So it can refute a history with many such calls, but never confirm one.
+    pub repeats: bool,
 }
 
 #[allow(clippy::expl_impl_clone_on_copy, reason = "a derived one would need a model that is `Copy`")]
@@ -42,21 +51,36 @@ impl<'a, M: Model> Item<'a, M> {
     /// `None` for a call that has failed.
     pub fn of(index: usize, call: &'a Call<M::Operation, M::Output>) -> Option<Self> {
         let (operation, output, invoked) = (&call.operation, call.output(), call.invoked.order);
-        (!call.has_failed()).then(|| Item { index, operation, output, invoked, ended: call.succeeded_at() })
+        (!call.has_failed()).then(|| Item {
+            index,
+            operation,
+            output,
+            invoked,
+            ended: call.succeeded_at(),
+            repeats: false,
+        })
     }
 }
 
 /// The result of a search.
 pub(crate) enum Found<Output> {
     Order,
-    /// No order was found that gets past the end of the call with this index.
-    Stuck {
+    /// No order gets past the end of the call with this index.
+    Refuted {
         index: usize,
         /// Outputs with which the call would have fitted.
         fitting: Vec<Output>,
-        /// Whether the search has tried everything. Otherwise it gave up.
-        is_certain: bool,
     },
+    /// The search reached a limit before it got past the call with this index.
+    GaveUp {
+        index: usize,
+    },
+}
+
+impl<Output> Found<Output> {
+    pub fn refutes(&self, call: usize) -> bool {
+        matches!(self, Found::Refuted { index, .. } if *index == call)
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -101,25 +125,38 @@ struct Search<'a, M: Model> {
     seen: BTreeMap<(usize, u128, M), Vec<Spent>>,
     stack: Vec<Work<M>>,
     steps: u64,
+    /// An estimate of the bytes in `seen`.
+    bytes: usize,
 }
 
-/// Searches from each of these states, and gives up after `patience` steps without progress. `items` are in the order of invocation.
-pub(crate) fn search<M: Model>(items: &[Item<'_, M>], initial: &[M], patience: u64) -> Found<M::Output> {
+/// Searches from each of these states, and gives up after `patience` steps without progress or at the end of the
+/// budget. `items` are in the order of invocation.
+pub(crate) fn search<M: Model>(
+    items: &[Item<'_, M>],
+    initial: &[M],
+    patience: u64,
+    budget: &mut Budget,
+) -> Found<M::Output> {
+    budget.charge(1 + items.len() as u64 / 4);
     let mut search = match Search::new(items) {
         Ok(search) => search,
-        Err(index) => return Found::Stuck { index, fitting: Vec::new(), is_certain: false },
+        Err(index) => return Found::GaveUp { index },
     };
     let begin = |state: &M| Configuration { position: 0, done: 0, state: state.clone(), spent: Rc::from([]) };
     search.stack.extend(initial.iter().map(begin).map(Work::Advance));
     let (mut furthest, mut progress_at, mut fitting) = (0, 0, Vec::new());
-    let steps_max = patience + 256 * items.len() as u64;
+    let steps_max = budget.left().min(patience + STEPS_PER_CALL * items.len() as u64);
     while search.steps < steps_max.min(progress_at + patience)
+        && search.bytes + search.stack.len() * size_of::<Work<M>>() < BYTES_MAX + BYTES_PER_CALL * items.len()
         && let Some(work) = search.stack.pop()
     {
         search.steps += 1;
         match work {
             Work::Advance(mut configuration) => {
-                let Some(Event { item, slot, .. }) = search.advance(&mut configuration) else { return Found::Order };
+                let Some(Event { item, slot, .. }) = search.advance(&mut configuration) else {
+                    budget.charge(search.steps);
+                    return Found::Order;
+                };
                 if configuration.position > furthest {
                     (furthest, progress_at) = (configuration.position, search.steps);
                     fitting.clear();
@@ -138,7 +175,10 @@ pub(crate) fn search<M: Model>(items: &[Item<'_, M>], initial: &[M], patience: u
             Work::Unknown(configuration) => search.unknown(&configuration),
         }
     }
-    Found::Stuck { index: items[search.events[furthest].item].index, fitting, is_certain: search.stack.is_empty() }
+    budget.charge(search.steps);
+    let Some(event) = search.events.get(furthest) else { return Found::Order };
+    let index = items[event.item].index;
+    if search.stack.is_empty() { Found::Refuted { index, fitting } } else { Found::GaveUp { index } }
 }
 
 fn slots_of(mut set: u128) -> impl Iterator<Item = u8> {
@@ -179,7 +219,7 @@ impl<'a, M: Model> Search<'a, M> {
             used ^= 1 << event.slot;
         }
         let (classes, (seen, stack)) = (classes.into_values().collect(), Default::default());
-        Ok(Search { items, events, classes, slots: [0; OPEN_MAX], open: 0, cursor: 0, seen, stack, steps: 0 })
+        Ok(Search { items, events, classes, slots: [0; OPEN_MAX], open: 0, cursor: 0, seen, stack, steps: 0, bytes: 0 })
     }
 
     fn seek(&mut self, position: usize) {
@@ -257,7 +297,9 @@ impl<'a, M: Model> Search<'a, M> {
             let Some(item) = next.filter(|item| item.invoked < now) else { continue };
             for (_, state) in from.state.step(item.operation).into_iter().filter(|(_, state)| *state != from.state) {
                 let mut spent: Vec<_> = from.spent.iter().copied().filter(|entry| entry.0 != class).collect();
-                spent.insert(spent.partition_point(|entry| entry.0 < class), (class, used + 1));
+                if !item.repeats {
+                    spent.insert(spent.partition_point(|entry| entry.0 < class), (class, used + 1));
+                }
                 let next = Configuration { state, spent: spent.into(), ..*from };
                 // All of these are remembered before any is tried. So none is reached again by way of another.
                 if !self.is_covered(&next, true) {
@@ -282,6 +324,7 @@ impl<'a, M: Model> Search<'a, M> {
 
     fn remember(&mut self, configuration: &Configuration<M>) {
         let Configuration { position, done, state, spent } = configuration;
+        self.bytes += 2 * size_of::<Configuration<M>>() + size_of_val(&**spent);
         self.seen.entry((*position, *done, state.clone())).or_default().push(spent.clone());
     }
 }

@@ -7,16 +7,22 @@
 //! The built-in workloads are in [`workloads`](crate::workloads). For a promise of your own, implement [`Workload`], or implement
 //! [`Model`] and let [`Modelled`](crate::workloads::Modelled) check that the history is linearizable.
 
+pub(crate) mod budget;
 mod calls;
 mod clients;
+mod closing_reads;
 pub(crate) mod cycles;
 pub(crate) mod essential;
+pub(crate) mod evidence;
 #[doc(hidden)]
 pub mod import;
 pub(crate) mod linearizable;
 mod model;
+pub(crate) mod polygraph;
 pub(crate) mod recorder;
 pub(crate) mod sequential;
+pub(crate) mod subset_sum;
+mod topological;
 mod transcript;
 mod verdict;
 mod workload;

@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use super::evidence::Conclusion;
 use super::{End, Footprint, History, StateMachine, Transcript, Turn, Verdict, Witness, Workload};
 use crate::base::ids::{ClientId, ReplicaId};
 use crate::base::time::Time;
@@ -38,7 +39,9 @@ pub(crate) trait Record {
     fn end(&mut self, call: usize, end: End<&Value>, node: ReplicaId, now: (Time, u64));
     fn footprint(&self, call: usize, with_output: bool) -> Footprint;
 
+    /// The verdict, which is valid only if the checker has examined something.
     fn check(&self) -> Verdict;
+    fn examined(&self) -> (u64, &'static str);
     /// The time, the event and the node of a call's end.
     fn place(&self, call: usize) -> Option<(Time, u64, Option<ReplicaId>)>;
     fn describe(&self, call: usize) -> String;
@@ -142,7 +145,11 @@ impl<W: Workload> Record for Recorder<W> {
     }
 
     fn check(&self) -> Verdict {
-        self.workload.check(&self.history)
+        Conclusion::of(self.workload.check(&self.history), self.examined()).verdict()
+    }
+
+    fn examined(&self) -> (u64, &'static str) {
+        self.workload.examined(&self.history)
     }
 
     fn place(&self, call: usize) -> Option<(Time, u64, Option<ReplicaId>)> {

@@ -1,5 +1,7 @@
 //! What a checker says about a history.
 
+use std::collections::BTreeSet;
+
 use serde::Serialize;
 
 use crate::base::time::Time;
@@ -79,10 +81,12 @@ impl Witness {
     /// Adds calls, by their indices. Name the call that reveals the violation last.
     #[must_use]
     pub fn calls(mut self, indices: impl IntoIterator<Item = usize>) -> Self {
-        for index in indices {
-            self.calls.retain(|known| *known != index);
-            self.calls.push(index);
-        }
+        self.calls.extend(indices);
+        // A call that is named twice keeps its last place.
+        let mut named = BTreeSet::new();
+        self.calls.reverse();
+        self.calls.retain(|index| named.insert(*index));
+        self.calls.reverse();
         self
     }
 

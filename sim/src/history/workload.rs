@@ -26,6 +26,12 @@ pub trait Workload: Clone + 'static {
     /// Checks the history at the end of a run.
     fn check(&self, history: &History<Self::Operation, Self::Output>) -> Verdict;
 
+    /// What [`check`](Self::check) has examined, as a count and a plural noun, such as `(57, "reads")`. A valid history
+    /// with a count of 0 is undecided, so count only the outputs that could have shown a violation.
+    fn examined(&self, history: &History<Self::Operation, Self::Output>) -> (u64, &'static str) {
+        (history.succeeded().count() as u64, "successful operations")
+    }
+
     /// The reads that each node is asked for after the calm period.
     fn final_reads(&self) -> Vec<Self::Operation> {
         Vec::new()

@@ -1,20 +1,20 @@
 //! A counter: each read is a possible sum of the additions, and all nodes converge.
 //!
-//! A sum is possible if it has all additions that the read must see, and any of those that it may see. With many of the latter,
-//! only the lowest and the highest sum are checked.
+//! A sum is possible if it has all additions that the read must see, and any of those that it may see.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::replies::{field, no_such};
+use super::replies::{conforms, field, no_such};
+use crate::history::budget::{Budget, GaveUp};
 use crate::history::import::{Entry, Importable, Names};
-use crate::history::{Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload};
+use crate::history::subset_sum::{Sizes, has_sum};
+use crate::history::{Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload, evidence};
 
-/// All sums are tried for a read with at most this many optional additions, in a history of at most this many calls.
-const OPTIONAL_MAX: usize = 12;
-const CALLS_MAX: usize = 4096;
+/// The steps that the search for sums may take for each read, besides the patience of the history.
+const STEPS_PER_READ: u64 = 8192;
 
 /// What a client asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,17 +65,18 @@ impl Model for State {
 pub struct Counter {
     is_strong: bool,
     decrements: bool,
+    initial: i128,
 }
 
 impl Counter {
     /// Reads may be stale until the calm period has ended. Then every node has to return the same, complete sum.
     pub fn eventual() -> Self {
-        Counter { is_strong: false, decrements: false }
+        Counter { is_strong: false, decrements: false, initial: 0 }
     }
 
     /// Every read has to include the additions that had succeeded when it began.
     pub fn strong() -> Self {
-        Counter { is_strong: true, decrements: false }
+        Counter { is_strong: true, decrements: false, initial: 0 }
     }
 
     /// Clients also add negative numbers.
@@ -116,24 +117,46 @@ impl Workload for Counter {
         let begun = Sums::of(additions(history).map(|(index, delta)| (history[index].invoked.order, delta)));
         let done =
             Sums::of(additions(history).filter_map(|(index, delta)| Some((history[index].succeeded_at()?, delta))));
-        for (index, value) in reads(history) {
+        let mut ended: Vec<_> = reads(history).collect();
+        ended.sort_by_key(|(index, _)| history[*index].succeeded_at());
+        let mut sweep = Sweep::of(history);
+        let mut budget = Budget::of(history.patience);
+        let mut sums = Verdict::Valid;
+        for (index, value) in ended {
             let read = &history[index];
             let from = if self.is_strong || read.is_final { read.invoked.order } else { 0 };
-            let ([must_down, must_up], [down, up]) =
-                (done.before(from), begun.before(read.succeeded_at().unwrap_or(0)));
-            let (lowest, highest) = (must_up + down, must_down + up);
-            let is_possible = (lowest..=highest).contains(&value)
-                && all_sums(history, index, from).is_none_or(|sums| sums.contains(&(value - must_down - must_up)));
-            if !is_possible {
-                return impossible(history, (index, value), (lowest, highest), from).into();
+            let until = read.succeeded_at().unwrap_or(0);
+            let [must_down, must_up] = done.before(from);
+            let [down, up] = begun.before(until);
+            let lowest = self.initial + must_up + down;
+            let highest = self.initial + must_down + up;
+            sweep.advance(until);
+            budget.grant(STEPS_PER_READ);
+            let is_possible = if !(lowest..=highest).contains(&value) {
+                Ok(false)
+            } else if value == lowest || value == highest || from == 0 && sweep.past.contains(&(value - self.initial)) {
+                Ok(true)
+            } else {
+                // Leaving out a negative addition raises the lowest sum, as taking a positive one does.
+                let most = history.patience + STEPS_PER_READ;
+                budget.share(most, |budget| sweep.has_sum(from, value.abs_diff(lowest), budget))
+            };
+            match is_possible {
+                Ok(true) => drop(sweep.past.insert(value - self.initial)),
+                Ok(false) => return impossible(history, (index, value), (lowest, highest), from).into(),
+                Err(gave_up) => sums = gave_up.verdict(&format!("additions with the sum that #{index} returns")),
             }
         }
-        let only_grows = begun.before(u64::MAX)[0] == 0;
-        match self.is_strong {
-            true if only_grows => goes_back(history).map_or(Verdict::Valid, Verdict::from),
-            true => Verdict::Valid,
-            false => converges(history),
-        }
+        let across_reads = if self.is_strong {
+            goes_back(history, &begun, &done).map_or(Verdict::Valid, Verdict::from)
+        } else {
+            converges(history, &begun)
+        };
+        Verdict::worst([sums, across_reads])
+    }
+
+    fn examined(&self, history: &Calls) -> (u64, &'static str) {
+        evidence::reads(history, |it| *it != Operation::Read, reads(history).map(|(_, sum)| sum != self.initial))
     }
 
     fn describe(&self, operation: &Operation, output: Option<&Output>) -> String {
@@ -153,6 +176,10 @@ impl Workload for Counter {
     }
 
     fn output(&self, operation: &Operation, reply: &Value) -> Result<Output, String> {
+        match operation {
+            Operation::Read => conforms(reply, "read", Some("value"))?,
+            Operation::Add { .. } => conforms(reply, "add", None)?,
+        }
         Ok(if *operation == Operation::Read {
             Output::ReadOk { value: field(reply, &["value"])? }
         } else {
@@ -211,13 +238,62 @@ fn optional(history: &Calls, read: usize, from: u64) -> impl Iterator<Item = (us
     })
 }
 
-/// What the optional additions may add up to; `None` if there are too many.
-fn all_sums(history: &Calls, read: usize, from: u64) -> Option<BTreeSet<i128>> {
-    let few =
-        (history.len() <= CALLS_MAX).then(|| optional(history, read, from).take(OPTIONAL_MAX + 1).collect::<Vec<_>>());
-    let add =
-        |sums: BTreeSet<i128>, (_, delta): (usize, i128)| sums.iter().flat_map(|sum| [*sum, sum + delta]).collect();
-    Some(few.filter(|few| few.len() <= OPTIONAL_MAX)?.into_iter().fold(BTreeSet::from([0]), add))
+/// The additions up to a moment that moves through the history.
+#[derive(Default)]
+struct Sweep {
+    /// The beginnings and successes still to come, the next one last: the moment, whether it is a success, the number.
+    events: Vec<(u64, bool, i128)>,
+    begun: Sizes,
+    /// The additions that have begun and not succeeded.
+    open: Sizes,
+    /// The moment and the size of each success.
+    successes: Vec<(u64, u128)>,
+    total: i128,
+    /// Sums that were possible at some time, so that a stale read needs no search.
+    past: BTreeSet<i128>,
+}
+
+impl Sweep {
+    fn of(history: &Calls) -> Self {
+        let mut events = Vec::new();
+        for (index, delta) in additions(history).filter(|(_, delta)| *delta != 0) {
+            events.push((history[index].invoked.order, false, delta));
+            events.extend(history[index].succeeded_at().map(|at| (at, true, delta)));
+        }
+        events.sort_unstable_by(|one, other| other.cmp(one));
+        Sweep { events, ..Sweep::default() }
+    }
+
+    fn advance(&mut self, until: u64) {
+        while let Some((at, is_success, delta)) = self.events.pop_if(|event| event.0 < until) {
+            let size = delta.unsigned_abs();
+            if is_success {
+                let others = self.open.remove(&size).filter(|count| *count > 1);
+                self.open.extend(others.map(|count| (size, count - 1)));
+                self.successes.push((at, size));
+                self.total += delta;
+                self.past.insert(self.total);
+            } else {
+                *self.begun.entry(size).or_default() += 1;
+                *self.open.entry(size).or_default() += 1;
+            }
+        }
+    }
+
+    /// Whether the sizes of some additions that had not succeeded before `from` have this sum.
+    fn has_sum(&self, from: u64, sum: u128, budget: &mut Budget) -> Result<bool, GaveUp> {
+        if from == 0 {
+            budget.spend(self.begun.len())?;
+            return has_sum(&self.begun, sum, budget);
+        }
+        let recent = &self.successes[self.successes.partition_point(|(at, _)| *at < from)..];
+        budget.spend(self.open.len() + recent.len())?;
+        let mut sizes = self.open.clone();
+        for (_, size) in recent {
+            *sizes.entry(*size).or_default() += 1;
+        }
+        has_sum(&sizes, sum, budget)
+    }
 }
 
 fn impossible(history: &Calls, (read, value): (usize, i128), (lowest, highest): (i128, i128), from: u64) -> Witness {
@@ -240,34 +316,43 @@ fn impossible(history: &Calls, (read, value): (usize, i128), (lowest, highest): 
         .because(others + ".")
 }
 
-/// Finds a read that returns less than an earlier one.
-fn goes_back(history: &Calls) -> Option<Witness> {
+/// Finds a read that returns less than an earlier one, although no negative addition can come between them.
+fn goes_back(history: &Calls, begun: &Sums, done: &Sums) -> Option<Witness> {
     let mut ended: Vec<_> =
         reads(history).map(|(index, value)| (history[index].succeeded_at(), value, index)).collect();
     ended.sort_unstable();
-    let (mut ended, mut highest) = (ended.into_iter().peekable(), None);
+    let mut ended = ended.into_iter().peekable();
+    // The highest read for each sum of the negative additions that it has to include.
+    let mut highest = BTreeMap::new();
     for (index, value) in reads(history) {
         while let Some((_, value, index)) = ended.next_if(|(at, ..)| *at < Some(history[index].invoked.order)) {
-            highest = highest.max(Some((value, index)));
+            let known = highest.entry(done.before(history[index].invoked.order)[0]).or_insert((value, index));
+            *known = (value, index).max(*known);
         }
-        if let Some((before, earlier)) = highest.filter(|(before, _)| *before > value) {
+        let [down, _] = begun.before(history[index].succeeded_at()?);
+        if let Some((before, earlier)) = highest.get(&down).copied().filter(|(before, _)| *before > value) {
             let expected = format!("a read returns at least {before}, as an earlier read did");
             let witness = Witness::new("the counter goes back", expected, format!("it returned {value}"));
-            let reason = format!("#{earlier} ended before #{index} began, and no addition is negative.");
+            let reason = format!("#{earlier} ended before #{index} began, and no addition between them is negative.");
             return Some(witness.calls([earlier, index]).arrow(earlier, index, "ended before").because(reason));
         }
     }
     None
 }
 
-fn converges(history: &Calls) -> Verdict {
+fn converges(history: &Calls, begun: &Sums) -> Verdict {
     if !reads(history).any(|(index, _)| history[index].is_final) {
         return Verdict::Undecided("no final read has succeeded".into());
     }
-    let quiet = additions(history).map(|(index, _)| history[index].ended.unwrap_or(history[index].invoked).order).max();
-    let mut finals =
-        reads(history).filter(|(index, _)| history[*index].is_final && Some(history[*index].invoked.order) > quiet);
-    let differing = finals.next().and_then(|first| Some((first, finals.find(|other| other.1 != first.1)?)));
+    let end = |index: usize| history[index].ended.unwrap_or(history[index].invoked).order;
+    let ended = Sums::of(additions(history).map(|(index, delta)| (end(index), delta)));
+    // Final reads have to agree if they follow the same additions, and overlap none.
+    let mut firsts = BTreeMap::new();
+    let differing = reads(history).filter(|(index, _)| history[*index].is_final).find_map(|(index, value)| {
+        let sums = Some(begun.before(end(index))).filter(|sums| *sums == ended.before(history[index].invoked.order))?;
+        let first = *firsts.entry(sums).or_insert((index, value));
+        (first.1 != value).then_some((first, (index, value)))
+    });
     differing.map_or(Verdict::Valid, |((first, one), (second, other))| {
         Witness::new(
             "the nodes do not converge",
@@ -294,12 +379,27 @@ impl Importable for Counter {
         Ok(Some(Operation::Add { delta: delta.saturating_mul(sign) }))
     }
 
-    fn completion(&mut self, operation: &Operation, entry: &Entry, _: &mut Names) -> Result<Output, String> {
+    fn completion(&mut self, operation: &mut Operation, entry: &Entry, _: &mut Names) -> Result<Output, String> {
         if *operation != Operation::Read {
             return Ok(Output::AddOk);
         }
         let value = entry.value.as_i64().or(entry.value.is_null().then_some(0));
         Ok(Output::ReadOk { value: value.ok_or("a read has to return a whole number")? })
+    }
+
+    fn returns_a_value(operation: &Operation) -> bool {
+        *operation == Operation::Read
+    }
+
+    fn begin_with(&mut self, value: &Value, _: &mut Names) -> Result<(), String> {
+        self.initial = value.as_i64().ok_or("a counter begins with a whole number")?.into();
+        Ok(())
+    }
+
+    fn likely_initial(&self, history: &Calls, culprit: usize) -> Option<i128> {
+        let (_, value) = reads(history).next().filter(|(first, _)| *first == culprit && self.initial == 0)?;
+        let earlier = additions(history).filter(|(index, _)| history[*index].precedes(&history[culprit]));
+        Some(value - earlier.map(|(_, delta)| delta).sum::<i128>()).filter(|initial| *initial > 0)
     }
 
     fn may_be_final(operation: &Operation) -> bool {

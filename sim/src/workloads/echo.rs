@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::replies::{field, no_such};
+use super::replies::{conforms, field, no_such};
 use crate::history::import::{Entry, Importable, Names};
 use crate::history::{History, Turn, Verdict, Witness, Workload};
 
@@ -50,11 +50,16 @@ impl Workload for Echo {
         }))
     }
 
+    fn examined(&self, history: &History<Operation, Value>) -> (u64, &'static str) {
+        (history.succeeded().count() as u64, "replies")
+    }
+
     fn describe(&self, Operation::Echo { echo }: &Operation, output: Option<&Value>) -> String {
         output.map_or_else(|| format!("echo {echo}"), |output| format!("echo {echo} \u{2192} {output}"))
     }
 
     fn output(&self, _: &Operation, reply: &Value) -> Result<Value, String> {
+        conforms(reply, "echo", Some("echo"))?;
         field(reply, &["echo"])
     }
 
@@ -69,7 +74,7 @@ impl Importable for Echo {
         if entry.function == "echo" { Ok(Some(operation)) } else { Err(no_such(entry, "echo", "echo")) }
     }
 
-    fn completion(&mut self, operation: &Operation, entry: &Entry, _: &mut Names) -> Result<Value, String> {
+    fn completion(&mut self, operation: &mut Operation, entry: &Entry, _: &mut Names) -> Result<Value, String> {
         Ok(self.output(operation, &entry.value).unwrap_or_else(|_| entry.value.clone()))
     }
 }

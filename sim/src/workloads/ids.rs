@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::replies::{field, no_such};
+use super::replies::{conforms, field, no_such};
 use crate::history::import::{Entry, Importable, Names};
 use crate::history::{History, Model, StateMachine, Turn, Verdict, Witness, Workload};
 
@@ -63,6 +63,10 @@ impl Workload for UniqueIds {
         Verdict::Valid
     }
 
+    fn examined(&self, history: &History<Operation, Value>) -> (u64, &'static str) {
+        (history.succeeded().count() as u64, "ids")
+    }
+
     fn describe(&self, _: &Operation, output: Option<&Value>) -> String {
         output.map_or_else(|| "new id".into(), |id| format!("new id \u{2192} {id}"))
     }
@@ -72,6 +76,7 @@ impl Workload for UniqueIds {
     }
 
     fn output(&self, _: &Operation, reply: &Value) -> Result<Value, String> {
+        conforms(reply, "generate", Some("id"))?;
         field(reply, &["id"])
     }
 
@@ -89,7 +94,7 @@ impl Importable for UniqueIds {
         }
     }
 
-    fn completion(&mut self, _: &Operation, entry: &Entry, _: &mut Names) -> Result<Value, String> {
+    fn completion(&mut self, _: &mut Operation, entry: &Entry, _: &mut Names) -> Result<Value, String> {
         Ok(entry.value.clone())
     }
 }

@@ -5,6 +5,8 @@
 
 pub mod counter;
 pub mod echo;
+#[cfg(test)]
+mod evidence_tests;
 pub mod ids;
 pub mod log;
 mod modelled;

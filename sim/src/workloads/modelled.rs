@@ -3,7 +3,8 @@
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::history::linearizable::{Found, Item, search};
+use crate::history::budget::Budget;
+use crate::history::linearizable::{Found, Item, STEPS_PER_CALL, search};
 use crate::history::{History, Model, StateMachine, Turn, Verdict, Workload, essential};
 
 type Describe<M> = fn(&<M as Model>::Operation, Option<&<M as Model>::Output>) -> String;
@@ -60,20 +61,15 @@ impl<M: Model<Operation: Serialize + DeserializeOwned, Output: Serialize + Deser
             history.iter().enumerate().filter_map(|(index, call)| Item::of(index, call)).collect();
         let initial = std::slice::from_ref(&self.initial);
         let words = |index: usize| self.describe(&history[index].operation, history[index].output());
-        match search(&items, initial, history.patience) {
+        let mut budget = Budget::of(history.patience + STEPS_PER_CALL * items.len() as u64);
+        match search(&items, initial, history.patience, &mut budget) {
             Found::Order => Verdict::Valid,
-            Found::Stuck { index, is_certain: false, .. } => essential::gave_up(index, &words(index)),
-            Found::Stuck { index, fitting, .. } => {
+            Found::GaveUp { index } => essential::gave_up(index, &words(index)),
+            Found::Refuted { index, fitting } => {
                 let fitting: Vec<_> =
                     fitting.iter().map(|output| self.describe(&history[index].operation, Some(output))).collect();
-                essential::witness(
-                    history,
-                    (&essential::essential(&items, initial, index), index),
-                    &[],
-                    &fitting,
-                    words,
-                )
-                .into()
+                let calls = essential::essential(&items, initial, index, &mut essential::budget(history.patience));
+                essential::witness(history, (&calls, index), &[], &fitting, words).into()
             }
         }
     }

@@ -1,6 +1,7 @@
 //! The built-in workloads under the names that cluster files and `vopr check` use. A new workload is one line here.
 
-use super::{Counter, Echo, Isolation, Log, Register, Set, Transactions, UniqueIds};
+use super::transactions::Level;
+use super::{Counter, Echo, Log, Register, Set, Transactions, UniqueIds};
 use crate::history::Clients;
 use crate::history::import::{Import, Importable, Importer};
 
@@ -32,11 +33,11 @@ const ALL: &[Entry] = &[
     entry(&["pn-counter"], EVENTUAL, |level| made(counter(level).with_decrements())),
     entry(&["log"], &[], |_| made(Log::new())),
     entry(&["kafka"], &[], |_| made(Log::kafka())),
-    entry(&["transactions", "list-append", "txn-list-append"], &Isolation::NAMES, |level| {
-        made(Transactions::list_append(Isolation::named(level)))
+    entry(&["transactions", "list-append", "txn-list-append"], &Level::NAMES, |level| {
+        made(Transactions::on_lists(Level::named(level)))
     }),
-    entry(&["rw-register", "txn-rw-register"], &Isolation::NAMES, |level| {
-        made(Transactions::rw_register(Isolation::named(level)))
+    entry(&["rw-register", "txn-rw-register"], &Level::NAMES, |level| {
+        made(Transactions::on_registers(Level::named(level)))
     }),
     entry(&["ids", "unique-ids"], &[], |_| made(UniqueIds)),
     entry(&["echo"], &[], |_| made(Echo)),

@@ -1,4 +1,4 @@
-//! What the workloads share: reading a field of a reply, and short words for lists.
+//! What the workloads share: reading a reply, and short words for lists.
 
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -14,6 +14,23 @@ pub(super) fn field<T: DeserializeOwned>(reply: &Value, names: &[&str]) -> Resul
     let Some(object) = reply.as_object() else { return T::deserialize_from(reply) };
     let value = names.iter().find_map(|name| object.get(*name)).ok_or_else(|| format!("it has no `{}`", names[0]))?;
     T::deserialize_from(value).map_err(|why| format!("`{}` is wrong: {why}", names[0]))
+}
+
+/// Checks the reply of a Maelstrom node against its schema: the type answers `request`, and the result is in `field`.
+/// Only such replies have `in_reply_to`.
+pub(super) fn conforms(reply: &Value, request: &str, field: Option<&str>) -> Result<(), String> {
+    if reply.get("in_reply_to").is_none() {
+        return Ok(());
+    }
+    if reply["type"].as_str().and_then(|kind| kind.strip_suffix("_ok")) != Some(request) {
+        return Err(format!("its type has to be `{request}_ok` or `error`"));
+    }
+    match field.map(|name| (name, reply.get(name))) {
+        Some((name, None)) => Err(format!("it has no `{name}`")),
+        // Maelstrom takes `null` for an empty list, but not for an empty map.
+        Some((name @ ("msgs" | "offsets"), Some(Value::Null))) => Err(format!("`{name}` has to be an object")),
+        _ => Ok(()),
+    }
 }
 
 /// The elements of a list, or its ends if it is long.

@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::replies::{field, list, no_such};
+use super::replies::{conforms, field, list, no_such};
 use crate::history::import::{Entry, Importable, Names};
-use crate::history::{Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload};
+use crate::history::{Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload, evidence};
 
 /// What a client asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -128,6 +128,10 @@ impl Workload for Set {
         if has_checked { Verdict::Valid } else { Verdict::Undecided("no final read has succeeded".into()) }
     }
 
+    fn examined(&self, history: &Calls) -> (u64, &'static str) {
+        evidence::reads(history, |it| *it != Operation::Read, reads(history).map(|(_, all)| !all.is_empty()))
+    }
+
     fn describe(&self, operation: &Operation, output: Option<&Output>) -> String {
         match (operation, output) {
             (Operation::Add { element }, _) => format!("add {element}"),
@@ -157,9 +161,11 @@ impl Workload for Set {
 
     fn output(&self, operation: &Operation, reply: &Value) -> Result<Output, String> {
         if *operation != Operation::Read {
+            conforms(reply, if self.is_broadcast { "broadcast" } else { "add" }, None)?;
             return Ok(Output::AddOk);
         }
         let names = if self.is_broadcast { ["messages", "value"] } else { ["value", "elements"] };
+        conforms(reply, "read", Some(names[0]))?;
         let mut value = field::<Option<Vec<u64>>>(reply, &names)?.unwrap_or_default();
         value.sort_unstable();
         Ok(Output::ReadOk { value })
@@ -250,18 +256,23 @@ impl Importable for Set {
 
     fn operation(&mut self, entry: &Entry, names: &mut Names) -> Result<Option<Operation>, String> {
         match entry.function.as_str() {
+            "add" | "broadcast" if entry.value.is_null() => Err("an addition needs a value".into()),
             "add" | "broadcast" => Ok(Some(Operation::Add { element: names.number(&entry.value) })),
             "read" | "final-read" => Ok(Some(Operation::Read)),
             _ => Err(no_such(entry, "set", "add and read")),
         }
     }
 
-    fn completion(&mut self, operation: &Operation, entry: &Entry, names: &mut Names) -> Result<Output, String> {
+    fn completion(&mut self, operation: &mut Operation, entry: &Entry, names: &mut Names) -> Result<Output, String> {
         Ok(if *operation == Operation::Read {
             Output::ReadOk { value: names.numbers(&entry.value)? }
         } else {
             Output::AddOk
         })
+    }
+
+    fn returns_a_value(operation: &Operation) -> bool {
+        *operation == Operation::Read
     }
 
     fn may_be_final(operation: &Operation) -> bool {

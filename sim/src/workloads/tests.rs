@@ -162,8 +162,19 @@ fn a_model_with_repeated_values_agrees_with_trying_every_order() {
     agrees::<State, _>(&modelled, 9, |history| {
         let is_valid = any_order::<State>(history, &Call::precedes, &is_serial);
         assert_eq!(Register::linearizable().check(history) == Verdict::Valid, is_valid, "{history:?}");
+        // With little patience, the checks that stand in for the search take over.
+        for patience in [0, 24, 64] {
+            let mut hurried = history.clone();
+            hurried.patience = patience;
+            let verdict = Register::linearizable().check(&hurried);
+            assert!(matches!(verdict, Verdict::Undecided(_)) || (verdict == Verdict::Valid) == is_valid, "{hurried:?}");
+        }
         Some(is_valid)
     });
+    for history in (0..HISTORIES).map(|seed| random_history::<State>(modelled.clone(), (seed, 6))) {
+        let is_valid = any_order::<State>(&history, &in_session, &is_serial);
+        assert_eq!(Register::sequential().check(&history) == Verdict::Valid, is_valid, "{history:?}");
+    }
 }
 
 #[test]
@@ -188,6 +199,19 @@ fn has_a_snapshot(order: &[(&One<transactions::State>, transactions::State)]) ->
         order[place..last].iter().all(|(other, _)| written(&other.operation).is_disjoint(&written(&call.operation)))
             && call.output().is_none_or(|output| order[place].1.clone().apply(&call.operation) == *output)
     })
+}
+
+#[test]
+fn sessions_and_snapshots_agree_with_trying_every_order() {
+    use transactions::State;
+    for make in [Transactions::list_append, Transactions::rw_register] {
+        agrees::<State, _>(&make(Isolation::StrongSessionSerializable), 6, |history| {
+            Some(any_order::<State>(history, &in_session, &is_serial))
+        });
+        agrees::<State, _>(&make(Isolation::SnapshotIsolation), 5, |history| {
+            Some(any_order::<State>(history, &|_, _| false, &has_a_snapshot))
+        });
+    }
 }
 
 /// Whether each read of the last transaction may have found some earlier state, with the transaction's own writes.
@@ -268,8 +292,14 @@ fn a_strong_counter_agrees_with_trying_every_sum() {
         let is_valid = history
             .succeeded()
             .all(|(_, read, output)| !matches!(*output, Output::ReadOk { value } if !is_possible(read, value)));
-        // Without a decrement, a stricter rule applies as well.
-        history.iter().any(|call| delta(call) < 0 && !call.has_failed()).then_some(is_valid)
+        let value =
+            |call: &One<State>| if let Some(Output::ReadOk { value }) = call.output() { Some(*value) } else { None };
+        let goes_back = |first: &One<State>, second: &One<State>| {
+            first.precedes(second)
+                && value(first).zip(value(second)).is_some_and(|(first, second)| first > second)
+                && history.iter().all(|call| delta(call) >= 0 || call.precedes(first) || call.is_invisible_to(second))
+        };
+        Some(is_valid && !history.iter().any(|first| history.iter().any(|second| goes_back(first, second))))
     });
 }
 

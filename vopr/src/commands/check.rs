@@ -28,6 +28,9 @@ pub(crate) struct Arguments {
     /// What the system promises, such as sequential or snapshot-isolation [default: depends on the workload]
     #[arg(long, value_name = "LEVEL")]
     consistency: Option<String>,
+    /// The value of each register or counter before its first write, such as 0 [default: no value, or 0 for a counter]
+    #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
+    initial_value: Option<String>,
     #[command(flatten)]
     picture: PictureArguments,
 }
@@ -43,12 +46,21 @@ fn workload_help() -> String {
     format!("What the clients did: {}", workloads::names().collect::<Vec<_>>().join(", "))
 }
 
+/// JSON, `nil`, or a name with or without the colon of a keyword.
+fn value_of(text: &str) -> Value {
+    text.parse().unwrap_or_else(|_| if text == "nil" { Value::Null } else { text.trim_start_matches(':').into() })
+}
+
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let file = arguments.picture.file()?;
     let workload = workloads::named(&arguments.workload, arguments.consistency.as_deref());
     let workload = workload.map_err(|error| Error::usage(format::printable(&error)))?;
-    let checked = check::file(&arguments.history, workload.import())?;
+    let mut import = workload.import();
+    if let Some(text) = &arguments.initial_value {
+        import.begin_with(&value_of(text)).map_err(|why| Error::usage(format!("--initial-value: {why}")))?;
+    }
+    let checked = check::file(&arguments.history, import)?;
     let mut report = Report { arguments, workload, checked };
     report.checked.picture.heading = report.heading();
     let picture = &report.checked.picture;
@@ -99,7 +111,16 @@ impl Report<'_> {
             format::path(history)
         );
         let (title, facts) = match &self.checked.verdict {
-            Verdict::Valid => (format!("valid: no violation of {}", self.workload.invariant()), Vec::new()),
+            Verdict::Valid => {
+                let examined = self
+                    .checked
+                    .examined
+                    .map(|(count, noun)| format!(" ({noun} checked: {})", terminal::grouped(count)));
+                (
+                    format!("valid: no violation of {}{}", self.workload.invariant(), examined.unwrap_or_default()),
+                    Vec::new(),
+                )
+            }
             Verdict::Invalid(witness) => (
                 format!("invalid: {}: {}", self.workload.invariant(), witness.rule),
                 vec![("expected", witness.expected.clone()), ("seen", witness.seen.clone())],
@@ -128,6 +149,7 @@ impl Printed for Report<'_> {
             "version": terminal::JSON_VERSION, "command": "check", "input": history.to_string_lossy(),
             "workload": self.workload.name(), "consistency": self.workload.level(), "invariant": self.workload.invariant(),
             "verdict": self.verdict(), "reason": self.reason(), "counts": self.checked.counts,
+            "examined": self.checked.examined.map(|(count, what)| json!({ "count": count, "what": what })),
             "file": picture.output.as_ref().map(|file| file.to_string_lossy()), "history": self.checked.picture,
         })
     }

@@ -2,6 +2,9 @@
 //!
 //! The first character tells maps from the lines of a log. The first key of each map tells JSON from EDN.
 
+use std::fmt::{self, Formatter};
+
+use serde::de::{Deserializer, Error, MapAccess, Visitor};
 use serde_json::{Map, Value};
 
 use super::source::{Parsed, Problem, Source};
@@ -72,7 +75,7 @@ fn json(source: &mut Source<'_>) -> Parsed<Value> {
             _ => {}
         }
     }
-    serde_json::from_slice(&bytes).map_err(|error| {
+    serde_json::Deserializer::from_slice(&bytes).deserialize_map(Fields).map_err(|error| {
         let text = error.to_string();
         let what = text.split(" at line ").next().unwrap_or_default();
         // An error at a line break has column 0 of the next line.
@@ -81,10 +84,34 @@ fn json(source: &mut Source<'_>) -> Parsed<Value> {
     })
 }
 
+/// Reads the fields of a JSON object. `Value` would silently drop the first of two equal keys.
+struct Fields;
+
+impl<'de> Visitor<'de> for Fields {
+    type Value = Value;
+
+    fn expecting(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        formatter.write_str("an object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut object: A) -> Result<Value, A::Error> {
+        let mut fields = Map::new();
+        while let Some((key, value)) = object.next_entry::<String, Value>()? {
+            if fields.contains_key(&key) {
+                return Err(Error::custom(format!("the entry has the key `{}` twice", super::quoted(&key))));
+            }
+            fields.insert(key, value);
+        }
+        Ok(Value::Object(fields))
+    }
+}
+
 /// The lines of Jepsen's `history.txt`, or those of its log, where the name of a logger precedes the same columns.
 fn log(source: &mut Source<'_>, take: &mut Take<'_>) -> Parsed<u64> {
     let (mut bytes, mut others) = (Vec::new(), 0);
     let (mut first_other, mut has_loggers) = (None, false);
+    // Whether the last entry has the text of an error, which may go on in the next lines.
+    let mut is_in_error = false;
     while source.skip_blanks()?.is_some() {
         source.begin_entry();
         bytes.clear();
@@ -92,8 +119,11 @@ fn log(source: &mut Source<'_>, take: &mut Take<'_>) -> Parsed<u64> {
         let line = source.entry_line;
         // A log also has results that span several lines, and only their first line names the logger.
         let Some(start) = start_of_columns(&bytes).filter(|start| *start > 0 || !has_loggers) else {
+            if resembles_an_entry(&bytes) {
+                return Err(Problem::Line(line, "this looks like an entry, but does not begin like one".into()));
+            }
             others += 1;
-            first_other.get_or_insert(line);
+            first_other = first_other.or((!is_in_error).then_some(line));
             continue;
         };
         has_loggers |= start > 0;
@@ -101,13 +131,28 @@ fn log(source: &mut Source<'_>, take: &mut Take<'_>) -> Parsed<u64> {
             Problem::Line(_, what) => format!("{what}; a line has a process, a type, a function and a value"),
             Problem::Io(error) => error.to_string(),
         });
-        fields.and_then(|fields| take(fields, line)).map_err(|mistake| Problem::Line(line, mistake))?;
+        let (fields, rest) = fields.map_err(|mistake| Problem::Line(line, mistake))?;
+        if resembles_an_entry(&rest) {
+            return Err(Problem::Line(line, "the line has a second entry".into()));
+        }
+        is_in_error = !rest.trim_ascii().is_empty() && (fields["type"] == "info" || fields["type"] == "fail");
+        take(fields, line).map_err(|mistake| Problem::Line(line, mistake))?;
     }
     // Only a log has other lines between its entries.
     match first_other.filter(|_| !has_loggers) {
         Some(line) => Err(Problem::Line(line, "this is not an entry of a history in EDN, JSON or Jepsen's log".into())),
         None => Ok(others),
     }
+}
+
+/// Whether a text has the type and the function of an entry, at its beginning or after a process.
+fn resembles_an_entry(text: &[u8]) -> bool {
+    let words: Vec<&[u8]> = text.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty()).collect();
+    words.windows(2).enumerate().any(|(place, pair)| {
+        matches!(pair[0].strip_prefix(b":").unwrap_or(pair[0]), b"invoke" | b"ok" | b"fail" | b"info")
+            && pair[1].starts_with(b":")
+            && (place == 0 || words[place - 1].iter().any(u8::is_ascii_digit))
+    })
 }
 
 /// The offset of the process in a line that is an entry.
@@ -128,12 +173,14 @@ fn start_of_columns(line: &[u8]) -> Option<usize> {
     None
 }
 
-/// The four columns of a line. A fifth column has the text of an error, which is not EDN.
-fn columns(line: &[u8]) -> Parsed<Map<String, Value>> {
+/// The four columns of a line, and the rest. A fifth column has the text of an error, which is not EDN.
+fn columns(line: &[u8]) -> Parsed<(Map<String, Value>, Vec<u8>)> {
     let mut source = Source::of_line(line);
     let mut fields = Map::new();
     for name in ["process", "type", "f", "value"] {
         fields.insert(name.to_string(), source.value(1)?);
     }
-    Ok(fields)
+    let mut rest = Vec::new();
+    source.take_while(&mut rest, |_| true)?;
+    Ok((fields, rest))
 }

@@ -9,6 +9,9 @@ mod nemesis;
 mod source;
 #[cfg(test)]
 mod tests;
+mod times;
+#[cfg(test)]
+mod verdict_tests;
 
 use std::fs::File;
 use std::io::Read;
@@ -24,6 +27,7 @@ use crate::base::error::Error;
 use crate::base::format;
 use nemesis::Nemesis;
 use source::{FILE_BYTES_MAX, Parsed, Problem, Source};
+use times::Times;
 
 /// The maximum number of entries in a file.
 const ENTRIES_MAX: u64 = 10_000_000;
@@ -52,6 +56,8 @@ pub struct Counts {
 pub struct Checked {
     /// The verdict.
     pub verdict: Verdict,
+    /// What the checker has examined, as a count and a plural noun. Only a valid history has it.
+    pub examined: Option<(u64, &'static str)>,
     /// What the file contains.
     pub counts: Counts,
     /// The picture of the history, without a heading.
@@ -75,18 +81,24 @@ pub fn file(path: &Path, workload: Box<dyn Import>) -> Result<Checked, Error> {
 
 fn check(bytes: impl Read, workload: Box<dyn Import>) -> Parsed<Checked> {
     let mut source = Source::new(bytes)?;
-    let mut reader =
-        Reader { workload, nemesis: Nemesis::default(), counts: Counts::default(), entries: 0, has_times: true };
+    let mut reader = Reader {
+        workload,
+        nemesis: Nemesis::default(),
+        counts: Counts::default(),
+        entries: 0,
+        has_times: true,
+        times: Times::default(),
+    };
     let other_lines = entries::read(&mut source, &mut |fields, line| reader.add(fields, line))?;
-    let Reader { workload, nemesis, counts, entries, has_times } = reader;
+    let Reader { workload, nemesis, counts, entries, has_times, .. } = reader;
     if entries + counts.nemesis == 0 {
         return Err(Problem::Line(1, "the file has no entry of a history".into()));
     }
     let counts = Counts { unknown: counts.operations - counts.ok - counts.fail, other_lines, ..counts };
-    let (verdict, transcript) = workload.check();
+    let (verdict, transcript, examined) = workload.conclude();
     let mut picture = Picture::new(transcript, if has_times { Axis::Seconds } else { Axis::Lines });
     picture.faults = nemesis.faults();
-    Ok(Checked { verdict, counts, picture })
+    Ok(Checked { verdict, examined, counts, picture })
 }
 
 struct Reader {
@@ -97,6 +109,7 @@ struct Reader {
     entries: u64,
     /// Whether each of them had a time.
     has_times: bool,
+    times: Times,
 }
 
 impl Reader {
@@ -105,6 +118,7 @@ impl Reader {
             return Err(format!("the file has more than the limit of {ENTRIES_MAX} entries"));
         }
         fields.values_mut().for_each(make_whole);
+        let lacks_value = !fields.contains_key("value");
         let mut field = |name: &str| fields.remove(name).unwrap_or_default();
         let kind = kind(&field("type"))?;
         let function = match field("f") {
@@ -114,6 +128,7 @@ impl Reader {
             other => other.to_string(),
         };
         let time = field("time");
+        let exact_time = time.as_f64();
         let time = time.as_u64().or_else(|| time.as_f64().map(|time| time.max(0.0) as u64));
         let process = match field("process") {
             // Some of Elle's examples have one client, and leave it out.
@@ -128,9 +143,16 @@ impl Reader {
         };
         let mut entry = Entry::new(kind, process, function, field("value"));
         entry.key = Some(field("key")).filter(|key| !key.is_null());
-        entry.is_final = field("final?") == true || field("final") == true;
+        entry.lacks_value = lacks_value;
+        let mut flag = |name: &str| match field(name) {
+            Value::Null => Ok(false),
+            other => other.as_bool().ok_or_else(|| format!("`{name}` has to be true or false")),
+        };
+        entry.is_final = flag("final?")? || flag("final")?;
+        entry.moves_reader = flag("seek-to-beginning?")? || field("rebalance-log").get(0).is_some();
         entry.place = (time.unwrap_or_default(), line);
         self.workload.add(entry).map_err(|mistake| format::clipped(&mistake))?;
+        self.times.add(kind, process, exact_time, line)?;
         self.entries += 1;
         self.has_times &= time.is_some();
         self.counts.operations += u64::from(kind == Kind::Invoke);

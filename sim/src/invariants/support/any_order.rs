@@ -75,6 +75,8 @@ pub(in crate::invariants) struct AnyOrder {
     known: usize,
     /// How many answers it has explained.
     pub explained: u64,
+    /// How many operations it has executed on the model.
+    pub steps: usize,
     pub undecided: bool,
 }
 
@@ -115,6 +117,7 @@ impl AnyOrder {
                 if is_given_up(*index) && tried.contains(&operation) {
                     continue;
                 }
+                self.steps += 1;
                 let mut next = past.clone();
                 let result = next.model.execute(0, operation).value;
                 if is_given_up(*index) {

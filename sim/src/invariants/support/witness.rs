@@ -6,6 +6,7 @@
 use crate::base::ids::ClientId;
 use crate::config::own_workload::{Model, OwnWorkload};
 use crate::config::workload::Operation;
+use crate::history::budget::{Budget, GaveUp};
 use crate::invariants::support::any_order::{AnyOrder, Explained};
 use crate::invariants::support::history::History;
 use crate::protocol::observation::{Observation, Seen};
@@ -15,6 +16,8 @@ pub type RequestId = (ClientId, u32, u32);
 
 /// So many operations are kept if the last answer was right at no moment.
 const RECENT: usize = 5;
+/// The steps for the whole reduction. After them, some needless operations remain.
+const STEPS: u64 = 200_000;
 
 #[derive(Clone, Copy)]
 enum Event {
@@ -45,13 +48,15 @@ pub fn witness(workload: OwnWorkload, recorded: &[Seen]) -> Vec<RequestId> {
     };
     let own_part = events.iter().filter(|(id, _)| *id == last).find_map(part);
     let mut kept: Vec<RequestId> = events.iter().filter(|event| part(event) == own_part).map(|(id, _)| *id).collect();
-    let shows = |kept: &[RequestId]| {
+    let mut budget = Budget::of(STEPS);
+    let mut shows = |kept: &[RequestId]| -> Result<bool, GaveUp> {
+        budget.spend(1 + events.len() / 16)?;
         let mut events: Vec<_> = events.iter().filter(|(id, _)| kept.contains(id)).copied().collect();
-        let fails = first_unexplained(workload, &events) == Some(events.len() - 1);
+        let fails = first_unexplained(workload, &events, &mut budget)? == Some(events.len() - 1);
         events.sort_by_key(|(id, event)| !(*id == last && matches!(event, Event::Invoked(_))));
-        fails && first_unexplained(workload, &events).is_none()
+        Ok(fails && first_unexplained(workload, &events, &mut budget)?.is_none())
     };
-    if !shows(&kept) {
+    if shows(&kept) != Ok(true) {
         kept.retain(|id| *id != last);
         return kept.iter().rev().take(RECENT).copied().chain([last]).collect();
     }
@@ -60,7 +65,7 @@ pub fn witness(workload: OwnWorkload, recorded: &[Seen]) -> Vec<RequestId> {
         .rev()
         .filter(|place| kept[*place] != last)
         .map(|place| [&kept[..place], &kept[place + 1..]].concat())
-        .find(|fewer| shows(fewer))
+        .find(|fewer| shows(fewer) == Ok(true))
     {
         kept = fewer;
     }
@@ -68,10 +73,14 @@ pub fn witness(workload: OwnWorkload, recorded: &[Seen]) -> Vec<RequestId> {
 }
 
 /// The place of the first answer that no order is known to explain.
-fn first_unexplained(workload: OwnWorkload, events: &[(RequestId, Event)]) -> Option<usize> {
+fn first_unexplained(
+    workload: OwnWorkload,
+    events: &[(RequestId, Event)],
+    budget: &mut Budget,
+) -> Result<Option<usize>, GaveUp> {
     let (mut history, mut search, mut ids) = (History::default(), AnyOrder::default(), Vec::new());
     search.reset(&Model::new(Some(workload)));
-    events.iter().position(|(id, event)| match *event {
+    let place = events.iter().position(|(id, event)| match *event {
         Event::Invoked(operation) => {
             // A client of its own, since requests may be moved.
             history.invoked(ClientId(ids.len() as u16), 1, 1, operation);
@@ -81,7 +90,9 @@ fn first_unexplained(workload: OwnWorkload, events: &[(RequestId, Event)]) -> Op
         Event::Answered(value) => ids.iter().position(|other| other == id).is_some_and(|asked| {
             let explained = search.answered(&history, asked, value);
             history.answered(Some(asked), 0);
-            explained != Explained::Yes
+            explained != Explained::Yes || search.steps as u64 >= budget.left()
         }),
-    })
+    });
+    budget.spend(search.steps)?;
+    Ok(place)
 }

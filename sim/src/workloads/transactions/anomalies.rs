@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Calls, Isolation, Step};
+use super::{Calls, Level, Step};
 use crate::history::{Verdict, Witness};
 
 /// A write of one value.
@@ -35,9 +35,16 @@ pub(super) struct Key<'a> {
     pub order: (&'a [u64], usize),
 }
 
+impl Key<'_> {
+    /// The writer of the version that a read has found; `None` for the initial version.
+    pub fn source(&self, values: &[u64]) -> Option<usize> {
+        Some(self.writes.get(values.last()?)?.by)
+    }
+}
+
 pub(super) struct Facts<'a> {
     pub history: &'a Calls,
-    pub isolation: Isolation,
+    pub isolation: Level,
     pub keys: BTreeMap<u64, Key<'a>>,
     /// For each transaction, whether it has succeeded or another has read one of its writes.
     pub is_committed: Vec<bool>,
@@ -45,7 +52,7 @@ pub(super) struct Facts<'a> {
 
 impl<'a> Facts<'a> {
     /// The error is a violation, or says why the history cannot be checked.
-    pub fn of(history: &'a Calls, isolation: Isolation) -> Result<Self, Verdict> {
+    pub fn of(history: &'a Calls, isolation: Level) -> Result<Self, Verdict> {
         let is_committed = history.iter().map(|call| call.output().is_some()).collect();
         let mut facts = Facts { history, isolation, keys: BTreeMap::new(), is_committed };
         facts.collect_writes()?;
@@ -58,12 +65,28 @@ impl<'a> Facts<'a> {
         Ok(facts)
     }
 
+    /// Whether the reads reveal the order of all committed writes of this key.
+    pub fn is_ordered(&self, key: &Key<'_>) -> bool {
+        let seen = if key.is_list { key.order.0.len() } else { 0 };
+        key.writes.values().filter(|write| self.is_committed[write.by]).count() <= seen + 1
+    }
+
+    /// The pairs of committed transactions that follow each other in a session.
+    pub fn session_order(&self) -> Vec<(usize, usize)> {
+        let mut last = BTreeMap::new();
+        let mut pairs = Vec::new();
+        for (index, call) in self.history.iter().enumerate().filter(|(index, _)| self.is_committed[*index]) {
+            pairs.extend(last.get(&call.process).map(|before| (*before, index)));
+            if call.output().is_some() {
+                last.insert(call.process, index);
+            }
+        }
+        pairs
+    }
+
     /// A violation in these transactions, the last of which reveals it.
-    fn broken<T>(&self, rule: &'static str, calls: &[usize], seen: &str) -> Result<T, Verdict> {
-        let expected = format!(
-            "the transactions are {}",
-            self.isolation.words().replace("snapshot isolation", "snapshot-isolated")
-        );
+    pub fn broken<T>(&self, rule: &'static str, calls: &[usize], seen: &str) -> Result<T, Verdict> {
+        let expected = self.isolation.expected();
         Err(Witness::new(rule, expected, seen).calls(calls.iter().copied()).because(format!("{seen}.")).into())
     }
 
@@ -111,7 +134,15 @@ impl<'a> Facts<'a> {
                 !found.is_empty() && !key.writes.is_empty() && key.is_list != matches!(step, Step::ReadList(..));
             let own_part = if key.is_list { &written[..] } else { &written[written.len().saturating_sub(1)..] };
             let Some(values) = found.strip_suffix(own_part).filter(|_| !is_of_other_kind) else {
-                if self.isolation == Isolation::ReadUncommitted && !is_of_other_kind {
+                // As in Elle, the weak levels let a transaction miss its own writes. The rest is still checked.
+                if !self.isolation.repeats_reads() && !is_of_other_kind {
+                    let own: BTreeSet<_> = written.iter().collect();
+                    let values =
+                        &found[..found.iter().rposition(|value| !own.contains(value)).map_or(0, |last| last + 1)];
+                    if values.len() > key.order.0.len() && self.isolation.reads_commits() {
+                        key.order = (values, by);
+                    }
+                    key.reads.push(Read { by, values, updates: false });
                     continue;
                 }
                 return self.broken(
@@ -129,9 +160,10 @@ impl<'a> Facts<'a> {
                 key.order = (ordered, by);
             }
             if *earlier != Some(values) {
-                key.reads.push(Read { by, values, updates: updated.contains(&name) });
+                let updates = updated.contains(&name) && (written.is_empty() || self.isolation.has_snapshots());
+                key.reads.push(Read { by, values, updates });
             }
-            if earlier.replace(values).is_some_and(|earlier| earlier != values) && self.isolation.has_snapshots() {
+            if earlier.replace(values).is_some_and(|earlier| earlier != values) && self.isolation.repeats_reads() {
                 return self.broken(
                     "a read is not repeatable",
                     &[by],
@@ -152,7 +184,7 @@ impl<'a> Facts<'a> {
             );
         };
         let has_failed = self.history[write.by].has_failed();
-        if has_failed && self.isolation >= Isolation::ReadCommitted {
+        if has_failed && self.isolation.reads_commits() {
             let seen = format!("#{reader} finds {value} in k{name}, but #{} wrote it and was aborted", write.by);
             return self.broken("aborted read (G1a)", &[write.by, reader], &seen);
         }
@@ -160,29 +192,37 @@ impl<'a> Facts<'a> {
         Ok(write)
     }
 
-    fn check_reads(&mut self, name: u64, key: &Key<'_>) -> Result<(), Verdict> {
-        let (order, longest) = key.order;
+    /// Checks each value of a list that `reader` has found.
+    fn check_list(&mut self, name: u64, key: &Key<'_>, (list, reader): (&[u64], usize)) -> Result<(), Verdict> {
         let mut held = BTreeSet::new();
-        for value in order.iter().filter(|_| key.is_list) {
-            let Write { by, previous, .. } = self.source(name, key, (longest, *value))?;
+        for value in list.iter().filter(|_| key.is_list) {
+            let Write { by, previous, .. } = self.source(name, key, (reader, *value))?;
             if let Some(previous) = previous.filter(|previous| !held.contains(previous)) {
-                let seen = format!(
-                    "#{longest} finds {value} in k{name} without {previous} before it, but #{by} appended both"
-                );
-                return self.broken("the writes of a transaction are torn apart", &[by, longest], &seen);
+                let seen =
+                    format!("#{reader} finds {value} in k{name} without {previous} before it, but #{by} appended both");
+                return self.broken("the writes of a transaction are torn apart", &[by, reader], &seen);
             }
             if !held.insert(*value) {
                 return self.broken(
                     "a value is appended twice",
-                    &[by, longest],
-                    &format!("#{longest} finds {value} twice in k{name}"),
+                    &[by, reader],
+                    &format!("#{reader} finds {value} twice in k{name}"),
                 );
             }
         }
+        Ok(())
+    }
+
+    fn check_reads(&mut self, name: u64, key: &Key<'_>) -> Result<(), Verdict> {
+        let (order, longest) = key.order;
+        self.check_list(name, key, key.order)?;
         for Read { by, values, .. } in key.reads.iter().copied() {
             let Some(last) = values.last() else { continue };
             let write = self.source(name, key, (by, *last))?;
-            if self.isolation == Isolation::ReadUncommitted {
+            if !self.isolation.reads_commits() {
+                if !order.starts_with(values) {
+                    self.check_list(name, key, (values, by))?;
+                }
                 continue;
             }
             if key.is_list && !order.starts_with(values) {
@@ -217,8 +257,8 @@ impl<'a> Facts<'a> {
         let mut updaters = BTreeMap::new();
         for Read { by, values, updates } in key.reads.iter().copied() {
             if updates
-                && self.isolation.has_snapshots()
-                && let Some(other) = updaters.insert(values.last(), by)
+                && self.isolation.keeps_updates()
+                && let Some(other) = updaters.insert(values.last(), by).filter(|other| *other != by)
             {
                 let seen = format!("#{other} and #{by} both read the same state of k{name}, and both write that key");
                 return self.broken("lost update", &[other, by], &seen);

@@ -1,23 +1,21 @@
 //! Builds the graph of which transaction has to come before which, and looks for the cycles that an isolation level forbids.
 //!
-//! The graph lacks the order of writes that no read reveals. For short histories under the serializable levels, a search for an
-//! order makes up for that.
+//! The graph lacks the order of writes that no read reveals. `versions.rs` searches for that order.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::anomalies::{Facts, Key, Read};
-use super::{Isolation, State};
+use super::isolation::{Base, Keeps, Level};
+use super::{fractured, versions};
+use crate::history::budget::Budget;
 use crate::history::cycles::{Edge, Graph, Kind, Wanted};
-use crate::history::linearizable::{Found, Item, search};
-use crate::history::{Verdict, Witness, essential};
+use crate::history::{Verdict, Witness};
 
-/// A history with at most so many transactions is also searched for an order, with this patience.
-const SEARCHED_MAX: usize = 120;
-const PATIENCE: u64 = 2_000;
 /// A transaction that updates a register is linked to at most this many writers that began after the value that it read.
+/// The search for an order covers the others.
 const LATER_WRITERS_MAX: usize = 8;
 
-pub(super) fn check(facts: &Facts<'_>) -> Verdict {
+pub(super) fn check(facts: &Facts<'_>, budget: &mut Budget) -> Verdict {
     let (mut graph, isolation) = (Graph::new(facts.history.len()), facts.isolation);
     for (name, key) in &facts.keys {
         if key.is_list {
@@ -28,25 +26,51 @@ pub(super) fn check(facts: &Facts<'_>) -> Verdict {
     }
     if isolation.keeps_real_time() {
         link_real_time(&mut graph, facts);
-    } else if isolation.keeps_sessions() {
-        link_sessions(&mut graph, facts);
+    } else if isolation.keeps == Keeps::Sessions {
+        for (earlier, later) in facts.session_order() {
+            graph.link(earlier, later, Kind::Session, 0);
+        }
     }
+    if let Some(cycle) = forbidden_cycle(&mut graph, isolation) {
+        return witness(&cycle, isolation).into();
+    }
+    if isolation.base >= Base::Snapshot {
+        drop(graph);
+        return versions::check(facts, budget).unwrap_or_else(|gave_up| gave_up.verdict("an order of the writes"));
+    }
+    if isolation.base == Base::ConsistentView {
+        match graph.single_read_write(facts.history.len(), budget) {
+            Ok(None) => {}
+            Ok(Some(cycle)) => return witness(&cycle, isolation).into(),
+            Err(gave_up) => return gave_up.verdict("read skew"),
+        }
+    }
+    if isolation.base >= Base::MonotonicAtomicView {
+        if let Err(verdict) = fractured::link(&mut graph, facts, budget) {
+            return verdict;
+        }
+        if let Some(cycle) = forbidden_cycle(&mut graph, isolation) {
+            return witness(&cycle, isolation).into();
+        }
+    }
+    Verdict::Valid
+}
+
+fn forbidden_cycle(graph: &mut Graph, isolation: Level) -> Option<Vec<Edge>> {
     graph.finish();
-    let kinds = [Kind::WriteWrite, Kind::WriteRead, Kind::ReadWrite, Kind::Session, Kind::RealTime];
-    let forbidden = match isolation {
-        Isolation::ReadUncommitted => 1,
-        Isolation::ReadCommitted => 2,
-        _ => kinds.len(),
+    let on_data = match isolation.base {
+        Base::Uncommitted => 1,
+        Base::Snapshot | Base::Serializable => 3,
+        _ => 2,
     };
-    let Some(any) = graph.cycle(Wanted { kinds: &kinds[..forbidden], adjacent: isolation.is_serializable() }) else {
-        return search_for_an_order(facts);
-    };
+    let mut kinds = [Kind::WriteWrite, Kind::WriteRead, Kind::ReadWrite][..on_data].to_vec();
+    kinds.extend([Kind::Session, Kind::RealTime]);
+    let any = graph.cycle(Wanted { kinds: &kinds, adjacent: isolation.is_serializable() })?;
     // The anomaly that the weakest level forbids says most.
     let simpler = [(1, false), (2, false), (3, false), (3, true), (5, false)].into_iter();
     let mut simpler =
-        simpler.filter(|(count, adjacent)| *count <= forbidden && (!adjacent || isolation.is_serializable()));
-    let cycle = simpler.find_map(|(count, adjacent)| graph.cycle(Wanted { kinds: &kinds[..count], adjacent }));
-    witness(&cycle.unwrap_or(any), isolation).into()
+        simpler.filter(|(count, adjacent)| *count <= kinds.len() && (!adjacent || isolation.is_serializable()));
+    simpler.find_map(|(count, adjacent)| graph.cycle(Wanted { kinds: &kinds[..count], adjacent })).or(Some(any))
 }
 
 fn link_list(graph: &mut Graph, facts: &Facts<'_>, name: u64, key: &Key<'_>) {
@@ -60,7 +84,7 @@ fn link_list(graph: &mut Graph, facts: &Facts<'_>, name: u64, key: &Key<'_>) {
     for by in &unseen {
         graph.link(hub, *by, Kind::Onward, name);
         // Under read uncommitted, reads need not agree on one order.
-        let last = committed.last().filter(|_| facts.isolation >= Isolation::ReadCommitted);
+        let last = committed.last().filter(|_| facts.isolation.reads_commits());
         if let Some(last) = last {
             graph.link(*last, *by, Kind::WriteWrite, name);
         }
@@ -94,7 +118,7 @@ fn link_register(graph: &mut Graph, facts: &Facts<'_>, name: u64, key: &Key<'_>)
     for Read { by, values, updates } in key.reads.iter().copied() {
         let source = values.last().map(|value| key.writes[value].by);
         if let Some(source) = source.filter(|source| facts.is_committed[*source]) {
-            let is_overwritten = updates && facts.isolation >= Isolation::ReadCommitted;
+            let is_overwritten = updates && facts.isolation.reads_commits();
             graph.link(source, by, if is_overwritten { Kind::WriteWrite } else { Kind::WriteRead }, name);
         }
         if !facts.isolation.has_snapshots() {
@@ -136,21 +160,14 @@ fn link_real_time(graph: &mut Graph, facts: &Facts<'_>) {
     }
 }
 
-fn link_sessions(graph: &mut Graph, facts: &Facts<'_>) {
-    let mut last = BTreeMap::new();
-    for (index, call) in facts.history.iter().enumerate().filter(|(index, _)| facts.is_committed[*index]) {
-        last.get(&call.process).into_iter().for_each(|before| graph.link(*before, index, Kind::Session, 0));
-        if call.output().is_some() {
-            last.insert(call.process, index);
-        }
-    }
-}
-
-fn witness(cycle: &[Edge], isolation: Isolation) -> Witness {
+fn witness(cycle: &[Edge], isolation: Level) -> Witness {
     let count = |kind| cycle.iter().filter(|edge| edge.kind == kind).count();
     let is_adjacent =
         cycle.iter().zip(cycle.iter().cycle().skip(1)).any(|(one, next)| [one.kind, next.kind] == [Kind::ReadWrite; 2]);
+    let reader = |edge: &Edge| if let Kind::SeenBy(reader) = edge.kind { Some(reader as usize) } else { None };
+    let readers: Vec<usize> = cycle.iter().filter_map(reader).collect();
     let rule = match count(Kind::ReadWrite) {
+        _ if !readers.is_empty() => fractured::RULE,
         _ if count(Kind::RealTime) > 0 => "the order of transactions contradicts real time",
         _ if count(Kind::Session) > 0 => "the order of transactions contradicts a session",
         0 if count(Kind::WriteRead) == 0 => "write cycle (G0)",
@@ -163,7 +180,7 @@ fn witness(cycle: &[Edge], isolation: Isolation) -> Witness {
     let names = calls.iter().chain(&calls[..1]).map(|call| format!("#{call}")).collect::<Vec<_>>().join(" before ");
     calls.sort_unstable();
     let expected = format!("the transactions have no cycle of dependencies that {} forbids", isolation.words());
-    let mut witness = Witness::new(rule, expected, format!("they need {names}")).calls(calls);
+    let mut witness = Witness::new(rule, expected, format!("they need {names}")).calls(calls).calls(readers);
     for Edge { from, to, kind, key } in cycle.iter().copied() {
         let (label, why) = match kind {
             Kind::WriteWrite => (format!("write-write k{key}"), format!("#{to} writes k{key} after #{from} does")),
@@ -171,6 +188,10 @@ fn witness(cycle: &[Edge], isolation: Isolation) -> Witness {
             Kind::ReadWrite => {
                 (format!("read-write k{key}"), format!("#{from} reads k{key} without the write of #{to}"))
             }
+            Kind::SeenBy(reader) => (
+                format!("write-write k{key}"),
+                format!("#{reader} has seen #{from}, and finds the write of #{to} in k{key}"),
+            ),
             Kind::Session => ("same session".into(), "they are in this order in one session".into()),
             Kind::RealTime | Kind::Onward => ("ended before".into(), format!("#{from} ended before #{to} began")),
         };
@@ -178,39 +199,4 @@ fn witness(cycle: &[Edge], isolation: Isolation) -> Witness {
             witness.arrow(from as usize, to as usize, label).because(format!("#{from} comes before #{to}: {why}."));
     }
     witness.because("These dependencies form a cycle, so no order of the transactions fits.")
-}
-
-fn search_for_an_order(facts: &Facts<'_>) -> Verdict {
-    let history = facts.history;
-    let is_ordered = |key: &Key<'_>| {
-        key.is_list && key.writes.values().filter(|write| facts.is_committed[write.by]).count() <= key.order.0.len() + 1
-    };
-    if !facts.isolation.is_serializable()
-        || history.len() > SEARCHED_MAX
-        || facts.keys.values().all(|key| key.writes.len() < 2 || is_ordered(key))
-    {
-        return Verdict::Valid;
-    }
-    let calls = history.iter().enumerate().filter(|(index, _)| facts.is_committed[*index]);
-    let mut items: Vec<Item<'_, State>> = calls.filter_map(|(index, call)| Item::of(index, call)).collect();
-    if !facts.isolation.keeps_real_time() {
-        for item in &mut items {
-            item.invoked = 0;
-        }
-    }
-    let initial = [State::default()];
-    let Found::Stuck { index, is_certain: true, .. } = search(&items, &initial, PATIENCE) else {
-        return Verdict::Valid;
-    };
-    let mut calls = essential::essential(&items, &initial, index);
-    calls.drain(..calls.len().saturating_sub(essential::CALLS_MAX));
-    let expected = format!("the transactions are {}", facts.isolation.words());
-    Witness::new(
-        "no order explains the reads",
-        expected,
-        format!("no order of the transactions lets #{index} have its output"),
-    )
-    .calls(calls.into_iter().chain([index]))
-    .because("Every order of these transactions was tried, and each gives some read another value.")
-    .into()
 }

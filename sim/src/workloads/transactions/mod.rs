@@ -5,20 +5,28 @@
 
 mod anomalies;
 mod dependencies;
+mod fractured;
 mod isolation;
+mod versions;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use isolation::Base;
 pub use isolation::Isolation;
+pub(super) use isolation::Level;
 
-use super::replies::{field, list};
-use crate::history::import::{Entry, Importable, Names};
-use crate::history::{Footprint, FromJson, History, Model, StateMachine, Turn, Verdict, Workload};
+use super::replies::{conforms, field, list};
+use crate::history::budget::Budget;
+use crate::history::import::{Entry, Importable, NO_INITIAL_VALUE, Names};
+use crate::history::{Footprint, FromJson, History, Model, StateMachine, Turn, Verdict, Workload, evidence};
 
 const KEYS: u64 = 5;
+/// The searches in graphs have small steps. They get so many for each step of patience, and for each transaction.
+const STEPS_PER_PATIENCE: u64 = 16;
+const STEPS_PER_CALL: u64 = 2048;
 
 /// One step of a transaction, with its key first. In JSON it is `["r", key, value]`, `["append", ...]` or `["w", ...]`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -137,19 +145,29 @@ impl Model for State {
 /// The workload. End an aborted transaction with [`Env::fail`](crate::Env::fail).
 #[derive(Clone, Debug)]
 pub struct Transactions {
-    isolation: Isolation,
+    isolation: Level,
     has_lists: bool,
+    /// The value with which the registers of a file begin.
+    initial: Option<u64>,
 }
 
 impl Transactions {
     /// Transactions append to lists and read them.
     pub fn list_append(isolation: Isolation) -> Self {
-        Transactions { isolation, has_lists: true }
+        Transactions::on_lists(isolation.level())
     }
 
     /// Transactions write and read registers.
     pub fn rw_register(isolation: Isolation) -> Self {
-        Transactions { isolation, has_lists: false }
+        Transactions::on_registers(isolation.level())
+    }
+
+    pub(super) fn on_lists(isolation: Level) -> Self {
+        Transactions { isolation, has_lists: true, initial: None }
+    }
+
+    pub(super) fn on_registers(isolation: Level) -> Self {
+        Transactions { isolation, has_lists: false, initial: None }
     }
 }
 
@@ -178,15 +196,19 @@ impl Workload for Transactions {
     }
 
     fn check(&self, history: &Calls) -> Verdict {
-        match anomalies::Facts::of(history, self.isolation) {
-            Ok(facts) => dependencies::check(&facts),
-            Err(verdict) => verdict,
-        }
+        let steps = STEPS_PER_PATIENCE * history.patience + STEPS_PER_CALL * history.len() as u64;
+        check_level(history, self.isolation, &mut Budget::of(steps))
+    }
+
+    fn examined(&self, history: &Calls) -> (u64, &'static str) {
+        let found = history.succeeded().flat_map(|(.., steps)| steps).filter_map(Step::found);
+        evidence::reads(history, |it| !State::only_reads(it, None), found.map(|values| !values.is_empty()))
     }
 
     fn describe(&self, transaction: &Transaction, output: Option<&Vec<Step>>) -> String {
         let words = |step: &Step| match step {
             Step::Read(key, _) if output.is_none() => format!("read k{key}"),
+            Step::Read(key, None) if let Some(initial) = self.initial => format!("read k{key} \u{2192} {initial}"),
             Step::Read(key, None) => format!("read k{key} \u{2192} nothing"),
             Step::Read(key, Some(value)) => format!("read k{key} \u{2192} {value}"),
             Step::ReadList(key, values) => format!("read k{key} \u{2192} [{}]", list(values)),
@@ -217,11 +239,36 @@ impl Workload for Transactions {
     }
 
     fn output(&self, transaction: &Transaction, reply: &Value) -> Result<Vec<Step>, String> {
+        conforms(reply, "txn", Some("txn"))?;
         completed(transaction, field(reply, &["txn"])?)
     }
 
     fn in_jepsen(&self, transaction: &Transaction, output: Option<&Vec<Step>>) -> (&'static str, Value) {
         ("txn", json!(output.unwrap_or(&transaction.steps)))
+    }
+}
+
+fn check_level(history: &Calls, level: Level, budget: &mut Budget) -> Verdict {
+    let facts = match anomalies::Facts::of(history, level) {
+        Ok(facts) => facts,
+        Err(verdict) => return verdict,
+    };
+    let verdict = dependencies::check(&facts, budget);
+    // Read skew may hide in the order of writes that no read reveals, which only the stronger levels search.
+    let may_hide = level.sufficient == Base::ConsistentView && !facts.keys.values().all(|key| facts.is_ordered(key));
+    let sufficient = if may_hide { Base::Snapshot } else { level.sufficient };
+    if verdict != Verdict::Valid || sufficient == level.base {
+        return verdict;
+    }
+    let stronger = Level::of(sufficient);
+    match check_level(history, stronger, budget) {
+        Verdict::Invalid(witness) => Verdict::Undecided(format!(
+            "the history violates {} ({}), and vopr cannot tell whether {} allows that",
+            stronger.words(),
+            witness.rule,
+            level.words()
+        )),
+        verdict => verdict,
     }
 }
 
@@ -237,7 +284,7 @@ fn steps_of(entry: &Entry, names: &mut Names) -> Result<Vec<Step>, String> {
         Some([Value::String(function), key, value]) => {
             let values = value.is_array().then(|| names.numbers(value)).transpose()?;
             let value = (!value.is_null() && values.is_none()).then(|| names.number(value));
-            Step::of(function, names.number(key), value, values)
+            Step::of(function.trim_start_matches(':'), names.number(key), value, values)
         }
         _ => Step::of("", 0, None, None),
     };
@@ -247,10 +294,42 @@ fn steps_of(entry: &Entry, names: &mut Names) -> Result<Vec<Step>, String> {
 impl Importable for Transactions {
     fn operation(&mut self, entry: &Entry, names: &mut Names) -> Result<Option<Transaction>, String> {
         let asked = |step: Step| if step.found().is_some() { Step::Read(step.key(), None) } else { step };
-        Ok(Some(Transaction { steps: steps_of(entry, names)?.into_iter().map(asked).collect() }))
+        let steps: Vec<Step> = steps_of(entry, names)?.into_iter().map(asked).collect();
+        if self.initial.is_some() && steps.iter().any(|step| step.written() == self.initial) {
+            return Err("the transaction writes the initial value, but the values of a key have to be unique".into());
+        }
+        Ok(Some(Transaction { steps }))
     }
 
-    fn completion(&mut self, transaction: &Transaction, entry: &Entry, names: &mut Names) -> Result<Vec<Step>, String> {
-        completed(transaction, steps_of(entry, names)?)
+    fn completion(
+        &mut self,
+        transaction: &mut Transaction,
+        entry: &Entry,
+        names: &mut Names,
+    ) -> Result<Vec<Step>, String> {
+        // The checker knows the initial version as `None`. So `nil` becomes a value that nobody wrote.
+        let renamed = steps_of(entry, names)?.into_iter().map(|step| match step {
+            Step::Read(key, value) if value == self.initial => Step::Read(key, None),
+            Step::Read(key, None) => Step::Read(key, Some(names.number(&Value::Null))),
+            step => step,
+        });
+        completed(transaction, renamed.collect())
+    }
+
+    fn begin_with(&mut self, value: &Value, names: &mut Names) -> Result<(), String> {
+        if self.has_lists {
+            return Err(NO_INITIAL_VALUE.into());
+        }
+        self.initial = (!value.is_null()).then(|| names.number(value));
+        Ok(())
+    }
+
+    fn likely_initial(&self, history: &Calls, culprit: usize) -> Option<i128> {
+        let written: BTreeSet<u64> =
+            history.iter().flat_map(|call| &call.operation.steps).filter_map(Step::written).collect();
+        history[culprit].output()?.iter().find_map(|step| match step {
+            Step::Read(_, Some(value)) if self.initial.is_none() && !written.contains(value) => Some((*value).into()),
+            _ => None,
+        })
     }
 }

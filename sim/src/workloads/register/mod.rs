@@ -2,25 +2,24 @@
 //!
 //! Sequential consistency is checked for each session, and the final reads have to see everything before the calm period.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod real_time;
+
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::replies::{field, no_such};
+use super::replies::{conforms, field, no_such};
 use crate::base::ids::ClientId;
 use crate::history::import::{Entry, Importable, Names};
-use crate::history::linearizable::{Found, Item, search};
 use crate::history::sequential::{self, Access, Finds, Order};
-use crate::history::{Call, Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload, essential};
+use crate::history::{
+    Call, Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload, essential, evidence,
+};
 
 const KEYS: usize = 3;
 /// The key of a file's operations if they have none.
 const NO_KEY: u64 = u64::MAX;
-/// Stands for all values that nobody has seen.
-const UNSEEN: u64 = u64::MAX;
-/// The numbers of recent calls in which a violation is looked for, before all calls are used.
-const WINDOWS: [usize; 3] = [64, 512, 4096];
 
 /// What a client asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -118,6 +117,8 @@ impl Model for State {
 #[derive(Clone, Debug)]
 pub struct Register {
     is_sequential: bool,
+    /// The value of each key before its first write.
+    initial: Option<u64>,
     /// Whether clients read, write, and compare-and-set.
     uses: [bool; 3],
     /// For each key, the last two values that outputs have shown, the later one first.
@@ -127,7 +128,7 @@ pub struct Register {
 impl Register {
     /// Each operation takes effect at one moment between its request and its reply.
     pub fn linearizable() -> Self {
-        Register { is_sequential: false, uses: [true; 3], latest: Default::default() }
+        Register { is_sequential: false, initial: None, uses: [true; 3], latest: Default::default() }
     }
 
     /// All operations take effect in one order that keeps the order of each session. Reads may be stale.
@@ -190,14 +191,23 @@ impl Workload for Register {
     }
 
     fn check(&self, history: &Calls) -> Verdict {
-        if self.is_sequential {
-            return self.check_sequential(history);
+        if !self.is_sequential {
+            real_time::check(self, history)
+        } else if real_time::has_order(self, history) {
+            // Such an order also keeps the order of each session, and is much easier to find.
+            Verdict::Valid
+        } else {
+            self.check_sequential(history)
         }
-        let mut keys = BTreeMap::<_, Vec<_>>::new();
-        for (index, call) in history.iter().enumerate().filter(|(_, call)| !call.has_failed()) {
-            keys.entry(call.operation.key()).or_default().push(index);
-        }
-        Verdict::worst(keys.values().map(|indices| self.check_key(history, indices)))
+    }
+
+    fn examined(&self, history: &Calls) -> (u64, &'static str) {
+        let found = history.succeeded().filter_map(|(_, call, output)| match call.operation.finds(Some(output)) {
+            Finds::Anything => None,
+            Finds::Value(value) => Some(value != self.initial),
+            Finds::OtherThan(_) => Some(false),
+        });
+        evidence::reads(history, |operation| operation.writes().is_some(), found)
     }
 
     fn describe(&self, operation: &Operation, output: Option<&Output>) -> String {
@@ -233,6 +243,11 @@ impl Workload for Register {
     }
 
     fn output(&self, operation: &Operation, reply: &Value) -> Result<Output, String> {
+        match operation {
+            Operation::Read { .. } => conforms(reply, "read", Some("value"))?,
+            Operation::Write { .. } => conforms(reply, "write", None)?,
+            Operation::Cas { .. } => conforms(reply, "cas", None)?,
+        }
         Ok(match operation {
             Operation::Read { .. } => Output::ReadOk { value: field(reply, &["value"])? },
             Operation::Write { .. } => Output::WriteOk,
@@ -268,47 +283,6 @@ impl Register {
         self.describe(&history[index].operation, history[index].output())
     }
 
-    /// Checks the calls of one key that have not failed.
-    fn check_key(&self, history: &Calls, indices: &[usize]) -> Verdict {
-        let simplified = simplify(history, indices);
-        let items: Vec<Item<'_, Cell>> = simplified
-            .iter()
-            .map(|(index, operation, ended)| {
-                let (output, invoked) = (history[*index].output(), history[*index].invoked.order);
-                Item { index: *index, operation, output, invoked, ended: *ended }
-            })
-            .collect();
-        let Found::Stuck { index: culprit, fitting, is_certain } = search(&items, &[Cell(None)], history.patience)
-        else {
-            return Verdict::Valid;
-        };
-        // A proof within the recent calls is quick, and exists even where the whole search gives up.
-        let proves = |(items, initial): &(Vec<Item<'_, Cell>>, Vec<Cell>)| matches!(search(items, initial, history.patience / 8), Found::Stuck { index, is_certain: true, .. } if index == culprit);
-        let recent = WINDOWS.into_iter().filter_map(|size| window(&items, culprit, size)).find(proves);
-        let Some((items, initial)) = recent.or_else(|| is_certain.then(|| (items, vec![Cell(None)]))) else {
-            return essential::gave_up(culprit, &self.words(history, culprit));
-        };
-        let mut essential = essential::essential(&items, &initial, culprit);
-        // The reduction may keep other reads, but one write is enough to show a stale read.
-        if !essential.is_empty()
-            && let Some(overwriter) = overwriter(history, indices, culprit)
-        {
-            essential = vec![overwriter];
-        }
-        let readers = || essential.iter().rev().take(essential::CALLS_MAX).rev().copied().chain([culprit]);
-        let sources: Vec<_> = readers().filter_map(|reader| source(history, reader)).collect();
-        let is_real = |output: &&Output| **output != Output::ReadOk { value: Some(UNSEEN) };
-        let fitting: Vec<_> = fitting
-            .iter()
-            .filter(is_real)
-            .map(|output| self.describe(&history[culprit].operation, Some(output)))
-            .collect();
-        let mut witness =
-            essential::witness(history, (&essential, culprit), &sources, &fitting, |index| self.words(history, index));
-        witness.reasons.splice(..0, readers().filter_map(|reader| origin(history, reader)));
-        witness.into()
-    }
-
     fn check_sequential(&self, history: &Calls) -> Verdict {
         let access = |(index, call): (usize, &Call<Operation, Output>)| {
             let (operation, output) = (&call.operation, call.output());
@@ -319,10 +293,10 @@ impl Register {
             (!call.has_failed() && (output.is_some() || writes.is_some())).then_some(access)
         };
         let accesses: Vec<_> = history.iter().enumerate().filter_map(access).collect();
-        let refuted = match sequential::order(accesses, history.patience) {
-            Order::Exists => return Verdict::Valid,
-            Order::GaveUp => return Verdict::Undecided("the search for a sequential order gave up".into()),
-            Order::Refuted(refuted) => refuted,
+        let refuted = match sequential::order(&accesses, self.initial, history.patience) {
+            Ok(Order::Exists) => return Verdict::Valid,
+            Ok(Order::Refuted(refuted)) => refuted,
+            Err(gave_up) => return gave_up.verdict("a sequential order"),
         };
         let left_out = refuted.len().saturating_sub(2 * essential::CALLS_MAX);
         let calls: Vec<_> = refuted[left_out..].iter().map(|it| it.index).collect();
@@ -332,7 +306,7 @@ impl Register {
         let expected = "one order of all operations, which keeps the order of each session, explains all outputs";
         let mut witness =
             Witness::new("no order of the sessions explains the answers", expected, seen).calls(calls.clone());
-        witness.reasons.extend(calls.iter().filter_map(|reader| origin(history, *reader)));
+        witness.reasons.extend(calls.iter().filter_map(|reader| origin(history, self.initial, *reader)));
         for (place, from) in calls.iter().copied().enumerate() {
             if let Some(to) = calls[place + 1..].iter().find(|to| history[**to].process == history[from].process) {
                 witness = witness
@@ -351,73 +325,6 @@ impl Register {
     }
 }
 
-/// The calls as the search needs them: each with its operation, and the moment by which it has taken effect if it ever does.
-/// Writes with an unknown outcome make a search slow, so those that nobody has seen are merged or left out.
-fn simplify(history: &Calls, indices: &[usize]) -> Vec<(usize, Operation, Option<u64>)> {
-    let calls = || indices.iter().map(|index| (*index, &history[*index]));
-    let unknown = calls().filter(|(_, call)| call.output().is_none()).filter_map(|(_, call)| call.operation.writes());
-    // For each value of such a write: how many calls write it, whether any call may find it, and when one first did.
-    let mut values: BTreeMap<u64, (usize, bool, u64)> = unknown.map(|value| (value, (0, false, u64::MAX))).collect();
-    let mut has_mismatch = false;
-    for (_, call) in calls() {
-        call.operation.writes().and_then(|value| values.get_mut(&value)).into_iter().for_each(|facts| facts.0 += 1);
-        let (value, found_at) = match call.operation.finds(call.output()) {
-            Finds::Value(Some(value)) => (value, call.succeeded_at()),
-            Finds::OtherThan(value) => {
-                has_mismatch = true;
-                (value, None)
-            }
-            _ => continue,
-        };
-        if let Some((_, is_named, first)) = values.get_mut(&value) {
-            (*is_named, *first) = (true, found_at.unwrap_or(u64::MAX).min(*first));
-        }
-    }
-    let simplified = |(index, call): (usize, &Call<Operation, Output>)| {
-        let mut operation = call.operation;
-        if call.output().is_some() {
-            return Some((index, operation, call.succeeded_at()));
-        }
-        let (writers, is_named, first) = values[&operation.writes()?];
-        if let (Operation::Write { value, .. } | Operation::Cas { to: value, .. }, false) = (&mut operation, is_named) {
-            *value = UNSEEN;
-        }
-        let by = Some(first).filter(|first| writers == 1 && (call.invoked.order..u64::MAX).contains(first));
-        (is_named || has_mismatch).then_some((index, operation, by))
-    };
-    calls().filter_map(simplified).collect()
-}
-
-/// The last `size` calls before the end of `culprit`, with every state in which they may begin. `None` if there are no more.
-fn window<'a>(items: &[Item<'a, Cell>], culprit: usize, size: usize) -> Option<(Vec<Item<'a, Cell>>, Vec<Cell>)> {
-    let place = items.iter().position(|item| item.index == culprit)?;
-    let end = items.partition_point(|item| Some(item.invoked) < items[place].ended);
-    let (earlier, recent) = items[..end].split_at(end.checked_sub(size)?.min(place));
-    let found = |item: &Item<'_, Cell>| match item.operation.finds(item.output) {
-        Finds::Value(value) => value,
-        _ => None,
-    };
-    let is_open = |item: &&Item<'a, Cell>| item.ended.is_none_or(|ended| ended > recent[0].invoked);
-    let mut kept: Vec<_> = earlier.iter().filter(is_open).map(|item| Item { output: None, ..*item }).collect();
-    kept.extend(recent);
-    let wanted: BTreeSet<u64> = kept.iter().filter_map(found).collect();
-    let written = earlier.iter().filter_map(|item| item.operation.writes()).filter(|value| wanted.contains(value));
-    let initial: BTreeSet<_> = written.chain([UNSEEN]).map(Some).chain([None]).map(Cell).collect();
-    Some((kept, initial.into_iter().collect()))
-}
-
-/// The last write that took effect after every write of the value that `reader` finds, and before `reader` began. `indices` are the
-/// calls of that key that have not failed.
-fn overwriter(history: &Calls, indices: &[usize], reader: usize) -> Option<usize> {
-    let call = &history[reader];
-    let Finds::Value(found) = call.operation.finds(Some(call.output()?)) else { return None };
-    let may_write = |index: &&usize| !Cell::only_reads(&history[**index].operation, history[**index].output());
-    let writers = || indices.iter().filter(may_write).copied().filter(|index| *index != reader);
-    let last = writers().rfind(|index| history[*index].precedes(call))?;
-    let mut sources = writers().filter(|index| history[*index].operation.writes() == found);
-    sources.all(|source| history[source].precedes(&history[last]) || call.precedes(&history[source])).then_some(last)
-}
-
 /// The call that most likely wrote the value which `reader` found.
 fn source(history: &Calls, reader: usize) -> Option<usize> {
     let call = &history[reader];
@@ -432,11 +339,12 @@ fn source(history: &Calls, reader: usize) -> Option<usize> {
 }
 
 /// Says where the value that `reader` found comes from.
-fn origin(history: &Calls, reader: usize) -> Option<String> {
+fn origin(history: &Calls, initial: Option<u64>, reader: usize) -> Option<String> {
     let Finds::Value(Some(value)) = history[reader].operation.finds(Some(history[reader].output()?)) else {
         return None;
     };
     Some(match source(history, reader) {
+        _ if initial == Some(value) => format!("#{reader} finds {value}, which is the initial value."),
         None => format!("#{reader} finds {value}, which nobody wrote."),
         Some(writer) if history[writer].has_failed() || history[writer].output() == Some(&Output::CasMismatch) => {
             format!("#{reader} finds {value}, but the write of it in #{writer} had no effect.")
@@ -469,15 +377,36 @@ impl Importable for Register {
         Ok(Some(operation))
     }
 
-    fn completion(&mut self, operation: &Operation, entry: &Entry, names: &mut Names) -> Result<Output, String> {
-        let value = match entry.value.as_array().map(Vec::as_slice) {
-            Some([_, value]) if operation.key() != NO_KEY && entry.key.is_none() => value,
-            _ => &entry.value,
+    fn completion(&mut self, operation: &mut Operation, entry: &Entry, names: &mut Names) -> Result<Output, String> {
+        let (key, value) = match entry.value.as_array().map(Vec::as_slice) {
+            Some([key, value]) if operation.key() != NO_KEY && entry.key.is_none() => (Some(key), value),
+            _ => (entry.key.as_ref(), &entry.value),
         };
+        if Self::returns_a_value(operation) && key.is_some_and(|key| names.number(key) != operation.key()) {
+            return Err("the read ends with another key than it began with".into());
+        }
         Ok(match operation {
             Operation::Read { .. } => Output::ReadOk { value: (!value.is_null()).then(|| names.number(value)) },
             Operation::Write { .. } => Output::WriteOk,
             Operation::Cas { .. } => Output::CasOk,
         })
+    }
+
+    fn returns_a_value(operation: &Operation) -> bool {
+        operation.writes().is_none()
+    }
+
+    fn begin_with(&mut self, value: &Value, names: &mut Names) -> Result<(), String> {
+        self.initial = (!value.is_null()).then(|| names.number(value));
+        Ok(())
+    }
+
+    fn likely_initial(&self, history: &Calls, culprit: usize) -> Option<i128> {
+        let call = &history[culprit];
+        let Finds::Value(Some(value)) = call.operation.finds(call.output()) else { return None };
+        let mut others = history.iter().filter(|other| other.operation.key() == call.operation.key());
+        let is_first = !others
+            .any(|other| other.precedes(call) && other.operation.finds(other.output()) != Finds::Value(Some(value)));
+        (is_first && self.initial.is_none()).then_some(value.into())
     }
 }

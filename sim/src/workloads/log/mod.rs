@@ -3,16 +3,17 @@
 //! Offsets may have gaps. A poll returns consecutive messages from the offset that it asks for, and may be stale. After the calm
 //! period, a poll that returns nothing says that the log has ended. A watch is such a reader.
 
-use std::collections::BTreeMap;
+mod import;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::replies::{field, no_such};
+use super::replies::{conforms, field};
 use crate::base::ids::ClientId;
 use crate::base::random::hash;
-use crate::history::import::{Entry, Importable, Names};
-use crate::history::{Footprint, FromJson, History, Model, StateMachine, Turn, Verdict, Witness, Workload};
+use crate::history::{Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload, evidence};
 
 const KEYS: u64 = 2;
 
@@ -98,6 +99,8 @@ pub struct Log {
     is_kafka: bool,
     /// The offsets from which each client polls next.
     positions: BTreeMap<u32, Offsets>,
+    /// The readers of a file, by process.
+    readers: BTreeMap<u32, import::Reader>,
 }
 
 impl Log {
@@ -106,8 +109,8 @@ impl Log {
         Log::default()
     }
 
-    /// Maelstrom's workload `kafka`. Clients also commit offsets. Offsets follow only the order of each session, and a message
-    /// is lost only if a reader skips it.
+    /// Maelstrom's workload `kafka`. Clients also commit offsets. Offsets follow only the order of each session, and it is
+    /// enough that some poll returns each acknowledged message.
     pub fn kafka() -> Self {
         Log { is_kafka: true, ..Log::default() }
     }
@@ -177,9 +180,15 @@ impl Workload for Log {
     fn check(&self, history: &Calls) -> Verdict {
         let checked = place_messages(history).and_then(|places| {
             self.check_sends(history)?;
-            history.succeeded().try_for_each(|(index, ..)| self.check_poll(history, &places, index))
+            history.succeeded().try_for_each(|(index, ..)| self.check_poll(history, &places, index))?;
+            check_unseen(history)
         });
         checked.map_or_else(Verdict::Invalid, |()| Verdict::Valid)
+    }
+
+    fn examined(&self, history: &Calls) -> (u64, &'static str) {
+        let found = polls(history).map(|(.., msgs)| msgs.values().any(|pairs| !pairs.is_empty()));
+        evidence::reads(history, |operation| matches!(operation, Operation::Send { .. }), found)
     }
 
     fn describe(&self, operation: &Operation, output: Option<&Output>) -> String {
@@ -196,7 +205,7 @@ impl Workload for Log {
             }
             (Operation::Send { key, msg }, _) => format!("send {msg} to log {key}"),
             (Operation::Poll { offsets: from }, Some(Output::PollOk { msgs })) => {
-                let keys: std::collections::BTreeSet<_> = from.keys().chain(msgs.keys()).collect();
+                let keys: BTreeSet<_> = from.keys().chain(msgs.keys()).collect();
                 let part = |key: &String| {
                     let from = from.get(key).map_or_else(String::new, |from| format!(" at {from}"));
                     format!("log {key}{from} \u{2192} {}", msgs.get(key).map_or_else(|| "[]".into(), pairs))
@@ -234,6 +243,12 @@ impl Workload for Log {
     }
 
     fn output(&self, operation: &Operation, reply: &Value) -> Result<Output, String> {
+        match operation {
+            Operation::Send { .. } => conforms(reply, "send", Some("offset"))?,
+            Operation::Poll { .. } => conforms(reply, "poll", Some("msgs"))?,
+            Operation::CommitOffsets { .. } => conforms(reply, "commit_offsets", None)?,
+            Operation::ListCommittedOffsets { .. } => conforms(reply, "list_committed_offsets", Some("offsets"))?,
+        }
         Ok(match operation {
             Operation::Send { .. } => Output::SendOk { offset: field(reply, &["offset"])? },
             Operation::Poll { .. } => {
@@ -423,55 +438,53 @@ fn is_in_a_final_poll(history: &Calls, key: &str, message: (u64, u64)) -> bool {
     })
 }
 
-/// The one step of a call in Jepsen's histories of logs, without its name.
-fn step(entry: &Entry) -> Result<&[Value], String> {
-    match entry.value.as_array().map(Vec::as_slice) {
-        Some([Value::Array(step)]) if !step.is_empty() => Ok(&step[1..]),
-        _ => {
-            Err("the value has to be one `[[:send key message]]` or `[[:poll]]`; transactions on logs are not checked"
-                .into())
-        }
-    }
+/// The polls that succeeded, each with its index, the offsets that it asked for, and its messages.
+fn polls(history: &Calls) -> impl Iterator<Item = (usize, &Offsets, &Messages)> {
+    history.succeeded().filter_map(|(index, call, output)| match (&call.operation, output) {
+        (Operation::Poll { offsets }, Output::PollOk { msgs }) => Some((index, offsets, msgs)),
+        _ => None,
+    })
 }
 
-fn key_of(value: &Value) -> String {
-    value.as_str().map_or_else(|| value.to_string(), str::to_string)
+/// The acknowledged messages that no poll has returned.
+fn unseen(history: &Calls) -> Places<'_> {
+    let mut unseen = Places::new();
+    for (index, call, output) in history.succeeded() {
+        if let (Operation::Send { key, msg }, Output::SendOk { offset }) = (&call.operation, output) {
+            unseen.insert((key, *offset), (*msg, index));
+        }
+    }
+    for (key, pairs) in polls(history).flat_map(|(.., msgs)| msgs) {
+        for (offset, _) in pairs {
+            unseen.remove(&(key.as_str(), *offset));
+        }
+    }
+    unseen
 }
 
-impl Importable for Log {
-    fn operation(&mut self, entry: &Entry, names: &mut Names) -> Result<Option<Operation>, String> {
-        if matches!(entry.function.as_str(), "assign" | "subscribe" | "crash" | "commit" | "debug-topic-partitions") {
-            self.positions.remove(&entry.process);
-            return Ok(None);
-        }
-        if !matches!(entry.function.as_str(), "send" | "poll" | "txn") {
-            return Err(no_such(entry, "log", "send, poll and assign"));
-        }
-        Ok(Some(match step(entry)? {
-            [key, msg] => Operation::Send { key: key_of(key), msg: names.number(msg) },
-            [offsets @ Value::Object(_)] => Operation::Poll { offsets: Offsets::deserialize_from(offsets)? },
-            // A reader goes on where its last poll ended, unless this one does not succeed.
-            _ => Operation::Poll { offsets: self.positions.remove(&entry.process).unwrap_or_default() },
-        }))
-    }
-
-    fn completion(&mut self, operation: &Operation, entry: &Entry, names: &mut Names) -> Result<Output, String> {
-        match (operation, step(entry)?) {
-            (Operation::Poll { offsets }, rest) => {
-                let all = Option::<BTreeMap<String, Vec<(u64, Value)>>>::deserialize_from(
-                    rest.first().unwrap_or(&Value::Null),
-                )?;
-                let mut numbered =
-                    |all: Vec<(u64, Value)>| all.iter().map(|(offset, msg)| (*offset, names.number(msg))).collect();
-                let msgs = all.into_iter().flatten().map(|(key, all)| (key, numbered(all))).collect();
-                self.positions.insert(entry.process, offsets.clone());
-                self.advance(entry.process, &msgs);
-                Ok(Output::PollOk { msgs })
+/// A message that nobody has seen is lost if a reader began behind it, or if a final poll ended before it.
+fn check_unseen(history: &Calls) -> Checked {
+    let unseen = unseen(history);
+    // A run that was cut off has not asked every node yet.
+    let is_over = history.iter().all(|call| !call.is_final || call.ended.is_some());
+    for (index, offsets, msgs) in polls(history).filter(|_| !unseen.is_empty()) {
+        let begun = msgs.iter().filter(|(key, _)| !offsets.contains_key(*key));
+        for (key, first) in begun.filter_map(|(key, pairs)| Some((key.as_str(), pairs.first()?.0))) {
+            if let Some(((_, offset), (msg, by))) = unseen.range((key, 0)..(key, first)).next() {
+                let expected = format!("some poll of log {key} returns {msg} at offset {offset}");
+                let seen = format!("a poll of log {key} returned offset {first}, but none returned offset {offset}");
+                return broken("a message is lost", expected, seen, &[*by, index]);
             }
-            (_, rest) => {
-                let offset = rest.get(1).and_then(|pair| pair[0].as_u64());
-                Ok(Output::SendOk { offset: offset.ok_or("a send has to end with `[[:send key [offset message]]]`")? })
+        }
+        let ends = offsets.iter().filter(|(key, _)| msgs.get(*key).is_none_or(Vec::is_empty));
+        for (key, from) in ends.filter(|_| is_over && history[index].is_final) {
+            let mut later = unseen.range((key.as_str(), *from)..=(key.as_str(), u64::MAX));
+            if let Some(((_, offset), (msg, by))) = later.find(|(_, (_, by))| history[*by].precedes(&history[index])) {
+                let expected = format!("some poll of log {key} returns {msg} at offset {offset}");
+                let seen = format!("no poll returned {msg}, and a final poll from offset {from} returned nothing");
+                return broken("a message is never seen", expected, seen, &[*by, index]);
             }
         }
     }
+    Ok(())
 }
