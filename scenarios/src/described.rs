@@ -9,6 +9,7 @@ use std::rc::Rc;
 use sim::history::Clients;
 use sim::{ActionKind, Case, ReplicaId, Runner};
 
+use crate::__private::Facts;
 use crate::Layout;
 
 /// The content of the file that describes a system. It answers what the constants of [`System`](sim::System) answer for others.
@@ -34,6 +35,11 @@ pub trait Description: Debug + Send + Sync {
     fn describe(&self, what: &ActionKind) -> Option<String>;
     /// The programs of its nodes, each with the version that it states.
     fn programs(&self) -> Vec<(PathBuf, Option<String>)>;
+    /// What a failure depends on, whose run has broken this invariant and rule. This method is no API.
+    #[doc(hidden)]
+    fn facts(&'static self, _case: &Case, _broken: Option<(&str, &str)>) -> Facts {
+        Facts::default()
+    }
 }
 
 /// What a world shows of its nodes besides their observations. None of it changes a run.

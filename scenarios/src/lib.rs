@@ -15,6 +15,9 @@ use sim::{
     plan::ACTIONS_MAX,
 };
 
+#[doc(hidden)]
+#[path = "private.rs"]
+pub mod __private;
 mod bft;
 mod choice;
 mod derived;

@@ -15,6 +15,8 @@ mod kernel;
 mod model;
 mod process;
 
+#[doc(hidden)]
+pub use cluster::released::{Cluster, choose, difference, is_blind, world};
 pub use cluster::{Servers, describe};
 pub use kernel::{Effect, Ending, Machine, Returned, prepare};
 pub use model::files::{FileSystem, Files, Losses};

@@ -11,9 +11,10 @@ use super::node::{Disk, Ended, Purpose, Version};
 use super::operator::{Step, Task};
 use super::replica::{Chore, Servers, World, reboot};
 use super::{inspection, invariants};
+use crate::kernel::Halt;
 
 /// The times here are in the world's time. A server or a driver that has ended stays away for this long.
-const AWAY: Time = 100 * MILLISECOND;
+pub(super) const AWAY: Time = 100 * MILLISECOND;
 /// The interval at which some machine asks who leads.
 const LEADER_EVERY: Time = 250 * MILLISECOND;
 /// An administrative command may take this many timeouts of a request.
@@ -25,7 +26,7 @@ const SPINS_MAX: u32 = 12;
 
 impl Servers {
     /// Schedules a chore after a span of the world's time.
-    fn schedule(&mut self, env: &World<'_>, chore: Chore, span: Time) {
+    pub(super) fn schedule(&mut self, env: &World<'_>, chore: Chore, span: Time) {
         let due = self.now(env) + span * self.site.run().speed;
         self.agenda.insert(chore, due);
     }
@@ -36,7 +37,8 @@ impl Servers {
             self.schedule(env, Chore::AskForLeader, LEADER_EVERY * Time::from(self.id.0 + 1));
         }
         if keys.driver.is_some() && self.id.0 == nodes {
-            self.schedule(env, Chore::Drive, 0);
+            let start = self.site.run().test.map_or(0, |test| test.start);
+            self.schedule(env, Chore::Drive, start);
         }
         if !is_restart {
             return Ok(());
@@ -83,8 +85,8 @@ impl Servers {
         let now = self.now(env);
         if period >= Period::Healed && self.since[0].is_none() {
             self.since[0] = Some(now);
-            self.node.abort(Purpose::Driver);
-            self.agenda.retain(|chore, _| ![Chore::Drive, Chore::AskForLeader].contains(chore));
+            self.wind_driver_down(env);
+            self.agenda.remove(&Chore::AskForLeader);
             self.agenda.entry(Chore::Restart).and_modify(|due| *due = now);
             self.agenda.entry(Chore::Thaw).and_modify(|due| *due = now + SECOND);
         }
@@ -100,8 +102,12 @@ impl Servers {
             Chore::Restart => return self.start_servers(env),
             Chore::Thaw | Chore::Attend => return Ok(()),
             Chore::Operate => return self.operate(env),
-            Chore::AbortOperation | Chore::AbortCheck => {
-                let purpose = if chore == Chore::AbortCheck { Purpose::Final } else { Purpose::Admin };
+            Chore::AbortOperation | Chore::AbortCheck | Chore::AbortTest => {
+                let purpose = match chore {
+                    Chore::AbortCheck => Purpose::Final,
+                    Chore::AbortTest => Purpose::Test,
+                    _ => Purpose::Admin,
+                };
                 self.node.abort(purpose).inspect(|ended| self.command_ended(env, purpose, ended));
                 return Ok(());
             }
@@ -110,6 +116,7 @@ impl Servers {
                 self.schedule(env, chore, LEADER_EVERY * Time::from(self.node.place.nodes));
                 (&cluster.keys.leader, Purpose::Leader)
             }
+            Chore::Drive if cluster.keys.is_test => (&cluster.keys.driver, Purpose::Test),
             Chore::Drive => (&cluster.keys.driver, Purpose::Driver),
             Chore::Check => {
                 self.agenda.insert(Chore::AbortCheck, self.last_chance(1));
@@ -174,22 +181,22 @@ impl Servers {
 
     /// The processes cannot go on. One that spins after a fault may be waiting for a peer, so its machine is held until the
     /// faults are over. It is a finding if the process still spins then.
-    pub(super) fn stuck(&mut self, env: &mut World<'_>, why: String) -> Result<(), String> {
+    pub(super) fn stuck(&mut self, env: &mut World<'_>, halt: Halt) -> Result<(), String> {
         let mut run = self.site.run();
         run.spins += 1;
         // A thread that makes no system call is never preempted. On Linux, another thread might have ended its loop.
-        let is_resumable = why.starts_with("a thread spins");
-        let is_spin = is_resumable || why.contains(" spin") && self.node.machine.ran_alone();
+        let is_resumable = matches!(halt, Halt::Polling(_));
+        let is_spin = is_resumable || matches!(halt, Halt::Computing { has_other_threads: false, .. });
         if !is_spin || !run.has_faults || run.spins > SPINS_MAX {
-            return Err(why);
+            return Err(halt.into());
         }
         drop(run);
         self.spins += u32::from(self.since[0].is_some());
         if self.spins == SPINS_FOR_GOOD || !is_resumable {
-            invariants::report_spin(env, &why);
-            return Err(why);
+            invariants::report_spin(env, format!("on n{}, {}", self.id.0, halt.observed()));
+            return Err(halt.into());
         }
-        self.print(env, &format!("vopr: {why}"));
+        self.print(env, &format!("vopr: {}", halt.observed()));
         let wait = if self.since[0].is_some() { SECOND } else { 3_600 * SECOND };
         self.agenda.insert(Chore::Thaw, self.now(env) + wait);
         Ok(())
@@ -229,30 +236,29 @@ impl Servers {
         self.agenda.insert(Chore::Attend, self.now(env));
     }
 
+    /// The words for a command that has failed by a mistake of the set-up.
+    pub(super) fn failure(&self, name: &str, ended: &Ended) -> String {
+        let hint = self.site.cluster.path_hint(ended.command).map(|hint| format!("\nhint: {hint}"));
+        format!("{name} ended with {}{}{}", ended.how, ended.printed.excerpt(), hint.unwrap_or_default())
+    }
+
     pub(super) fn command_ended(&mut self, env: &mut World<'_>, purpose: Purpose, ended: &Ended) {
         let (now, has_succeeded) = (self.now(env), ended.has_succeeded());
-        let failure = |name: &str| {
-            let hint = self.site.cluster.path_hint(ended.command).map(|hint| format!("\nhint: {hint}"));
-            format!("{name} ended with {}{}{}", ended.how, ended.printed.excerpt(), hint.unwrap_or_default())
-        };
         match purpose {
             Purpose::Leader if has_succeeded => {
                 self.site.run().leader.read(&ended.printed, self.node.place.nodes);
             }
             Purpose::Leader | Purpose::Setup => {}
-            Purpose::Prepare(_) => env.cut_off(failure("a command of `prepare`")),
-            Purpose::Driver if !has_succeeded && self.site.is_trial => {
-                env.cut_off(failure("without any fault, the driver"));
-            }
-            Purpose::Driver => {
-                self.print(env, &format!("driver: ended with {}", ended.how));
-                self.schedule(env, Chore::Drive, AWAY);
-            }
+            Purpose::Prepare(_) => env.cut_off(self.failure("a command of `prepare`", ended)),
+            Purpose::Driver => self.driver_ended(env, ended),
+            Purpose::Test => self.test_ended(env, ended),
             Purpose::Admin => {
                 let step = self.site.run().operator.step();
                 let Some(Step { task: Task::Run(name, _), .. }) = step else { return };
                 if !has_succeeded && now >= self.last_chance(0) {
-                    env.cut_off(failure(&format!("the command `{name}` of `[admin]` does not succeed, and last")));
+                    env.cut_off(
+                        self.failure(&format!("the command `{name}` of `[admin]` does not succeed, and last"), ended),
+                    );
                 }
                 self.print(env, &format!("vopr: `{name}` ended with {}", ended.how));
                 self.agenda.remove(&Chore::AbortOperation);
@@ -264,7 +270,7 @@ impl Servers {
                 if next < self.last_chance(1) {
                     self.agenda.insert(Chore::Check, next);
                 } else if self.site.is_trial {
-                    env.cut_off(failure("without any fault, the command `final`"));
+                    env.cut_off(self.failure("without any fault, the command `final`", ended));
                 } else if self.site.owes_service() {
                     invariants::report_final_failure(env, ended, now);
                 }

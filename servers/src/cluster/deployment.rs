@@ -12,14 +12,14 @@ use sim::base::time::MILLISECOND;
 use sim::history::Clients;
 use sim::protocol::observation::{Fault, SkipReason};
 use sim::world::deployment::{Deployment, Period};
-use sim::{ActionKind, Case, Config, ReplicaId, ReplicaSet, Request, Time};
+use sim::{ActionKind, Case, Config, Property, ReplicaId, ReplicaSet, Request, Time};
 
 use super::damage::Damage;
 use super::file::Cluster;
 use super::leader::Leader;
 use super::node::{Event, Node};
 use super::operator::Operator;
-use super::pace;
+use super::pace::{self, PendingTest};
 use super::ready::{Machines, Originals, Ready};
 use super::services::Services;
 use super::shared::Shared;
@@ -90,9 +90,20 @@ pub(super) struct Run {
     /// How many assertions and final commands have passed.
     pub checks: u64,
     pub has_passed_final: bool,
+    pub test: Option<PendingTest>,
+    /// The properties that the run lists without an observation, each with whether it counts as reached.
+    pub listed: Vec<(&'static Property, bool)>,
     /// How many bytes were printed, and how often a machine has spun.
     pub printed: usize,
     pub spins: u32,
+}
+
+impl Run {
+    pub fn list(&mut self, property: &'static Property, is_reached: bool) {
+        if !self.listed.iter().any(|(known, _)| std::ptr::eq(*known, property)) {
+            self.listed.push((property, is_reached));
+        }
+    }
 }
 
 impl Site {
@@ -130,14 +141,16 @@ impl Deployment for Site {
         let (cluster, machines) = (self.cluster, config.cluster.replicas);
         let (nodes, is_neutral) = (cluster.nodes_among(machines), Scenario::is_neutral(&case.scenario));
         let speed = Time::from(cluster.keys.speed.or_else(|| is_neutral.then(|| pace::speed(cluster))).unwrap_or(1));
-        self.ready.replace(nodes.clone().err().map(Err));
+        let test = cluster.keys.is_test.then(|| PendingTest::plan(cluster, case, speed)).transpose();
+        self.ready.replace(nodes.clone().and(test.clone()).err().map(Err));
+        let test = test.unwrap_or_default();
         let nodes = nodes.unwrap_or(1);
-        let mut run = Run { seed: case.seed, machines, nodes, speed, is_neutral, ..Run::default() };
+        let mut run = Run { seed: case.seed, machines, nodes, speed, is_neutral, test, ..Run::default() };
         run.operator.insists = self.is_trial;
         *self.run() = run;
 
-        config.workload.timeout = (cluster.timeout() / speed).max(TIMEOUT_MIN);
-        config.heal_max = config.heal_max.max(cluster.recovery() / speed);
+        config.workload.timeout = (cluster.reply_timeout() / speed).max(TIMEOUT_MIN);
+        config.heal_max = config.heal_max.max(cluster.recovery() / speed) + test.map_or(0, |test| test.allowance);
         if !cluster.duplicates() {
             config.network.duplication = 0;
         }
@@ -194,7 +207,7 @@ impl Deployment for Site {
         let (run, keys) = (self.run(), &self.cluster.keys);
         match run.period {
             Period::Faults => keys.driver.is_some() || run.operator.step().is_some(),
-            Period::Healed => run.operator.step().is_some(),
+            Period::Healed => run.test.is_some() || run.operator.step().is_some(),
             _ => keys.final_check.is_some() && !run.has_passed_final,
         }
     }
@@ -229,6 +242,10 @@ impl Deployment for Site {
     }
 
     fn save(&self) -> Option<Box<dyn Any>> {
+        // The start of a test depends on later faults, so runs with different plans have no common beginning.
+        if self.cluster.keys.is_test {
+            return None;
+        }
         let have_all_started = matches!(&*self.ready.borrow(), Some(Ok(machines)) if machines.is_empty());
         have_all_started.then(|| Box::new((self.run().clone(), self.shared.services.borrow().clone())) as Box<dyn Any>)
     }

@@ -8,7 +8,7 @@ use sim::base::time::SECOND;
 
 /// How many of the last lines are kept, and how many characters of each.
 const LINES: usize = 8;
-const LINE_MAX: usize = 300;
+pub(super) const LINE_MAX: usize = 300;
 /// An error that a process has survived for this long is not why it ends.
 const SURVIVED: Time = 2 * SECOND;
 
@@ -104,13 +104,13 @@ impl Printed {
 }
 
 /// The part of a path from its crate on, which is the same on every machine.
-fn short_path(path: &str) -> &str {
+pub(super) fn short_path(path: &str) -> &str {
     let start = path.rfind("/src/").and_then(|source| path[..source].rfind('/'));
     start.map_or(path, |slash| &path[slash + 1..])
 }
 
 /// The line, if it begins with the class of an exception.
-fn exception(line: &str) -> Option<&str> {
+pub(super) fn exception(line: &str) -> Option<&str> {
     let line = line.strip_prefix("Exception in thread \"").and_then(|it| Some(it.split_once("\" ")?.1)).unwrap_or(line);
     let class = line.split([':', ' ']).next()?;
     ["Error", "Exception", "Throwable"].iter().any(|end| class.ends_with(end)).then_some(line)

@@ -16,6 +16,7 @@ use super::file::observations::{COMMITS, LEADS};
 use super::node::Ended;
 
 static FINAL_PASSED: CustomKind<0> = CustomKind::new("final check passed", []);
+static TEST_PASSED: CustomKind<0> = CustomKind::new("test passed", []);
 
 impl Cluster {
     /// Whether this invariant needs something that the file of the cluster does not name.
@@ -26,6 +27,8 @@ impl Cluster {
             // What a client prints may be its own mistake.
             ValidMessages::NAME => !self.keys.maelstrom,
             FinalCheck::NAME => self.keys.final_check.is_none(),
+            DriverAssertions::NAME => self.keys.driver.is_none() || self.keys.is_test || self.keys.driver_may_fail,
+            TestPasses::NAME => !self.keys.is_test,
             _ => false,
         }
     }
@@ -35,15 +38,17 @@ impl Cluster {
         match invariant {
             OneLeader::NAME => Some("no line matched the pattern `leads`"),
             OneLog::NAME => Some("no line matched the pattern `commits`"),
-            property::NAME => Some("no process stated one"),
+            DriverAssertions::NAME => Some("a plain assertion shows only when it fails; add a `final`"),
+            property::NAME => Some("no process reached one"),
             _ => None,
         }
     }
 }
 
 /// How a process ended and with which error, and the same with its last line if it has printed no error.
-fn in_words(ended: &Ended, now: Time) -> (String, String) {
-    let name = ended.printed.error(now).map_or_else(|| ended.how.clone(), |error| format!("{}: {error}", ended.how));
+pub(super) fn in_words(ended: &Ended, now: Time) -> (String, String) {
+    let name =
+        ended.printed.error(now).map_or_else(|| ended.how.to_string(), |error| format!("{}: {error}", ended.how));
     let last_line = ended.printed.last_line().filter(|_| ended.printed.error(now).is_none());
     (name.clone(), last_line.map_or(name, |line| format!("{}; its last line was `{line}`", ended.how)))
 }
@@ -55,8 +60,7 @@ pub(super) fn report_ending(env: &mut Env<'_, impl System>, subject: &str, ended
     env.violate((no_panic::NAME, rule), "a server that keeps running".into(), format!("a {subject} ended with {seen}"));
 }
 
-pub(super) fn report_spin(env: &mut Env<'_, impl System>, how: &str) {
-    let seen = how.replace(", which is not simulated", "").replace("; spinning is not simulated", "");
+pub(super) fn report_spin(env: &mut Env<'_, impl System>, seen: String) {
     env.violate(
         (liveness::NAME, "a process spins for good after a fault"),
         "processes that wait for input".into(),
@@ -71,6 +75,10 @@ pub(super) fn report_invalid(env: &mut Env<'_, impl System>, line: &str) {
     let expected = "one message of JSON in each line of the standard output".into();
     let seen = format!("a node printed `{line:.200}`, which is no message to a node, a client or a service");
     env.violate((ValidMessages::NAME, INVALID_MESSAGE), expected, seen);
+}
+
+pub(super) fn report_test_pass(env: &mut Env<'_, impl System>) {
+    env.observe(Observation::Custom { what: TEST_PASSED.with([]) });
 }
 
 pub(super) fn report_final_pass(env: &mut Env<'_, impl System>) {
@@ -90,6 +98,26 @@ pub(super) struct ValidMessages;
 impl Invariant for ValidMessages {
     const NAME: &'static str = "valid_messages";
     const SENTENCE: &'static str = "Valid messages: each line of a node of Maelstrom's protocol is a message.";
+    const INTERESTS: u128 = kinds::CUSTOM;
+}
+
+/// The driver's machine does the check.
+#[derive(Clone, Debug, Default)]
+pub(super) struct DriverAssertions;
+
+impl Invariant for DriverAssertions {
+    const NAME: &'static str = "driver";
+    const SENTENCE: &'static str = "Driver: the command `driver` fails no assertion, and does not abort.";
+    const INTERESTS: u128 = kinds::CUSTOM;
+}
+
+/// The test's machine does the check.
+#[derive(Clone, Debug, Default)]
+pub(super) struct TestPasses;
+
+impl Invariant for TestPasses {
+    const NAME: &'static str = "test";
+    const SENTENCE: &'static str = "Test: the command `test` runs to its end under faults, and exits with 0.";
     const INTERESTS: u128 = kinds::CUSTOM;
 }
 

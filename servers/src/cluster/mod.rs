@@ -7,13 +7,18 @@
 //! | `stage`, `setup`, `pace`, `ready` | the cluster before the world's time 0, and the copy from which runs begin |
 //! | `deployment`, `shared`, `leader`, `operator`, `damage` | what the machines of a run share |
 //! | `replica`, `chores`, `invariants` | a machine in the world, and its findings |
+//! | `driver`, `assertion` | the user's own driver or test, and its failed assertions |
+//! | `runner`, `facts` | the world of a cluster, and what a failure file records of the cluster |
 //! | `trial`, `inspection` | the run without faults that precedes a search; files, processes and versions for people |
 
+mod assertion;
 mod chores;
 mod client;
 mod damage;
 mod deployment;
+mod driver;
 mod ending;
+mod facts;
 mod file;
 mod inspection;
 mod invariants;
@@ -23,7 +28,9 @@ mod node;
 mod operator;
 mod pace;
 mod ready;
+pub(crate) mod released;
 mod replica;
+mod runner;
 mod services;
 mod setup;
 mod shared;
@@ -32,14 +39,14 @@ mod statements;
 mod trial;
 
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
 
 use file::Cluster;
 pub use replica::Servers;
+use scenarios::__private::Facts;
 use scenarios::Layout;
 use scenarios::described::{Description, Inspection};
 use sim::history::Clients;
-use sim::{ActionKind, Case, Runner, World};
+use sim::{ActionKind, Case, Runner};
 
 /// Reads the text of the cluster file at this absolute path, and checks its programs without running them.
 ///
@@ -59,7 +66,7 @@ impl Description for Cluster {
     fn world(&'static self, inspection: Inspection) -> Box<dyn Runner> {
         let mut site = deployment::Site::new(self);
         site.inspection = inspection;
-        Box::new(World::<Servers>::of_deployment(Rc::new(site)))
+        Box::new(runner::ClusterRunner::new(site, |_| {}))
     }
     fn try_out(&'static self) -> Result<(), String> {
         trial::try_out(self)
@@ -75,6 +82,9 @@ impl Description for Cluster {
     }
     fn describe(&self, what: &ActionKind) -> Option<String> {
         Cluster::describe(self, what)
+    }
+    fn facts(&'static self, case: &Case, broken: Option<(&str, &str)>) -> Facts {
+        facts::of(self, case, broken)
     }
     fn programs(&self) -> Vec<(PathBuf, Option<String>)> {
         self.server_launches().into_iter().map(|(path, launch)| (path, inspection::version(launch))).collect()

@@ -2,17 +2,19 @@
 //! [`Event`]s. The set-up and the world drive it in the same way.
 
 use std::collections::BTreeMap;
+use std::fmt;
 
 use serde_json::Value;
 use sim::Time;
 
+use super::assertion::Assertions;
 use super::client::{Client, Said};
 use super::ending::Printed;
-use super::file::{Cluster, Command, Place};
+use super::file::{ANTITHESIS_VARIABLE, Cluster, Command, Place};
 use super::maelstrom::{Endpoint, Routed};
 use super::shared::Shared;
-use super::statements::{ANTITHESIS_VARIABLE, Statement};
-use crate::kernel::{Effect, Id, Machine, TEMPORARY, prepare};
+use super::statements::Statement;
+use crate::kernel::{Effect, Ending, Halt, Id, Machine, TEMPORARY, prepare};
 use crate::model::files::{Content, Files};
 use crate::model::network::Packet;
 
@@ -57,6 +59,7 @@ pub(super) enum Purpose {
     Leader,
     Admin,
     Driver,
+    Test,
     Final,
 }
 
@@ -73,22 +76,40 @@ struct Process {
     job: Job,
     command: &'static Command,
     printed: Printed,
+    failures: Assertions,
     /// The file of its Antithesis assertions.
     assertions: String,
 }
 
-/// A process that has ended by itself.
+/// How a process has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Exit {
+    Own(Ending),
+    /// Its time was over, so vopr has killed it.
+    Stopped,
+}
+
+impl fmt::Display for Exit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Exit::Own(ending) => ending.fmt(f),
+            Exit::Stopped => f.write_str("a timeout"),
+        }
+    }
+}
+
+/// A process that has ended.
 #[derive(Clone)]
 pub(super) struct Ended {
     pub command: &'static Command,
-    /// Its exit code or its signal, in words.
-    pub how: String,
+    pub how: Exit,
+    pub assertions: Box<Assertions>,
     pub printed: Printed,
 }
 
 impl Ended {
     pub fn has_succeeded(&self) -> bool {
-        self.how == "exit code 0"
+        self.how == Exit::Own(Ending::Exited(0))
     }
 }
 
@@ -272,7 +293,10 @@ impl Node {
         })?;
         // What the file has from before a crash was read then.
         self.offsets.entry(file.clone()).or_insert(content_of(self.machine.files(), &file).map_or(0, Content::len));
-        self.processes.insert(id, Process { job, command, printed: Printed::default(), assertions: file });
+        self.processes.insert(
+            id,
+            Process { job, command, printed: Printed::default(), failures: Assertions::default(), assertions: file },
+        );
         Ok(id)
     }
 
@@ -303,8 +327,8 @@ impl Node {
     pub fn abort(&mut self, purpose: Purpose) -> Option<Ended> {
         let id = self.find(|job| matches!(job, Job::Command(own) if *own == purpose))?;
         self.machine.kill(id);
-        let Process { command, printed, .. } = self.processes.remove(&id)?;
-        Some(Ended { command, how: "a timeout".into(), printed })
+        let Process { command, printed, failures, .. } = self.processes.remove(&id)?;
+        Some(Ended { command, how: Exit::Stopped, assertions: failures.into(), printed })
     }
 
     /// The last lines of the node's own process.
@@ -370,20 +394,20 @@ impl Node {
     ///
     /// # Errors
     /// Why the run cannot go on: something is not simulated, or a client breaks the protocol.
-    pub fn run(&mut self, events: &mut Vec<Event>) -> Result<bool, String> {
+    pub fn run(&mut self, events: &mut Vec<Event>) -> Result<bool, Halt> {
         for line in self.endpoint.as_mut().map(|endpoint| endpoint.arrivals(self.now)).unwrap_or_default() {
             self.tell(&line);
         }
-        let effects = self.machine.run_to_change()?;
+        let effects = self.machine.run_threads_to_change()?;
         let mut has_more = self.machine.is_midway();
         if effects.iter().any(|effect| matches!(effect, Effect::Wrote)) {
-            self.read_assertions(events);
+            self.read_assertions(events)?;
         }
         for effect in effects {
             match effect {
                 Effect::Send(target, packet) => events.push(Event::Send(target, Message::Packet(packet))),
                 Effect::Line(id, stream, line) => has_more |= self.printed(id, stream, line, events)?,
-                Effect::Ended(id, how) => has_more |= self.ended(id, how, events)?,
+                Effect::Ended(id, _) => has_more |= self.ended(id, events)?,
                 other => events.push(Event::Kernel(other)),
             }
         }
@@ -417,8 +441,12 @@ impl Node {
             (Job::Command(Purpose::Leader), _) => "leader",
             (Job::Command(Purpose::Admin), _) => "admin",
             (Job::Command(Purpose::Driver), _) => "driver",
+            (Job::Command(Purpose::Test), _) => "test",
             (Job::Command(Purpose::Final), _) => "final",
         };
+        if matches!(process.job, Job::Command(Purpose::Driver | Purpose::Test)) {
+            process.failures.read(&line);
+        }
         process.printed.add(&line, self.now);
         events.push(if source.is_empty() { Event::Log(line) } else { Event::Remark(format!("{source}: {line}")) });
         Ok(false)
@@ -442,9 +470,12 @@ impl Node {
     }
 
     /// Returns whether another process has started.
-    fn ended(&mut self, id: Id, how: String, events: &mut Vec<Event>) -> Result<bool, String> {
-        let Some(Process { job, command, printed, .. }) = self.processes.remove(&id) else { return Ok(false) };
-        let ended = Ended { command, how, printed };
+    fn ended(&mut self, id: Id, events: &mut Vec<Event>) -> Result<bool, String> {
+        let Some(Process { job, command, printed, failures, .. }) = self.processes.remove(&id) else {
+            return Ok(false);
+        };
+        let how = Exit::Own(self.machine.ending(id).expect("the machine has reported the end"));
+        let ended = Ended { command, how, assertions: failures.into(), printed };
         events.push(match job {
             Job::Command(Purpose::Prepare(position)) if ended.has_succeeded() => {
                 return self.prepare(position + 1).map(|()| true);
@@ -457,7 +488,7 @@ impl Node {
     }
 
     /// Reads the whole lines that processes have added to their files of Antithesis assertions.
-    fn read_assertions(&mut self, events: &mut Vec<Event>) {
+    fn read_assertions(&mut self, events: &mut Vec<Event>) -> Result<(), String> {
         let files = self.machine.files();
         for path in self.processes.values().map(|process| &process.assertions) {
             let Some((content, offset)) = content_of(files, path).zip(self.offsets.get_mut(path)) else { continue };
@@ -468,9 +499,10 @@ impl Node {
             let bytes = content.read(*offset, content.len() - *offset);
             for line in bytes.split_inclusive(|byte| *byte == b'\n').filter(|line| line.ends_with(b"\n")) {
                 *offset += line.len();
-                events.extend(Statement::of_antithesis(line).map(Event::Stated));
+                events.extend(Statement::of_antithesis(line).transpose()?.map(Event::Stated));
             }
         }
+        Ok(())
     }
 }
 

@@ -22,7 +22,7 @@ use super::deployment::Site;
 use super::ending::untabbed;
 use super::file::{Place, Source};
 use super::inspection;
-use super::invariants::{self, FinalCheck, OneLeader, OneLog, ValidMessages};
+use super::invariants::{self, DriverAssertions, FinalCheck, OneLeader, OneLog, TestPasses, ValidMessages};
 use super::node::{Disk, Event, Message, Node, Version};
 use super::shared::{BOOTED, EPOCH};
 use crate::kernel::Effect;
@@ -54,6 +54,7 @@ pub(super) enum Chore {
     /// Run the final command, or give it up.
     Check,
     AbortCheck,
+    AbortTest,
 }
 
 /// A machine of a cluster of servers. Only the world of a [cluster file](super::describe) can run it.
@@ -75,6 +76,8 @@ pub struct Servers {
     /// The lines of Maelstrom's protocol that it has got, if the network may repeat them.
     received: BTreeSet<(ReplicaId, u64)>,
     edges_due: Time,
+    /// The ends of processes that wait for the next event.
+    deferred: Vec<Event>,
 }
 
 impl System for Servers {
@@ -90,6 +93,8 @@ impl System for Servers {
         OwnInvariant::of::<OneLog>(),
         OwnInvariant::of::<ValidMessages>(),
         OwnInvariant::of::<FinalCheck>(),
+        OwnInvariant::of::<DriverAssertions>(),
+        OwnInvariant::of::<TestPasses>(),
     ];
 
     /// The cluster file names the workload.
@@ -136,6 +141,7 @@ impl System for Servers {
             spins,
             received,
             edges_due,
+            deferred: Vec::new(),
         };
         for event in events {
             this.carry_out(env, event);
@@ -166,6 +172,7 @@ impl System for Servers {
             agenda: self.agenda.clone(),
             syncs: self.syncs.clone(),
             received: self.received.clone(),
+            deferred: self.deferred.clone(),
             ..*self
         })
     }
@@ -182,6 +189,7 @@ impl System for Servers {
         if visit == Visit::Pause {
             inspection::show_processes(&self.site.inspection, &self.node.machine, self.id, &self.node.servers());
         } else {
+            self.site.cluster.used().files.extend(self.node.machine.host_files().iter().cloned());
             inspection::copy_machine(&self.site.inspection, &mut self.node.machine, self.id, "end");
         }
     }
@@ -290,6 +298,9 @@ impl Servers {
     /// Lets an event happen, and the machine do all that follows from it.
     fn handle(&mut self, env: &mut World<'_>, event: impl FnOnce(&mut Self, &mut World<'_>) -> Result<(), String>) {
         self.set_clocks(env);
+        for ending in std::mem::take(&mut self.deferred) {
+            self.carry_out(env, ending);
+        }
         let has_more = event(self, env).and_then(|()| self.attend(env)).and_then(|()| self.run(env));
         let has_more = has_more.map_err(|why| env.cut_off(why)) == Ok(true);
         if let Some(node) = self.node.server(0).filter(|_| env.monotonic() >= self.edges_due) {
@@ -315,14 +326,19 @@ impl Servers {
         }
         let mut events = Vec::new();
         let has_more = self.node.run(&mut events);
+        // The world checks properties after the event. A process that exits at a broken one has to fail under that name.
+        if events.iter().any(|event| matches!(event, Event::Stated(statement) if statement.is_broken())) {
+            self.deferred
+                .extend(events.extract_if(.., |it| matches!(it, Event::ServerEnded(..) | Event::CommandEnded(..))));
+        }
         for event in events {
             self.carry_out(env, event);
         }
         match has_more {
-            Err(why) => self.stuck(env, why).map(|()| false),
-            has_more => {
+            Err(halt) => self.stuck(env, halt).map(|()| false),
+            Ok(has_more) => {
                 self.spins = 0;
-                has_more
+                Ok(has_more || !self.deferred.is_empty())
             }
         }
     }
@@ -335,7 +351,11 @@ impl Servers {
             Event::Remark(line) => self.print(env, &line),
             Event::Stated(statement) => {
                 self.site.run().checks += u64::from(statement.is_a_check());
-                statement.report().unwrap_or_else(|why| env.cut_off(why));
+                match statement.report(self.site.cluster) {
+                    Ok(Some(registered)) => self.site.run().list(registered, false),
+                    Ok(None) => {}
+                    Err(why) => env.cut_off(why),
+                }
             }
             Event::Reply(ticket, reply) => self.reply(env, ticket, &reply),
             Event::Invalid(line) => invariants::report_invalid(env, &line),

@@ -60,18 +60,37 @@ impl Setup {
             let has_pattern = cluster.keys.observations.leads.is_some();
             setup.wait(cluster.startup(), |setup| !has_pattern || setup.leader.node().is_some())?;
         } else if !cluster.keys.maelstrom {
+            setup.warm_up()?;
             setup.await_service()?;
         }
         if let Some(command) = &cluster.keys.leader {
             setup.repeat(command, Purpose::Leader, |setup, ended| setup.leader.read(&ended.printed, nodes))?;
         }
-        let rest = cluster.keys.warm_up.map_or(0, |span| span.0).saturating_sub(setup.stage.now);
-        setup.wait(rest, |_| false)?;
+        setup.warm_up()?;
         if !cluster.keys.setup.0.is_empty() {
             // A real cluster was set up so long ago that Linux has written its page cache.
             setup.stage.nodes.iter_mut().for_each(|node| node.machine.files().settle());
         }
         Ok(setup)
+    }
+
+    /// Lets the rest of `warm_up` pass. No request may come before its end.
+    fn warm_up(&mut self) -> Result<(), String> {
+        let rest = self.cluster.keys.warm_up.map_or(0, |span| span.0).saturating_sub(self.stage.now);
+        self.wait(rest, |_| false).map(drop)
+    }
+
+    /// Runs the command `test` for at most `span`. Returns the process if it had to be stopped.
+    pub fn run_test(&mut self, span: Time) -> Result<Option<Ended>, String> {
+        let Some(command) = &self.cluster.keys.driver else { return Ok(None) };
+        let limit = self.stage.now + span;
+        self.stage.node(self.nodes).start_command(command, None, Purpose::Test)?;
+        while self.stage.now < limit {
+            if self.step(limit)?.iter().any(|(_, event)| matches!(event, Event::CommandEnded(Purpose::Test, _))) {
+                break;
+            }
+        }
+        Ok(self.stage.node(self.nodes).abort(Purpose::Test))
     }
 
     fn start(&mut self) -> Result<(), String> {
@@ -244,7 +263,9 @@ impl Setup {
                     continue;
                 }
             }
-            if self.kept.len() < KEPT_MAX || self.keeps_calls {
+            // A flood of log lines must not crowd out a failed assertion.
+            let is_broken = matches!(&event, Event::Stated(statement) if statement.is_broken());
+            if self.kept.len() < KEPT_MAX * (1 + usize::from(is_broken)) || self.keeps_calls {
                 self.kept.push((id, event));
             }
         }

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use properties::{Kind, Property};
+use scenarios::__private::REMARK;
 use serde_json::Value;
 
-/// The variable that names the file to which the Antithesis SDKs write their assertions, one in each line.
-pub(super) const ANTITHESIS_VARIABLE: &str = "ANTITHESIS_SDK_LOCAL_OUTPUT";
+use super::file::Cluster;
 
 const KINDS: [Kind; 7] = [
     Kind::Always,
@@ -21,13 +21,15 @@ const KINDS: [Kind; 7] = [
 ];
 /// Each property is kept to the end of the program.
 const PROPERTIES_MAX: usize = 2_000;
+const REMARKS_MAX: usize = 20;
 const MESSAGE_MAX: usize = 200;
 
 /// A property with the value that a process has stated.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Statement {
     kind: Kind,
-    value: i64,
+    /// `None` if the process has only registered the property.
+    value: Option<i64>,
     message: String,
     details: String,
 }
@@ -41,17 +43,27 @@ impl Statement {
         let is_plain =
             |text: &str| (1..=MESSAGE_MAX).contains(&text.len()) && text.bytes().all(|it| matches!(it, 32..127));
         let statement = stated.split_once(' ').filter(|(_, message)| is_plain(message)).and_then(|(value, message)| {
-            Some(Statement { kind, value: value.parse().ok()?, message: message.into(), details: details.into() })
+            Some(Statement { kind, value: Some(value.parse().ok()?), message: message.into(), details: details.into() })
         });
         let wrong =
             || format!("a process printed `{line:.200}`, which lacks a number and 1 to 200 characters of ASCII");
         Some(statement.ok_or_else(wrong))
     }
 
-    /// The statement in a line that an Antithesis SDK has written. Other lines register an assertion, or mark an event.
-    pub fn of_antithesis(line: &[u8]) -> Option<Statement> {
-        let entry: Value = serde_json::from_slice(line).ok()?;
-        let assertion = entry.get("antithesis_assert").filter(|assertion| assertion["hit"] == true)?;
+    /// The statement in a line that an Antithesis SDK has written. Other lines mark an event.
+    pub fn of_antithesis(line: &[u8]) -> Option<Result<Statement, String>> {
+        let statement = match serde_json::from_slice::<Value>(line) {
+            Ok(entry) => Statement::of_assertion(entry.get("antithesis_assert")?),
+            Err(_) if line.starts_with(b"{\"antithesis_assert\"") => None,
+            Err(_) => return None,
+        };
+        let wrong = || {
+            format!("a process wrote an assertion that cannot be read: `{:.200}`", String::from_utf8_lossy(line).trim())
+        };
+        Some(statement.ok_or_else(wrong))
+    }
+
+    fn of_assertion(assertion: &Value) -> Option<Statement> {
         let (kind, holds) = match (assertion["assert_type"].as_str()?, assertion["must_hit"] == true) {
             ("always", true) => (Kind::Always, assertion["condition"] == true),
             ("always", false) => (Kind::AlwaysOrUnreachable, assertion["condition"] == true),
@@ -60,26 +72,55 @@ impl Statement {
             ("reachability", false) => (Kind::Unreachable, true),
             _ => return None,
         };
-        let plain = |symbol| if matches!(symbol, ' '..='~') { symbol } else { '?' };
-        let message = assertion["message"].as_str()?.chars().map(plain).take(MESSAGE_MAX).collect();
+        let message = assertion["message"].as_str()?;
+        let message = plain(if message.is_empty() { "an assertion without a message" } else { message });
+        let value = assertion["hit"].as_bool()?.then_some(holds.into());
         let details = assertion.get("details").filter(|details| !details.is_null()).map(Value::to_string);
-        Some(Statement { kind, value: holds.into(), message, details: details.unwrap_or_default() })
+        Some(Statement { kind, value, message, details: details.unwrap_or_default() })
     }
 
     /// Whether the statement is one that can fail.
     pub fn is_a_check(&self) -> bool {
-        matches!(self.kind, Kind::Always | Kind::AlwaysOrUnreachable)
+        self.value.is_some() && matches!(self.kind, Kind::Always | Kind::AlwaysOrUnreachable)
     }
 
-    /// Reports the statement to the world whose replica is running.
-    pub fn report(&self) -> Result<(), String> {
+    pub fn is_broken(&self) -> bool {
+        self.value.is_some_and(|value| self.kind == Kind::Unreachable || self.is_a_check() && value == 0)
+    }
+
+    /// Reports the statement to the world whose replica is running. Returns the property if it is only registered.
+    pub fn report(&self, cluster: &Cluster) -> Result<Option<&'static Property>, String> {
         let property =
             known(self.kind, &self.message).ok_or(format!("there are more than {PROPERTIES_MAX} properties"))?;
+        let Some(value) = self.value else {
+            return Ok(Some(property));
+        };
+        if self.kind == Kind::Always && value != 0 {
+            cluster.used().assertions.insert(property.message);
+        }
         let text = format_args!("{}", self.details);
         let details: [(&str, &dyn std::fmt::Debug); 1] = [("details", &text)];
-        properties::report(property, self.value, if self.details.is_empty() { &[] } else { &details });
-        Ok(())
+        properties::report(property, value, if self.details.is_empty() { &[] } else { &details });
+        Ok(None)
     }
+}
+
+fn plain(text: &str) -> String {
+    text.chars().map(|symbol| if matches!(symbol, ' '..='~') { symbol } else { '?' }).take(MESSAGE_MAX).collect()
+}
+
+/// The property under which runs with this remark are counted. A remark may quote a process, so their number is bounded.
+pub(super) fn remark(sentence: &str) -> &'static Property {
+    static KNOWN: Mutex<BTreeMap<String, &Property>> = Mutex::new(BTreeMap::new());
+    let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut sentence = plain(sentence);
+    if known.len() >= REMARKS_MAX && !known.contains_key(&sentence) {
+        sentence = "the driver ended in another way".into();
+    }
+    known.entry(sentence).or_insert_with_key(|sentence| {
+        let message = plain(&format!("{REMARK}{sentence}")).leak();
+        Box::leak(Box::new(Property::new(Kind::Reachable, message, "", ("node", "a node", 0))))
+    })
 }
 
 fn known(kind: Kind, message: &str) -> Option<&'static Property> {

@@ -5,7 +5,7 @@
 
 use sim::base::random::{below, prf};
 
-use super::{Answer, Effect, Machine, Stop, Wait};
+use super::{Answer, Effect, Halt, Machine, Stop, Wait};
 use crate::model::files::Files;
 
 /// Whether a machine stops at the changes of its files.
@@ -48,7 +48,7 @@ impl Machine {
     }
 
     /// Whether the thread that ran last is the only one of its process.
-    pub(crate) fn ran_alone(&self) -> bool {
+    pub(super) fn ran_alone(&self) -> bool {
         let process = self.threads.get(&self.current).map(|thread| thread.process);
         self.threads.values().filter(|thread| Some(thread.process) == process).count() == 1
     }
@@ -63,8 +63,12 @@ impl Machine {
     /// # Errors
     /// One line about what is not simulated.
     pub fn run_to_change(&mut self) -> Result<Vec<Effect>, String> {
+        Ok(self.run_threads_to_change()?)
+    }
+
+    pub(crate) fn run_threads_to_change(&mut self) -> Result<Vec<Effect>, Halt> {
         self.pace.stops = true;
-        let effects = self.run();
+        let effects = self.run_threads();
         self.pace.stops = false;
         effects
     }

@@ -58,6 +58,7 @@ impl Machine {
                 if !real.metadata().is_ok_and(|it| it.is_file() && it.mode() & 0o111 != 0) {
                     return Err(Errno::ACCESS.into());
                 }
+                self.host_files.insert(real.clone());
                 (File::open(&real), real.into_os_string().into_vec())
             }
             Place::Disk(names) => {

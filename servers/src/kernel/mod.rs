@@ -18,6 +18,7 @@ mod dispatch;
 mod edges;
 mod exec;
 mod futex;
+mod halt;
 mod handlers;
 mod holding;
 mod identity;
@@ -68,6 +69,7 @@ use crate::model::network::{Network, Packet};
 use crate::model::timer::Timer;
 use crate::process::{Call, Process, Space};
 pub use commands::Ending;
+pub(crate) use halt::Halt;
 use open::{Open, OpenId, Pipe};
 pub use paths::prepare;
 pub(crate) use paths::{DATA, TEMPORARY};
@@ -345,7 +347,7 @@ pub struct Machine {
     files: Files,
     /// Whether a process has looked up a path on the simulated disk.
     has_seen_disk: Cell<bool>,
-    /// The regular files of the host that a process has opened.
+    /// The regular files of the host that a process has opened or executed.
     host_files: BTreeSet<PathBuf>,
     mirrors: BTreeMap<Inode, mapping::Mirror>,
     /// How many bytes its files have taken.

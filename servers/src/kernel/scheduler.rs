@@ -5,7 +5,7 @@ use syscalls::Sysno;
 
 use super::clocks::CALL_TIME;
 use super::threads::IDLE_MAX;
-use super::{Effect, Id, Machine, Returned, Stop, Thread, Wait, name_of};
+use super::{Effect, Halt, Id, Machine, Returned, Stop, Thread, Wait, name_of};
 use crate::process::{BUSY_MILLISECONDS, Event, Report, TURN_CALLS, Turn, keeps_turn};
 
 /// Threads that make more calls than this, without all of them waiting in between, never will.
@@ -28,6 +28,10 @@ impl Machine {
     /// # Errors
     /// One line about what is not simulated.
     pub fn run(&mut self) -> Result<Vec<Effect>, String> {
+        Ok(self.run_threads()?)
+    }
+
+    pub(super) fn run_threads(&mut self) -> Result<Vec<Effect>, Halt> {
         if !std::mem::take(&mut self.pace.is_midway) {
             self.moment = (self.moment.0 + 1, 0);
         }
@@ -43,7 +47,7 @@ impl Machine {
             self.effort.calls += 1;
             if self.effort.calls > CALLS_MAX {
                 self.effort = Effort::default();
-                return Err(self.spinning());
+                return Err(Halt::Polling(self.spinning()));
             } else if self.takes_break() {
                 break;
             }
@@ -79,7 +83,7 @@ impl Machine {
             Effect::Line(_, _, line) => Some(format!("; the last line was `{:.300}`", line.trim())),
             _ => None,
         });
-        format!("a thread spins on `{before}` and `{last}`, which is not simulated{}", said.unwrap_or_default())
+        format!("a thread spins on `{before}` and `{last}`{}", said.unwrap_or_default())
     }
 
     pub(super) fn draw(&self, purpose: u64, bound: u64) -> u64 {
@@ -115,7 +119,7 @@ impl Machine {
     }
 
     /// Carries out the call of the current thread and, if it has a result, gives the thread's process a turn.
-    fn step(&mut self) -> Result<(), String> {
+    fn step(&mut self) -> Result<(), Halt> {
         let call = self.thread().call;
         if matches!(self.thread().wait, Wait::Turn) && self.holds(20) {
             return Ok(());
@@ -137,7 +141,7 @@ impl Machine {
             }
             Err(Stop::Refused(form)) => {
                 let (program, name) = (self.program_name(), name_of(call.number));
-                return Err(format!("{program} makes the system call `{name}`{form}, which is not simulated"));
+                return Err(format!("{program} makes the system call `{name}`{form}, which is not simulated").into());
             }
         };
         self.thread().wait = result.map_or(Wait::Resume, Wait::Return);
@@ -152,7 +156,7 @@ impl Machine {
     }
 
     /// Resumes the current thread, and waits until the loader needs vopr again.
-    fn take_turn(&mut self) -> Result<(), String> {
+    fn take_turn(&mut self) -> Result<(), Halt> {
         let result = if let Wait::Return(result) = self.thread().wait { Some(result) } else { None };
         self.note_return(result.unwrap_or(0));
         let (process, image) = (self.thread().process, self.task().image);
@@ -179,11 +183,14 @@ impl Machine {
             self.readings = readings;
             for (slot, event) in events {
                 let thread = self.images[&image].threads.get(slot).copied().flatten();
-                self.note(thread.ok_or("a program has overwritten the memory of vopr's loader")?, event);
+                self.note(
+                    thread.ok_or_else(|| "a program has overwritten the memory of vopr's loader".to_string())?,
+                    event,
+                );
             }
-            return self.check_memory_at_times();
+            return Ok(self.check_memory_at_times()?);
         }
-        Err("a thread computes for seconds without a system call; spinning is not simulated".into())
+        Err(Halt::Computing { program: self.program_name(), has_other_threads: !self.ran_alone() })
     }
 
     /// Records that the current thread returns from its call.

@@ -3,13 +3,14 @@
 
 use std::fmt::Write;
 
+use scenarios::__private::REMARK;
 use sim::invariants::ignored::ONLY;
 use sim::invariants::needs::NextStep;
 
 use super::known::in_terms;
 use engine::base::error::suggestion;
-use engine::base::format;
 use engine::base::terminal::{DOUBTFUL, count, grouped, styled};
+use engine::base::{format, system_file};
 use engine::campaigns::counts::Counts;
 use engine::cases::violation::BrokenRule;
 use engine::systems::{SystemEntry, Wording};
@@ -35,21 +36,47 @@ const PROPERTIES_LISTED_MAX: usize = 8;
 
 /// The list of [`properties`], or one line in the place of a long list.
 pub(super) fn properties_briefly(reached: &Counts, verbose: bool) -> String {
-    if verbose || reached.len() <= PROPERTIES_LISTED_MAX {
+    let (stated, remarks) = without_remarks(reached);
+    if verbose || stated.len() <= PROPERTIES_LISTED_MAX {
         return properties(reached);
     }
-    let met = reached.values().filter(|runs| **runs > 0).count();
-    format!("{met} of {} properties of the system were reached; --verbose lists them\n", reached.len())
+    let met = stated.values().filter(|runs| **runs > 0).count();
+    let mut text = format!("{met} of {} properties of the system were reached; --verbose lists them\n", stated.len());
+    // A server registers the assertions that its test is meant to reach.
+    for (name, _) in stated.iter().filter(|(_, runs)| **runs == 0 && system_file::named().is_some()) {
+        let _ = writeln!(text, "{}  {}", styled(DOUBTFUL, "    never"), format::printable(name));
+    }
+    text + &remarks
+}
+
+/// The system's own properties, and a line for each remark on a driver or a test.
+fn without_remarks(reached: &Counts) -> (Counts, String) {
+    let mut stated = Counts::new();
+    let mut lines = String::new();
+    for (name, runs) in reached {
+        match name.strip_prefix("reachable \"").and_then(|rest| rest.strip_prefix(REMARK)?.strip_suffix('"')) {
+            Some(remark) => {
+                _ = writeln!(lines, "in {}, {}", count(*runs as usize, "run", "runs"), format::printable(remark))
+            }
+            None => _ = stated.insert(name.clone(), *runs),
+        }
+    }
+    (stated, lines)
 }
 
 /// A line for each property with the number of runs that reached it; empty if there are none.
 pub(crate) fn properties(reached: &Counts) -> String {
+    let (reached, remarks) = without_remarks(reached);
     let line = |(name, runs): (&String, &u64)| {
         let runs = if *runs == 0 { styled(DOUBTFUL, "    never") } else { format!("{:>9}", grouped(*runs)) };
         format!("{runs}  {}\n", format::printable(name))
     };
     let lines: String = reached.iter().map(line).collect();
-    if lines.is_empty() { lines } else { format!("properties of the system, and how many runs reached them:\n{lines}") }
+    if lines.is_empty() {
+        remarks
+    } else {
+        format!("properties of the system, and how many runs reached them:\n{lines}{remarks}")
+    }
 }
 
 /// The invariants that were checked for a system with a profile, and the feature that would enable more.

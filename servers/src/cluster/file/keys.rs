@@ -7,6 +7,7 @@ use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::{MILLISECOND, SECOND};
 use toml::{Spanned, Value};
 
+use super::ANTITHESIS_VARIABLE;
 use super::observations::Patterns;
 use super::values::{Command, Commands, PowerLoss, Span};
 use crate::model::files::FileSystem;
@@ -59,6 +60,7 @@ pub(crate) struct Role {
 /// The whole file. Without roles, the keys of a role stand at its top.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
+#[allow(clippy::struct_excessive_bools, reason = "independent keys")]
 pub(crate) struct Keys {
     nodes: Option<u8>,
     node: Option<Command>,
@@ -83,7 +85,12 @@ pub(crate) struct Keys {
     pub consistency: Option<String>,
     pub operations: Option<Vec<Operation>>,
     pub maelstrom: bool,
+    /// After parsing, this is also the command of a test.
     pub driver: Option<Command>,
+    pub driver_may_fail: bool,
+    test: Option<Command>,
+    #[serde(skip)]
+    pub is_test: bool,
     #[serde(rename = "final")]
     pub final_check: Option<Command>,
 
@@ -122,6 +129,12 @@ impl Keys {
             let line = line_of(text, error.span().map_or(0, |span| span.start));
             format!("line {line}: {}", error.message().replace('\n', " "))
         })?;
+        keys.is_test = keys.test.is_some();
+        first_broken([
+            (!keys.is_test || keys.driver.is_none(), "a `test` takes the place of the `driver`; name only one of them"),
+            (!keys.driver_may_fail || keys.driver.is_some(), "`driver_may_fail` needs a `driver`"),
+        ])?;
+        keys.driver = keys.driver.take().or(keys.test.take());
         let roles = keys.take_roles()?;
         for role in &roles {
             let of_role = |why| if role.name.is_empty() { why } else { format!("role {}: {why}", role.name) };
@@ -187,12 +200,16 @@ impl Keys {
             (role.node.is_some(), "`node` is missing: the command of a server"),
             (
                 !needs_client || role.client.is_some(),
-                "`client` is missing: the command of a client; or set `maelstrom = true`, or name a `driver`",
+                "`client` is missing: the command of a client; or set `maelstrom = true`, or name a `driver` or a `test`",
             ),
             (!self.maelstrom || role.client.is_none(), "nodes that speak Maelstrom's protocol have no `client`"),
-            (self.driver.is_none() || role.client.is_none(), "a `driver` takes the place of the `client`"),
+            (self.driver.is_none() || role.client.is_none(), "a `driver` or a `test` takes the place of the `client`"),
             (role.nodes.is_none_or(|nodes| (1..=8).contains(&nodes)), "`nodes` must be between 1 and 8"),
             (role.member.as_ref().is_none_or(|it| !names_members(it)), "`member` cannot contain {member} or {members}"),
+            (
+                !role.environment.contains_key(ANTITHESIS_VARIABLE),
+                "vopr sets ANTITHESIS_SDK_LOCAL_OUTPUT itself, and would not see the assertions in another file",
+            ),
             (role.files.keys().all(is_plain), "a key of `files` must be the name of a file, without a folder"),
         ])
     }
@@ -205,13 +222,19 @@ impl Keys {
         let has_driver = self.driver.is_some();
         first_broken([
             (nodes <= REPLICAS_MAX, "the roles must have at most 8 nodes together"),
-            (!has_driver || nodes < REPLICAS_MAX, "a `driver` has a machine of its own, so there are at most 7 nodes"),
+            (
+                !has_driver || nodes < REPLICAS_MAX,
+                "a `driver` or a `test` has a machine of its own, so there are at most 7 nodes",
+            ),
             (has_driver || roles.iter().any(|role| role.serves != Some(false)), "no role serves the clients"),
             (
                 !has_driver || !has_workload && !self.maelstrom,
-                "a `driver` chooses its operations itself, so it has no workload",
+                "a `driver` or a `test` chooses its operations itself, so it has no workload",
             ),
-            (has_driver || self.final_check.is_none(), "`final` needs a `driver`; a workload has its own final reads"),
+            (
+                has_driver || self.final_check.is_none(),
+                "`final` needs a `driver` or a `test`; a workload has its own final reads",
+            ),
             (self.operations.as_ref().is_none_or(has_both), "`operations` needs read and write"),
             (within(self.timeout, MILLISECOND, 60 * SECOND), "`timeout` must be between 1ms and 60s"),
             (within(self.startup, MILLISECOND, 600 * SECOND), "`startup` must be between 1ms and 10m"),

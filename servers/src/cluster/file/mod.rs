@@ -3,14 +3,17 @@
 mod admin;
 mod keys;
 mod layout;
+mod misplaced;
 pub(crate) mod observations;
 mod placeholders;
+mod shell;
 mod values;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 use scenarios::Layout;
 use sim::Time;
@@ -29,6 +32,19 @@ use crate::process::{Launch, Program};
 
 /// The number of nodes if neither the file nor a scenario states one.
 const NODES: u8 = 3;
+/// The variable that names the file to which the Antithesis SDKs write their assertions, one in each line.
+pub(crate) const ANTITHESIS_VARIABLE: &str = "ANTITHESIS_SDK_LOCAL_OUTPUT";
+/// Commands of a shell that are no programs.
+const BUILT_INS: [&str; 6] = ["cd", "exec", "exit", "export", "ulimit", "umask"];
+
+/// What the runs of this process have used. No run depends on it.
+#[derive(Debug, Default)]
+pub(crate) struct Used {
+    /// The files of the host.
+    pub files: BTreeSet<PathBuf>,
+    /// The messages of the `always` assertions that have held.
+    pub assertions: BTreeSet<&'static str>,
+}
 
 /// A cluster of servers, as its file describes it.
 #[derive(Debug)]
@@ -44,6 +60,8 @@ pub struct Cluster {
     programs: Mutex<BTreeMap<PathBuf, Program>>,
     /// The speed that `pace.rs` has measured.
     pub(crate) measured_speed: OnceLock<u8>,
+    pub(crate) test_duration: OnceLock<Result<Time, String>>,
+    used: Mutex<Used>,
 }
 
 impl Cluster {
@@ -62,17 +80,66 @@ impl Cluster {
 
     /// Checks everything but the programs.
     fn read(text: &str, here: String) -> Result<Cluster, String> {
+        misplaced::check(text)?;
         let (keys, roles) = Keys::parse(text)?;
         let admin = Admin::read(&keys, &roles, text)?;
         let (layout, programs, measured_speed) = Default::default();
-        let mut cluster = Cluster { keys, roles, admin, here, layout, programs, measured_speed };
+        let mut cluster = Cluster {
+            keys,
+            roles,
+            admin,
+            here,
+            layout,
+            programs,
+            measured_speed,
+            test_duration: OnceLock::new(),
+            used: Mutex::default(),
+        };
         cluster.layout = cluster.describe_layout();
         cluster.workload()?;
         for (command, place) in cluster.commands() {
-            command.0.iter().try_for_each(|word| cluster.fill(word, place).map(drop))?;
+            cluster.words(command, place)?;
+            cluster.check_roles(command)?;
+            cluster.check_lines(command, place)?;
             cluster.environment(place).and(cluster.files(place))?;
         }
         Ok(cluster)
+    }
+
+    /// Fails if a line of a command looks like a second command.
+    fn check_lines(&self, command: &Command, place: Place) -> Result<(), String> {
+        let is_program = |path: PathBuf| path.metadata().is_ok_and(|it| it.is_file() && it.mode() & 0o111 != 0);
+        for word in &command.joined {
+            if BUILT_INS.contains(&&**word) || self.locate(&self.fill(word, place)?).is_ok_and(is_program) {
+                return Err(format!(
+                    "the line that begins with `{word}` would be arguments of `{}`; join two commands with `&&`, or indent a line that continues one",
+                    command.words[0]
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    pub(crate) fn used(&self) -> MutexGuard<'_, Used> {
+        self.used.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The programs of all commands, and the files among their arguments.
+    pub(crate) fn named_files(&self) -> BTreeSet<PathBuf> {
+        let launches = self.commands().into_iter().filter_map(|(command, place)| self.launch(command, place).ok());
+        let paths = launches.flat_map(|it| it.arguments.into_iter().map(PathBuf::from).chain([it.program.path]));
+        paths.filter(|path| path.is_absolute() && path.is_file()).collect()
+    }
+
+    pub(crate) fn workload_in_words(&self) -> String {
+        match self.named_workload().filter(|_| self.keys.driver.is_none()) {
+            Some(named) => {
+                let cas = (named.name() == "register" && !self.has_cas()).then_some("without cas");
+                [Some(named.name()), named.level(), cas].into_iter().flatten().collect::<Vec<_>>().join(", ")
+            }
+            None if self.keys.is_test => "a test".into(),
+            None => "a driver".into(),
+        }
     }
 
     /// Each command of the file, with each place at which it may run.
@@ -154,10 +221,13 @@ impl Cluster {
                 .as_ref()
                 .map_or(Ok(named.clients()), |_| Err("`operations` is for the workload `register`".into()));
         }
-        // A client that was written before files named workloads may know nothing of compare-and-set.
-        let has_cas = operations.as_ref().map_or(workload.is_some(), |kinds| kinds.contains(&Operation::Cas));
         let register = if self.is_sequential() { Register::sequential() } else { Register::linearizable() };
-        Ok(Clients::of(if has_cas { register } else { register.without_cas() }))
+        Ok(Clients::of(if self.has_cas() { register } else { register.without_cas() }))
+    }
+
+    /// A client that was written before files named workloads may know nothing of compare-and-set.
+    fn has_cas(&self) -> bool {
+        self.keys.operations.as_ref().map_or(self.keys.workload.is_some(), |kinds| kinds.contains(&Operation::Cas))
     }
 
     fn named_workload(&self) -> Option<workloads::Named> {
@@ -184,7 +254,14 @@ impl Cluster {
         self.keys.duplicates.unwrap_or(!self.keys.maelstrom)
     }
 
-    /// The time after which the outcome of a request is unknown. This time and the next three are on the machines' clocks.
+    /// The time after which the outcome of a request is unknown. This time and the next four are on the machines' clocks.
+    pub(crate) fn reply_timeout(&self) -> Time {
+        // Maelstrom's clients wait for five seconds, except those of `lin-kv`.
+        let is_register = self.named_workload().is_some_and(|named| named.name() == "register");
+        if self.keys.maelstrom && !is_register && self.keys.timeout.is_none() { 5 * SECOND } else { self.timeout() }
+    }
+
+    /// The time after which the set-up repeats a request.
     pub(crate) fn timeout(&self) -> Time {
         self.keys.timeout.map_or(SECOND, |span| span.0)
     }
@@ -237,7 +314,7 @@ impl Cluster {
 
     /// What to start for a command at a place. Each program is checked once.
     pub(crate) fn launch(&self, command: &Command, place: Place) -> Result<Launch, String> {
-        let mut arguments = command.0.iter().map(|word| self.fill(word, place)).collect::<Result<Vec<_>, _>>()?;
+        let mut arguments = self.words(command, place)?;
         let (path, environment) = (self.locate(&arguments.remove(0))?, self.environment(place)?);
         let mut programs = self.programs.lock().unwrap_or_else(PoisonError::into_inner);
         if !programs.contains_key(&path) {
@@ -260,7 +337,7 @@ impl Cluster {
     /// Advice for a command that has failed, if an argument looks like a path relative to the cluster file.
     pub(crate) fn path_hint(&self, command: &Command) -> Option<String> {
         let is_beside = |word: &&str| !word.starts_with('/') && Path::new(&self.here).join(word).is_file();
-        let word = command.0[1..].iter().flat_map(|word| word.split([' ', '='])).find(is_beside)?;
+        let word = command.words[1..].iter().flat_map(|word| word.split([' ', '='])).find(is_beside)?;
         let name = word.trim_start_matches("./");
         Some(format!("processes start in {DATA}; write {{here}}/{name} for the file beside the cluster file"))
     }
@@ -269,6 +346,26 @@ impl Cluster {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn what_only_resembles_a_mistake_is_accepted() {
+        for key in [
+            "environment.timeout = '5s'",
+            "[environment]\n'timeout' = '5s'\nspeed = 'high'",
+            "prepare = 'sh setup'\n[files]\nsetup = 'b'",
+            "join = \"a\\n--sync\\n  false\\norg.Main\"",
+        ] {
+            Cluster::read(&format!("node = 'a'\nmaelstrom = true\n{key}"), String::new()).unwrap();
+        }
+    }
+
+    #[test]
+    fn a_shell_gets_placeholders_as_single_words_and_keeps_its_variables() {
+        let text = "nodes = 2\nmaelstrom = true\nseparator = ';'\nnode = 'a && {here}/b {members} {id} ${id}'";
+        let cluster = Cluster::read(text, "/c d".into()).unwrap();
+        let (command, place) = cluster.commands()[0];
+        assert_eq!(cluster.words(command, place).unwrap()[2], "a && '/c d'/b '10.0.0.1;10.0.0.2' 0 ${id}");
+    }
 
     #[test]
     fn a_mistake_is_named() {
@@ -297,6 +394,19 @@ mod tests {
             ("observations.commits = 'at {index}'", "`commits` needs {index} and {entry}"),
             ("observations.leads = 'in {view}'", "`leads` has {view}"),
             ("admin.add = 'b'", "`[admin]` needs both"),
+            ("[environment]\nfile_system = 'posix'", "line 4: `file_system` stands below `[environment]`"),
+            ("[environment]\ncrashes = false", "line 4: `crashes` stands below"),
+            ("[files]\nworkload = 'set'", "line 4: `workload` stands below `[files]`"),
+            ("[admin]\nsetup = 'b'", "line 4: `setup` stands below `[admin]`"),
+            ("[roles.a.environment]\nprepare = 'b'", "line 4: `prepare` stands below"),
+            ("prepare = \"mkdir a\\nfalse\"", "the line that begins with `false`"),
+            ("setup = \"  mkdir a\\n  exit 1\"", "the line that begins with `exit`"),
+            ("join = \"a && b\\n  --sync\"", "line 3: a shell would run the line with `--sync`"),
+            ("join = ['a', '&&', 'b']", "line 3: `&&` in a list"),
+            ("join = 'a {db.address}'", "{db.address} is unknown"),
+            ("environment.ANTITHESIS_SDK_LOCAL_OUTPUT = 'a'", "vopr sets"),
+            ("test = 'a'\ndriver = 'b'", "a `test` takes the place"),
+            ("driver_may_fail = true", "`driver_may_fail` needs"),
             ("final = 'b'", "`final` needs a `driver`"),
         ] {
             let error = Cluster::read(&format!("node = 'a'\nmaelstrom = true\n{key}"), String::new()).unwrap_err();

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::Cluster;
+use super::{Cluster, Command, shell};
 use crate::model::network::address_of;
 
 /// The machine for which a text is filled in.
@@ -26,12 +26,49 @@ const KNOWN: &str = "{id}, {number}, {index}, {address}, {member}, {addresses}, 
 impl Cluster {
     /// Replaces the placeholders of a text. Other braces stay, for JSON, TOML and the variables of a shell.
     pub(crate) fn fill(&self, text: &str, place: Place) -> Result<String, String> {
+        self.fill_in(text, place, false)
+    }
+
+    /// The words of a command, with their placeholders replaced.
+    pub(super) fn words(&self, command: &Command, place: Place) -> Result<Vec<String>, String> {
+        let words = command.words.iter().enumerate();
+        words.map(|(position, word)| self.fill_in(word, place, command.is_script(position))).collect()
+    }
+
+    /// Fails at a placeholder such as `{db.address}` whose role does not exist. Inline programs have such braces of their own.
+    pub(super) fn check_roles(&self, command: &Command) -> Result<(), String> {
+        let words = command
+            .words
+            .iter()
+            .enumerate()
+            .filter(|(position, word)| command.is_script(*position) || !word.contains('('));
+        let names = words
+            .flat_map(|(_, word)| word.split('{').skip(1))
+            .filter_map(|part| part.split_once('}')?.0.split_once('.'));
+        for (role, field) in names.filter(|(_, field)| ["address", "addresses", "member", "members"].contains(field)) {
+            if !["target", ""].contains(&role) && self.roles.iter().all(|known| known.name != role) {
+                return Err(format!("{{{role}.{field}}} is unknown, since there is no role `{role}`"));
+            }
+        }
+        Ok(())
+    }
+
+    fn fill_in(&self, text: &str, place: Place, is_script: bool) -> Result<String, String> {
         let mut parts = text.split('{');
         let mut all = parts.next().unwrap_or_default().to_string();
         for part in parts {
             let (name, rest) = part.split_once('}').unwrap_or(("", part));
             let is_word = !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_lowercase());
             match self.value(name, place)? {
+                Some(_) if is_script && is_word && all.ends_with('$') => all.extend(["{", part]),
+                // A list with spaces is meant to be split, and a `member` may have variables and quotes.
+                Some(value)
+                    if is_script
+                        && (name.ends_with("here") || !value.contains([' ', '\t', '\n', '$', '\\', '"', '\''])) =>
+                {
+                    let literal = shell::literal(&value, &all);
+                    all.extend([&*literal, rest]);
+                }
                 Some(value) => all.extend([&*value, rest]),
                 None if is_word && !all.ends_with('$') => {
                     return Err(format!("{{{name}}} is unknown; there are {KNOWN}"));

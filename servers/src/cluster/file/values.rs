@@ -6,9 +6,20 @@ use sim::Time;
 use sim::base::time::MILLISECOND;
 use toml::Value;
 
+use super::shell;
+
+/// In a list of words, these would be arguments.
+const OPERATORS: [&str; 7] = ["&&", "||", "|", ">", ">>", "2>", "2>&1"];
+/// These programs leave patterns to a shell. Others, such as `java`, expand a `*` themselves.
+const FILE_TOOLS: [&str; 10] = ["cat", "chmod", "cp", "ln", "ls", "mkdir", "mv", "rm", "touch", "truncate"];
+
 /// A program and its arguments, which may contain placeholders. There is at least one word.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Command(pub Vec<String>);
+pub(crate) struct Command {
+    pub words: Vec<String>,
+    /// The first word of each further line that was joined to the first line, although it is not indented more.
+    pub joined: Vec<String>,
+}
 
 /// Commands that run one after the other, or side by side. A single string is one command.
 #[derive(Clone, Debug, Default)]
@@ -31,6 +42,9 @@ pub(crate) enum PowerLoss {
 impl Command {
     pub fn of(value: &Value) -> Result<Command, String> {
         let word = |value: &Value| match value {
+            Value::String(word) if OPERATORS.contains(&&**word) => {
+                Err(format!("`{word}` in a list of words is only an argument; write the command as one string"))
+            }
             Value::String(word) => Ok(word.clone()),
             Value::Integer(number) => Ok(number.to_string()),
             other => Err(format!("{other} is no word of a command; put it in quotes")),
@@ -41,17 +55,51 @@ impl Command {
             Value::Array(words) => words.iter().map(word).collect::<Result<_, _>>()?,
             other => return Err(format!("{other} is no command; write a string, or a list of words")),
         };
-        if words.is_empty() { Err("the command is empty".into()) } else { Ok(Command(words)) }
+        if words.is_empty() {
+            return Err("the command is empty".into());
+        }
+        Ok(Command { words, joined: joined_lines(value.as_str().unwrap_or_default())? })
+    }
+
+    /// Whether the word at this position is the script of a shell.
+    pub fn is_script(&self, position: usize) -> bool {
+        let [program, .., option] = &self.words[..position] else { return false };
+        let is_shell = matches!(program.rsplit('/').next(), Some("sh" | "bash" | "dash"));
+        is_shell && option.ends_with('c') && self.words[1].starts_with('-') && option.starts_with('-')
     }
 }
 
-/// Whether the text sets or expands a variable, redirects, or joins commands.
+/// Without a shell, all lines are one command. With one, each line is a command.
+fn joined_lines(text: &str) -> Result<Vec<String>, String> {
+    let lines = shell::command_lines(text);
+    let Some((first, further)) = lines.split_first() else { return Ok(Vec::new()) };
+    if needs_shell(text) {
+        // A pattern of `case` may begin with a dash, too.
+        let option = further
+            .iter()
+            .filter_map(|line| line.split_whitespace().next())
+            .find(|word| word.starts_with('-') && !text.contains("esac"));
+        return option.map_or(Ok(Vec::new()), |word| {
+            Err(format!(
+                "a shell would run the line with `{word}` as a command; end the line before it with a backslash"
+            ))
+        });
+    }
+    let indentation = |line: &str| line.len() - line.trim_start().len();
+    let level = further.iter().filter(|line| indentation(line) <= indentation(first));
+    Ok(level.filter_map(|line| shlex::Shlex::new(line).next()).collect())
+}
+
+/// Whether the text sets or expands a variable, redirects, joins commands, or gives a file tool a pattern.
 fn needs_shell(text: &str) -> bool {
+    let program = text.split_whitespace().next().and_then(|first| first.rsplit('/').next());
+    let is_file_tool = program.is_some_and(|name| FILE_TOOLS.contains(&name));
     let (mut symbols, mut quote) = (text.chars(), None);
     while let Some(symbol) = symbols.next() {
         match (quote, symbol) {
             (None | Some('"'), '\\') => drop(symbols.next()),
             (None | Some('"'), '$' | '`') | (None, '|' | '&' | ';' | '<' | '>') => return true,
+            (None, '*' | '?' | '~') if is_file_tool => return true,
             (None, '"' | '\'') => quote = Some(symbol),
             (Some(open), _) if open == symbol => quote = None,
             _ => {}
@@ -105,9 +153,9 @@ mod tests {
 
     #[test]
     fn a_string_is_split_into_words_unless_it_needs_a_shell() {
-        let words = |text: &str| Command::of(&text.into()).map(|command| command.0.join("|"));
+        let words = |text: &str| Command::of(&text.into()).map(|command| command.words.join("|"));
         assert_eq!(words("redis-server --save '' \n --name \"a; b\"").unwrap(), "redis-server|--save||--name|a; b");
-        for text in ["a && b", "a > log", "a \"$HOME\"", "NAME=1 a"] {
+        for text in ["a && b", "a > log", "a \"$HOME\"", "NAME=1 a", "rm -f *.pid"] {
             assert_eq!(words(text).unwrap(), format!("/bin/sh|-c|{text}"));
         }
         assert!(words("a 'b").unwrap_err().starts_with("a quote is not closed"));

@@ -1,0 +1,20 @@
+//! What other crates of vopr need from this one. It is no API, and may change in any release.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+
+/// A `reachable` property whose message begins like this is a remark of vopr on a run, and no assertion of the system.
+pub const REMARK: &str = "vopr: ";
+
+/// What a failure of a described system depends on besides its case.
+#[derive(Debug, Default)]
+pub struct Facts {
+    /// The settings that decide what the run checks, by their names. A replay with other values cannot show a fix.
+    pub conditions: BTreeMap<String, String>,
+    /// The programs and files that the system's commands name.
+    pub named: BTreeSet<PathBuf>,
+    /// The files of the host that its processes have read so far.
+    pub read: BTreeSet<PathBuf>,
+    /// Whether the broken rule is an assertion that the system also states when it holds.
+    pub has_held: bool,
+}

@@ -1,0 +1,112 @@
+//! The user's own checks. A `driver` is restarted until the faults end, and fails by an assertion or an abort. A `test` runs
+//! once, to its end, and fails by its exit code.
+
+use libc::{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP};
+use sim::base::words::time;
+use sim::invariants::process::no_panic;
+use sim::world::deployment::Deployment;
+use sim::{Invariant, Time};
+
+use super::chores::AWAY;
+use super::invariants::{DriverAssertions, TestPasses, in_words, report_test_pass};
+use super::node::{Ended, Exit, Purpose};
+use super::replica::{Chore, Servers, World};
+use super::statements;
+use crate::kernel::Ending;
+
+/// The signals with which a program aborts itself.
+const ABORTS: [i32; 6] = [SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP];
+
+impl Ended {
+    fn failed_assertion(&self) -> Option<&str> {
+        self.assertions.failed(self.how != Exit::Stopped && !self.has_succeeded())
+    }
+
+    fn has_aborted(&self) -> bool {
+        match self.how {
+            Exit::Own(Ending::Signaled(signal)) => ABORTS.contains(&signal),
+            // This is how a shell passes on the signal of its child.
+            Exit::Own(Ending::Exited(code)) => ABORTS.contains(&(i32::from(code) - 128)),
+            Exit::Stopped => false,
+        }
+    }
+
+    /// The rule that this failure breaks, and what was seen.
+    fn finding(&self, subject: &str, now: Time) -> (&'static str, String) {
+        if let Some(assertion) = self.failed_assertion() {
+            return (no_panic::rule_of_ending(assertion), format!("{subject} fail with `{assertion}`"));
+        }
+        let (name, seen) = in_words(self, now);
+        (no_panic::rule_of_ending(&format!("{subject} ended with {name}")), format!("{subject} ended with {seen}"))
+    }
+}
+
+impl Servers {
+    /// The faults have ended. A driver stops, and a test gets its deadline.
+    pub(super) fn wind_driver_down(&mut self, env: &mut World<'_>) {
+        let test = self.site.run().test.filter(|_| self.id.0 == self.node.place.nodes);
+        if let Some(test) = test {
+            let now = self.now(env);
+            self.agenda.entry(Chore::Drive).and_modify(|due| *due = now);
+            self.schedule(env, Chore::AbortTest, test.allowance);
+            return;
+        }
+        self.agenda.remove(&Chore::Drive);
+        if let Some(ended) = self.node.abort(Purpose::Driver) {
+            self.driver_ended(env, &ended);
+        }
+    }
+
+    pub(super) fn driver_ended(&mut self, env: &mut World<'_>, ended: &Ended) {
+        let now = self.now(env);
+        let has_failed = ended.failed_assertion().is_some() || ended.has_aborted();
+        if has_failed && !self.site.cluster.keys.driver_may_fail {
+            let (rule, seen) = ended.finding("the driver", now);
+            env.violate((DriverAssertions::NAME, rule), "a driver whose assertions hold".into(), seen);
+        } else if ended.how == Exit::Stopped {
+            self.remark(
+                "the driver was stopped when the faults ended, before any later check; a `test` runs to its end",
+            );
+        } else if self.site.is_trial && !ended.has_succeeded() {
+            env.cut_off(self.failure("without any fault, the driver", ended));
+        } else {
+            let error = ended.printed.error(now).filter(|_| !ended.has_succeeded());
+            let error = error.map(|error| format!(": {}", no_panic::message(error))).unwrap_or_default();
+            self.remark(&format!("the driver was restarted after {}{error}", ended.how));
+        }
+        if ended.how != Exit::Stopped {
+            self.print(env, &format!("driver: ended with {}", ended.how));
+            self.schedule(env, Chore::Drive, AWAY);
+        }
+    }
+
+    pub(super) fn test_ended(&mut self, env: &mut World<'_>, ended: &Ended) {
+        let Some(test) = self.site.run().test.take() else { return };
+        self.agenda.remove(&Chore::AbortTest);
+        self.print(env, &format!("test: ended with {}", ended.how));
+        // A shell exits with these codes if it cannot start a program.
+        let cannot_start = matches!(ended.how, Exit::Own(Ending::Exited(126 | 127)))
+            || self.site.cluster.path_hint(ended.command).is_some() && ended.failed_assertion().is_none();
+        if ended.has_succeeded() {
+            report_test_pass(env);
+            self.site.run().checks += 1;
+            let has_faults = self.site.run().has_faults;
+            self.remark(if has_faults { "the test passed under faults" } else { "the test passed before any fault" });
+        } else if cannot_start && self.site.is_trial {
+            env.cut_off(self.failure("without any fault, the test", ended));
+        } else if ended.how != Exit::Stopped {
+            let (rule, seen) = ended.finding("the test", self.now(env));
+            env.violate((TestPasses::NAME, rule), "exit code 0".into(), seen);
+        } else if self.site.owes_service() {
+            let seen = format!("it still ran {} after the faults", time(test.allowance * self.site.run().speed));
+            env.violate((TestPasses::NAME, "the test does not end"), "a test that ends".into(), seen);
+        } else {
+            env.cut_off("the test does not end, and a majority of the nodes has damaged files".into());
+        }
+    }
+
+    /// Counts this run under a sentence in the summary of the command.
+    fn remark(&self, sentence: &str) {
+        self.site.run().list(statements::remark(sentence), true);
+    }
+}

@@ -1,0 +1,92 @@
+//! The world of a cluster. Its list of properties also has the assertions that processes have only registered, and vopr's
+//! remarks on the driver. Neither is an observation, so neither changes a trace.
+
+use std::rc::Rc;
+
+use properties::simulation::Report;
+use properties::{Kind, Property};
+use sim::observers::coverage::{Goal, Moment};
+use sim::observers::outcomes::Outcomes;
+use sim::observers::trace::Trace;
+use sim::protocol::property::{Met, Properties};
+use sim::{Branch, Case, Outcome, Runner, World};
+
+use super::deployment::Site;
+use super::replica::Servers;
+
+pub(super) struct ClusterRunner {
+    world: World<Servers>,
+    site: Rc<Site>,
+    properties: Vec<Met>,
+    /// Is told why a run could not go on.
+    refused: fn(&str),
+}
+
+impl ClusterRunner {
+    pub fn new(site: Site, refused: fn(&str)) -> Self {
+        let site = Rc::new(site);
+        ClusterRunner { world: World::of_deployment(site.clone()), site, properties: Vec::new(), refused }
+    }
+}
+
+/// Only [`Properties`] can construct an entry.
+fn entry(property: &'static Property, reached: bool) -> Met {
+    let mut list = Properties::default();
+    list.take_in(&Report { property, value: 1, details: String::new() });
+    let mut met = list.met()[0];
+    met.reached = reached;
+    met
+}
+
+impl Runner for ClusterRunner {
+    fn run(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
+        let outcome = self.world.run_branch(case, branch, record);
+        self.properties = self.world.properties().to_vec();
+        for &(property, reached) in &self.site.run().listed {
+            // That an `unreachable` was never reached is no gap.
+            if property.kind != Kind::Unreachable && !self.properties.iter().any(|met| met.property.is_same(property)) {
+                self.properties.push(entry(property, reached));
+            }
+        }
+        if let Some(cut_off) = self.cut_off().filter(|it| it.kind.fails()) {
+            (self.refused)(cut_off.to_string().lines().next().unwrap_or_default());
+        }
+        outcome
+    }
+    fn leave_out_coverage(&mut self) {
+        self.world.leave_out_coverage();
+    }
+    fn keep_snapshots(&mut self, most: usize, bytes_max: usize) {
+        self.world.keep_snapshots(most, bytes_max);
+    }
+    fn resumed(&self) -> u64 {
+        self.world.resumed()
+    }
+    fn search_toward(&mut self, goal: Goal) {
+        self.world.search_toward(goal);
+    }
+    fn pause_before(&mut self, event: u64, pause: fn()) {
+        self.world.pause_before(event, pause);
+    }
+    fn reached(&self) -> &[u32] {
+        self.world.reached()
+    }
+    fn moments(&self) -> &[Moment] {
+        self.world.moments()
+    }
+    fn record_output(&mut self, printed: fn() -> String) {
+        self.world.record_output(printed);
+    }
+    fn trace(&self) -> &Trace {
+        self.world.trace()
+    }
+    fn outcomes(&self) -> &Outcomes {
+        self.world.outcomes()
+    }
+    fn checks(&self) -> Vec<u64> {
+        self.world.checks()
+    }
+    fn properties(&self) -> &[Met] {
+        &self.properties
+    }
+}
