@@ -27,3 +27,10 @@ mod released;
 pub mod search;
 pub mod stored;
 pub mod systems;
+
+/// What the crate `vopr` needs from this one. It is no API, and may change in any release.
+#[doc(hidden)]
+pub mod __private {
+    pub use crate::stored::kmb::provenance::check_folder;
+    pub use crate::stored::replay::recheck::{Recheck, Recorded};
+}

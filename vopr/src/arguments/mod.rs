@@ -240,7 +240,8 @@ pub(crate) struct OutputDirectory {
 impl OutputDirectory {
     /// Checks that findings can be written there, before hours of work.
     pub fn prepare(&self) -> Result<(), Error> {
-        files::prepare(&self.path, "choose another with --output-dir")
+        files::prepare(&self.path, "choose another with --output-dir")?;
+        engine::__private::check_folder(&self.path)
     }
 }
 

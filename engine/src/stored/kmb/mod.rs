@@ -3,6 +3,8 @@
 //! Reading one is reading untrusted input: its size is bounded before a byte is read, nothing is allocated on the word of
 //! a length field, and each way to be malformed has its own one-line error.
 
+pub(crate) mod provenance;
+
 use std::collections::BTreeMap;
 use std::fmt;
 use std::fs::File;
@@ -18,6 +20,7 @@ use crate::cases::cause::{Cause, Stepped};
 use crate::cases::limits;
 use crate::cases::revision::REVISION;
 use crate::cases::violation::Violation;
+use provenance::Provenance;
 
 /// The first bytes of every file.
 pub const MAGIC: [u8; 8] = *b"VOPRKMB\0";
@@ -90,7 +93,7 @@ impl From<Kmb> for KmbFile {
 }
 
 /// The end of a file of version 4: texts by name. A further name needs no new version.
-type Notes = BTreeMap<String, String>;
+pub(super) type Notes = BTreeMap<String, String>;
 const STEP: &str = "step";
 const REVISION_NOTE: &str = "revision";
 
@@ -245,12 +248,17 @@ impl KmbFile {
         expected.matches(violation) && (self.step.is_none() || self.step == outcome.step.map(|step| step.to_string()))
     }
 
-    /// The bytes of the file.
+    /// The bytes of the file. A file of servers also records the cluster that this process runs.
     pub fn encode(&self) -> Result<Vec<u8>, KmbError> {
+        self.encode_with(provenance::notes(Provenance::of_new(self).as_ref()))
+    }
+
+    /// The bytes of the file, with these further notes.
+    pub(super) fn encode_with(&self, mut notes: Notes) -> Result<Vec<u8>, KmbError> {
         let malformed = |error: bincode::error::EncodeError| KmbError::Malformed(error.to_string());
         let mut body = bincode::serde::encode_to_vec(&self.kmb, CODEC).map_err(malformed)?;
-        let notes = [(STEP, self.step.clone()), (REVISION_NOTE, self.revision.map(|number| number.to_string()))];
-        let notes: Notes = notes.into_iter().filter_map(|(name, text)| Some((name.to_string(), text?))).collect();
+        let own = [(STEP, self.step.clone()), (REVISION_NOTE, self.revision.map(|number| number.to_string()))];
+        notes.extend(own.into_iter().filter_map(|(name, text)| Some((name.to_string(), text?))));
         let mut version = VERSION_WITHOUT_IGNORED;
         if !self.case.ignored.is_empty() || !notes.is_empty() {
             body.extend(bincode::serde::encode_to_vec(&self.case.ignored, CODEC).map_err(malformed)?);
@@ -275,6 +283,11 @@ impl KmbFile {
 
     /// What the bytes of a file mean.
     pub fn decode(bytes: &[u8]) -> Result<Self, KmbError> {
+        KmbFile::decode_with_notes(bytes).map(|(kmb, _)| kmb)
+    }
+
+    /// The same, with the notes for which this type has no field.
+    pub(super) fn decode_with_notes(bytes: &[u8]) -> Result<(Self, Notes), KmbError> {
         if bytes.len() > FILE_BYTES_MAX {
             return Err(KmbError::TooLarge);
         }
@@ -295,17 +308,17 @@ impl KmbFile {
         if u32::from_le_bytes([header[14], header[15], header[16], header[17]]) != crc32fast::hash(body) {
             return Err(KmbError::Damaged);
         }
-        let (kmb, case) = KmbFile::read_body(body, version)?;
+        let (kmb, notes, case) = KmbFile::read_body(body, version)?;
         kmb.check()?;
         if case.is_none_or(|case| header[18..] != *case.as_bytes()) {
             return Err(KmbError::WrongCase);
         }
-        Ok(kmb)
+        Ok((kmb, notes))
     }
 
     /// Reads a body. From version 3 on, the violations that the run ignores follow; from version 4 on, the notes. Also returns
     /// the hash of the case as it stands there ([`KmbFile::case_bytes`]).
-    fn read_body(body: &[u8], version: u16) -> Result<(Self, Option<blake3::Hash>), KmbError> {
+    fn read_body(body: &[u8], version: u16) -> Result<(Self, Notes, Option<blake3::Hash>), KmbError> {
         let malformed =
             |error: bincode::error::DecodeError| KmbError::Malformed(error.to_string().escape_debug().to_string());
         let (kmb, length): (Kmb, usize) = bincode::serde::decode_from_slice(body, CODEC).map_err(malformed)?;
@@ -320,9 +333,10 @@ impl KmbFile {
             hasher.update(if kmb.case.ignored.is_empty() { &[] } else { ignored });
             rest = after;
         }
+        let mut notes = Notes::new();
         if version > VERSION_WITHOUT_NOTES {
-            let (mut notes, length): (Notes, usize) =
-                bincode::serde::decode_from_slice(rest, CODEC).map_err(malformed)?;
+            let length;
+            (notes, length) = bincode::serde::decode_from_slice(rest, CODEC).map_err(malformed)?;
             kmb.step = notes.remove(STEP);
             kmb.revision = notes.get(REVISION_NOTE).and_then(|text| text.parse().ok());
             rest = &rest[length..];
@@ -330,7 +344,7 @@ impl KmbFile {
         if !rest.is_empty() {
             return Err(KmbError::TrailingBytes(rest.len()));
         }
-        Ok((kmb, case.then(|| hasher.finalize())))
+        Ok((kmb, notes, case.then(|| hasher.finalize())))
     }
 
     /// The case as it stands in the body that this was read from: an older file names fewer settings than would be written

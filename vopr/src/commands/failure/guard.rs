@@ -4,6 +4,7 @@
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
+use engine::__private::Recorded;
 use engine::base::error::Error;
 use engine::base::{exit, format, terminal};
 use engine::cases::revision::REVISION;
@@ -92,8 +93,18 @@ pub(crate) fn restored(kmb: &KmbFile) -> Result<KmbFile, Error> {
 
 /// Runs this very command line in another process.
 pub(crate) fn start(kmb: &KmbFile, record: Option<&Path>, limits: Limits, stop: &AtomicBool) -> Result<Ending, Error> {
+    start_recorded((kmb, &Recorded::default()), record, limits, stop)
+}
+
+/// The same, and the other process also gets the notes for a replay.
+pub(crate) fn start_recorded(
+    (kmb, recorded): (&KmbFile, &Recorded),
+    record: Option<&Path>,
+    limits: Limits,
+    stop: &AtomicBool,
+) -> Result<Ending, Error> {
     let cannot = |error: std::io::Error| Error::Io(format!("cannot start a process: {error}; try again"));
-    let bytes = kmb.encode().map_err(|error| Error::usage(error.to_string()))?;
+    let bytes = recorded.encode(kmb).map_err(|error| Error::usage(error.to_string()))?;
     let mut command = subprocess::command(record).map_err(cannot)?;
     match terminal::columns() {
         Some(columns) => command.env(terminal::COLUMNS, columns.to_string()),
@@ -110,10 +121,15 @@ pub(crate) fn start(kmb: &KmbFile, record: Option<&Path>, limits: Limits, stop: 
 
 /// The failure file that this process was started for.
 pub(crate) fn handed_over() -> Result<KmbFile, Error> {
+    handed_over_recorded().map(|(kmb, _)| kmb)
+}
+
+/// The same, with the notes for a replay.
+pub(crate) fn handed_over_recorded() -> Result<(KmbFile, Recorded), Error> {
     let bytes = subprocess::handed_over();
     let bytes =
         bytes.map_err(|error| Error::Io(format!("no failure file at the standard input: {error}; try again")))?;
-    KmbFile::decode(&bytes).map_err(|error| Error::usage(error.to_string()))
+    Recorded::decode(&bytes).map_err(|error| Error::usage(error.to_string()))
 }
 
 fn exit_code(file: &Path, ending: &Ending) -> Result<u8, Error> {
@@ -141,7 +157,9 @@ pub(crate) fn print_output(code: u8, output: &[u8]) -> Result<u8, Error> {
         exit::CLEAN | exit::VIOLATION => {
             terminal::exit_code(code == exit::VIOLATION, [terminal::print(&String::from_utf8_lossy(output))])
         }
-        exit::CHANGED | exit::CUT_OFF => terminal::print(&String::from_utf8_lossy(output)).map(|()| code),
+        exit::CHANGED | exit::CUT_OFF | exit::UNDECIDED => {
+            terminal::print(&String::from_utf8_lossy(output)).map(|()| code)
+        }
         // It has printed an error.
         _ => Ok(code),
     }

@@ -47,6 +47,7 @@ enum Shown {
     Nothing,
     Changed,
     CutOff,
+    Undecided,
     Died,
     NotBuilt,
 }
@@ -61,6 +62,7 @@ impl Shown {
             Some("no_violation" | "none") => Shown::Nothing,
             Some("simulator_changed") => Shown::Changed,
             Some("cut_off") => Shown::CutOff,
+            Some("undecided") => Shown::Undecided,
             Some(_) => Shown::Died,
             None => Shown::NotBuilt,
         }
@@ -74,6 +76,7 @@ impl Shown {
             Shown::Nothing => ("no_violation", "no violation"),
             Shown::Changed => ("simulator_changed", "no violation, but the simulator has changed"),
             Shown::CutOff => ("cut_off", "the run was cut off"),
+            Shown::Undecided => ("undecided", "no violation, but the run has not tested the bug"),
             Shown::Died => ("died", "the process died"),
             Shown::NotBuilt => ("not_built", "Cargo cannot build or choose it, see above"),
         }
@@ -134,7 +137,12 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     if shown.iter().all(|(_, shown)| *shown == Shown::NotBuilt) {
         return Err(Error::usage("none of the versions could be tried"));
     }
-    let codes = [(Shown::Same, exit::VIOLATION), (Shown::CutOff, exit::CUT_OFF), (Shown::Changed, exit::CHANGED)];
+    let codes = [
+        (Shown::Same, exit::VIOLATION),
+        (Shown::CutOff, exit::CUT_OFF),
+        (Shown::Changed, exit::CHANGED),
+        (Shown::Undecided, exit::UNDECIDED),
+    ];
     let worst = codes.into_iter().find(|(wanted, _)| shown.iter().any(|(_, shown)| shown == wanted));
     Ok(worst.map_or(exit::CLEAN, |(_, code)| code))
 }

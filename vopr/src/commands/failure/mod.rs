@@ -13,14 +13,21 @@ pub(crate) mod timeline;
 
 use std::path::{Path, PathBuf};
 
+use engine::__private::Recorded;
 use engine::base::error::Error;
 use engine::base::format;
 use engine::search::input_paths;
-use engine::stored::kmb::{KmbError, KmbFile, ReadError};
+use engine::stored::kmb::{KmbError, KmbFile, ReadError, read_bounded};
 
 /// Reads the failure file that the user named.
 pub(crate) fn read_kmb(path: &Path) -> Result<KmbFile, Error> {
-    KmbFile::read(path).map_err(|error| match error {
+    read_recorded(path).map(|(kmb, _)| kmb)
+}
+
+/// The same, with the notes for a replay.
+fn read_recorded(path: &Path) -> Result<(KmbFile, Recorded), Error> {
+    let bytes = read_bounded(path).map_err(ReadError::Io);
+    bytes.and_then(|bytes| Recorded::decode(&bytes).map_err(ReadError::Content)).map_err(|error| match error {
         ReadError::Io(error) => Error::io("read", path, &error, "check the path"),
         ReadError::Content(KmbError::NotAKmb) if let Some(target) = input_paths::target_of(path) => {
             let (name, target, replay) = (format::path(path), format::printable(&target), format::replay(path));

@@ -9,6 +9,7 @@ use sim::{Case, Verdict};
 use super::report::Report;
 use super::{Arguments, attach};
 use crate::arguments::{Common, Printed};
+use engine::__private::{Recheck, Recorded};
 use engine::base::error::Error;
 use engine::base::{debugger, exit, files, printed, terminal};
 use engine::search::past_known;
@@ -20,7 +21,13 @@ use engine::stored::replay::{Replay, Replayed, Replayer};
 use engine::systems::{Engine, SystemEntry};
 
 /// Replays the file, and prints the result. `record` is the file of a raw input, or one that may be rewritten.
-pub(super) fn run(common: &Common, arguments: &Arguments, kmb: &KmbFile, record: Option<&Path>) -> Result<u8, Error> {
+pub(super) fn run(
+    common: &Common,
+    arguments: &Arguments,
+    kmb: &KmbFile,
+    notes: &Recorded,
+    record: Option<&Path>,
+) -> Result<u8, Error> {
     let mut engine = Engine::for_case(&kmb.case)?;
     let is_raw = arguments.target.is_some() || record.is_some() && !arguments.rewrites();
     let earlier = if is_raw { earlier_meaning(arguments, kmb, &mut engine)? } else { None };
@@ -37,19 +44,20 @@ pub(super) fn run(common: &Common, arguments: &Arguments, kmb: &KmbFile, record:
     } else if !arguments.no_check_invariants {
         replayer = replayer.with_other_seeds(arguments.other_seeds, arguments.limits.of_a_run().time_of_a_run() / 4);
     }
-    let replay = if common.verbose {
-        printed::recorded(|| replayer.recording().replay(&mut engine))?
+    let Recheck { replay, differences } = if common.verbose {
+        printed::recorded(|| Recheck::of(replayer.recording(), notes, &mut engine))??
     } else {
-        replayer.replay(&mut engine)
+        Recheck::of(replayer, notes, &mut engine)?
     };
     let stored = record.and_then(|file| Some((file, to_store(arguments, kmb, &replay, replay.exit_code(&known))?)));
-    let recorded = stored.as_ref().map_or(Ok(()), |(file, kmb)| write(kmb, file));
     let is_marked = arguments.mark_fixed && stored.is_some();
+    let recorded = stored.as_ref().map_or(Ok(()), |(file, kmb)| write(kmb, is_marked.then(|| notes.clone()), file));
     let code = if arguments.no_check_invariants || is_marked { exit::CLEAN } else { replay.exit_code(&known) };
     let report = Report {
         kmb,
         engine: &engine,
         replay: &replay,
+        differences: differences.as_deref(),
         known: replay.known(&known).filter(|_| !arguments.no_check_invariants),
         file: stored.map(|(file, _)| file),
         is_checked: !arguments.no_check_invariants,
@@ -72,7 +80,7 @@ fn behind_known(kmb: &KmbFile, known: &Known, engine: &mut Engine) -> Option<Kmb
 /// The new content of the file, if the replay is to change it.
 fn to_store(arguments: &Arguments, kmb: &KmbFile, replay: &Replay, code: u8) -> Option<KmbFile> {
     let is_stored = match replay.verdict {
-        Replayed::Changed if arguments.mark_fixed => {
+        Replayed::Changed | Replayed::Undecided if arguments.mark_fixed => {
             let today =
                 Kmb { system_version: SystemEntry::find(&kmb.case.system).ok()?.version.into(), ..kmb.kmb.clone() };
             return Some(KmbFile::of_this_revision(today, kmb.step.clone()));
@@ -85,8 +93,16 @@ fn to_store(arguments: &Arguments, kmb: &KmbFile, replay: &Replay, code: u8) -> 
     is_stored.then(|| KmbFile::new(replay.case.clone(), &kmb.system_version, kmb.origin.clone(), Some(&replay.outcome)))
 }
 
-fn write(kmb: &KmbFile, file: &Path) -> Result<(), Error> {
-    let bytes = kmb.encode().map_err(|error| Error::Internal(error.to_string()))?;
+/// A file that is `marked` as fixed keeps these notes, since it still describes the run that failed.
+fn write(kmb: &KmbFile, marked: Option<Recorded>, file: &Path) -> Result<(), Error> {
+    let bytes = match marked {
+        Some(mut notes) => {
+            notes.is_marked_fixed = true;
+            notes.encode(kmb)
+        }
+        None => kmb.encode(),
+    };
+    let bytes = bytes.map_err(|error| Error::Internal(error.to_string()))?;
     files::write_named(file, &bytes).map_err(|error| Error::io("write", file, &error, "make room"))
 }
 

@@ -42,10 +42,10 @@ pub(crate) struct Arguments {
     /// Update a file whose violation still occurs, but with a different trace
     #[arg(long, conflicts_with_all = ["target", "break_at", "no_check_invariants"])]
     renew: bool,
-    /// Accept that a file no longer fails although the simulator has changed since it was written, and update the file
+    /// Accept that a file no longer fails although its replay is undecided or the simulator has changed, and update the file
     #[arg(long, conflicts_with_all = ["renew", "target", "break_at", "no_check_invariants"])]
     mark_fixed: bool,
-    /// If the simulator has changed and a file shows no violation, try this many other seeds, within a quarter of --time-limit
+    /// If one run without a violation cannot show a fix, as for servers, try this many similar runs, within a quarter of --time-limit
     #[arg(long, value_name = "N", default_value_t = 200)]
     other_seeds: u64,
     /// The files are raw inputs (libFuzzer's crash-..., AFL++'s crashes) of this fuzz target [default: the target in their path]
@@ -82,9 +82,9 @@ impl Arguments {
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     if let Some(record) = &common.here {
-        let kmb = guard::handed_over()?;
+        let (kmb, recorded) = guard::handed_over_recorded()?;
         subprocess::end_with_parent();
-        return here::run(common, arguments, &kmb, record.as_deref());
+        return here::run(common, arguments, &kmb, &recorded, record.as_deref());
     }
     let sources = sources::of(arguments)?;
     let source = match &sources[..] {
@@ -93,12 +93,12 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         _ => return run_many(common, arguments, &sources),
     };
     if arguments.break_at.is_some() {
-        let kmb = source.read(arguments)?;
+        let (kmb, recorded) = source.read(arguments)?;
         // A debugger follows this process, not another one.
         if !SystemEntry::find(&kmb.case.system)?.is_described() {
             debugger::expect(&format::path_argument(&engine::base::text::started_as()))?;
         }
-        return here::run(common, arguments, &guard::restored(&kmb)?, None);
+        return here::run(common, arguments, &guard::restored(&kmb)?, &recorded, None);
     }
     let (code, output) = run_in_another_process(common, arguments, source)?;
     guard::print_output(code, &output)
@@ -130,13 +130,15 @@ fn run_many(common: &Common, arguments: &Arguments, sources: &[Source]) -> Resul
     let with = |code| codes.iter().copied().filter(|other| code == *other).count();
     let (clean, failing) = (with(exit::CLEAN), with(exit::VIOLATION));
     let (changed, cut_off) = (with(exit::CHANGED), with(exit::CUT_OFF));
+    let undecided = with(exit::UNDECIDED);
     let unless_none = |files, words| if files == 0 { String::new() } else { format!(", {files} {words}") };
     let totals = format!(
-        "{}: {failing} failing, {clean} not failing, {} not replayed{}{}\n",
+        "{}: {failing} failing, {clean} not failing, {} not replayed{}{}{}\n",
         count(sources.len(), "file", "files"),
-        sources.len() - clean - failing - changed - cut_off,
+        sources.len() - clean - failing - changed - cut_off - undecided,
         unless_none(changed, "undecided since the simulator has changed"),
         unless_none(cut_off, "cut off"),
+        unless_none(undecided, "undecided"),
     );
     let totals = match common.format {
         Format::Human => terminal::print(&totals),
@@ -151,7 +153,7 @@ fn run_many(common: &Common, arguments: &Arguments, sources: &[Source]) -> Resul
 
 /// Runs the case of a file in another process. Returns the exit code and the output, which say so if that process dies.
 fn run_in_another_process(common: &Common, arguments: &Arguments, source: &Source) -> Result<(u8, Vec<u8>), Error> {
-    let kmb = &source.read(arguments)?;
+    let (kmb, recorded) = &source.read(arguments)?;
     let record = source.is_raw().then(|| kmb.write_new(&arguments.output_directory.path));
     let record = record.and_then(|written| match written {
         Ok(file) => Some(file),
@@ -162,8 +164,8 @@ fn run_in_another_process(common: &Common, arguments: &Arguments, source: &Sourc
             None
         }
     });
-    let ending = guard::start(
-        kmb,
+    let ending = guard::start_recorded(
+        (kmb, recorded),
         record.as_deref().or(arguments.rewrites().then_some(source.path())),
         arguments.limits.of_a_run(),
         &AtomicBool::new(false),

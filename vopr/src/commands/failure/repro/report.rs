@@ -19,11 +19,16 @@ use engine::stored::known::Entry;
 use engine::stored::replay::{Replay, Replayed, has_changed};
 use engine::systems::{Engine, Wording};
 
+/// Without `--verbose`, so many differences are listed. A new runtime changes hundreds of files.
+const DIFFERENCES_MAX: usize = 12;
+
 /// The result of a replay.
 pub(super) struct Report<'a> {
     pub kmb: &'a KmbFile,
     pub engine: &'a Engine,
     pub replay: &'a Replay,
+    /// How today's cluster differs from the one that the file records.
+    pub differences: Option<&'a [String]>,
     /// The known cause at which the run ended.
     pub known: Option<&'a Entry>,
     /// The file that was written.
@@ -44,7 +49,11 @@ impl Printed for Report<'_> {
         }
         versions(kmb, engine, &mut text);
         text.push_str(&description::withdrawn(&kmb.case));
-        if replay.other_seeds > 0 {
+        self.list_differences(&mut text);
+        if replay.other_seeds > 0 && !has_changed(kmb, engine.system()) {
+            let runs = count(replay.other_seeds as usize, "similar run was", "similar runs were");
+            let _ = writeln!(text, "the file's own run does not show its violation; {runs} tried");
+        } else if replay.other_seeds > 0 {
             let _ = writeln!(
                 text,
                 "another revision of the simulator wrote the file, and its own seed does not show its violation; {} tried",
@@ -77,7 +86,9 @@ impl Printed for Report<'_> {
             "other_seeds": replay.other_seeds, "other_seed": self.other_seed().map(|seed| seed.to_string()),
             "ignored": outcome.ignored, "committed": outcome.committed, "virtual_nanoseconds": outcome.time,
             "expected": kmb.expected, "went_past": replay.passed, "former_bugs": replay.former_bugs,
-            "simulator_changed": has_changed(kmb, self.engine.system()), "cut_off": replay.cut_off,
+            "simulator_changed": has_changed(kmb, self.engine.system()), "differences": self.differences,
+            "cut_off": replay.cut_off.as_ref().filter(|_| replay.verdict != Replayed::Undecided),
+            "undecided": replay.cut_off.as_ref().filter(|_| replay.verdict == Replayed::Undecided),
         })
     }
 
@@ -87,6 +98,24 @@ impl Printed for Report<'_> {
 }
 
 impl Report<'_> {
+    fn list_differences(&self, text: &mut String) {
+        let is_same_run = self.kmb.digest.is_none_or(|digest| digest == self.replay.outcome.digest);
+        match self.differences {
+            None | Some([]) if is_same_run || !self.engine.system().is_described() => {}
+            None => text.push_str("the file does not record its cluster, so vopr cannot name what differs\n"),
+            Some([]) => text.push_str("the run differs, although nothing that the file records does\n"),
+            Some(lines) => {
+                let most = if self.verbose { lines.len() } else { DIFFERENCES_MAX };
+                text.extend(
+                    lines.iter().take(most).flat_map(|line| ["differs: ".into(), format::printable(line), "\n".into()]),
+                );
+                if lines.len() > most {
+                    let _ = writeln!(text, "and {} more; --verbose lists them", lines.len() - most);
+                }
+            }
+        }
+    }
+
     fn result(&self) -> &'static str {
         if self.is_marked { "marked_fixed" } else { self.replay.verdict.name() }
     }
@@ -121,15 +150,22 @@ impl Report<'_> {
         }
         if let Some(why) = &replay.cut_off {
             let lines: Vec<_> = why.lines().map(format::printable).collect();
-            let _ = writeln!(text, "the run was not checked to its end: {}", lines.join("\n    "));
+            let what = if replay.verdict == Replayed::Undecided {
+                "has not tested the bug"
+            } else {
+                "was not checked to its end"
+            };
+            let _ = writeln!(text, "the run {what}: {}", lines.join("\n    "));
         }
-        if replay.verdict == Replayed::Changed && !self.is_marked {
+        if matches!(replay.verdict, Replayed::Changed | Replayed::Undecided) && !self.is_marked {
             text.push_str("search for the bug again; if you know that it is gone, --mark-fixed says so in the file\n");
         }
         let words = replay.verdict.words();
         let (style, words) = match replay.verdict {
             _ if self.is_marked => (GOOD, "marked as fixed: the file has today's revision now"),
-            _ if self.other_seed().is_some() => (DOUBTFUL, "reproduced: the same violation under another seed"),
+            _ if self.other_seed().is_some() && !is_absent => {
+                (DOUBTFUL, "reproduced: the same violation under another seed")
+            }
             Replayed::Compared(Comparison::NoViolation) if !description::withdrawn(&kmb.case).is_empty() => {
                 (GOOD, "not reproduced: no violation without that bug")
             }

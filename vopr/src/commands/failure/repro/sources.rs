@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use super::Arguments;
-use crate::commands::failure::{kmb_files, read_kmb};
+use crate::commands::failure::{kmb_files, read_recorded};
+use engine::__private::Recorded;
 use engine::base::error::Error;
 use engine::base::{format, terminal};
 use engine::entry::fuzz_entry;
@@ -87,16 +88,16 @@ impl Source {
     }
 
     /// Reads it as a failure file whose case can be run.
-    pub fn read(&self, arguments: &Arguments) -> Result<KmbFile, Error> {
-        let kmb = match self {
-            Source::Raw { target, input } => convert(arguments, target, &input.bytes)?,
-            Source::Kmb(path) => read_kmb(path)?,
+    pub fn read(&self, arguments: &Arguments) -> Result<(KmbFile, Recorded), Error> {
+        let (kmb, recorded) = match self {
+            Source::Raw { target, input } => (convert(arguments, target, &input.bytes)?, Recorded::default()),
+            Source::Kmb(path) => read_recorded(path)?,
         };
         if let Some(named) = arguments.system.other_than(&kmb.case.system) {
             let (file, own) = (format::path(self.path()), format::printable(&kmb.case.system));
             terminal::tell(&format!("warning: {file} is replayed on its own system, {own}, and not on {named}"));
         }
-        Engine::for_case(&kmb.case).map(|_| kmb)
+        Engine::for_case(&kmb.case).map(|_| (kmb, recorded))
     }
 }
 

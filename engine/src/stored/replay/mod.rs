@@ -3,13 +3,21 @@
 //! A single run of the stored case can hide the bug in two ways. It can end early at another violation: at a rule that is newer
 //! than the file, or at a known cause. And it can take another course, if the simulator has changed. So the replay goes on past
 //! those violations, tries the adapter's former behaviour, and tries other seeds. The stored rule is never ignored.
+//!
+//! "Fixed" needs a run that has put the bug to the test. For servers, whose runs change with every byte of their programs, it
+//! also needs similar runs.
+
+mod fix_evidence;
+pub(crate) mod recheck;
+mod similar;
 
 use std::time::Duration;
 
 use sim::invariants::has_panics;
+use sim::invariants::process::property;
 use sim::{Case, Verdict};
 
-use crate::base::{exit, format, run_time};
+use crate::base::{exit, format};
 use crate::cases::cause::{Cause, Stepped};
 use crate::cases::limits::IGNORED_MAX;
 use crate::cases::revision::{self, REVISION};
@@ -20,6 +28,8 @@ use crate::stored::description;
 use crate::stored::kmb::KmbFile;
 use crate::stored::known::{Entry, Known};
 use crate::systems::{Engine, SystemEntry, wording};
+use fix_evidence::{Demands, Evidence};
+use recheck::Recorded;
 
 /// A replay goes on past at most so many other rules. Each takes another run.
 const PASSED_MAX: usize = 32;
@@ -34,6 +44,8 @@ pub enum Replayed {
     Changed,
     /// The run was cut off, so it does not show whether the bug is there.
     CutOff,
+    /// There is no violation, but no run has put the bug to the test.
+    Undecided,
 }
 
 impl Replayed {
@@ -43,6 +55,7 @@ impl Replayed {
             Replayed::Compared(comparison) => comparison.name(),
             Replayed::Changed => "simulator_changed",
             Replayed::CutOff => "cut_off",
+            Replayed::Undecided => "undecided",
         }
     }
 
@@ -52,6 +65,7 @@ impl Replayed {
             Replayed::Compared(comparison) => comparison.words(),
             Replayed::Changed => "the simulator has changed: this plan may miss a bug that is still there",
             Replayed::CutOff => "cut off: this run does not show whether a bug is there",
+            Replayed::Undecided => "undecided: this replay does not show whether the bug is there",
         }
     }
 }
@@ -71,7 +85,7 @@ pub struct Replay {
     pub former_bugs: Vec<&'static str>,
     /// How many other seeds were tried.
     pub other_seeds: u64,
-    /// Why the run was cut off, if that is the verdict.
+    /// Why the run was cut off or is undecided, if that is the verdict.
     pub cut_off: Option<String>,
     /// Whether the run is the one that an earlier revision stored. What it passed was then part of the failure from the start.
     is_earlier_step: bool,
@@ -84,6 +98,7 @@ impl Replay {
         match self.verdict {
             Replayed::Changed => exit::CHANGED,
             Replayed::CutOff => exit::CUT_OFF,
+            Replayed::Undecided => exit::UNDECIDED,
             Replayed::Compared(_) if is_violated && self.known(known).is_none() => exit::VIOLATION,
             Replayed::Compared(_) => exit::CLEAN,
         }
@@ -113,6 +128,7 @@ impl Replay {
 /// The settings of a replay.
 pub struct Replayer<'a> {
     kmb: &'a KmbFile,
+    recorded: Option<&'a Recorded>,
     known: &'a Known,
     record: bool,
     seeds_max: u64,
@@ -122,7 +138,7 @@ pub struct Replayer<'a> {
 impl<'a> Replayer<'a> {
     /// A replay that tries no other seed.
     pub fn new(kmb: &'a KmbFile, known: &'a Known) -> Self {
-        Replayer { kmb, known, record: false, seeds_max: 0, seeds_until: Duration::ZERO }
+        Replayer { kmb, recorded: None, known, record: false, seeds_max: 0, seeds_until: Duration::ZERO }
     }
 
     /// The engine keeps every observation.
@@ -131,7 +147,7 @@ impl<'a> Replayer<'a> {
         Replayer { record: true, ..self }
     }
 
-    /// If the simulator has changed, so many other seeds are tried, as long as this process has used less than this time.
+    /// If one run cannot show a fix, so many other seeds are tried, as long as this process has used less than this time.
     #[must_use]
     pub fn with_other_seeds(self, seeds_max: u64, seeds_until: Duration) -> Self {
         Replayer { seeds_max, seeds_until, ..self }
@@ -139,11 +155,83 @@ impl<'a> Replayer<'a> {
 
     /// Replays the file on an engine of its system.
     pub fn replay(&self, engine: &mut Engine) -> Replay {
+        let plain = self.plain(engine);
+        self.conclude(engine, plain)
+    }
+
+    /// Runs the stored case once.
+    fn plain(&self, engine: &mut Engine) -> Replay {
         let mut case = self.kmb.case.clone();
         if let Some(Violation { invariant, rule, .. }) = &self.kmb.expected {
             case.ignored.retain(|entry| !revision::covers(entry, invariant, rule));
         }
-        let mut plain = self.run(engine, case);
+        self.run(engine, case)
+    }
+
+    /// Decides from the plain run, which is the engine's last, and from as many further runs as that takes.
+    fn conclude(&self, engine: &mut Engine, plain: Replay) -> Replay {
+        let replay = self.look_further(engine, plain);
+        let seems_fixed = replay.exit_code(self.known) == exit::CLEAN && !self.is_found(&replay);
+        match &self.kmb.expected {
+            Some(expected) if seems_fixed && description::withdrawn(&replay.case).is_empty() => {
+                self.confirm(engine, replay, expected)
+            }
+            _ => replay,
+        }
+    }
+
+    /// Looks for evidence that the stored violation is gone.
+    fn confirm(&self, engine: &mut Engine, mut plain: Replay, expected: &Violation) -> Replay {
+        let is_described = engine.system().is_described();
+        let provenance = self.recorded.and_then(|recorded| recorded.provenance.as_ref());
+        let demands = Demands {
+            expected,
+            ruled_out: provenance.iter().flat_map(|it| &it.ruled_out).copied().collect(),
+            needs_assertion: is_described
+                && expected.invariant == property::NAME
+                && provenance.is_none_or(|it| it.has_held),
+        };
+        let own = demands.evidence(engine, &plain);
+        if own == Evidence::Full && !is_described {
+            return plain;
+        }
+        let mut other_seeds = 0;
+        let mut has_evidence = own == Evidence::Partial && !is_described;
+        while self.has_room(other_seeds) {
+            let similar = self.run(engine, similar::case(&plain.case, other_seeds));
+            other_seeds += 1;
+            // One bug often breaks several rules of its invariant.
+            let is_akin =
+                matches!(&similar.outcome.verdict, Verdict::Violated(it) if it.invariant == expected.invariant);
+            if is_described && is_akin && similar.known(self.known).is_none() {
+                return Replay { other_seeds, ..similar };
+            }
+            let similar = self.past_others(engine, similar, Some(expected));
+            if self.is_found(&similar) {
+                return Replay { other_seeds, ..similar };
+            }
+            let has_ended = !matches!(similar.outcome.verdict, Verdict::Violated(_));
+            has_evidence |= has_ended && !matches!(demands.evidence(engine, &similar), Evidence::None(_));
+        }
+        if other_seeds > 0 {
+            plain = Replay { other_seeds, ..self.run(engine, plain.case) };
+        }
+        if !has_evidence && !self.recorded.is_some_and(|recorded| recorded.is_marked_fixed) {
+            plain.verdict = Replayed::Undecided;
+            plain.cut_off = Some(match own {
+                Evidence::None(why) => why,
+                _ => "no similar run was checked to its end; --other-seeds and --time-limit allow more".into(),
+            });
+        }
+        plain
+    }
+
+    fn has_room(&self, other_seeds: u64) -> bool {
+        other_seeds < self.seeds_max && similar::time_used() < self.seeds_until
+    }
+
+    /// Goes on past what may hide the stored failure in the plain run.
+    fn look_further(&self, engine: &mut Engine, mut plain: Replay) -> Replay {
         let is_known = self.known.ends(&plain.outcome).is_some();
         let is_old = self.kmb.revision != Some(REVISION);
         // Without its planted bug, the case has no bug to miss.
@@ -171,16 +259,19 @@ impl<'a> Replayer<'a> {
     /// Looks for the stored violation, which the plain run of the case does not show.
     fn search(&self, engine: &mut Engine, plain: Replay, expected: &Violation, has_changed: bool) -> Replay {
         let own = plain.case.clone();
+        let fails = plain.exit_code(self.known) == exit::VIOLATION;
         let furthest = self.past_others(engine, plain, Some(expected));
         if self.is_found(&furthest) {
             return furthest;
         }
         let mut other_seeds = 0;
-        if has_changed {
+        // The file fails anyway, and each run of a process that spins takes seconds.
+        let is_blocked = fails && furthest.cut_off.is_some() && engine.system().is_described();
+        if has_changed && !is_blocked {
             if let Some(former) = self.as_formerly(engine, &own, expected) {
                 return former;
             }
-            while other_seeds < self.seeds_max && run_time::used() < self.seeds_until {
+            while self.has_room(other_seeds) {
                 let reseeded =
                     self.run(engine, Case { seed: seeds::mix(own.seed, "again", other_seeds), ..own.clone() });
                 let reseeded = self.past_others(engine, reseeded, Some(expected));

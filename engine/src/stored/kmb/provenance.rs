@@ -1,0 +1,197 @@
+//! What a failure file of servers records of its cluster, and how that differs from the cluster of a replay.
+//!
+//! The record is only compared. It never decides which program is started or which file is hashed.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+
+use serde::{Deserialize, Serialize};
+use toml::{Table, Value};
+
+use crate::base::error::Error;
+use crate::base::{files, system_file, text};
+use crate::stored::kmb::{KmbFile, Notes, read_stored};
+use crate::systems::SystemEntry;
+
+const NOTE: &str = "cluster";
+/// Each table of a record has at most this many bytes, so that the failure file stays within its limit.
+const TABLE_BYTES_MAX: usize = 64 << 10;
+/// A longer value of a key is recorded as its digest.
+const VALUE_BYTES_MAX: usize = 400;
+/// A larger file is recorded by its length.
+const HASHED_BYTES_MAX: u64 = 1 << 30;
+/// So many failure files tell whose a folder is.
+const SAMPLED_FILES: usize = 50;
+
+type Texts = BTreeMap<String, String>;
+
+/// The cluster on which a failure was found.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Provenance {
+    /// The name of the cluster file, and its folder.
+    file: String,
+    folder: String,
+    processor: String,
+    keys: Texts,
+    /// The digests of the files that commands name, and of the other files that processes have read.
+    programs: Texts,
+    read: Texts,
+    pub(crate) conditions: Texts,
+    /// The positions of the actions that the cluster file has ruled out.
+    pub(crate) ruled_out: BTreeSet<usize>,
+    /// Whether the broken assertion is also stated when it holds.
+    pub(crate) has_held: bool,
+}
+
+impl Provenance {
+    /// The record for a file that this process has made.
+    pub(crate) fn of_new(kmb: &KmbFile) -> Option<Provenance> {
+        let system = crate::systems::systems().find(|system| system.name == kmb.case.system)?;
+        (kmb.revision.is_some() && kmb.system_version == system.version).then(|| Provenance::today(system, kmb))?
+    }
+
+    /// The cluster of this process, if it has one.
+    pub(crate) fn today(system: &SystemEntry, kmb: &KmbFile) -> Option<Provenance> {
+        let path = system_file::named()?.canonicalize().ok()?;
+        let description = system.description()?;
+        let folder = path.parent()?;
+        let facts = description.facts(&kmb.case, kmb.expected.as_ref().map(|it| (&*it.invariant, &*it.rule)));
+        let named: BTreeSet<_> = facts.named.iter().filter_map(|path| path.canonicalize().ok()).collect();
+        let mut read: Vec<_> = facts.read.difference(&named).filter(|path| !path.starts_with("/proc")).collect();
+        read.sort_by_key(|path| !path.starts_with(folder));
+        let entry = |path: &PathBuf| {
+            Some((path.strip_prefix(folder).unwrap_or(path).to_string_lossy().into(), digest_of(path)?))
+        };
+        let is_ruled_out = |place: &usize| description.layout().lacks(kmb.case.actions[*place].what.fault()).is_some();
+        Some(Provenance {
+            file: path.file_name()?.to_string_lossy().into(),
+            folder: folder.to_string_lossy().into(),
+            processor: processor(),
+            keys: keys_of(&path),
+            programs: bounded(facts.named.iter().filter_map(entry)),
+            read: bounded(read.into_iter().filter_map(entry)),
+            conditions: bounded(facts.conditions.into_iter()),
+            ruled_out: (0..kmb.case.actions.len()).filter(is_ruled_out).collect(),
+            has_held: facts.has_held,
+        })
+    }
+
+    pub(crate) fn in_notes(notes: &Notes) -> Result<Option<Provenance>, serde_json::Error> {
+        notes.get(NOTE).map(|note| serde_json::from_str(note)).transpose()
+    }
+
+    /// A sentence for each way in which today's cluster differs from this one.
+    pub(crate) fn differences(&self, today: &Provenance) -> Vec<String> {
+        let mut lines = Vec::new();
+        let mut compare = |name: &str, then: &str, now: &str| {
+            lines.extend((then != now).then(|| format!("{name} was {then}, and is {now}")));
+        };
+        compare("the cluster file", &self.file, &today.file);
+        compare("the folder", &self.folder, &today.folder);
+        compare("the processor", &self.processor, &today.processor);
+        for key in self.keys.keys().chain(today.keys.keys()).collect::<BTreeSet<_>>() {
+            let [then, now] = [self, today].map(|it| it.keys.get(key).map_or("not set", String::as_str));
+            compare(&format!("`{key}`"), then, now);
+        }
+        for (path, then) in self.programs.iter().chain(&self.read) {
+            match today.programs.get(path).or(today.read.get(path)) {
+                Some(now) if now != then => lines.push(format!("{path} has changed")),
+                None if self.programs.contains_key(path) => lines.push(format!("{path} is no longer used")),
+                _ => {}
+            }
+        }
+        let added = today.programs.keys().filter(|path| !self.programs.contains_key(*path));
+        lines.extend(added.map(|path| format!("{path} is new")));
+        lines
+    }
+}
+
+pub(crate) fn notes(provenance: Option<&Provenance>) -> Notes {
+    provenance.and_then(|it| Some((NOTE.to_string(), serde_json::to_string(it).ok()?))).into_iter().collect()
+}
+
+/// Fails if a data directory has failures of another cluster file than that of this process.
+pub fn check_folder(directory: &Path) -> Result<(), Error> {
+    let Some(own) = system_file::named().and_then(|file| file.canonicalize().ok()) else { return Ok(()) };
+    let is_beside = directory.canonicalize().is_ok_and(|directory| directory.parent() == own.parent());
+    let paths = directory.read_dir().into_iter().flatten().filter_map(|entry| Some(entry.ok()?.path()));
+    let paths: BTreeSet<_> = paths.filter(|path| path.extension().is_some_and(|it| it == "kmb")).collect();
+    let recorded =
+        |path: &PathBuf| Provenance::in_notes(&KmbFile::decode_with_notes(&read_stored(path).ok()?).ok()?.1).ok()?;
+    for found in paths.iter().rev().take(SAMPLED_FILES).filter_map(recorded) {
+        let other = Path::new(&found.folder).join(&found.file);
+        // A cluster stays the same when its file is edited or renamed, and when its project is moved or copied.
+        let is_same = if other.file_name() == own.file_name() {
+            other == own || is_beside || !other.exists()
+        } else {
+            found.keys == keys_of(&own)
+        };
+        if !is_same {
+            return Err(Error::usage(format!(
+                "{} has failures of another cluster, {}; give each cluster its own --output-dir",
+                text::path(directory),
+                text::path(&other)
+            )));
+        }
+    }
+    Ok(())
+}
+
+fn bounded(entries: impl Iterator<Item = (String, String)>) -> Texts {
+    let mut bytes = 0;
+    let fits = |(name, value): &(String, String)| {
+        bytes += name.len() + value.len();
+        bytes <= TABLE_BYTES_MAX
+    };
+    entries.take_while(fits).collect()
+}
+
+/// The values of a cluster file by their dotted keys.
+fn keys_of(file: &Path) -> Texts {
+    let table = files::read_toml(file, "file of a cluster").ok().and_then(|text| toml::from_str::<Table>(&text).ok());
+    let mut open: Vec<(String, Value)> = table.into_iter().flatten().collect();
+    let mut keys = Texts::new();
+    while let Some((key, value)) = open.pop() {
+        if let Value::Table(table) = value {
+            open.extend(table.into_iter().map(|(name, value)| (format!("{key}.{name}"), value)));
+            continue;
+        }
+        let text = serde_json::to_string(&value).unwrap_or_default();
+        // Failure files are passed around, and these tables may have passwords.
+        let is_hidden =
+            key.split('.').any(|part| ["environment", "files"].contains(&part)) || text.len() > VALUE_BYTES_MAX;
+        keys.insert(
+            key,
+            if is_hidden {
+                format!("a text with the digest {:.8}", blake3::hash(text.as_bytes()).to_hex())
+            } else {
+                text
+            },
+        );
+    }
+    bounded(keys.into_iter())
+}
+
+/// Each file is hashed once in a process.
+fn digest_of(path: &Path) -> Option<String> {
+    static KNOWN: Mutex<BTreeMap<PathBuf, Option<String>>> = Mutex::new(BTreeMap::new());
+    let hash = || {
+        let file = File::open(path).ok()?;
+        match file.metadata().ok()?.len() {
+            length @ HASHED_BYTES_MAX.. => Some(format!("{length} bytes")),
+            _ => Some(format!("{:.16}", blake3::Hasher::new().update_reader(file).ok()?.finalize().to_hex())),
+        }
+    };
+    KNOWN.lock().unwrap_or_else(PoisonError::into_inner).entry(path.into()).or_insert_with(hash).clone()
+}
+
+/// Libraries choose their code by the features of the processor.
+fn processor() -> String {
+    let text = std::fs::read_to_string("/proc/cpuinfo").unwrap_or_default();
+    let field =
+        |name| text.lines().find_map(|line| Some(line.strip_prefix(name)?.split_once(": ")?.1)).unwrap_or("unknown");
+    format!("{} (features {:.8})", field("model name"), blake3::hash(field("flags").as_bytes()).to_hex())
+}
