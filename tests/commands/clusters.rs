@@ -72,6 +72,7 @@ fn with_parts(here: &Path, cluster: &str, arguments: &str) -> assert_cmd::Comman
     vopr(here, &format!("run --system cluster.toml --seed 1 --jobs 1 {arguments}"))
 }
 
+const FEW: &str = "name = 'few'\ndescription = 'd'\nworkload.requests = 10";
 const ONCE: &str = "--scenario baseline --iterations 1";
 
 #[test]
@@ -156,7 +157,7 @@ fn the_bug_of_a_new_server_is_found_by_the_first_run_of_a_campaign_and_its_fix_p
     let cluster = fs::read_to_string(folder.join("cluster.toml")).expect("a file");
     fs::write(folder.join("cluster.toml"), cluster.replace("server.py {address}", "server.py {address} --sync"))
         .expect("a file");
-    stdout(vopr(&folder, "repro --system cluster.toml").arg(file), 0);
+    stdout(vopr(&folder, "repro --system cluster.toml --other-seeds 2").arg(file), 0);
 }
 
 #[test]
@@ -224,5 +225,47 @@ fn the_benchmark_of_servers_finds_a_listed_result_and_nothing_in_the_safe_config
     ] {
         fs::write(here.path().join("first/list.toml"), wrong).expect("a file");
         vopr(here.path(), &format!("{bench} --limit 2s --output-dir wrong")).assert().code(2).stderr(contains(words));
+    }
+}
+
+#[test]
+fn a_shell_finds_the_folder_of_the_file_whatever_its_name() {
+    let here = directory();
+    let folder = here.path().join("it's a folder");
+    fs::create_dir(&folder).expect("a folder");
+    stdout(&mut with_parts(&folder, &ROLES.replace("RUN store", "mkdir wal && exec RUN store"), ONCE), 0);
+}
+
+#[test]
+fn no_request_comes_during_the_warm_up() {
+    let cluster = r#"nodes = 1
+        workload = 'echo'
+        startup = '3s'
+        node = 'sleep 1; : > warm; exec sleep 9999'
+        client = '''while read -r line; do [ -e warm ] || : > spoilt
+            [ -e spoilt ] || echo "$line" | sed 's/"type":"echo/&_ok/'; done'''
+        "#;
+    let here = directory();
+    fs::write(here.path().join("few.toml"), FEW).expect("a file");
+    for (key, code) in [("warm_up = '2s'", 0), ("", 2)] {
+        stdout(&mut with_parts(here.path(), &format!("{cluster}{key}"), "--scenario-file few.toml -n 1"), code);
+    }
+}
+
+#[test]
+fn a_reply_may_take_as_long_as_in_maelstrom() {
+    let node = "import json, os, sys, threading
+for line in sys.stdin:
+    message = json.loads(line)
+    body = {**message['body'], 'type': message['body']['type'] + '_ok', 'in_reply_to': message['body']['msg_id']}
+    text = json.dumps({'src': 'n0', 'dest': message['src'], 'body': body}) + '\\n'
+    threading.Timer(float(sys.argv[1]), os.write, (1, text.encode())).start()";
+    let here = directory();
+    fs::write(here.path().join("node.py"), node).expect("a file");
+    fs::write(here.path().join("few.toml"), FEW).expect("a file");
+    for (seconds, key, code) in [(1.5, "", 0), (4.5, "", 0), (5.5, "", 1), (1.5, "timeout = '1s'", 1)] {
+        let node = format!("{} -IS {{here}}/node.py {seconds}", python());
+        let cluster = format!("nodes = 1\nmaelstrom = true\nworkload = 'echo'\nnode = '{node}'\n{key}");
+        stdout(&mut with_parts(here.path(), &cluster, "--scenario-file few.toml -n 1"), code);
     }
 }

@@ -5,6 +5,8 @@ mod black_box;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod clusters;
 mod corpus;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod drivers;
 mod errors;
 mod failures;
 mod fuzzing;
@@ -23,9 +25,13 @@ mod regress;
 mod released_files;
 mod reports;
 mod running;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod sabotage_servers;
 mod scenario_files;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod servers_fixed;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_search;
 mod sharing;

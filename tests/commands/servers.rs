@@ -48,7 +48,7 @@ fn a_planted_bug_is_found_minimized_and_replayed_and_the_correct_node_passes_the
     stdout(vopr(here.path(), "minimize --system planted.toml --time 3s --output small.kmb").arg(file), 0);
     let text = stdout(&mut vopr(here.path(), "repro small.kmb --system=planted.toml --verbose"), 1);
     assert!(text.contains("the same violation and the same digest") && text.contains("| read of key "), "{text}");
-    stdout(vopr(here.path(), "repro small.kmb").env("VOPR_SYSTEM", "correct.toml"), 0);
+    stdout(vopr(here.path(), "repro small.kmb --other-seeds 2").env("VOPR_SYSTEM", "correct.toml"), 0);
     vopr(here.path(), "repro small.kmb").assert().code(2).stderr(contains("name the file of its cluster"));
 }
 
@@ -160,7 +160,7 @@ fn a_node_that_misbehaves_after_a_crash_is_never_a_pass_and_fixes_nothing() {
     with("forgets", "run --scenario-file own.toml --iterations 4 --seed 1 --save-failures --no-minimize", 1);
     assert!(with("garbage", "repro failures", 1).contains("another violation"));
     assert!(!with("refused", "repro failures", 5).contains("fixed"));
-    assert!(with("nothing", "repro failures", 0).contains("fixed"));
+    assert!(with("nothing", "repro failures --other-seeds 2", 0).contains("fixed"));
 }
 
 #[test]

@@ -164,3 +164,20 @@ fn a_log_of_more_than_64_megabytes_is_read_whole() {
     fs::write(&path, fs::read_to_string(&path).unwrap() + &padding).unwrap();
     assert_eq!(json(&mut vopr(here.path(), "stats --data-dir . --format json"), 0)["runs"], 3);
 }
+
+#[test]
+fn a_replay_whose_fault_is_skipped_is_not_called_fixed() {
+    let here = directory();
+    let mut kmb = KmbFile::read(&failing().files[0]).unwrap();
+    kmb.case.bugs.clear();
+    let crash = sim::ActionKind::Crash { target: sim::Target::Primary, down: 1_000_000 };
+    // The reference protocol has no options to tune.
+    let tune = sim::ActionKind::Tune { draws: 1 };
+    for (faults, code, result) in
+        [(&[crash][..], 0, "no_violation"), (&[tune], 6, "undecided"), (&[crash, tune], 6, "undecided")]
+    {
+        kmb.case.actions = faults.iter().map(|what| sim::Action { when: sim::When::At(1), what: *what }).collect();
+        fs::write(here.path().join("a.kmb"), kmb.encode().unwrap()).unwrap();
+        assert_eq!(json(&mut vopr(here.path(), "repro a.kmb --other-seeds 2 --format json"), code)["result"], result);
+    }
+}
