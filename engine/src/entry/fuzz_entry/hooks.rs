@@ -5,9 +5,10 @@ use std::ffi::{CStr, c_char, c_int};
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
-use super::{Setup, opening::Opening, run, start, with_entry};
+use super::{Setup, opening::Opening, run, start, test, with_entry};
 use crate::base::error::Error;
 use crate::base::terminal;
+use crate::search::counters;
 
 /// They come before those of the user, and of two flags the later one counts.
 const FLAGS: [&CStr; 2] = [
@@ -21,6 +22,10 @@ const FLAGS: [&CStr; 2] = [
 /// The file into which `cargo fuzz fmt` wants an input printed instead of run.
 static PRINT_TO: LazyLock<Option<PathBuf>> =
     LazyLock::new(|| std::env::var_os("RUST_LIBFUZZER_DEBUG_PATH").map(PathBuf::from));
+
+/// Whether libFuzzer minimizes a corpus, as in `cargo fuzz cmin`. It then needs the edges of each input alone.
+static IS_MERGING: LazyLock<bool> =
+    LazyLock::new(|| std::env::args_os().any(|argument| argument.as_encoded_bytes().starts_with(b"-merge_inner=")));
 
 /// `LLVMFuzzerInitialize`: prepares the target and its seeds, and adds vopr's flags. At an error, it ends the process.
 ///
@@ -49,7 +54,11 @@ pub unsafe fn initialize(target: &str, setup: Setup, count: *mut c_int, argument
 /// Runs an input, or prints it. Returns what `LLVMFuzzerTestOneInput` does: -1 keeps an input out of the corpus.
 pub fn test_input(target: &str, input: &[u8]) -> i32 {
     let Some(file) = &*PRINT_TO else {
-        run(target, input);
+        if *IS_MERGING {
+            test(target, input, counters::publish);
+        } else {
+            run(target, input);
+        }
         return 0;
     };
     let plan = or_exit(with_entry(target, |entry| entry.plan(input)));

@@ -100,14 +100,14 @@ pub fn run(target: &str, input: &[u8]) {
 }
 
 /// Runs one input of a target or of a format, and passes the reached slots of the coverage map to `publish`. For
-/// fuzzers that do not read libFuzzer's counters.
+/// fuzzers that do not read libFuzzer's counters. The edges of the code that an input reaches do not depend on earlier inputs.
 ///
 /// # Panics
 /// If the input breaks an invariant or a format, or if the target or an environment variable has an unknown name.
 pub fn test(target: &str, input: &[u8], publish: fn(&[u32])) {
     match formats::reader(target) {
         Some(read) => read(input),
-        None => with_entry(target, |entry| _ = entry.run(input, publish)).unwrap_or_else(|error| panic!("{error}")),
+        None => with_entry(target, |entry| entry.run_alone(input, publish)).unwrap_or_else(|error| panic!("{error}")),
     }
 }
 
@@ -265,6 +265,14 @@ impl Entry {
             return true;
         }
         panic!("{}", self.report(input, case, &outcome, &broken))
+    }
+
+    /// Runs an input in a new engine. A used engine skips the events before a snapshot, has grown its buffers already, and drops
+    /// the replicas of its last run, all of which shows in the edges.
+    fn run_alone(&mut self, input: &[u8], publish: fn(&[u32])) {
+        let kept = std::mem::replace(&mut self.engine, Engine::new(self.settings.system));
+        self.run(input, publish);
+        self.engine = kept;
     }
 
     /// Saves and announces the first run that is cut off for each reason. A reason that fails a search is a crash.
