@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
+use std::time::{Duration, Instant};
 
 use assert_cmd::Command;
 use serde_json::Value;
@@ -124,3 +125,12 @@ fn find_failing(directory: &Path) -> Failing {
 
 /// The options of the runs that find the bug.
 pub const FAILING_RUNS: &str = "--iterations 100 --seed 1";
+
+/// Waits for a condition. The bound only ends a test that would hang.
+pub fn wait_until(condition: impl Fn() -> bool) {
+    let began = Instant::now();
+    while !condition() {
+        assert!(began.elapsed() < Duration::from_mins(2), "in vain");
+        std::thread::sleep(Duration::from_millis(20));
+    }
+}

@@ -72,7 +72,7 @@ fn findings_are_saved_and_reproduced_and_the_search_continues() {
 fn the_first_finding_can_end_the_campaign() {
     let here = directory();
     let Failing { bug, scenario, .. } = failing();
-    let fuzz = format!("fuzz {scenario} --bug {bug} --time 60s --seed 3 --stop-on-first --output-dir found");
+    let fuzz = format!("fuzz {scenario} --bug {bug} --runs 1000000 --seed 3 --stop-on-first --output-dir found");
     let text = stdout(&mut vopr(here.path(), &fuzz), 1);
     assert!(text.contains("vopr repro found"), "{text}");
 }
@@ -112,7 +112,9 @@ fn an_interrupt_ends_a_campaign_cleanly() {
         .stderr(std::process::Stdio::null())
         .spawn()
         .expect("it starts");
-    std::thread::sleep(std::time::Duration::from_secs(2));
+    crate::support::wait_until(|| {
+        here.path().join("failures/corpus/baseline").read_dir().is_ok_and(|all| all.count() > 0)
+    });
     let kill = std::process::Command::new("kill").args(["-INT", &child.id().to_string()]).status();
     assert!(kill.expect("kill runs").success());
     let mut text = String::new();

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use crate::interfaces::dashboard::Dashboard;
 #[cfg(unix)]
 use crate::interfaces::tui::Terminal;
-use crate::support::{Failing, command, directory, example, failing, json, kmb_files, vopr};
+use crate::support::{Failing, command, directory, example, failing, json, json_either_way, kmb_files, vopr};
 
 /// The program of `vopr/examples/dying.rs`: `vopr` with a system that dies.
 pub fn program() -> PathBuf {
@@ -43,7 +43,7 @@ fn check(bug: &str, how: &str) {
     let here = directory();
     let system = format!("--system dying --bug {bug}");
     let fuzz = format!("fuzz baseline {system} --runs 400 --seed 1 --stop-on-first --output-dir found --format json");
-    let value = json(&mut dying(here.path(), &fuzz), 1);
+    let value = json(&mut dying(here.path(), &format!("{fuzz} {}", limit(bug))), 1);
     let deaths = value["deaths"].as_array().expect("a list");
     assert_eq!(deaths.len(), 1, "{value}");
     let path = |value: &serde_json::Value| value.as_str().expect("a path").to_string();
@@ -107,16 +107,18 @@ fn memory_taken_at_once_becomes_a_failure_file() {
 fn a_campaign_survives_any_number_of_deaths() {
     let here = directory();
     let fuzz = "fuzz baseline --system dying --bug abort --seed 1 --output-dir found --format json";
-    let value = json(&mut dying(here.path(), &format!("{fuzz} --time 8s")), 1);
+    let value = json(&mut dying(here.path(), &format!("{fuzz} --runs 1500")), 1);
     let deaths = value["deaths"].as_array().expect("a list");
     assert_eq!(deaths.len(), 1, "{value}");
     assert!(deaths[0]["count"].as_u64() > Some(10), "{value}");
-    assert!(value["seconds"].as_f64() > Some(7.5), "{value}");
+    assert!(value["runs"].as_u64() >= Some(1500), "{value}");
     assert_eq!(kmb_files(&here.path().join("found")).len(), 1);
     let stats = json(&mut dying(here.path(), "stats --data-dir found --format json"), 0);
     assert_eq!(stats["campaigns"][0]["died"], deaths[0]["count"]);
     let value = json(&mut dying(here.path(), &format!("{fuzz} --runs 50")), 1);
     assert!((50..60).contains(&value["runs"].as_u64().expect("a number")), "{value}");
+    let value = json_either_way(&mut dying(here.path(), &format!("{fuzz} --time 2s")));
+    assert!(value["seconds"].as_f64() > Some(1.9), "{value}");
 }
 
 /// `vopr run` reports the scenario at which the system dies, and goes on with the next one.
@@ -378,9 +380,10 @@ fn a_disk_that_fills_up_ends_a_campaign_with_an_error() {
 fn a_corpus_that_becomes_unwritable_is_reported() {
     let here = directory();
     let corpus = here.path().join("inputs");
-    let child = Command::new(env!("CARGO_BIN_EXE_vopr"))
+    let mut child = Command::new(env!("CARGO_BIN_EXE_vopr"))
         .current_dir(&here)
-        .args(["fuzz", "baseline", "--time", "6s", "--seed", "3", "--corpus", "inputs"])
+        .args(["fuzz", "baseline", "--stop-at-eof", "--time", "2m", "--seed", "3", "--corpus", "inputs"])
+        .stdin(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
         .expect("it starts");
@@ -390,9 +393,15 @@ fn a_corpus_that_becomes_unwritable_is_reported() {
     // Root may write to any folder, so the test replaces the folder with a file.
     std::fs::rename(&corpus, here.path().join("elsewhere")).expect("it moves");
     std::fs::write(&corpus, "a file in its place").expect("it is written");
-    let output = child.wait_with_output().expect("an end");
-    let told = String::from_utf8(output.stderr).expect("text");
-    assert_eq!(output.status.code(), Some(0), "{told}");
+    let mut told = String::new();
+    for line in BufReader::new(child.stderr.take().expect("a pipe")).lines().map_while(Result::ok) {
+        // A line of progress after the warning shows that the search goes on.
+        if told.contains("no more inputs") {
+            child.stdin = None;
+        }
+        told += &line;
+    }
+    assert_eq!(child.wait().expect("an end").code(), Some(0), "{told}");
     assert_eq!(told.matches("no more inputs are kept in inputs").count(), 1, "{told}");
 }
 

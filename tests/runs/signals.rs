@@ -3,11 +3,11 @@
 
 use std::path::Path;
 use std::process::Command;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use crate::runs::deaths::{children, program, signal};
 use crate::runs::pipes::script;
-use crate::support::directory;
+use crate::support::{directory, wait_until};
 
 #[test]
 fn signals_end_a_campaign_with_its_reports() {
@@ -43,8 +43,9 @@ fn work_that_is_terminated_before_its_end_is_no_success() {
             .spawn()
             .expect("it starts");
         wait_until(|| !children(child.id()).is_empty());
-        // For the worker to get its own handlers.
-        std::thread::sleep(Duration::from_millis(500));
+        // The worker starts its threads once it has its own handlers.
+        let threads = |worker: &u32| Path::new(&format!("/proc/{worker}/task")).read_dir().map_or(0, Iterator::count);
+        wait_until(|| children(child.id()).iter().any(|worker| threads(worker) > 2));
         signal(&format!("-{name}"), child.id());
         let output = child.wait_with_output().expect("an end");
         let value: serde_json::Value = serde_json::from_slice(&output.stdout).expect("one JSON document");
@@ -56,7 +57,13 @@ fn work_that_is_terminated_before_its_end_is_no_success() {
 #[test]
 fn a_timeout_ends_a_campaign_with_its_reports() {
     let here = directory();
-    let output = script(here.path(), "timeout 3 \"$VOPR\" fuzz baseline --format json");
+    // At SIGALRM, the time of `timeout` is up.
+    let output = script(
+        here.path(),
+        "timeout 120 \"$VOPR\" fuzz baseline --format json &
+         while kill -0 $! && ! ls failures/corpus/baseline/* > /dev/null 2>&1; do sleep 0.1; done
+         kill -ALRM $!; wait $!",
+    );
     let value: serde_json::Value = serde_json::from_slice(&output.stdout).expect("one JSON document");
     assert_eq!((output.status.code(), &value["interrupted"]), (Some(124), &true.into()), "{value}");
 }
@@ -78,12 +85,4 @@ fn a_worker_that_hangs_does_not_outlive_its_campaign() {
     child.kill().expect("kill -9");
     child.wait().expect("an end");
     wait_until(|| !workers.iter().any(|worker| Path::new(&format!("/proc/{worker}")).exists()));
-}
-
-fn wait_until(condition: impl Fn() -> bool) {
-    let began = Instant::now();
-    while !condition() {
-        assert!(began.elapsed() < Duration::from_secs(30), "in vain");
-        std::thread::sleep(Duration::from_millis(20));
-    }
 }
