@@ -60,6 +60,12 @@ pub use world::branch::{Branch, Onward};
 pub use world::case::{Case, Outcome, Verdict};
 pub use world::system::{AdminCommand, Bug, BugSet, ClusterSpec, Env, System};
 
+/// For the other crates of vopr. This is no API, and changes without notice.
+#[doc(hidden)]
+pub mod __private {
+    pub use crate::base::checking::listen_to_checks;
+}
+
 mod released;
 #[doc(hidden)]
 pub use released::*;

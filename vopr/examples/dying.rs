@@ -48,6 +48,8 @@ impl Dying {
     fn die(&self) {
         match self.fatal {
             Some(0) => std::process::abort(),
+            // Only the process that creates this folder hangs, as if its host had stalled.
+            Some(1) if std::env::var_os("HANG_ONCE").is_some_and(|path| std::fs::create_dir(path).is_err()) => {}
             Some(1) => loop {
                 std::thread::park();
             },

@@ -84,9 +84,7 @@ pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result
     let (limits, are_own) = (Limits::usual(), Limits::usual() != Limits::OF_A_RUN);
     Ok(each_argument(command, &|argument| match (argument.get_id().as_str(), &project.data_dir) {
         ("system", _) if let Some(name) = project::named_system() => argument.default_value(name),
-        ("time_limit", _) if are_own => {
-            argument.default_value(&*format!("{}s", limits.time_of_a_run().as_secs()).leak())
-        }
+        ("time_limit", _) => argument.default_value(&*format!("{}s", limits.time_of_a_run().as_secs()).leak()),
         ("memory_limit", _) if are_own => argument.default_value(&*limits.megabytes.to_string().leak()),
         ("known", _) if is_its_system => argument.default_values(project.known.iter().map(|file| leaked(file))),
         (_, Some(folder)) if argument.get_env() == Some("VOPR_DATA_DIR".as_ref()) => {

@@ -4,7 +4,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use crate::base::stopwatch::Stopwatch;
-use crate::base::system_file;
+use crate::base::{checking, system_file};
 
 /// Reading all of `/proc` takes milliseconds, so a reading is used for this long.
 const FRESH: Duration = Duration::from_millis(200);
@@ -58,8 +58,9 @@ pub(crate) fn usage(process: u32) -> Option<Usage> {
 fn add_up(all: &[Stat], process: u32) -> Usage {
     let Some(root) = all.iter().find(|stat| stat.id == process) else { return Usage::default() };
     let (mut ticks, mut pages, mut parents) = (root.ticks, 0, vec![process]);
+    let is_vopr = |stat: &Stat| stat.name == root.name || stat.name == checking::THREAD_NAME;
     while let Some(parent) = parents.pop() {
-        for child in all.iter().filter(|stat| stat.parent == parent && stat.name != root.name) {
+        for child in all.iter().filter(|stat| stat.parent == parent && !is_vopr(stat)) {
             ticks += child.ticks;
             pages += if child.name == IN_SNAPSHOT { 0 } else { child.pages };
             parents.push(child.id);

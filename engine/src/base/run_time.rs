@@ -1,16 +1,18 @@
 //! The time that counts against the limit of a run: processor time, and the time in which all threads sleep. A busy machine
-//! makes no run look longer, and a deadlock still ends.
+//! makes no run look longer, and a deadlock still ends. The time in which vopr checks a history does not count.
 //!
 //! Linux tells both in `/proc`. Elsewhere, all elapsed time counts.
 
 use std::path::Path;
 use std::time::Duration;
 
-use crate::base::descendants;
 use crate::base::stopwatch::Stopwatch;
+use crate::base::{checking, descendants};
 
 /// The unit of the times in `/proc`, on all architectures that Rust supports.
 const TICK: Duration = Duration::from_millis(10);
+/// Checking counts after this time. The built-in checkers give up much sooner, but a user's checker or model may hang.
+const CHECKING_MAX: Duration = Duration::from_mins(5);
 
 /// Measures the time that a process takes, as long as somebody looks at it several times a second.
 #[derive(Clone, Copy, Debug)]
@@ -20,12 +22,36 @@ pub struct RunTime {
     /// The elapsed time and the processor time at the last look.
     before: (Duration, Option<Duration>),
     counted: Duration,
+    checking: Duration,
+}
+
+/// What a process is doing.
+#[derive(Clone, Copy)]
+struct Look {
+    /// Its processor time so far.
+    used: Duration,
+    /// How many of its threads run, or wait for a processor or a disk.
+    awake: u32,
+    is_checking: bool,
+}
+
+/// Fields 2, 3, 14 and 15 of `proc_pid_stat(5)`, for a process or a thread.
+struct Stat {
+    is_checking: bool,
+    is_awake: bool,
+    ticks: u32,
 }
 
 impl RunTime {
     /// Begins at zero for the process with this id.
     pub fn start(process: u32) -> Self {
-        RunTime { process, wall: Stopwatch::start(), before: (Duration::ZERO, None), counted: Duration::ZERO }
+        RunTime {
+            process,
+            wall: Stopwatch::start(),
+            before: (Duration::ZERO, None),
+            counted: Duration::ZERO,
+            checking: Duration::ZERO,
+        }
     }
 
     /// Begins at zero again.
@@ -37,14 +63,15 @@ impl RunTime {
     pub fn elapsed(&mut self) -> Duration {
         let (wall, look) = (self.wall.elapsed(), look(self.process));
         let passed = wall.saturating_sub(self.before.0);
-        self.counted += match (look, self.before.1) {
-            (None | Some((_, 0)), _) => passed,
+        let sum = if look.is_some_and(|look| look.is_checking) { &mut self.checking } else { &mut self.counted };
+        *sum += match (look, self.before.1) {
+            (None | Some(Look { awake: 0, .. }), _) => passed,
             // Each thread makes a run of its own.
-            (Some((used, awake)), Some(before)) => used.saturating_sub(before) / awake,
+            (Some(Look { used, awake, .. }), Some(before)) => used.saturating_sub(before) / awake,
             (Some(_), None) => Duration::ZERO,
         };
-        self.before = (wall, look.map(|(used, _)| used));
-        self.counted
+        self.before = (wall, look.map(|look| look.used));
+        self.counted + self.checking.saturating_sub(CHECKING_MAX)
     }
 }
 
@@ -53,29 +80,29 @@ pub fn used() -> Duration {
     cpu_time::ProcessTime::now().as_duration()
 }
 
-/// The processor time of a process, and how many of its threads run or wait for a processor or a disk.
-fn look(process: u32) -> Option<(Duration, u32)> {
+fn look(process: u32) -> Option<Look> {
     let folder = Path::new("/proc").join(process.to_string());
-    let (_, ticks) = stat(&folder)?;
-    let threads = folder.join("task").read_dir().ok()?.filter_map(Result::ok);
-    let awake = threads.filter(|thread| matches!(stat(&thread.path()), Some(('R' | 'D', _)))).count() as u32;
+    let ticks = stat(&folder)?.ticks;
+    let threads: Vec<Stat> = folder.join("task").read_dir().ok()?.filter_map(|it| stat(&it.ok()?.path())).collect();
+    let is_checking = threads.iter().any(|thread| thread.is_checking);
+    let awake = threads.iter().filter(|thread| thread.is_awake).count() as u32;
     // The thread that looks is awake, too.
     let awake = awake.saturating_sub((process == std::process::id()).into());
     if let Some(usage) = descendants::usage(process) {
         // A run sleeps while one of its nodes computes.
-        return Some((TICK.saturating_mul(usage.ticks as u32), awake.max(1)));
+        return Some(Look { used: TICK.saturating_mul(usage.ticks as u32), awake: awake.max(1), is_checking });
     }
-    Some((TICK.saturating_mul(ticks), awake))
+    Some(Look { used: TICK.saturating_mul(ticks), awake, is_checking })
 }
 
-/// The state and the ticks of processor time of a process or thread: fields 3, 14 and 15 of `proc_pid_stat(5)`.
-fn stat(folder: &Path) -> Option<(char, u32)> {
+fn stat(folder: &Path) -> Option<Stat> {
     let text = std::fs::read_to_string(folder.join("stat")).ok()?;
     // The second field is a name in brackets, which may contain anything.
-    let mut fields = text.rsplit_once(") ")?.1.split(' ');
-    let state = fields.next()?.chars().next()?;
+    let (name, fields) = text.split_once('(')?.1.rsplit_once(") ")?;
+    let mut fields = fields.split(' ');
+    let is_awake = matches!(fields.next()?, "R" | "D");
     let (user, system) = (fields.nth(10)?.parse::<u32>().ok()?, fields.next()?.parse::<u32>().ok()?);
-    Some((state, user.saturating_add(system)))
+    Some(Stat { is_checking: name == checking::THREAD_NAME, is_awake, ticks: user.saturating_add(system) })
 }
 
 #[cfg(all(test, target_os = "linux"))]
@@ -91,7 +118,7 @@ mod tests {
         while time.elapsed() < Duration::from_millis(300) {
             std::thread::sleep(TICK);
         }
-        let used = look(child.id()).unwrap().0;
+        let used = look(child.id()).unwrap().used;
         child.kill().unwrap();
         child.wait().unwrap();
         used

@@ -22,7 +22,7 @@ use crate::base::{exit, format, terminal};
 use crate::cases::cause::Cause;
 use crate::cases::violation::Violation;
 use crate::process::crash::{CrashFile, leave_no_core_file};
-use crate::process::subprocess::Limits;
+use crate::process::subprocess::{Excess, Limits};
 use crate::stored::kmb::{Kmb, KmbFile, Origin};
 use crate::systems::Engine;
 
@@ -117,6 +117,11 @@ pub struct Judge {
     program: PathBuf,
     limits: Limits,
     process: Option<(Child, Receiver<Vec<u8>>, CrashFile)>,
+    /// The frame of the current case, for a second try.
+    order: Vec<u8>,
+    /// Whether a run that exceeds the time limit is tried again before that counts.
+    confirms_timeouts: bool,
+    has_timed_out: bool,
 }
 
 impl Judge {
@@ -129,13 +134,20 @@ impl Judge {
 
     /// Starts a process of a build of vopr.
     pub fn of(program: &Path, limits: Limits) -> Result<Self, Error> {
-        let mut judge = Judge { program: program.to_path_buf(), limits, process: None };
+        let mut judge = Judge::unstarted(program, limits);
+        judge.confirms_timeouts = true;
         judge.start().map(|()| judge)
     }
 
-    /// A judge of the same program with these limits. Its process starts with its first case.
+    /// A judge of the same program with these limits. Its process starts with its first case. It is for variants of a case,
+    /// whose timeouts are no findings and get no second try.
     pub(crate) fn another(&self, limits: Limits) -> Self {
-        Judge { program: self.program.clone(), limits, process: None }
+        Judge::unstarted(&self.program, limits)
+    }
+
+    fn unstarted(program: &Path, limits: Limits) -> Self {
+        let program = program.to_path_buf();
+        Judge { program, limits, process: None, order: Vec::new(), confirms_timeouts: false, has_timed_out: false }
     }
 
     fn start(&mut self) -> Result<(), Error> {
@@ -189,22 +201,32 @@ impl Judge {
 
     /// `end` is what follows the case in its frame.
     fn hand_over(&mut self, case: &Case, end: &[u8]) -> Result<(), Error> {
-        if self.process.is_none() {
-            self.start()?;
-        }
         let kmb = KmbFile::new(case.clone(), "", Origin::Run { seed: case.seed, scenario: String::new() }, None);
         let mut bytes = kmb.encode().map_err(|error| Error::usage(error.to_string()))?;
         bytes.extend_from_slice(end);
+        self.order = framed(&bytes);
+        self.send()
+    }
+
+    fn send(&mut self) -> Result<(), Error> {
+        if self.process.is_none() {
+            self.start()?;
+        }
         if let Some(stdin) = self.process.as_mut().and_then(|(child, ..)| child.stdin.as_mut()) {
             // An error means that the process is gone, which `finish` notices.
-            let _ = stdin.write_all(&framed(&bytes));
+            let _ = stdin.write_all(&self.order);
         }
         Ok(())
     }
 
     /// Waits for the end of the run that [`Judge::begin`] began.
     pub fn finish(&mut self) -> Result<Judged, Error> {
-        let frame = match self.frame(self.limits) {
+        let mut frame = self.frame(self.limits);
+        if frame.is_err() && self.has_timed_out && self.confirms_timeouts {
+            self.send()?;
+            frame = self.frame(self.limits);
+        }
+        let frame = match frame {
             Ok(frame) => frame,
             Err(how) => return Ok(Judged { ended: Ended::Died(how), ..Judged::default() }),
         };
@@ -224,11 +246,12 @@ impl Judge {
                 Err(RecvTimeoutError::Timeout) => {}
             }
             if let Some(excess) = limits.exceeded(child, time.elapsed()) {
-                break Some(excess.to_string());
+                break Some(excess);
             }
         };
         let (status, crash) = self.end().ok_or("no process")?;
-        Err(excess.unwrap_or_else(|| crash.words(status)))
+        self.has_timed_out = matches!(excess, Some(Excess::Time(_)));
+        Err(excess.map_or_else(|| crash.words(status), |excess| excess.to_string()))
     }
 
     /// Ends the process. Returns its exit status in words, and the file of its crash.

@@ -2,7 +2,8 @@
 //! scenario and not the command.
 //!
 //! After a death, the runs that were under way are repeated, each in a process of its own, to find the one that did it. If
-//! its crash is known, new processes make the runs before it, whose results were lost, and those after it.
+//! its crash is known, new processes make the runs before it, whose results were lost, and those after it. If the
+//! process exceeded the time limit and no run does so alone, the host has stalled, and a new process makes the runs again.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -38,6 +39,8 @@ use crate::systems::SystemEntry;
 pub const COMMAND: &str = "worker-explore";
 /// The exit code of the process if a run takes longer.
 const HANGS: i32 = 102;
+/// How often the runs of a scenario are begun again after a timeout that none of them repeats.
+const STALLS_MAX: u32 = 3;
 /// How often the progress is read.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
@@ -74,6 +77,16 @@ pub struct Death {
     pub elapsed: Duration,
 }
 
+/// Why a process died.
+#[derive(Clone, Copy)]
+enum Culprit {
+    /// The run with this index, which dies alone, too.
+    Run(u64),
+    /// The time limit, which no run exceeds alone.
+    Stall,
+    Unknown,
+}
+
 impl Exploration {
     /// Runs the scenario until all runs are done or `stop` is set. Calls `progress` from time to time with the number of
     /// completed runs.
@@ -89,15 +102,25 @@ impl Exploration {
     ) -> Result<Result<Explored, Death>, Error> {
         let (started, mut tally, mut parts) = (Instant::now(), Tally::default(), Vec::new());
         parts.push(0..self.iterations);
+        let mut tolerance = tolerance.clone();
+        let mut stalls = 0;
         while let Some(part) = parts.pop() {
             let before = tally.runs;
-            match self.explore_part(tolerance, scenario, part.clone(), stop, &mut |runs| progress(before + runs))? {
+            match self.explore_part(&tolerance, scenario, part.clone(), stop, &mut |runs| progress(before + runs))? {
                 Ok(explored) if part == (0..self.iterations) => return Ok(Ok(explored)),
                 Ok(explored) => {
                     tally.ignored_settings.extend_from_slice(&explored.tally.ignored_settings);
                     tally.merge(explored.tally);
                 }
-                Err((death, deadly)) => {
+                Err((_, Culprit::Stall)) if stalls < STALLS_MAX => {
+                    terminal::tell("a run exceeded the time limit, but not when it was tried again alone");
+                    stalls += 1;
+                    // The run may be close to the limit.
+                    tolerance.limits.time = Some(tolerance.limits.time_of_a_run().saturating_mul(2));
+                    parts.push(part);
+                }
+                Err((death, culprit)) => {
+                    let deadly = if let Culprit::Run(index) = culprit { Some(index) } else { None };
                     let known =
                         deadly.and_then(|it| Some((it, self.known_crash(&tolerance.known, scenario, it, &death)?)));
                     let Some((deadly, crashed)) = known else {
@@ -129,7 +152,7 @@ impl Exploration {
         Some(tally)
     }
 
-    /// Makes the runs with these indices in one process. A death comes with the index of the run that caused it.
+    /// Makes the runs with these indices in one process.
     fn explore_part(
         &self,
         tolerance: &Tolerance,
@@ -137,7 +160,7 @@ impl Exploration {
         part: Range<u64>,
         stop: &AtomicBool,
         progress: &mut dyn FnMut(u64),
-    ) -> Result<Result<Explored, (Death, Option<u64>)>, Error> {
+    ) -> Result<Result<Explored, (Death, Culprit)>, Error> {
         let cannot = |error: io::Error| Error::Io(format!("cannot start a process: {error}; try again"));
         let scratch = tempfile::tempdir().map_err(cannot)?;
         let notes = || (0..self.jobs.max(1)).map(|thread| Left::read(&note(scratch.path(), thread)));
@@ -159,6 +182,7 @@ impl Exploration {
             }
         })?;
         progress(runs());
+        let mut culprit = Culprit::Unknown;
         let how = match ending {
             Ending::Exited(exit::CLEAN, output) => {
                 let explored = bincode::serde::decode_from_slice(&output, bincode::config::standard());
@@ -170,6 +194,7 @@ impl Exploration {
             Ending::Exited(..) => return Err(Error::Internal(format!("the runs of {} failed", scenario.name))),
             Ending::Exceeded(excess) => excess.to_string(),
             Ending::Died(status) if status.code() == Some(HANGS) => {
+                culprit = Culprit::Stall;
                 Excess::Time(tolerance.limits.time_of_a_run()).to_string()
             }
             Ending::Died(status) => crash.words(status),
@@ -181,8 +206,10 @@ impl Exploration {
             Some((self.deadly(scenario, seed, tolerance.limits, stop)?, iteration))
         });
         Ok(Err(match deadly {
-            Some(((how, kmb), iteration)) => (Death { how, kmb: Some(Box::new(kmb)), runs, elapsed }, Some(iteration)),
-            None => (Death { how, kmb: None, runs, elapsed }, None),
+            Some(((how, kmb), iteration)) => {
+                (Death { how, kmb: Some(Box::new(kmb)), runs, elapsed }, Culprit::Run(iteration))
+            }
+            None => (Death { how, kmb: None, runs, elapsed }, culprit),
         }))
     }
 

@@ -14,7 +14,7 @@ use sim::{Branch, Case, Observation, Outcome, Runner, Seen};
 use super::edges;
 use super::{Narrator, SystemEntry};
 use crate::base::error::Error;
-use crate::base::{format, printed};
+use crate::base::{checking, format, printed};
 use crate::cases::cause::Stepped;
 use crate::cases::{limits, revision};
 
@@ -54,6 +54,7 @@ impl Engine {
     pub fn inspected(system: &'static SystemEntry, inspection: Inspection) -> Self {
         // Here, since everything that could install a hook of its own (libFuzzer does) has done so by now.
         sim::base::panics::silence();
+        sim::__private::listen_to_checks(checking::mark);
         Engine {
             system,
             runner: system.description().map_or_else(system.create, |it| it.world(inspection)),

@@ -1,5 +1,6 @@
 //! The foundation: ids, time, random numbers, the event queue, disk types, panics, and values as text.
 
+pub(crate) mod checking;
 pub mod ids;
 pub mod name;
 pub mod panics;

@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
+use crate::base::checking::checking;
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet};
 use crate::base::random::hash;
 use crate::base::time::Time;
@@ -198,7 +199,7 @@ impl<S: System> Core<S> {
     /// Checks the history so far. That is sound at any time, since a call that has not ended is unknown.
     pub(super) fn check_history(&mut self) {
         if let Some(recorder) = self.callers.as_deref().and_then(Callers::recorder) {
-            self.judged(recorder.invariant(), recorder.check());
+            self.judged(recorder.invariant(), checking(|| recorder.check()));
         }
     }
 

@@ -46,6 +46,7 @@ use std::rc::Rc;
 
 use properties::simulation;
 
+use crate::base::checking::checking;
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet};
 use crate::base::panics;
 use crate::base::storage::IoResult;
@@ -681,7 +682,7 @@ impl<S: System> World<S> {
             if missing.is_empty() { Verdict::Passed } else { Verdict::Vacuous(missing) }
         };
         if core.trace.is_recorded() {
-            core.trace.transcript = core.transcript().map(Box::new);
+            core.trace.transcript = checking(|| core.transcript()).map(Box::new);
         }
         core.trace.wrong_step = core.wrong_step;
         core.trace.own_with_data = core.checkers.own_with_data();

@@ -20,6 +20,8 @@ use crate::search::fuzzing::worker::STATUS_EVERY;
 pub enum Event {
     /// The worker sent a message.
     Said(Box<Said>),
+    /// A run of the worker has ended.
+    Heartbeat,
     /// The worker's output ended, so it has exited or is about to exit.
     Ended,
 }
@@ -69,6 +71,8 @@ impl Process {
                     // A line truncated by a crash is not a message.
                     if let Ok(message) = serde_json::from_str(&line) {
                         let _ = events.send((number, Event::Said(Box::new(message))));
+                    } else if line.is_empty() {
+                        let _ = events.send((number, Event::Heartbeat));
                     }
                 }
                 let _ = events.send((number, Event::Ended));
@@ -92,6 +96,11 @@ impl Process {
             self.exceeded = Some(excess);
             self.kill();
         }
+    }
+
+    /// Whether the worker was killed because a run took too long.
+    pub fn has_timed_out(&self) -> bool {
+        matches!(self.exceeded, Some(Excess::Time(_)))
     }
 
     /// Asks the worker to exit after the current input.

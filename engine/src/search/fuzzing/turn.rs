@@ -17,6 +17,7 @@ use crate::cases::cause::Cause;
 use crate::cases::crash;
 use crate::cases::violation::BrokenRule;
 use crate::search::fuzzing::campaign::{Campaign, Known, Running, files_in};
+use crate::search::fuzzing::last_input::second_try;
 use crate::search::fuzzing::process::{Event, PATIENCE, Process, Start};
 use crate::search::fuzzing::{Death, Message, Said};
 use crate::search::targets::Target;
@@ -54,6 +55,8 @@ struct Slot {
     runs: u64,
     violated: u64,
     done: bool,
+    /// The input that took too long, while a new process tries it again.
+    second_try: Option<Vec<u8>>,
 }
 
 struct Workers<'r, 'c> {
@@ -113,6 +116,7 @@ impl Turn {
                 runs: 0,
                 violated: 0,
                 done: false,
+                second_try: None,
             });
             workers.start(number)?;
         }
@@ -134,7 +138,7 @@ impl Workers<'_, '_> {
         let left =
             self.turn.share(campaign, number).map(|runs| runs.saturating_add(repeated).saturating_sub(runs_before));
         let time_left = self.turn.time.map(|time| time.saturating_sub(self.started.elapsed()));
-        if left == Some(0) || time_left == Some(Duration::ZERO) {
+        if self.slots[number].second_try.is_none() && (left == Some(0) || time_left == Some(Duration::ZERO)) {
             self.slots[number].done = true;
             return Ok(());
         }
@@ -142,6 +146,11 @@ impl Workers<'_, '_> {
         let seed = crate::cases::seeds::mix(campaign.seed, &self.target.name, process) as u32;
         let scratch = self.running.scratch.path();
         let (last_input, shut_out) = (scratch.join(format!("last-{number}")), scratch.join("shut-out"));
+        if let Some(input) = &self.slots[number].second_try {
+            let file = second_try(&last_input);
+            std::fs::write(&file, input)
+                .map_err(|error| Error::io("write", &file, &error, "make room for temporary files"))?;
+        }
         // Without the file a deadly input of the corpus kills again, which is counted.
         let _ = std::fs::write(&shut_out, self.running.shut_out.iter().flatten().copied().collect::<Vec<u8>>());
         // The user's file may change while the campaign runs, and it may be a pipe.
@@ -214,6 +223,7 @@ impl Workers<'_, '_> {
                         self.slots[number].process.iter_mut().for_each(Process::hear);
                         self.handle_message(number, *message, &progress);
                     }
+                    Event::Heartbeat => self.slots[number].process.iter_mut().for_each(Process::hear),
                     Event::Ended => self.handle_end(number, &progress)?,
                 }
             }
@@ -231,7 +241,9 @@ impl Workers<'_, '_> {
             // A worker knows how much time it has, but sees it between two runs only. A run that hangs has to reach its own
             // limit, which counts processor time, or the campaign would end without that finding.
             let grace = self.running.tolerance.limits.time_of_a_run().saturating_mul(3).min(GRACE_MAX);
-            if self.turn.time.is_some_and(|time| self.started.elapsed() > time.saturating_add(grace)) {
+            if self.turn.time.is_some_and(|time| self.started.elapsed() > time.saturating_add(grace))
+                && self.slots.iter().all(|worker| worker.second_try.is_none())
+            {
                 self.ask_to_leave();
             }
             if self.leaving.is_some_and(|asked| asked.elapsed() > PATIENCE) {
@@ -260,6 +272,7 @@ impl Workers<'_, '_> {
         match message {
             Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties } => {
                 (worker.runs, worker.violated) = (runs, violated);
+                worker.second_try = None;
                 let share = &mut self.running.summary.shares[self.turn.index];
                 let before = share.states.count();
                 for slot in slots_of_corpus {
@@ -365,9 +378,19 @@ impl Workers<'_, '_> {
         if worker.done {
             return Ok(());
         }
-        if self.leaving.is_some_and(|asked| asked.elapsed() > PATIENCE) {
+        // A stalled host looks like a hang. Once a hang is confirmed, trying again would only cost time.
+        let is_confirmed = worker.second_try.take().is_some()
+            || self.running.summary.deaths.iter().any(|death| death.status == status);
+        let is_doubtful = process.has_timed_out() && !is_confirmed;
+        if self.leaving.is_some_and(|asked| is_doubtful || asked.elapsed() > PATIENCE) {
             self.running.unfinished(self.turn.index, &left);
             return Ok(());
+        }
+        if is_doubtful {
+            progress.tell("a run exceeded the time limit; a new process tries it again");
+            worker.runs_before = worker.runs_before.saturating_sub(left.input.is_some().into());
+            worker.second_try = Some(left.input.unwrap_or_default());
+            return self.start(number);
         }
         self.fruitless = if left.input.is_some() { 0 } else { self.fruitless + 1 };
         if let Some(repeated) = self.running.crashed_at_known(self.turn.index, &status, &left) {

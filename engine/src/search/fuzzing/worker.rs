@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use sim::observers::coverage::{GOAL, Goal, MET, slot_of_waypoint};
@@ -21,7 +21,7 @@ use crate::cases::violation::BrokenRule;
 use crate::process::subprocess;
 use crate::search::counters;
 use crate::search::fuzzing::campaign::files_in;
-use crate::search::fuzzing::last_input::{Hashes, LastInput, hash, read_hashes};
+use crate::search::fuzzing::last_input::{Hashes, LastInput, hash, read_hashes, second_try};
 use crate::search::fuzzing::opening;
 use crate::search::fuzzing::{Driver, Harness, INPUT_BYTES_MAX, Message, Next, SAVED_OF_A_RULE, Said};
 use crate::search::mutator::{MutateBytes, Mutator};
@@ -30,7 +30,7 @@ use crate::search::sharing::inbox::Inbox;
 use crate::search::targets::Target;
 use crate::stored::kmb::{KmbFile, Origin};
 use crate::stored::known::{Entry, Known};
-use crate::systems::{Engine, SystemEntry};
+use crate::systems::{Engine, SystemEntry, runs_ended};
 
 /// The interval at which the worker reports its progress to the parent.
 pub(super) const STATUS_EVERY: Duration = Duration::from_millis(500);
@@ -187,6 +187,15 @@ pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, d
         inbox,
     };
     worker.refocus();
+    std::thread::spawn(send_heartbeats);
+    let again = second_try(&options.last_input);
+    if let Ok(input) = std::fs::read(&again) {
+        let _ = std::fs::remove_file(again);
+        worker.seeds += 1;
+        if let Next::Leave(code) = worker.test(&input) {
+            return Ok(code as u8);
+        }
+    }
     let (arguments, harness) = (libfuzzer_arguments(options, judging.megabytes), Box::new(worker));
     let code = match seeds {
         0 => opening::search(&arguments, driver, harness, options.seed, &options.corpus),
@@ -435,10 +444,30 @@ impl Worker {
     }
 }
 
+/// Sends an empty line when runs have ended. An input that fails is run several times, and each run has its own time limit.
+fn send_heartbeats() {
+    let mut before = 0;
+    loop {
+        std::thread::sleep(STATUS_EVERY);
+        let ended = runs_ended();
+        if ended != before {
+            send_line(String::new());
+        }
+        before = ended;
+    }
+}
+
 /// Sends a message to the parent. If the parent is gone, the end of the standard input tells the worker.
 fn send(message: impl Into<Said>) {
-    if let Ok(mut line) = serde_json::to_string(&message.into()) {
-        line.push('\n');
-        let _ = terminal::write(line.as_bytes());
+    if let Ok(line) = serde_json::to_string(&message.into()) {
+        send_line(line);
     }
+}
+
+fn send_line(mut line: String) {
+    // A pipe takes a long line in pieces, and no heartbeat may come between them.
+    static WRITING: Mutex<()> = Mutex::new(());
+    let _writing = WRITING.lock();
+    line.push('\n');
+    let _ = terminal::write(line.as_bytes());
 }

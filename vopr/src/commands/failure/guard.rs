@@ -111,8 +111,14 @@ pub(crate) fn start_recorded(
         None => command.env_remove(terminal::COLUMNS),
     };
     let crash = CrashFile::of(&mut command);
-    let child = subprocess::start(command.args(std::env::args_os().skip(1)), &bytes).map_err(cannot)?;
-    Ok(match subprocess::wait(child, limits, stop).map_err(cannot)? {
+    command.args(std::env::args_os().skip(1));
+    let mut run = || subprocess::wait(subprocess::start(&mut command, &bytes)?, limits, stop);
+    let ending = match run() {
+        // A stalled host looks like a hang.
+        Ok(subprocess::Ending::Exceeded(Excess::Time(_))) => run(),
+        ending => ending,
+    };
+    Ok(match ending.map_err(cannot)? {
         subprocess::Ending::Exited(code, output) => Ending::Exited(code, output),
         subprocess::Ending::Exceeded(excess) => Ending::Exceeded(excess),
         subprocess::Ending::Died(status) => Ending::Died(crash.words(status)),
