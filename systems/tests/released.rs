@@ -1,6 +1,16 @@
 //! Every public path of each release in the crates of the systems, but for those in docs/reference/stability.md. This file compiles only
 //! while they exist.
 
+/// Whole programs against the releases since 0.4.0. They are compiled, and never run.
+#[allow(dead_code, unused_imports, unused_must_use, clippy::all, clippy::pedantic)]
+#[path = "../../tests/released/api"]
+mod programs {
+    #[macro_use]
+    mod macros;
+    #[path = "3ea5280a.rs"]
+    mod release_3ea5280a;
+}
+
 /// Imports the items of each module, in a scope of their own.
 macro_rules! named {
     ($($krate:ident $(:: $module:ident)* { $($item:ident),* })*) => {

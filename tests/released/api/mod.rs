@@ -6,68 +6,10 @@ use std::fs;
 
 use crate::repository::tidy::rust_files;
 
-/// Stands for a value of any type.
-fn any<T>() -> T {
-    unreachable!("the programs are only compiled")
-}
+#[macro_use]
+mod macros;
 
-/// The module has these items.
-macro_rules! paths {
-    ($($module:ident)::+ { $($item:ident),* }) => {{
-        use $($module)::+::{$($item),*};
-    }};
-}
-
-macro_rules! constant {
-    ($path:path: $type:ty) => {
-        let _: $type = $path;
-    };
-}
-
-macro_rules! call {
-    ($function:path, ($($input:ty),*) -> $output:ty) => {
-        let _ = || {
-            let _: $output = $function($(super::any::<$input>()),*);
-        };
-    };
-}
-
-/// The struct has exactly these fields.
-macro_rules! literal {
-    ($($path:ident)::+ { $($field:tt: $type:ty),* }) => {{
-        use $($path)::+ as Struct;
-        let _ = || Struct { $($field: super::any::<$type>()),* };
-    }};
-}
-
-/// The struct has these public fields, and may have others.
-macro_rules! fields {
-    ($path:path { $($field:tt: $type:ty),* }) => {
-        $(let _ = |value: &$path| {
-            let _: &$type = &value.$field;
-        };)*
-    };
-}
-
-/// The enum has these variants, and may have others.
-macro_rules! variants {
-    ($($path:ident)::+ { $($variant:ident $({ $($field:tt: $type:ty),* })?),* }) => {{
-        use $($path)::+ as Enum;
-        || [$(Enum::$variant { $($($field: super::any::<$type>()),*)? }),*]
-    }};
-}
-
-/// The enum has exactly these variants.
-macro_rules! exhaustive {
-    ($($path:ident)::+ { $($variant:ident $({ $($fields:tt)* })?),* }) => {{
-        use $($path)::+ as Enum;
-        let values = variants!($($path)::+ { $($variant $({ $($fields)* })?),* });
-        let _ = || match values()[0] {
-            $(Enum::$variant { .. } => {})*
-        };
-    }};
-}
-
+// Later releases cover all crates, so `systems/tests/released.rs` compiles their files.
 #[path = "158eeb1b.rs"]
 mod release_158eeb1b;
 
