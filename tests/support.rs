@@ -75,11 +75,22 @@ pub fn json_either_way(command: &mut Command) -> Value {
     serde_json::from_slice(&output.stdout).expect("one JSON document")
 }
 
-/// The path of a browser, if one is installed.
+/// The path of a browser, if one is installed. `.ci/run` installs one, and sets `VOPR_NEEDS_BROWSER`.
 pub fn chromium() -> Option<PathBuf> {
     let paths = std::env::var_os("PATH")?;
     let names = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome"];
-    std::env::split_paths(&paths).flat_map(|path| names.map(|name| path.join(name))).find(|path| path.is_file())
+    let found =
+        std::env::split_paths(&paths).flat_map(|path| names.map(|name| path.join(name))).find(|path| path.is_file());
+    if found.is_none() {
+        assert!(std::env::var_os("VOPR_NEEDS_BROWSER").is_none(), "this test needs Chromium");
+        // The test harness would hide what `eprintln!` prints in a test that passes.
+        let test = std::thread::current();
+        engine::base::terminal::tell(&format!(
+            "NOT run, since Chromium is missing: {}",
+            test.name().unwrap_or_default()
+        ));
+    }
+    found
 }
 
 /// A planted bug with a scenario that finds it.

@@ -8,18 +8,19 @@ permissions:
 jobs:
   ci:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
-    env:
-      # The long checks are chosen by the paths that have changed since this commit.
-      CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+    container:
+      # The findings in libraft and in servers are those of Debian 12's packages. Some checks create namespaces.
+      image: rust:1.95-bookworm
+      options: --init --privileged
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
-        with:
-          fetch-depth: 0
-      - run: rustup toolchain install stable --profile minimal --component rustfmt,clippy && rustup default stable
-      # For the address sanitizer in scripts/oss-fuzz-build.
-      - run: rustup toolchain install nightly --profile minimal
+      - uses: ./.github/actions/setup
       - run: .ci/run
+  long:
+    uses: ./.github/workflows/long.yml
+    with:
+      which: changed
   advisories:
     runs-on: ubuntu-latest
     steps:

@@ -15,17 +15,10 @@ jobs:
       - uses: EmbarkStudios/cargo-deny-action@v2
         with:
           command: check advisories licenses bans sources
-  everything:
-    runs-on: ubuntu-latest
-    timeout-minutes: 300
-    steps:
-      - uses: actions/checkout@v6
-      - run: rustup toolchain install stable --profile minimal --component rustfmt,clippy && rustup default stable
-      - run: rustup toolchain install nightly --profile minimal
-      # Valkey, PostgreSQL and MongoDB come from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
-      # A change gets the long checks of its paths. Here are all of them.
-      - run: .ci/run all
+  long:
+    uses: ./.github/workflows/long.yml
+    with:
+      which: all
   oss-fuzz:
     runs-on: ubuntu-latest
     timeout-minutes: 60

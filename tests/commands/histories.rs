@@ -102,7 +102,6 @@ addEventListener("load", () => {
 #[test]
 fn each_label_fits_its_bar_in_a_browser() {
     let Some(chromium) = chromium() else {
-        eprintln!("skipped: no Chromium on this machine, so the page was not tried in a browser");
         return;
     };
     let here = with_histories();

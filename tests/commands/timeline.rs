@@ -135,7 +135,6 @@ addEventListener("securitypolicyviolation", (event) => {
 #[test]
 fn the_page_is_interactive_in_a_browser() {
     let Some(chromium) = chromium() else {
-        eprintln!("skipped: no Chromium on this machine, so the page was not tried in a browser");
         return;
     };
     let here = directory();

@@ -26,10 +26,7 @@ pub struct Browser {
 impl Browser {
     /// Starts a browser. If none is installed, it prints that the test is skipped and returns `None`.
     pub fn start() -> Option<Browser> {
-        let Some(program) = chromium() else {
-            println!("skipped: there is no Chromium on this machine");
-            return None;
-        };
+        let program = chromium()?;
         let profile = directory();
         // Chromium reads commands from file descriptor 3 and writes responses to 4.
         let mut child = Command::new("sh")

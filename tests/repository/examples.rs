@@ -9,6 +9,10 @@ use crate::support::{command, directory, example};
 /// A command with one of these words needs the reader's own files, or never ends. It is only parsed.
 const NOT_RUN: [&str; 8] = ["dashboard", "hunt", "regress", "/shared/", "out/main/", "crash-4f2a", "other/", ".toml"];
 
+/// A command with one of these texts finds a violation. All others exit with 0.
+const FAILING: [&str; 5] =
+    ["--bug ", "repro results/", "stale-read.edn", "--consistency serializable", "fuzz --system crdt-map"];
+
 /// The words of a line up to its comment, as a shell splits them.
 fn words(line: &str) -> Vec<String> {
     let line = line.split(" #").next().unwrap_or_default();
@@ -26,6 +30,7 @@ fn words(line: &str) -> Vec<String> {
 /// The same command with few runs, and with the repository's files by their full paths.
 fn bounded(words: &[String]) -> Vec<String> {
     let bound = match words[0].as_str() {
+        "fuzz" if words.iter().any(|word| word == "--stop-on-first") => vec!["--runs", "10000", "--no-minimize"],
         "fuzz" => vec!["--runs", "150", "--no-minimize"],
         "run" => vec!["--iterations", "1"],
         _ => Vec::new(),
@@ -70,9 +75,13 @@ fn try_commands(page: &Path) -> usize {
         let is_the_readers =
             |word: &String| word.starts_with("failures/") || NOT_RUN.iter().any(|it| word.contains(it));
         if !words.iter().any(is_the_readers) {
-            let output =
-                command(program, here.path(), &words[0]).args(&bounded(&words)[1..]).output().expect("it runs");
-            assert!(matches!(output.status.code(), Some(0 | 1)), "{}: {line}: {output:?}", page.display());
+            let output = command(program, here.path(), &words[0])
+                .env("VOPR_SEED", "1")
+                .args(&bounded(&words)[1..])
+                .output()
+                .expect("it runs");
+            let fails = FAILING.iter().any(|text| arguments.contains(text));
+            assert_eq!(output.status.code(), Some(fails.into()), "{}: {line}: {output:?}", page.display());
             ran += 1;
         }
     }
