@@ -31,6 +31,15 @@ pub mod systems;
 /// What the crate `vopr` needs from this one. It is no API, and may change in any release.
 #[doc(hidden)]
 pub mod __private {
+    pub use crate::base::lock_file::check_one_copy_of_properties;
+    pub use crate::base::verdict::{Asker, Check, Doubt};
+    pub use crate::campaigns::evidence::Evidence;
+    pub use crate::search::judgement::check_scenario;
     pub use crate::stored::kmb::provenance::check_folder;
     pub use crate::stored::replay::recheck::{Recheck, Recorded};
+
+    /// What became of the actions of a scenario file in a campaign.
+    pub fn fates(share: &crate::search::fuzzing::campaign::Share) -> &crate::search::idle::Fates {
+        &share.fates
+    }
 }

@@ -453,8 +453,10 @@ impl Scenario {
 
     /// The first liar, if a replica lies in this scenario.
     fn liar(&self, pick: u8) -> Option<ReplicaId> {
-        let falsifies = || self.palette.faults.contains(&Fault::Falsification) || self.has_rule(Fault::Falsification);
-        let lies = self.config.cluster.byzantine > 0 && (!self.palette.lies.is_empty() || self.is_bft() || falsifies());
+        let in_palette = !self.palette.lies.is_empty() || self.palette.faults.contains(&Fault::Falsification);
+        let in_file =
+            || [Fault::Lie, Fault::Falsification, Fault::Twins, Fault::Amnesia].iter().any(|it| self.has_rule(*it));
+        let lies = self.config.cluster.byzantine > 0 && (in_palette || self.is_bft() || in_file());
         lies.then_some(ReplicaId(pick % self.config.cluster.replicas))
     }
 

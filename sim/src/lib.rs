@@ -64,6 +64,7 @@ pub use world::system::{AdminCommand, Bug, BugSet, ClusterSpec, Env, System};
 #[doc(hidden)]
 pub mod __private {
     pub use crate::base::checking::listen_to_checks;
+    pub use crate::observers::exercised::Exercised;
 }
 
 mod released;

@@ -8,6 +8,7 @@ mod corpus;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod drivers;
 mod errors;
+mod evidence;
 mod failures;
 mod fuzzing;
 mod histories;
@@ -25,6 +26,7 @@ mod regress;
 mod released_files;
 mod reports;
 mod running;
+mod sabotage;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod sabotage_servers;
 mod scenario_files;

@@ -72,7 +72,7 @@ fn a_vacuous_run_is_no_pass_and_no_death() {
     assert_eq!((&value["verdict"], &value["scenarios"][0]["verdict"]), (&"vacuous".into(), &"inconclusive".into()));
     let shown = stdout(vopr(here.path(), "show").arg(&kmb_files(&here.path().join("failures"))[0]), 0);
     assert!(shown.contains("missed a mark") && !shown.contains("died"), "{shown}");
-    let campaign = stdout(&mut vopr(here.path(), "fuzz --scenario-file mine.toml --runs 30 --seed 1"), 0);
+    let campaign = stdout(&mut vopr(here.path(), "fuzz --scenario-file mine.toml --runs 30 --seed 1"), 1);
     assert!(campaign.contains("all runs were vacuous") && !campaign.contains("nothing found"), "{campaign}");
 }
 

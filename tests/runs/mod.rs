@@ -7,3 +7,4 @@ mod hostile;
 mod limits;
 mod pipes;
 mod signals;
+mod stalls;

@@ -44,6 +44,10 @@ pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result
         .flatten();
     let (project, variable) = (Project::find()?.unwrap_or_default(), project::system_variable());
 
+    if is_own && (has_system || has_file) {
+        engine::__private::check_one_copy_of_properties()?;
+    }
+
     // Another vopr would test its own copy of a library, and pass whatever the project's code does.
     if let Some(own) = project.command.as_ref().filter(|_| !is_own && (has_system || has_file)) {
         let (file, own) = (text::path(&project.file), text::printable(own));

@@ -5,6 +5,7 @@ pub mod causes;
 pub mod compared;
 pub mod counts;
 pub mod data_dir;
+pub(crate) mod evidence;
 pub mod finding;
 pub mod reached;
 pub mod unchecked;

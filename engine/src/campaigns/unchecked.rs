@@ -6,10 +6,11 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 use sim::invariants::process::no_panic;
-use sim::observers::cut_off::CutOff;
+use sim::observers::cut_off::{CutOff, CutOffKind};
 
 use crate::base::terminal::count;
 use crate::base::{files, format};
+use crate::campaigns::evidence::Evidence;
 use crate::stored::kmb::KmbFile;
 use crate::systems::{Engine, SystemEntry, WithData};
 
@@ -78,6 +79,14 @@ pub struct Unchecked {
     has_runs: bool,
     #[serde(default)]
     vacuous: u64,
+    #[serde(default)]
+    pub(crate) evidence: Evidence,
+}
+
+impl From<Unchecked> for Evidence {
+    fn from(totals: Unchecked) -> Self {
+        totals.evidence
+    }
 }
 
 impl Unchecked {
@@ -93,7 +102,11 @@ impl Unchecked {
         let CutOff { kind, .. } = *cut_off;
         // The details of the other kinds are in the replay. A green result should be short.
         let one_line = || cut_off.to_string().lines().map(str::trim).collect::<Vec<_>>().join(" ");
-        let reason = if kind.fails() { format::clipped(&one_line()) } else { kind.words().to_string() };
+        let reason = if kind.fails() || kind == CutOffKind::Unchecked {
+            format::clipped(&one_line())
+        } else {
+            kind.words().to_string()
+        };
         let mut run = CutOffRuns { kind: kind.name().to_string(), reason, runs: 1, fails: kind.fails() };
         if self.cut_off.len() >= REASONS_MAX && !self.cut_off.contains_key(&run.key()) {
             run.reason = kind.words().to_string();
@@ -127,6 +140,7 @@ impl Unchecked {
         self.has_runs |= other.has_runs;
         self.vacuous = self.vacuous.saturating_add(other.vacuous);
         self.with_data.merge(other.with_data);
+        self.evidence.merge(&other.evidence);
         other.cut_off.values().for_each(|(runs, example)| self.add_runs(runs.clone(), *example));
     }
 
@@ -137,6 +151,7 @@ impl Unchecked {
         taken.cut_off.retain(|_, (sum, _)| sum.runs > 0);
         self.cut_off.values_mut().for_each(|(sum, _)| sum.runs = 0);
         self.vacuous = 0;
+        self.evidence = Evidence::default();
         taken
     }
 
@@ -173,8 +188,6 @@ impl Unchecked {
 
 #[cfg(test)]
 mod tests {
-    use sim::observers::cut_off::CutOffKind;
-
     use super::*;
 
     fn add(unchecked: &mut Unchecked, kind: CutOffKind, details: &str, seed: u64) -> bool {

@@ -10,7 +10,7 @@ use scenarios::Scenario;
 use sim::protocol::terms::stored_name;
 use sim::{Action, ActionKind, System, Verdict, Violation, When};
 
-use crate::base::{terminal, text};
+use crate::base::{lock_file, terminal, text};
 use crate::campaigns::unchecked::{Example, Unchecked};
 use crate::cases::seeds;
 use crate::search::{past_known, vacuity};
@@ -130,6 +130,7 @@ pub fn check_ignoring<S: System>(file: impl AsRef<Path>) {
 }
 
 fn check_all(system: &'static SystemEntry, ignored: Vec<String>, file: Option<&Path>) {
+    lock_file::check_one_copy_of_properties().unwrap_or_else(|error| panic!("{error}"));
     let runs = setting("VOPR_ITERATIONS", 100);
     let scenarios = applicable(system);
     assert!(!scenarios.is_empty(), "no scenario applies to {}", system.name);

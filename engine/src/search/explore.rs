@@ -186,6 +186,7 @@ impl Exploration {
         let outcome = engine.run_with_step(&case, false);
         tally.fates.add(scenario, &case, engine);
         tally.unchecked.add(engine, Example { seed, digest: outcome.digest });
+        tally.unchecked.evidence.add(engine, &outcome);
         counts::add_properties(&mut tally.properties, engine.properties());
         if self.coverage {
             for slot in engine.reached() {

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use scenarios::Scenario;
 use serde::{Deserialize, Serialize};
-use sim::Case;
 use sim::observers::outcomes::ActionOutcome;
+use sim::{ActionKind, Case};
 
 use crate::base::format;
 use crate::cases::limits;
@@ -18,6 +18,8 @@ enum Fate {
     NotDrawn,
     NotDue,
     Skipped(String),
+    /// The liar was to falsify a field, and sent no message in which it could.
+    Untold,
     Done,
 }
 
@@ -29,10 +31,13 @@ impl Fates {
     /// Adds the last run of an engine.
     pub fn add(&mut self, scenario: &Scenario, case: &Case, engine: &Engine) {
         for (line, index) in scenario.actions_of_file(case) {
+            let is_untold = matches!(index.map(|index| case.actions[index].what),
+                Some(ActionKind::Falsify(lie)) if !engine.exercised().falsified.contains(&lie.field));
             let fate = match index.and_then(|index| engine.outcomes().actions().get(index)) {
                 None => Fate::NotDrawn,
                 Some(ActionOutcome::NotDue) => Fate::NotDue,
                 Some(ActionOutcome::Skipped { why, .. }) => Fate::Skipped(format::skipped(*why).to_string()),
+                Some(ActionOutcome::Done { .. }) if is_untold => Fate::Untold,
                 Some(ActionOutcome::Done { .. }) => Fate::Done,
             };
             self.note(line, fate);
@@ -50,12 +55,20 @@ impl Fates {
         }
     }
 
+    /// Whether the runs did not test the file: an action failed whenever it was due, or no action was ever due. A single action
+    /// that is never due may wait for a step that only a broken system takes.
+    pub(crate) fn leave_the_file_untested(&self) -> bool {
+        self.0.values().any(|fate| matches!(fate, Fate::Skipped(_) | Fate::Untold))
+            || self.0.values().max() == Some(&Fate::NotDue)
+    }
+
     /// The line of each action that took place in no run, and why.
     pub fn never(&self) -> BTreeMap<usize, String> {
         let why = |fate: &Fate| match fate {
             Fate::NotDrawn => Some("no case had it".to_string()),
             Fate::NotDue => Some("it was never due".to_string()),
             Fate::Skipped(why) => Some(format!("it was skipped, since {why}")),
+            Fate::Untold => Some("the liar sent no message with that field; is its name misspelt?".to_string()),
             Fate::Done => None,
         };
         self.0.iter().filter_map(|(line, fate)| Some((*line, why(fate)?))).collect()

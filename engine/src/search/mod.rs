@@ -8,6 +8,7 @@ pub mod formats;
 pub mod fuzzing;
 pub mod idle;
 pub mod input_paths;
+pub(crate) mod judgement;
 pub mod mutator;
 pub mod past_known;
 pub mod regress;

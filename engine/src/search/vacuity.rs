@@ -10,8 +10,17 @@ const CHANCE_MAX: f64 = 1e-5;
 
 /// Whether so many vacuous runs show that more than one in 20 is vacuous: a one-sided binomial test.
 pub fn is_too_many(vacuous: u64, runs: u64) -> bool {
-    let at_least = |runs: Binomial| runs.sf(vacuous - 1);
-    vacuous > runs / 20 && Binomial::new(SHARE_MAX, runs).is_ok_and(|runs| at_least(runs) < CHANCE_MAX)
+    vacuous > runs / 20 && exceeds(SHARE_MAX, vacuous, runs)
+}
+
+/// The same for the undecided runs of a campaign. A guided search seeks out runs in which the cluster does little, so three in
+/// four may be undecided.
+pub(crate) fn are_too_many_undecided(undecided: u64, runs: u64) -> bool {
+    undecided > 0 && exceeds(0.75, undecided, runs)
+}
+
+fn exceeds(share: f64, count: u64, runs: u64) -> bool {
+    Binomial::new(share, runs).is_ok_and(|runs| runs.sf(count - 1) < CHANCE_MAX)
 }
 
 #[cfg(test)]

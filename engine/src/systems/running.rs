@@ -3,6 +3,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use scenarios::described::Inspection;
+use sim::__private::Exercised;
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::cut_off::CutOff;
 use sim::observers::outcomes::Outcomes;
@@ -154,6 +155,11 @@ impl Engine {
     /// verdict is `Passed`.
     pub fn cut_off(&self) -> Option<&CutOff> {
         self.runner.cut_off()
+    }
+
+    /// What the last run examined.
+    pub(crate) fn exercised(&self) -> &Exercised {
+        Exercised::of(self.runner.trace())
     }
 
     /// The coverage slots that the last run reached, each once.

@@ -59,13 +59,16 @@ impl<const IS_CORRECT: bool> System for Node<IS_CORRECT> {
     }
 }
 
+/// The broken invariant, or why the run was cut off.
 fn broken<S: System>(what: ActionKind) -> Option<&'static str> {
     let baseline = Scenario::all().find(|scenario| scenario.name == "baseline").unwrap();
     let mut case = baseline.of_system::<S>().random_case(S::NAME, &[], 1);
     (case.config.network.loss, case.config.heal_at) = (0, SECOND);
     case.actions = vec![Action { when: When::At(MILLISECOND), what }];
-    match World::<S>::new().run(&case, false).verdict {
+    let mut world = World::<S>::new();
+    match world.run(&case, false).verdict {
         Verdict::Violated(violation) => Some(violation.invariant),
+        _ if let Some(cut_off) = world.trace().cut_off() => Some(cut_off.kind.name()),
         Verdict::Vacuous(marks) => panic!("the run shows nothing: {marks:?}"),
         Verdict::Passed => None,
     }
@@ -91,4 +94,15 @@ fn the_final_reads_wait_for_a_delayed_message() {
 #[test]
 fn the_final_reads_wait_for_a_message_on_a_slow_link() {
     assert_waits_for(ActionKind::Throttle { target: TARGET, bandwidth: 200, duration: SECOND });
+}
+
+#[test]
+fn a_delay_beyond_the_heal_phase_is_neither_a_violation_nor_a_pass() {
+    let extra = 3 * sim::Config::default().heal_max;
+    for what in [
+        ActionKind::Delay { target: TARGET, extra, duration: SECOND },
+        ActionKind::DiskSlow { target: TARGET, extra, duration: SECOND },
+    ] {
+        assert_eq!(broken::<Node<true>>(what), Some("delayed"));
+    }
 }

@@ -22,6 +22,8 @@ pub enum CutOffKind {
     Unchecked,
     /// A campaign ended while the run was still going on.
     Unfinished,
+    /// A fault delayed a sync or a message for so long that neither liveness nor final reads could be checked.
+    Delayed,
 }
 
 impl CutOffKind {
@@ -49,6 +51,7 @@ impl CutOffKind {
             }
             CutOffKind::Unchecked => ("unchecked", "a check at the end of the run decided nothing"),
             CutOffKind::Unfinished => ("unfinished", "the run had not ended when the campaign did"),
+            CutOffKind::Delayed => ("delayed", "a delay outlasted `heal_max`; shorten the delay, or raise `heal_max`"),
         }
     }
 

@@ -9,6 +9,7 @@ use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
 use crate::history::Transcript;
 use crate::observers::cut_off::CutOff;
+use crate::observers::exercised::Exercised;
 use crate::protocol::observation::{Seen, Who};
 use crate::protocol::step::Step;
 
@@ -44,6 +45,14 @@ pub struct Trace {
     pub(crate) transcript: Option<Box<Transcript>>,
     pub(crate) own_with_data: u64,
     pub(crate) reached_its_situation: bool,
+    pub(crate) exercised: Exercised,
+}
+
+impl Exercised {
+    /// What the run with this trace has exercised.
+    pub fn of(trace: &Trace) -> &Exercised {
+        &trace.exercised
+    }
 }
 
 impl Default for Trace {
@@ -60,6 +69,7 @@ impl Default for Trace {
             transcript: None,
             own_with_data: 0,
             reached_its_situation: false,
+            exercised: Exercised::default(),
         }
     }
 }

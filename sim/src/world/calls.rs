@@ -169,18 +169,42 @@ impl<S: System> Core<S> {
     /// The clients have finished a phase, and the cluster has converged. Returns whether the run is over.
     #[cold]
     pub(super) fn phase_ends(&mut self) -> bool {
+        let undisturbed = self.delayed_until().max(self.now);
         let Some(callers) = &mut self.callers else { return true };
         if callers.phase == Phase::Healed {
-            // A delayed sync or message outlasts its fault, and the system cannot converge until it has ended.
-            let disks = self.nodes.iter().map(|node| node.device.slow_until());
-            let delayed_until = disks.fold(self.network.delayed_until(), Time::max);
-            let undisturbed = delayed_until.clamp(self.now, self.now.saturating_add(self.config.heal_max));
+            // A correct node could give a stale final read.
+            if undisturbed > self.now.saturating_add(self.config.heal_max) {
+                return true;
+            }
             let end = undisturbed.saturating_add(callers.settings.calm);
             (callers.phase, callers.calm) = (Phase::Calm, Some((self.now, end)));
             self.queue.push(end, Event::FinalReads);
             self.queue.push(end.saturating_add(self.config.heal_max), Event::End);
         }
         callers.phase == Phase::FinalReads
+    }
+
+    /// A delayed sync or message outlasts its fault, and the system cannot converge until this time.
+    fn delayed_until(&self) -> Time {
+        self.nodes.iter().map(|node| node.device.slow_until()).fold(self.network.delayed_until(), Time::max)
+    }
+
+    /// Whether a run with a workload has ended before its calm period, while a fault still delays something.
+    pub(super) fn is_still_delayed(&self) -> bool {
+        self.callers.as_ref().is_some_and(|callers| callers.calm.is_none()) && self.delayed_until() > self.now
+    }
+
+    /// What the checks of the run have examined.
+    pub(super) fn examined(&self) -> Vec<(u64, &'static str)> {
+        let of_clients = match self.callers.as_deref().map(Callers::recorder) {
+            None => (self.checkers.explained().0, "answers"),
+            Some(Some(recorder)) => recorder.examined(),
+            // A system without clients is checked by its own invariants alone.
+            Some(None) => (self.checkers.own_with_data().count_ones().into(), "results of the system's own invariants"),
+        };
+        let commits = (self.cluster_view.committed.len() as u64, "commits");
+        let assertions = (self.deployment().map_or(0, Deployment::checks), "assertions and test results");
+        [commits, of_clients, assertions].into_iter().filter(|(number, _)| *number > 0).collect()
     }
 
     /// Whether the run goes on past the end of the heal phase, since the calm period has begun in time.

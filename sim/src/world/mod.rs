@@ -182,6 +182,10 @@ impl<S: System> World<S> {
         if core.deployment().is_some_and(|deployment| !deployment.owes_service()) {
             return;
         }
+        if core.is_still_delayed() {
+            core.trace.cut_off.get_or_insert(CutOff::new(CutOffKind::Delayed, ""));
+            return;
+        }
         core.step = core.stall();
         let unanswered = core.unanswered();
         if let Some(violation) =
@@ -653,6 +657,8 @@ impl<S: System> World<S> {
         let core = &mut self.core;
         let committed = core.cluster_view.committed.len() as u64;
         let (explained, undecided) = core.checkers.explained();
+        core.trace.exercised.examined = core.examined();
+        core.trace.exercised.falsified.clone_from(&core.falsifier.falsified);
         let explained = explained + core.callers.as_ref().map_or(0, |callers| callers.succeeded);
         let explained = explained + core.deployment().map_or(0, Deployment::checks);
         let verdict = if let Some(mut violation) = core.violation.clone() {
@@ -673,10 +679,7 @@ impl<S: System> World<S> {
                 missing.push(Mark::OrderDecided);
                 core.trace.cut_off.get_or_insert(CutOff::new(CutOffKind::Unchecked, why));
             }
-            // A system without clients is checked by its own invariants alone.
-            let has_no_clients = core.callers.as_ref().is_some_and(|callers| callers.recorder().is_none());
-            let is_checked = committed + explained > 0 || has_no_clients && core.checkers.own_with_data() != 0;
-            if !is_checked && !missing.contains(&Mark::Committed(1)) {
+            if core.trace.exercised.examined.is_empty() && !missing.contains(&Mark::Committed(1)) {
                 missing.push(Mark::Committed(1));
             }
             if missing.is_empty() { Verdict::Passed } else { Verdict::Vacuous(missing) }

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::path::Path;
 
-use crate::reports::known;
 use crate::reports::results::{Ending, Found, Own, Part, Results};
 use crate::reports::unchecked::UncheckedReport;
+use crate::reports::{known, notes};
+use engine::__private::{Check, Doubt, fates};
 use engine::base::format;
 use engine::campaigns::finding::Smaller;
 use engine::search::fuzzing::campaign::{Campaign, Share, Summary};
@@ -23,10 +24,10 @@ impl<'a> Results<'a> {
         let shares =
             campaign.targets.iter().zip(&summary.shares).map(|(target, share)| (&*target.name, &share.unchecked));
         let unchecked = UncheckedReport::new(campaign.system, shares, Some(&campaign.output_directory), |_, _| None);
-        let whole = if parts.iter().any(|part| part.ending == Ending::Failed) {
+        let whole = if !summary.findings.is_empty() || !summary.again.is_empty() {
             "VIOLATED".to_string()
         } else if summary.deaths.is_empty() {
-            without_findings(summary.is_cut_off(), unchecked.runs())
+            without_findings(summary.into(), unchecked.runs(), summary.runs())
         } else {
             "vopr itself failed".to_string()
         };
@@ -38,7 +39,7 @@ impl<'a> Results<'a> {
             seed: campaign.seed.to_string(),
             verdict: whole,
             unchecked,
-            fails: summary.fails(),
+            check: summary.into(),
             interrupted: summary.interrupted,
             parts,
             own: Own::Fuzz { campaign, summary },
@@ -89,12 +90,21 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
         }
         deaths.push((death.how(), replay));
     }
-    let ending = match (broken, deaths.is_empty() && !is_cut_off(summary, share), share.turns) {
-        (true, ..) => Ending::Failed,
-        (false, false, _) => Ending::Died,
-        (false, true, 0) => Ending::Skipped,
-        (false, true, _) => Ending::Passed,
+    let check = Check::from(share);
+    let ending = match check {
+        _ if broken => Ending::Failed,
+        _ if !deaths.is_empty() || is_cut_off(summary, share) => Ending::Died,
+        Check::Held(_) | Check::Excused => Ending::Passed,
+        _ if check == summary.into() || check == Check::Undecided(Doubt::Vacuous) => Ending::Failed,
+        _ => Ending::Skipped,
     };
+    let file = campaign.scenario_file.as_deref().map(format::path).unwrap_or_default();
+    let remarks = if broken {
+        String::new()
+    } else {
+        notes::idle_actions(&file, &fates(share).never()) + &vacuous(target, share)
+    };
+    why.push_str(&remarks);
     Part {
         name: target.name.clone(),
         class: "vopr.fuzz".to_string(),
@@ -102,8 +112,8 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
         elapsed: share.elapsed,
         ending,
         verdict: verdict(summary, &target.name, share),
-        no_verdict: (ending == Ending::Skipped).then_some("no turn, for lack of time"),
-        remarks: String::new(),
+        no_verdict: (share.turns == 0 && ending == Ending::Skipped).then_some("no turn, for lack of time"),
+        remarks,
         why,
         findings,
         deaths,
@@ -120,7 +130,7 @@ fn verdict(summary: &Summary, target: &str, share: &Share) -> String {
     match (invariants.is_empty(), died) {
         (false, _) => format!("VIOLATED {}", invariants.into_iter().collect::<Vec<_>>().join(",")),
         (true, true) => "FAILED".to_string(),
-        (true, false) => without_findings(is_cut_off(summary, share), share.unchecked.runs()),
+        (true, false) => without_findings(share.into(), share.unchecked.runs(), share.runs),
     }
 }
 
@@ -129,12 +139,31 @@ fn is_cut_off(summary: &Summary, share: &Share) -> bool {
     summary.is_cut_off() && share.unchecked.fails_search_of(share.runs)
 }
 
+/// A line about a target whose runs were too vacuous to pass; otherwise empty.
+fn vacuous(target: &Target, share: &Share) -> String {
+    let name = &target.name;
+    if share.runs == 0 || Check::from(share).is_green() {
+        String::new()
+    } else if 2 * share.undecided > share.runs {
+        format!("{name}: the checks decided nothing in {} of {} runs\n", share.undecided, share.runs)
+    } else if share.unchecked.vacuous() == share.runs {
+        let run = format::command("run");
+        format!(
+            "{name}: all runs were vacuous: none reached the situation that its scenario tests; {run} names the missed marks\n"
+        )
+    } else {
+        String::new()
+    }
+}
+
 /// The verdict on runs without a violation, of which so many were cut off.
-fn without_findings(fails: bool, cut_off: u64) -> String {
-    match (fails, cut_off) {
-        (true, _) => "CUT OFF".to_string(),
-        (false, 0) => "nothing found".to_string(),
-        (false, runs) => format!("no violation, {runs} cut off"),
+fn without_findings(check: Check, cut_off: u64, runs: u64) -> String {
+    match check {
+        Check::Held(_) | Check::Excused if cut_off == 0 => "nothing found".to_string(),
+        Check::Held(_) | Check::Excused => format!("no violation, {cut_off} cut off"),
+        Check::Undecided(Doubt::NotRun) => "not run".to_string(),
+        _ if check == Check::Undecided(Doubt::CutOff) || cut_off >= runs => "CUT OFF".to_string(),
+        _ => "VACUOUS".to_string(),
     }
 }
 

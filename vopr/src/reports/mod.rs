@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use crate::arguments::{Common, Format};
+use engine::__private::Asker;
 use engine::base::error::Error;
 use engine::base::files;
 use engine::base::terminal;
@@ -117,7 +118,7 @@ impl ReportArguments {
     pub fn conclude(&self, common: &Common, results: &Results, failed: Option<Error>) -> Result<u8, Error> {
         let mut written = self.write(results);
         written.extend([print(common, results), failed.map_or(Ok(()), Err)]);
-        terminal::exit_code(results.fails, written)
+        results.check.conclude(Asker::Search, written)
     }
 
     fn write(&self, results: &Results) -> Vec<Result<(), Error>> {

@@ -1,6 +1,7 @@
 //! What the human formats say beside the findings: the known violations that were ignored, and the properties that the source
 //! of the system states.
 
+use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use scenarios::__private::REMARK;
@@ -29,6 +30,13 @@ pub(crate) fn ignored<'a>(seen: &Counts, found: impl Iterator<Item = &'a BrokenR
     };
     // An entry of `--only` names what is checked, so its absence says nothing about a fix.
     seen.iter().filter(|(entry, runs)| **runs > 0 || !entry.starts_with(ONLY)).map(line).collect()
+}
+
+/// A line for each action of a scenario file that took place in no run, from its line number and the reason.
+pub(super) fn idle_actions(file: &str, actions: &BTreeMap<usize, String>) -> String {
+    let words = styled(DOUBTFUL, "this action took place in no run");
+    let line = |(line, why)| format!("{file}:{line}: {words}: {why}\n");
+    actions.iter().map(line).collect()
 }
 
 /// Without `--verbose`, the properties are listed only if they are at most so many.

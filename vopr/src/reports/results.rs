@@ -9,6 +9,7 @@ use sim::Case;
 use crate::reports::known::{self, KnownReport};
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
 use crate::reports::unchecked::UncheckedReport;
+use engine::__private::Check;
 use engine::base::format;
 use engine::base::terminal::{BAD, count, grouped, styled};
 use engine::campaigns::causes::shape;
@@ -45,8 +46,8 @@ pub(crate) struct Results<'a> {
     pub seed: String,
     /// The verdict in one or two words.
     pub verdict: String,
-    /// Whether the command fails.
-    pub fails: bool,
+    /// The result of all checks together.
+    pub check: Check,
     /// Whether Ctrl-C ended it early.
     pub interrupted: bool,
     /// Its scenarios or targets.
@@ -74,6 +75,11 @@ impl Results<'_> {
         } else {
             self.unchecked.cut_off_text()
         }
+    }
+
+    /// For a green result, a line that says what was checked; otherwise empty.
+    pub fn evidence_text(&self) -> String {
+        if self.check.is_green() { format!("{}\n", self.unchecked.checked.words()) } else { String::new() }
     }
 
     /// The part of the summary line that says how many runs were cut off; empty if none was.

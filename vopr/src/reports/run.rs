@@ -7,10 +7,11 @@ use clap::ValueEnum;
 use scenarios::Scenario;
 use sim::invariants::ignored::ONLY;
 
-use crate::reports::known;
 use crate::reports::results::{Ending, Found, Own, Part, Results};
 use crate::reports::scenario::{self, DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun};
 use crate::reports::unchecked::UncheckedReport;
+use crate::reports::{known, notes};
+use engine::__private::{Check, Doubt};
 use engine::base::format;
 use engine::base::terminal::{BAD, DOUBTFUL, styled};
 use engine::campaigns::counts::{self, Counts};
@@ -35,12 +36,9 @@ impl<'a> Results<'a> {
         for scenario in scenarios {
             counts::add(&mut known, &scenario.known);
         }
-        let verdict = match whole(scenarios) {
-            ScenarioVerdict::Passed | ScenarioVerdict::Known | ScenarioVerdict::NotRun if interrupted => {
-                ScenarioVerdict::Interrupted
-            }
-            verdict => verdict,
-        };
+        let interruption = interrupted.then_some(Check::Undecided(Doubt::Interrupted));
+        let check = Check::all(scenarios.iter().map(|scenario| scenario.check).chain(interruption));
+        let verdict = whole(check, scenarios);
         let parts = scenarios.iter().map(|report| (report.name, &report.unchecked));
         let unchecked = UncheckedReport::new(exploration.system, parts, directory, |number, example| {
             Some(
@@ -56,8 +54,7 @@ impl<'a> Results<'a> {
             bugs: exploration.bugs.clone(),
             seed: exploration.seed.to_string(),
             verdict: verdict.word().to_string(),
-            // A command that ran nothing has proved nothing.
-            fails: verdict.fails() || verdict == ScenarioVerdict::NotRun,
+            check,
             interrupted,
             parts: selection
                 .iter()
@@ -70,26 +67,15 @@ impl<'a> Results<'a> {
     }
 }
 
-/// The worst verdict of all scenarios. Without a failure, it is `Passed` if any scenario passed.
-fn whole(scenarios: &[ScenarioReport]) -> ScenarioVerdict {
+/// The name of the result of all scenarios.
+fn whole(check: Check, scenarios: &[ScenarioReport]) -> ScenarioVerdict {
     let any = |verdict: &ScenarioVerdict| scenarios.iter().any(|scenario| scenario.verdict == *verdict);
-    let order = [
-        ScenarioVerdict::Violated,
-        ScenarioVerdict::Died,
-        ScenarioVerdict::Unstable,
-        ScenarioVerdict::CutOff,
-        ScenarioVerdict::Vacuous,
-        ScenarioVerdict::Passed,
-        ScenarioVerdict::Known,
-    ];
-    // What is left are runs of which none shows what its scenario is for.
-    let is_vacuous = scenarios.iter().any(|scenario| scenario.vacuous > 0);
-    let vacuous = any(&ScenarioVerdict::Inconclusive).then_some(if is_vacuous {
-        ScenarioVerdict::Vacuous
-    } else {
-        ScenarioVerdict::CutOff
-    });
-    order.into_iter().find(any).or(vacuous).unwrap_or(ScenarioVerdict::NotRun)
+    let violated = [ScenarioVerdict::Violated, ScenarioVerdict::Died].into_iter().find(any);
+    match ScenarioVerdict::of(check, violated.unwrap_or(ScenarioVerdict::Unstable)) {
+        ScenarioVerdict::Inconclusive if scenarios.iter().any(|it| it.vacuous > 0) => ScenarioVerdict::Vacuous,
+        ScenarioVerdict::Inconclusive => ScenarioVerdict::CutOff,
+        verdict => verdict,
+    }
 }
 
 fn part(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: &ScenarioReport) -> Part {
@@ -155,9 +141,7 @@ fn remarks(exploration: &Exploration, limits: Limits, scenario: &Scenario, repor
         let _ = writeln!(text, "    {}", format::printable(difference));
     }
     let file = scenario.file.as_ref().map_or(String::new(), |file| format::path(&file.path));
-    for (line, why) in &report.actions_never_done {
-        let _ = writeln!(text, "{file}:{line}: {}: {why}", styled(DOUBTFUL, "this action took place in no run"));
-    }
+    text.push_str(&notes::idle_actions(&file, &report.actions_never_done));
     for setting in &report.settings_without_effect {
         let (words, system) = (styled(DOUBTFUL, "changed none of the first runs"), exploration.system.name);
         let _ = writeln!(text, "{file}: {setting} {words}; {system} may ignore it");

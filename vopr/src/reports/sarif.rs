@@ -10,8 +10,9 @@ use sim::invariants::NAMES;
 
 use crate::reports::results::{Ending, Found, Part, Results};
 use crate::reports::unchecked::CutOffReport;
+use engine::__private::Asker;
 use engine::base::error::Error;
-use engine::base::{exit, files, format};
+use engine::base::{files, format};
 use sim::invariants::sentence;
 
 const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
@@ -25,7 +26,7 @@ pub(super) fn log(results: &Results) -> Result<String, Error> {
     let no_data =
         results.unchecked.no_data(results.system.0).map(|text| json!({ "level": "note", "message": { "text": text } }));
     let notifications = died.chain(results.unchecked.cut_off.iter().map(cut_off)).chain(no_data);
-    let code = if results.fails { exit::VIOLATION } else { exit::CLEAN };
+    let code = results.check.exit_code(Asker::Search);
     let value = json!({
         "$schema": SCHEMA,
         "version": "2.1.0",

@@ -9,6 +9,7 @@ use std::time::Duration;
 use serde::{Serialize, Serializer};
 use sim::Time;
 
+use engine::__private::{Check, Doubt, check_scenario};
 use engine::base::terminal::rate;
 use engine::base::text;
 use engine::campaigns::counts::Counts;
@@ -18,7 +19,6 @@ use engine::cases::cause::Cause;
 use engine::cases::violation::Violation;
 use engine::search::explore::Exploration;
 use engine::search::summary::Tally;
-use engine::search::vacuity;
 
 /// The verdict on a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -49,37 +49,23 @@ pub(crate) enum ScenarioVerdict {
 }
 
 impl ScenarioVerdict {
-    /// The verdict on the runs of a whole scenario; or, if only some classes of its faults were kept (`restricted`), on
-    /// runs that may lack what most marks need.
-    fn of(tally: &Tally, restricted: bool) -> Self {
-        if tally.violated > 0 {
-            ScenarioVerdict::Violated
-        } else if !tally.unstable.is_empty() {
-            ScenarioVerdict::Unstable
-        } else if tally.unchecked.fails() {
-            ScenarioVerdict::CutOff
-        } else if tally.runs == 0 {
-            ScenarioVerdict::NotRun
-        } else if vacuity::is_too_many(tally.vacuous, tally.runs) && (!restricted || tally.vacuous == tally.runs) {
-            ScenarioVerdict::Vacuous
-        } else if tally.passed > 0 {
-            ScenarioVerdict::Passed
-        } else if !tally.known.is_empty() {
-            ScenarioVerdict::Known
-        } else {
-            ScenarioVerdict::Inconclusive
+    /// The name of a result. `violated` is the kind of failure, if there is one.
+    pub fn of(check: Check, violated: Self) -> Self {
+        match check {
+            Check::Violated => violated,
+            Check::Held(_) => ScenarioVerdict::Passed,
+            Check::Excused => ScenarioVerdict::Known,
+            Check::Undecided(Doubt::NotRun) => ScenarioVerdict::NotRun,
+            Check::Undecided(Doubt::Interrupted) => ScenarioVerdict::Interrupted,
+            Check::Undecided(Doubt::Vacuous) => ScenarioVerdict::Vacuous,
+            Check::Undecided(Doubt::CutOff) => ScenarioVerdict::CutOff,
+            _ => ScenarioVerdict::Inconclusive,
         }
     }
 
     /// Whether the runs do not show what their scenario is for.
     pub fn proves_nothing(self) -> bool {
         matches!(self, ScenarioVerdict::Vacuous | ScenarioVerdict::Inconclusive)
-    }
-
-    /// Whether a scenario with this verdict makes the whole command fail.
-    pub fn fails(self) -> bool {
-        use ScenarioVerdict::{CutOff, Died, Interrupted, Unstable, Vacuous, Violated};
-        matches!(self, Violated | Died | Unstable | Vacuous | Interrupted | CutOff)
     }
 
     /// The verdict in one or two words.
@@ -164,6 +150,9 @@ pub(crate) struct ScenarioReport {
     pub phase: u8,
     /// Its verdict.
     pub verdict: ScenarioVerdict,
+    /// The result that the verdict names.
+    #[serde(skip)]
+    pub check: Check,
     /// Why it is not applicable.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<&'static str>,
@@ -263,10 +252,13 @@ impl ScenarioReport {
         exploration: &Exploration,
         failures: Vec<FailureReport>,
     ) -> Self {
+        let check = check_scenario(&tally, exploration.faults.is_some());
+        let violated = if tally.violated > 0 { ScenarioVerdict::Violated } else { ScenarioVerdict::Unstable };
         ScenarioReport {
             name: scenario.name,
             phase: scenario.phase,
-            verdict: ScenarioVerdict::of(&tally, exploration.faults.is_some()),
+            verdict: ScenarioVerdict::of(check, violated),
+            check,
             reason: None,
             runs: tally.runs,
             passed: tally.passed,

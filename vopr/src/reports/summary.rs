@@ -27,6 +27,9 @@ pub(super) fn markdown(results: &Results) -> String {
     if !results.whose_code().is_empty() {
         let _ = writeln!(text, "{}", results.whose_code());
     }
+    if results.check.is_green() {
+        let _ = writeln!(text, "{}\n", cell(&results.unchecked.checked.words()));
+    }
     let what = if *command == "fuzz" { "target" } else { "scenario" };
     let _ = writeln!(text, "| {what} | runs | seconds | runs/s | verdict |\n| --- | ---: | ---: | ---: | --- |");
     for part in &results.parts {

@@ -9,6 +9,7 @@ use sim::observers::cut_off::{CutOff, CutOffKind};
 use super::*;
 use crate::reports::results::{Ending, Found, Own, Part};
 use crate::reports::scenario::{FailureReport, ScenarioReport, ScenarioVerdict};
+use engine::__private::Check;
 use engine::base::terminal::{BAD, styled};
 use engine::campaigns::finding::Smaller;
 use engine::campaigns::unchecked::Example;
@@ -49,7 +50,7 @@ fn results() -> Results<'static> {
         bugs: vec!["a-bug".to_string()],
         seed: "7".to_string(),
         verdict: "VIOLATED".to_string(),
-        fails: true,
+        check: Check::Violated,
         interrupted: false,
         parts: vec![
             part("one", Ending::Failed, &format!("{}\nreally", styled(BAD, "broken")), vec![found]),
@@ -191,7 +192,10 @@ fn the_json_of_a_campaign_is_pinned() {
          saturated seconds states states_estimated target turns undecided violated version violated"
     );
     assert!(text.contains("\"regions\":[0,0,0,0,0,0,0,0,0,0,0,0]"), "{text}");
-    assert_eq!((results.fails, compact::text(&results)), (true, "clock 0 0.00s 0/s VIOLATED liveness\n".to_string()));
+    assert_eq!(
+        (results.check, compact::text(&results)),
+        (Check::Violated, "clock 0 0.00s 0/s VIOLATED liveness\n".to_string())
+    );
 }
 
 /// The keys of all objects in a text of JSON, in their order.

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use engine::__private::Evidence;
 use engine::base::terminal::{BAD, DOUBTFUL, styled};
 use engine::base::{format, text};
 use engine::campaigns::unchecked::{CutOffRuns, Example, Unchecked};
@@ -45,6 +46,9 @@ pub(crate) struct UncheckedReport {
     /// The invariants that saw no data in any run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub without_data: Vec<String>,
+    /// What the runs that passed have examined.
+    #[serde(skip_serializing_if = "Evidence::is_empty")]
+    pub checked: Evidence,
 }
 
 impl UncheckedReport {
@@ -62,6 +66,7 @@ impl UncheckedReport {
             unchecked.cut_off().for_each(|(runs, example)| report.add(part, runs, directory, command(number, example)));
         }
         report.without_data = all.without_data(system).into_iter().map(str::to_string).collect();
+        report.checked = all.into();
         report
     }
 
@@ -118,7 +123,7 @@ impl UncheckedReport {
         text
     }
 
-    /// The document with the keys `cut_off` and `without_data`, unless they would be empty.
+    /// The document with the keys `cut_off`, `without_data` and `checked`, unless they would be empty.
     pub fn added_to(&self, mut document: Value) -> Value {
         if let (Some(keys), Value::Object(own)) = (document.as_object_mut(), json!(self)) {
             keys.extend(own);

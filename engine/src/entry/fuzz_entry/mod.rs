@@ -135,6 +135,7 @@ pub fn start(target: &str, setup: Setup) {
 fn with_entry<T>(target: &str, body: impl FnOnce(&mut Entry) -> T) -> Result<T, Error> {
     ENTRY.with_borrow_mut(|entry| {
         if entry.is_none() {
+            crate::base::lock_file::check_one_copy_of_properties()?;
             let mut new = Entry::new(target, SETUP.get().settings()?)?;
             terminal::tell(&new.subject());
             if let Some(file) = shrinking::file(&std::env::args_os().skip(1).collect::<Vec<_>>()) {

@@ -13,6 +13,7 @@ use crate::base::error::Error;
 use crate::base::files::prepare;
 use crate::base::terminal::{DOUBTFUL, styled, tell};
 use crate::base::text;
+use crate::base::verdict::Check;
 use crate::campaigns::campaign_log::{self, Log, Progress, Record};
 use crate::campaigns::causes::{self, Group};
 use crate::campaigns::counts::{self, Counts};
@@ -24,9 +25,12 @@ use crate::cases::violation::BrokenRule;
 use crate::search::fuzzing::last_input::Hashes;
 use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
+use crate::search::idle::Fates;
+use crate::search::judgement::Totals;
 use crate::search::sharing::Sharing;
 use crate::search::targets::Target;
 use crate::search::tolerance::Tolerance;
+use crate::search::vacuity;
 use crate::stored::kmb::Kmb;
 use crate::stored::named;
 use crate::systems::SystemEntry;
@@ -96,6 +100,8 @@ pub struct Share {
     pub(super) ended: usize,
     /// The step of each finding that has one, by its file.
     pub(super) steps: BTreeMap<PathBuf, String>,
+    /// What became of the actions of a scenario file.
+    pub(crate) fates: Fates,
 }
 
 /// The results of all targets.
@@ -137,6 +143,24 @@ impl Share {
     /// Whether its last turn found no new state.
     pub fn saturated(&self) -> bool {
         self.turns > 0 && self.last_turn.0 == 0
+    }
+}
+
+/// The result of a target's runs, apart from their findings.
+impl From<&Share> for Check {
+    fn from(share: &Share) -> Self {
+        let Share { runs, undecided, ref known, ref unchecked, ref fates, .. } = *share;
+        // A fuzzer's plan need not reach the situation of its scenario, as long as some plans do.
+        let is_too_vacuous = unchecked.vacuous() == runs && vacuity::is_too_many(runs, runs)
+            || vacuity::are_too_many_undecided(undecided, runs);
+        Totals { runs, passed: unchecked.evidence.runs(), is_too_vacuous, known, unchecked, fates }.check()
+    }
+}
+
+impl From<&Summary> for Check {
+    fn from(summary: &Summary) -> Self {
+        let has_failed = !summary.findings.is_empty() || !summary.again.is_empty() || !summary.deaths.is_empty();
+        Check::all(summary.shares.iter().map(Check::from).chain(has_failed.then_some(Check::Violated)))
     }
 }
 
@@ -203,7 +227,7 @@ impl Summary {
 
     /// Whether the command fails.
     pub fn fails(&self) -> bool {
-        !self.findings.is_empty() || !self.again.is_empty() || !self.deaths.is_empty() || self.is_cut_off()
+        !Check::from(self).is_green()
     }
 
     /// Whether the command fails for runs that were cut off.

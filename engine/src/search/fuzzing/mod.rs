@@ -14,6 +14,7 @@ use crate::campaigns::counts::Counts;
 use crate::campaigns::finding::Finding;
 use crate::campaigns::unchecked::Unchecked;
 use crate::cases::violation::BrokenRule;
+use crate::search::idle::Fates;
 use crate::search::mutator::MutateBytes;
 use crate::search::sharing::inbox::News;
 
@@ -107,6 +108,8 @@ struct Said {
     undecided: u64,
     /// And which were cut off.
     unchecked: Unchecked,
+    /// And what became of the actions of a scenario file.
+    fates: Fates,
     /// With a finding, old or new: the step that broke its rule.
     step: Option<String>,
     /// With a finding that was made before: the name of a file that still shows it.
@@ -122,6 +125,7 @@ impl From<Message> for Said {
             known: Counts::new(),
             undecided: 0,
             unchecked: Unchecked::default(),
+            fates: Fates::default(),
             step: None,
             earlier: None,
             news: None,

@@ -263,7 +263,7 @@ impl Workers<'_, '_> {
     }
 
     fn handle_message(&mut self, number: usize, said: Said, progress: &Progress) {
-        let Said { message, known, undecided, unchecked, step, earlier, news } = said;
+        let Said { message, known, undecided, unchecked, fates, step, earlier, news } = said;
         if let Some((sharing, news)) = self.running.sharing.zip(news) {
             sharing.hear(self.turn.index, news);
         }
@@ -288,6 +288,7 @@ impl Workers<'_, '_> {
                 }
                 counts::add(&mut share.ignored, &ignored);
                 counts::add(&mut share.known, &known);
+                share.fates.merge(fates);
                 share.undecided += undecided;
                 counts::add(&mut share.properties, &properties);
                 share.checks.resize(sim::invariants::NAMES.len(), 0);

@@ -24,6 +24,7 @@ use crate::search::fuzzing::campaign::files_in;
 use crate::search::fuzzing::last_input::{Hashes, LastInput, hash, read_hashes, second_try};
 use crate::search::fuzzing::opening;
 use crate::search::fuzzing::{Driver, Harness, INPUT_BYTES_MAX, Message, Next, SAVED_OF_A_RULE, Said};
+use crate::search::idle::Fates;
 use crate::search::mutator::{MutateBytes, Mutator};
 use crate::search::past_known;
 use crate::search::sharing::inbox::Inbox;
@@ -116,6 +117,7 @@ struct Worker {
     properties: Counts,
     undecided: u64,
     unchecked: Unchecked,
+    fates: Fates,
     /// Whether the search tries to reach a goal that no run of this worker has met.
     goal_open: bool,
     /// The files of earlier findings.
@@ -177,6 +179,7 @@ pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, d
         properties: counts::of_properties(system.properties()),
         undecided: 0,
         unchecked: Unchecked::default(),
+        fates: Fates::default(),
         goal_open: options.toward.is_some(),
         found: judging.found,
         not_saved: options.known.clone(),
@@ -290,17 +293,7 @@ impl Harness for Worker {
                 self.slots_of_corpus.push(*slot);
             }
         }
-        for (sum, checks) in self.checks.iter_mut().zip(self.engine.checks()) {
-            *sum += checks;
-        }
-        counts::add_one_each(&mut self.ignored, &outcome.ignored);
-        self.undecided += u64::from(
-            matches!(&outcome.verdict, Verdict::Vacuous(missed) if missed.contains(&sim::Mark::OrderDecided)),
-        );
-        if matches!(outcome.verdict, Verdict::Vacuous(_)) {
-            self.unchecked.add_vacuous();
-        }
-        counts::add_properties(&mut self.properties, self.engine.properties());
+        self.count(&case, &outcome);
         if self.goal_open && self.engine.reached().contains(&slot_of_waypoint(GOAL, MET)) {
             self.goal_open = false;
             self.save_goal(&case, input, &outcome);
@@ -344,6 +337,7 @@ impl Harness for Worker {
                 known,
                 undecided,
                 unchecked,
+                fates: std::mem::take(&mut self.fates),
                 news: self.inbox.as_mut().map(Inbox::take_news),
                 ..status.into()
             });
@@ -361,6 +355,27 @@ impl Worker {
     /// Takes the campaign's part of the search, which changes as other campaigns come and go.
     fn refocus(&mut self) {
         self.inbox.iter().for_each(|inbox| self.mutator.focus_on(inbox.focus()));
+    }
+
+    /// Adds the last run to the totals of the next status.
+    fn count(&mut self, case: &Case, outcome: &Stepped) {
+        for (sum, checks) in self.checks.iter_mut().zip(self.engine.checks()) {
+            *sum += checks;
+        }
+        counts::add_one_each(&mut self.ignored, &outcome.ignored);
+        self.undecided += u64::from(
+            matches!(&outcome.verdict, Verdict::Vacuous(missed) if missed.contains(&sim::Mark::OrderDecided)),
+        );
+        if matches!(outcome.verdict, Verdict::Vacuous(_)) {
+            self.unchecked.add_vacuous();
+        }
+        counts::add_properties(&mut self.properties, self.engine.properties());
+        self.unchecked.evidence.add(&self.engine, outcome);
+        if let [scenario] = self.target.choice.scenarios()
+            && scenario.file.is_some()
+        {
+            self.fates.add(scenario, case, &self.engine);
+        }
     }
 
     fn kmb(&self, case: &Case, input: &[u8], outcome: &Stepped) -> KmbFile {

@@ -15,7 +15,7 @@ use serde::de::DeserializeOwned;
 
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::name::Name;
-use crate::protocol::derived_lie::{DerivedLie, Shown, Told, Way};
+use crate::protocol::derived_lie::{DerivedLie, Path, Shown, Told, Way};
 use crate::protocol::lie::Liar;
 use crate::protocol::message::MessageKind;
 
@@ -107,11 +107,13 @@ pub(crate) struct Falsifier<M> {
     armed: Vec<(ReplicaId, DerivedLie)>,
     known: VecDeque<Known<M>>,
     work: Cell<usize>,
+    /// The fields of the lies that were told.
+    pub falsified: Vec<Path>,
 }
 
 impl<M: Clone> Falsifier<M> {
     pub fn new() -> Self {
-        Falsifier { armed: Vec::new(), known: VecDeque::new(), work: Cell::new(0) }
+        Falsifier { armed: Vec::new(), known: VecDeque::new(), work: Cell::new(0), falsified: Vec::new() }
     }
 
     pub fn arm(&mut self, liars: ReplicaSet, lie: DerivedLie) {
@@ -147,6 +149,9 @@ impl<M: Clone> Falsifier<M> {
             }
             let Some(told) = tell(how, lie, (liar, kind), &self.known, &self.work, message) else { return true };
             all.push((told, lie.amount));
+            if !self.falsified.contains(&lie.field) {
+                self.falsified.push(lie.field);
+            }
             let left = lie.count.checked_sub(1);
             lie.count = left.unwrap_or(0);
             left != Some(0)

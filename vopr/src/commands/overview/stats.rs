@@ -55,7 +55,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         }
         return Ok(engine::base::exit::CLEAN);
     }
-    let mut unchecked = UncheckedReport { cut_off: Vec::new(), without_data: data.without_data().to_vec() };
+    let mut unchecked = UncheckedReport { without_data: data.without_data().to_vec(), ..UncheckedReport::default() };
     data.cut_off().for_each(|(target, runs)| unchecked.add(target, runs, Some(&directory), None));
     match common.format {
         Format::Human => terminal::print(&human(arguments, &data, &unchecked, copy))?,

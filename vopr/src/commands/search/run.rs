@@ -17,6 +17,7 @@ use crate::reports::ReportArguments;
 use crate::reports::kimberlite::Keys;
 use crate::reports::results::Results;
 use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun};
+use engine::__private::Check;
 use engine::analysis::minimize;
 use engine::base::error::Error;
 use engine::base::terminal::{Progress, grouped, tell};
@@ -187,7 +188,8 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     );
     if let Some(commands) = elsewhere::commands(system, &selection, exploration.iterations) {
         tell(&commands.join("\n"));
-        results.fails &= !arguments.skip_elsewhere;
+        results.check =
+            Check::all(arguments.skip_elsewhere.then_some(Check::Excused).into_iter().chain([results.check]));
     }
     if common.format == Format::Json {
         results.kimberlite = Keys::of(&exploration, &selection, &scenarios);
@@ -279,6 +281,7 @@ fn died(
     tally.runs = runs;
     ScenarioReport {
         verdict: ScenarioVerdict::Died,
+        check: Check::Violated,
         death: Some(DeathReport { how, seed, file }),
         ..ScenarioReport::new(scenario, tally, elapsed, exploration, Vec::new())
     }

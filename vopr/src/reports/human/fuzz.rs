@@ -57,26 +57,21 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
             let _ = writeln!(text, "    {}", format::replay(file));
         }
     }
+    text.extend(results.parts.iter().map(|part| part.remarks.as_str()));
+    text.push_str(&results.evidence_text());
     text.push_str(results.whose_code());
     let runs = runs(summary.violated());
-    let vacuous: u64 = summary.shares.iter().map(|share| share.unchecked.vacuous()).sum();
     let _ = match (groups.len() + summary.again.len(), summary.fails()) {
         (0, false) if !summary.known().is_empty() => write!(text, "\n{}", nothing_new(results, summary)),
         (0, false) if results.unchecked.runs() > 0 => {
             writeln!(text, "{}{}", styled(DOUBTFUL, "no violation"), results.cut_off_share())
         }
-        (0, false) if vacuous > 0 && vacuous == summary.runs() => writeln!(
-            text,
-            "{}: no run reached the situation that its scenario tests; {} names the missed marks",
-            styled(DOUBTFUL, "all runs were vacuous"),
-            format::command("run")
-        ),
         (0, false) if campaign.targets.iter().any(|target| target.toward.is_some()) => {
             writeln!(text, "{}", styled(GOOD, "no violation"))
         }
         (0, false) => writeln!(text, "{}", styled(GOOD, "nothing found")),
         (0, true) if summary.deaths.is_empty() => {
-            writeln!(text, "{}{}", styled(BAD, "CUT OFF"), results.cut_off_share())
+            writeln!(text, "{}{}", styled(BAD, &results.verdict), results.cut_off_share())
         }
         (0, true) => writeln!(text, "{}", styled(BAD, "the system, or vopr, died")),
         (1, _) => writeln!(text, "{}; {runs} failed", styled(BAD, "1 kind of violation")),

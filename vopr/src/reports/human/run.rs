@@ -61,6 +61,7 @@ pub(super) fn text(
         let _ = writeln!(text, "checked only (--only): {}", only.join("; "));
     }
     text.push_str(&results.unchecked_text());
+    text.push_str(&results.evidence_text());
     text.push_str(results.whose_code());
     if verdict == ScenarioVerdict::NotRun {
         text.push_str("no scenario was run, so nothing is proved\n");

@@ -1,0 +1,12 @@
+//! What a run has exercised: the evidence behind its verdict.
+
+use crate::protocol::derived_lie::Path;
+
+/// What a run has exercised.
+#[derive(Clone, Debug, Default)]
+pub struct Exercised {
+    /// What its checks examined: a number above zero and a plural noun, for each kind. A run passes only if there is one.
+    pub examined: Vec<(u64, &'static str)>,
+    /// The fields, as its actions name them, that a liar has falsified.
+    pub falsified: Vec<Path>,
+}
