@@ -53,6 +53,9 @@ macro_rules! variants {
 
 /// The enum has exactly these variants.
 macro_rules! exhaustive {
+    ($($path:ident)::+ { }) => {
+        let _ = |value: $($path)::+| match value {};
+    };
     ($($path:ident)::+ { $($variant:ident $({ $($fields:tt)* })?),* }) => {{
         use $($path)::+ as Enum;
         let values = variants!($($path)::+ { $($variant $({ $($fields)* })?),* });
