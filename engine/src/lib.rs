@@ -35,11 +35,22 @@ pub mod __private {
     pub use crate::base::verdict::{Asker, Check, Doubt};
     pub use crate::campaigns::evidence::Evidence;
     pub use crate::search::judgement::check_scenario;
+    pub use crate::search::regress::failures::compare_failures;
     pub use crate::stored::kmb::provenance::check_folder;
+    pub use crate::stored::only::only_entry;
     pub use crate::stored::replay::recheck::{Recheck, Recorded};
+    pub use crate::stored::stalls::{UNMARKED_STALL, is_unmarked_stall};
 
     /// What became of the actions of a scenario file in a campaign.
     pub fn fates(share: &crate::search::fuzzing::campaign::Share) -> &crate::search::idle::Fates {
         &share.fates
+    }
+
+    /// What a list says that the bug of this entry keeps from ever working.
+    pub fn untested<'a>(
+        known: &'a crate::stored::known::Known,
+        entry: &crate::stored::known::Entry,
+    ) -> Option<&'a str> {
+        known.untested.get(&entry.to_string()).map(String::as_str)
     }
 }

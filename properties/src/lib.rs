@@ -18,6 +18,15 @@
 mod print;
 #[cfg(feature = "simulation")]
 pub mod simulation;
+#[cfg(feature = "simulation")]
+mod wrong_step;
+
+/// For vopr's own crates. It may change in any release.
+#[cfg(feature = "simulation")]
+#[doc(hidden)]
+pub mod __private {
+    pub use crate::wrong_step::{WrongStep, take_marks};
+}
 
 use core::fmt;
 

@@ -79,6 +79,11 @@ pub(crate) fn suspect(diagnosis: &'static str) {
     }
 }
 
+/// Makes the simulator look at what this call of a replica has recorded.
+pub(crate) fn set_heard() {
+    STATE.set(State::Heard);
+}
+
 /// The first argument of [`suspect`](crate::suspect) since the last call.
 pub fn take_suspicion() -> Option<&'static str> {
     SUSPICION.take()

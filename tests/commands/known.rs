@@ -187,3 +187,20 @@ fn an_invariant_can_be_named_by_its_neutral_name() {
     let output = vopr(directory().path(), &format!("{run} --ignore committed_prefix")).output().expect("it runs");
     assert!(String::from_utf8_lossy(&output.stdout).contains("ignored: vsr_prefix_property, in "), "{output:?}");
 }
+
+#[test]
+fn no_entry_excuses_a_stall_without_a_diagnosis() {
+    let here = directory();
+    let run = "run --scenario client_session_crash --bug vrr-client-crash --iterations 1 --seed 1 --no-minimize";
+    stdout(&mut vopr(here.path(), &format!("{run} --save-failures")), 1);
+    let file = kmb_files(&here.path().join("failures")).remove(0);
+    let stall = json(vopr(here.path(), "repro --format json").arg(&file), 1);
+    let advice = || predicate::str::contains("a stall counts as known only if it has a diagnosis");
+    let rule = format!("liveness: {}", stall["violation"]["rule"].as_str().unwrap());
+    for rule in ["liveness", &rule, stall["cause"].as_str().unwrap()] {
+        fs::write(here.path().join("known.toml"), format!("[[known]]\nrule = '{rule}'\nreason = 'other'")).unwrap();
+        vopr(here.path(), &format!("{run} --known known.toml")).assert().code(1).stderr(advice());
+        vopr(here.path(), "repro --known known.toml").arg(&file).assert().code(1);
+    }
+    vopr(here.path(), "known add failures --reason x").assert().code(2).stderr(advice());
+}

@@ -2,6 +2,9 @@
 
 use std::fs;
 
+use predicates::prelude::*;
+use predicates::str::contains;
+
 use crate::repository::tidy::root;
 use crate::support::{directory, json, stdout, vopr};
 
@@ -77,11 +80,48 @@ fn a_run_with_only_does_not_claim_the_other_invariants() {
 }
 
 #[test]
-fn only_warns_that_a_misspelt_rule_checks_nothing() {
+fn only_refuses_what_would_check_nothing() {
     let here = directory();
-    let warns = |only| {
-        let output = vopr(here.path(), "run --scenario baseline --iterations 1 --seed 1 --only").arg(only).output();
-        String::from_utf8_lossy(&output.expect("it runs").stderr).contains("A misspelt rule matches nothing")
+    let only = |rule| {
+        vopr(here.path(), "run --system kimberlite --scenario baseline --iterations 1 --seed 1 --only")
+            .arg(rule)
+            .assert()
     };
-    assert!(warns("commit_quorum: comitted without a quorum") && !warns("commit_quorum"));
+    for right in ["commit_quorum", "commit_quorum: committed without a quorum", "steps: does not serve a repair"] {
+        only(right).code(0).stderr(contains("--only").not());
+    }
+    for (wrong, error) in [
+        ("commit_quorum: comitted without a quorum", "did you mean `committed without a quorum`?"),
+        ("commit_quorum: a view decreased", "has no rule"),
+        ("view_log: lacks entries", "has no rule"),
+        ("commit_quorum: committed without a quorum, on Repair when normal", "there is no step"),
+        ("scrub_rate", "is not checked for kimberlite"),
+    ] {
+        only(wrong).code(2).stderr(contains(error));
+    }
+    only("no_panic: panicked at a/src/b.rs: c").code(0).stderr(contains("cannot check the spelling"));
+}
+
+#[test]
+fn each_stall_needs_the_entry_of_its_own_wrong_step() {
+    let here = directory();
+    let list = fs::read_to_string(root().join("systems/kimberlite/known.toml")).unwrap();
+    for (name, finding) in [("requests-not-answered", 16), ("logs-differ", 17), ("views-differ", 21)] {
+        let file = root().join(format!("results/findings/kimberlite-vsr-0.9.1/{name}.kmb"));
+        let finding = format!("finding {finding}:");
+        let others: Vec<_> = list.split("[[known]]").filter(|entry| !entry.contains(&finding)).collect();
+        fs::write(here.path().join("known.toml"), others.join("[[known]]")).unwrap();
+        vopr(here.path(), "repro --known built-in").arg(&file).assert().code(0).stdout(contains(finding));
+        vopr(here.path(), "repro --known known.toml").arg(&file).assert().code(1).stdout(contains("; diagnosis: "));
+    }
+}
+
+#[test]
+fn an_early_vote_after_a_refused_start_view_is_a_known_bug() {
+    let here = directory();
+    let mut run = vopr(here.path(), "run --system kimberlite --known built-in --seed 1 --iterations 1 --scenario-file");
+    let text = stdout(run.arg(root().join("systems/kimberlite/tests/refused-start-view.toml")), 0);
+    assert!(text.contains("keep them from ever working: acknowledging a Prepare again; "), "{text}");
+    let only = ["--only", "view_quorum: votes before a majority wants the view"];
+    assert!(stdout(run.args(only), 0).contains("known: finding 29"));
 }

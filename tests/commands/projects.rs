@@ -294,3 +294,52 @@ fn the_action_keeps_quoted_arguments_whole_and_passes_the_known_causes() {
     run("'$(touch ran)'", "").code(2);
     assert!(!here.path().join("ran").exists());
 }
+
+/// This program stands in for both builds, and a planted bug for the code of a commit.
+#[cfg(unix)]
+#[test]
+fn a_finding_of_the_night_fails_the_workflow_unless_the_accepted_commit_has_it() {
+    const BUG: &str = "commit-quorum-minus-one";
+    let here = directory();
+    vopr(here.path(), "new mine").assert().code(0);
+    let project = here.path().join("mine");
+    write(&project, "vopr.toml", "");
+    let bash = |script: &str| {
+        let mut bash = command(Path::new("bash"), &project, "-e -c");
+        bash.env("RUNNER_TEMP", here.path()).env("GITHUB_OUTPUT", "output").env("NIGHT", "true");
+        bash.env("PROGRAM", env!("CARGO_BIN_EXE_vopr")).arg(script.replace("cargo run --", "\"$PROGRAM\"")).assert()
+    };
+    let workflow = fs::read_to_string(project.join(".github/workflows/vopr.yml")).expect("it is there");
+    let script = |name: &str| {
+        let step = workflow.split("\n      - name: ").find(|step| step.starts_with(name)).expect(name);
+        step.split_once("run: ").expect("its script").1.trim_start_matches('|')
+    };
+    bash("git init -q && git add vopr.toml && git -c user.name=a -c user.email=a@example.com commit -qm first").code(0);
+    let search = format!("baseline --runs 5 --seed 1 --no-minimize --bug {BUG}");
+    bash(&script("Search for an hour").replace("--time 1h --jobs 4", &search)).code(0);
+    bash(script("Build the earlier commit")).code(0);
+    assert_eq!(fs::read_to_string(project.join("output")).expect("it is there"), "found=true\nbuilt=true\n");
+    let look = |bugs: &str| bash(&script("Look for the findings").replace("--seed 1", &format!("--seed 1 {bugs}")));
+    look(&format!("--bug {BUG} --before-bug {BUG}")).code(0).stdout(contains("::warning::"));
+    look(&format!("--bug {BUG}")).code(1).stdout(contains("regression: commit_quorum"));
+    look("").code(2).stderr(contains("no file fails in this build"));
+}
+
+#[test]
+fn the_named_command_works_in_the_folder_of_the_fuzz_targets() {
+    let here = directory();
+    let below = here.path().join("vopr");
+    fs::create_dir(&below).expect("a folder");
+    let package =
+        |name| format!("[package]\nname = '{name}'\n[[bin]]\nname = '{name}'\npath = 'main.rs'\n[workspace]\n");
+    write(here.path(), "Cargo.toml", &package("vopr"));
+    write(here.path(), "main.rs", "fn main() { print!(\"launched\") }");
+    write(&below, "Cargo.toml", &package("vopr-checkout"));
+    for own in ["cargo run --bin vopr --", "cargo run --manifest-path Cargo.toml --"] {
+        write(here.path(), "vopr.toml", &format!("command = '{own}'"));
+        let told = vopr(&below, "repro fuzz/artifacts/combined/crash-1").output().expect("it runs").stderr;
+        let told = String::from_utf8_lossy(&told);
+        let named = told.split('`').find_map(|part| part.strip_prefix("cargo ")).expect("a command");
+        command(Path::new(env!("CARGO")), &below, named).env("CARGO_TARGET_DIR", "target").assert().stdout("launched");
+    }
+}

@@ -106,3 +106,13 @@ fn the_earlier_program_has_to_be_a_build_of_vopr() {
         .code(3)
         .stderr(predicate::str::contains("cannot start ./nothing"));
 }
+
+/// Both builds stall, but the earlier one only after it has answered all requests.
+#[test]
+fn a_loss_of_progress_behind_an_old_stall_is_a_regression() {
+    let old = "--before-bug heartbeat-without-commit-number --bug heartbeat-without-commit-number";
+    let differences =
+        regress_in(directory().path(), "client_session_crash", &format!("{old} --bug vrr-client-crash"), 1);
+    let commits_less = |it: &Value| it["committed"]["now"].as_u64() < it["committed"]["before"].as_u64();
+    assert!(of(&differences, "regression").any(commits_less), "{differences:?}");
+}

@@ -7,6 +7,7 @@ mod fuzzing_page;
 mod layers;
 mod links;
 mod pages;
+mod rules;
 pub(crate) mod tidy;
 mod walks;
 #[cfg(unix)]

@@ -49,8 +49,8 @@ pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result
     }
 
     // Another vopr would test its own copy of a library, and pass whatever the project's code does.
-    if let Some(own) = project.command.as_ref().filter(|_| !is_own && (has_system || has_file)) {
-        let (file, own) = (text::path(&project.file), text::printable(own));
+    if let Some(own) = command_here(&project).filter(|_| !is_own && (has_system || has_file)) {
+        let (file, own) = (text::path(&project.file), text::printable(&own));
         let lacks = format!("this program does not contain the code of the project; {file} says that `{own}` does");
         if has_system && option.is_none() && variable.is_none() {
             return Err(Error::usage(format!(
@@ -62,9 +62,10 @@ pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result
         }
     }
 
-    // The command may name a manifest, so it works only in the project's own folder.
-    if let Some(own) = project.command.as_ref().filter(|_| is_own && project.file == Path::new(project::FILE)) {
-        text::name_command(own);
+    // A command that is not Cargo's may work only in the project's own folder.
+    let works_here = |own: &String| own.starts_with("cargo ") || project.file == Path::new(project::FILE);
+    if let Some(own) = command_here(&project).filter(|own| is_own && works_here(own)) {
+        text::name_command(&own);
     }
 
     let default = variable.as_ref().or(project.system.as_ref());
@@ -96,6 +97,22 @@ pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result
         }
         _ => argument,
     }))
+}
+
+/// The project's command, as it has to be typed in the current directory. A folder below the project may be another workspace
+/// of Cargo, as that of the fuzz targets is.
+pub(crate) fn command_here(project: &Project) -> Option<String> {
+    const MANIFEST: &str = " --manifest-path ";
+    let command = project.command.as_ref()?;
+    let root = "../".repeat(project.file.components().count().saturating_sub(1));
+    if root.is_empty() || !command.starts_with("cargo ") {
+        return Some(command.clone());
+    }
+    Some(match command.replacen(" --manifest-path=", MANIFEST, 1).split_once(MANIFEST) {
+        Some((_, path)) if Path::new(path).is_absolute() => command.clone(),
+        Some((before, path)) => format!("{before}{MANIFEST}{root}{path}"),
+        None => command.replacen(" run ", &format!(" run{MANIFEST}{root}Cargo.toml "), 1),
+    })
 }
 
 fn each_argument(command: Command, change: &dyn Fn(Arg) -> Arg) -> Command {

@@ -51,6 +51,11 @@ impl Cause {
         Some(Cause::new(violation.invariant, violation.rule, outcome.step.map(|step| step.to_string())))
     }
 
+    /// The same cause without its diagnosis.
+    pub(crate) fn symptom(&self) -> Cause {
+        Cause { rule: sim::invariants::diagnosis::split(&self.rule).0.to_string(), ..self.clone() }
+    }
+
     /// Twelve hex digits that stand for it in names of files and in reports.
     pub fn id(&self) -> String {
         blake3::hash(self.to_string().as_bytes()).to_hex()[..12].to_string()

@@ -19,7 +19,7 @@ use sim::{Branch, Case, Onward};
 use crate::base::error::Error;
 use crate::base::run_time::RunTime;
 use crate::base::{exit, format, terminal};
-use crate::cases::cause::Cause;
+use crate::cases::cause::{Cause, Stepped};
 use crate::cases::violation::Violation;
 use crate::process::crash::{CrashFile, leave_no_core_file};
 use crate::process::subprocess::{Excess, Limits};
@@ -86,8 +86,12 @@ impl Judged {
     /// Runs a case, or a branch of it, in this process. The coverage is left out.
     pub(crate) fn of(engine: &mut Engine, case: &Case, branch: Option<Branch>) -> Self {
         let outcome = engine.run_branch_with_step(case, branch, false);
+        Judged::of_last_run(engine, &outcome)
+    }
+
+    fn of_last_run(engine: &Engine, outcome: &Stepped) -> Self {
         Judged {
-            ended: Cause::of(&outcome).map_or(Ended::Passed, Ended::Violated),
+            ended: Cause::of(outcome).map_or(Ended::Passed, Ended::Violated),
             violation: if let sim::Verdict::Violated(it) = &outcome.verdict { Some(it.into()) } else { None },
             is_clean: outcome.verdict == sim::Verdict::Passed
                 && outcome.beyond_the_promise.is_none()
@@ -110,6 +114,14 @@ impl Judged {
         let kmb = Kmb { expected: self.violation.clone(), digest, ..Kmb::new(case, system_version, origin, None) };
         KmbFile::of_this_revision(kmb, step)
     }
+}
+
+/// The content of a frame on the way out. The builds of earlier releases send the first part alone.
+#[derive(Serialize, Deserialize)]
+struct Answer {
+    #[serde(flatten)]
+    judged: Judged,
+    committed: Option<u64>,
 }
 
 /// A program that runs cases.
@@ -221,6 +233,11 @@ impl Judge {
 
     /// Waits for the end of the run that [`Judge::begin`] began.
     pub fn finish(&mut self) -> Result<Judged, Error> {
+        self.finish_with_progress().map(|(judged, _)| judged)
+    }
+
+    /// The same, with the number of requests that the run has committed, if the process says that.
+    pub(crate) fn finish_with_progress(&mut self) -> Result<(Judged, Option<u64>), Error> {
         let mut frame = self.frame(self.limits);
         if frame.is_err() && self.has_timed_out && self.confirms_timeouts {
             self.send()?;
@@ -228,11 +245,13 @@ impl Judge {
         }
         let frame = match frame {
             Ok(frame) => frame,
-            Err(how) => return Ok(Judged { ended: Ended::Died(how), ..Judged::default() }),
+            Err(how) => return Ok((Judged { ended: Ended::Died(how), ..Judged::default() }, None)),
         };
         let answer =
-            serde_json::from_slice::<Result<Judged, String>>(&frame).unwrap_or_else(|error| Err(error.to_string()));
-        answer.map_err(|why| Error::usage(format!("{}: {}", format::path(&self.program), format::printable(&why))))
+            serde_json::from_slice::<Result<Answer, String>>(&frame).unwrap_or_else(|error| Err(error.to_string()));
+        answer
+            .map(|it| (it.judged, it.committed))
+            .map_err(|why| Error::usage(format!("{}: {}", format::path(&self.program), format::printable(&why))))
     }
 
     /// The next frame of the process, or how it died.
@@ -300,7 +319,7 @@ pub fn serve() -> Result<u8, Error> {
 }
 
 /// Runs the case in a frame. An engine without coverage and one with it are kept for the next case of the same system and bugs.
-fn judge(kept: &mut [Option<(Engine, Vec<String>)>; 2], frame: &[u8]) -> Result<Judged, Error> {
+fn judge(kept: &mut [Option<(Engine, Vec<String>)>; 2], frame: &[u8]) -> Result<Answer, Error> {
     let (bytes, kind, branch) = parts(frame).ok_or_else(|| Error::usage("a frame without a case"))?;
     let Kmb { case, .. } = Kmb::decode(bytes).map_err(|error| Error::usage(error.to_string()))?;
     let kept = &mut kept[usize::from(kind == COVERAGE)];
@@ -310,7 +329,8 @@ fn judge(kept: &mut [Option<(Engine, Vec<String>)>; 2], frame: &[u8]) -> Result<
         None if kind == COVERAGE => (Engine::for_case(&case)?, case.bugs.clone()),
         None => (Engine::for_variants(Engine::for_case(&case)?.system()), case.bugs.clone()),
     });
-    let mut judged = Judged::of(engine, &case, branch);
+    let outcome = engine.run_branch_with_step(&case, branch, false);
+    let mut judged = Judged::of_last_run(engine, &outcome);
     // A system that spins, or does what is not simulated, has not passed. Numbers would make each such run another failure.
     if let Some(cut_off) = engine.cut_off().filter(|cut_off| cut_off.kind.fails()) {
         judged.ended = Ended::Died(format!("cut off: {}", no_panic::message(&cut_off.to_string())));
@@ -318,7 +338,7 @@ fn judge(kept: &mut [Option<(Engine, Vec<String>)>; 2], frame: &[u8]) -> Result<
     if kind == COVERAGE {
         (judged.reached, judged.moments) = (engine.reached().to_vec(), engine.moments().to_vec());
     }
-    Ok(judged)
+    Ok(Answer { judged, committed: Some(outcome.committed) })
 }
 
 /// The failure file in a frame, the frame's last byte, and its branch.

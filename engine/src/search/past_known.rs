@@ -6,10 +6,11 @@
 
 use sim::Case;
 use sim::invariants::ignored::{BRIEF, ONLY, covers};
-use sim::invariants::liveness;
+use sim::invariants::{diagnosis, liveness};
 
 use crate::cases::cause::{Cause, Stepped};
 use crate::stored::known::Known;
+use crate::stored::named;
 use crate::systems::{Engine, SystemEntry};
 
 /// If a run ended at a known cause, runs its case past that cause. Returns the violation of a local rule that follows, with a case
@@ -26,8 +27,10 @@ pub fn violation_behind(engine: &mut Engine, case: &Case, outcome: &Stepped, kno
             entry => past.ignored.push(entry),
         }
     };
-    let showing = checking_only(case, &behind.to_string());
+    let mut showing = case_showing(case, &behind, known);
     let outcome = engine.run_with_step(&showing, false);
+    // Reports print the entries as options, so those without an effect are left out.
+    showing.ignored.retain(|it| it.starts_with(ONLY) || case.ignored.contains(it) || outcome.ignored.contains(it));
     Some((showing, outcome))
 }
 
@@ -48,7 +51,21 @@ pub(crate) fn case_past(system: &SystemEntry, case: &Case, ended_at: &Cause, kno
             past.ignored.push(format!("{ONLY}{local}"));
         }
     }
+    past.ignored.extend(diagnoses(known));
     is_selective(&past).then_some(past)
+}
+
+/// The case that ends at this cause, and not at a known bug that breaks the same rule earlier.
+pub(crate) fn case_showing(case: &Case, behind: &Cause, known: &Known) -> Case {
+    let mut showing = checking_only(case, &behind.to_string());
+    showing.ignored.extend(diagnoses(known).filter(|entry| !named::names(entry, behind)));
+    showing
+}
+
+/// The entries that name a diagnosis under any rule and at any step.
+fn diagnoses(known: &Known) -> impl Iterator<Item = String> {
+    let entries = known.entries().iter().filter(|entry| entry.step.is_none());
+    entries.filter(|entry| named::invariant(&entry.rule) == diagnosis::NAME).map(|entry| entry.rule.clone())
 }
 
 /// The case that checks only this rule or cause.

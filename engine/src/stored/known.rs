@@ -24,6 +24,7 @@ use crate::stored::built_in;
 use crate::stored::ignored::{self, line_of, today};
 use crate::stored::kmb::KmbFile;
 use crate::stored::named::{self, Named};
+use crate::stored::stalls::{UNMARKED_STALL, is_unmarked_stall};
 use crate::systems::SystemEntry;
 
 /// The folder of a data directory that has a file for each known cause that was met.
@@ -46,6 +47,7 @@ struct Written {
     step: Option<String>,
     reason: String,
     expires: Option<Datetime>,
+    untested: Option<String>,
 }
 
 impl Written {
@@ -118,6 +120,9 @@ impl fmt::Display for Entry {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Known {
     entries: Vec<Entry>,
+    /// By the name of an entry: the mechanism that never works because of its bug, so that no run tests it.
+    #[serde(default)]
+    pub(crate) untested: BTreeMap<String, String>,
 }
 
 impl Known {
@@ -135,7 +140,11 @@ impl Known {
     pub fn read_all(system: &SystemEntry, paths: &[PathBuf]) -> Result<Self, Error> {
         let mut all = Known::default();
         for path in paths {
-            Known::read(system, path)?.entries.into_iter().for_each(|entry| all.add(entry));
+            let Known { entries, untested } = Known::read(system, path)?;
+            for entry in entries {
+                all.add(entry);
+            }
+            all.untested.extend(untested);
         }
         Ok(all)
     }
@@ -144,6 +153,7 @@ impl Known {
     pub fn parse(system: &SystemEntry, text: &str, name: &str) -> Result<Self, Error> {
         // Runs check the local rules after a known cause, and a test gets its system without `SystemEntry::find`.
         system.check_local_rules()?;
+        system.local_rules().iter().try_for_each(|rule| named::check_spelling(system, rule, "LOCAL_RULES"))?;
         let warn = |named: &Named, line| named.warn_if_never_met(system, &format!("{name}: line {line}"));
         Known::parse_on(system, text, today(), &warn).map_err(|message| Error::usage(format!("{name}: {message}")))
     }
@@ -156,7 +166,9 @@ impl Known {
             let written = written.into_inner();
             let named = written.check(system, today).map_err(|message| format!("line {line}: {message}"))?;
             read(&named, line);
-            known.add(Entry { rule: named.rule, step: named.step, reason: written.reason });
+            let entry = Entry { rule: named.rule, step: named.step, reason: written.reason };
+            known.untested.extend(written.untested.map(|mechanism| (entry.to_string(), mechanism)));
+            known.add(entry);
         }
         Ok(known)
     }
@@ -173,8 +185,11 @@ impl Known {
         &self.entries
     }
 
-    /// The entry of a cause. Of several, the most specific one counts.
+    /// The entry of a cause. Of several, the most specific one counts. A stall without a diagnosis has no entry.
     pub fn find(&self, cause: &Cause) -> Option<&Entry> {
+        if is_unmarked_stall(&cause.invariant, &cause.rule) {
+            return None;
+        }
         let covering = self.entries.iter().filter(|entry| entry.covers(cause));
         covering.max_by_key(|entry| (entry.step.is_some(), entry.rule.len()))
     }
@@ -194,10 +209,11 @@ impl Known {
         self.entries.iter().any(|entry| named::invariant(&entry.rule) == crash::NAME || named::is_id(&entry.rule))
     }
 
-    /// Prints a note if a cause is not known, but an entry has nearly its rule. vopr has no list of all rules, so a misspelt one
-    /// shows only now.
+    /// Prints a note if a cause is not known, but an entry has its rule or nearly its rule.
     pub fn note_misspelling(&self, cause: &Cause) {
-        if let Some(entry) = self.resembling(cause) {
+        if let Some(entry) = self.entries.iter().find(|entry| entry.covers(cause)).filter(|_| !self.covers(cause)) {
+            tell(&format::printable(&format!("note: the known cause `{entry}` does not apply: {UNMARKED_STALL}")));
+        } else if let Some(entry) = self.resembling(cause) {
             let note = format!("note: the known cause `{entry}` does not match `{cause}`; is it misspelt?");
             tell(&format::printable(&note));
         }
@@ -216,7 +232,8 @@ impl Known {
     /// The known cause at which a run ended, if it did. A run that broke a known rule beyond the promise went on broken, so
     /// what it ends at counts for that rule.
     pub fn ends(&self, outcome: &Stepped) -> Option<&Entry> {
-        self.find(&Cause::of(outcome)?).or_else(|| self.beyond_the_promise(outcome))
+        let cause = Cause::of(outcome).filter(|cause| !is_unmarked_stall(&cause.invariant, &cause.rule))?;
+        self.find(&cause).or_else(|| self.beyond_the_promise(outcome))
     }
 
     /// Whether a run ended at a known cause, or went on broken after one. A search gains little from either.
@@ -226,7 +243,7 @@ impl Known {
 
     fn beyond_the_promise(&self, outcome: &Outcome) -> Option<&Entry> {
         let Violation { invariant, rule, .. } = outcome.beyond_the_promise.as_ref()?;
-        self.entries.iter().find(|entry| covers(&entry.rule, invariant, rule))
+        self.entries.iter().find(|entry| covers(&entry.rule, invariant, rule) && !is_unmarked_stall(invariant, rule))
     }
 
     /// Each entry with its number of runs in `counts`.

@@ -7,5 +7,7 @@ pub mod ignored;
 pub mod kmb;
 pub mod known;
 pub mod named;
+pub(crate) mod only;
 pub mod packed;
 pub mod replay;
+pub(crate) mod stalls;

@@ -16,6 +16,7 @@ use crate::base::terminal::{DOUBTFUL, styled, tell};
 use crate::base::{error, format};
 use crate::cases::cause::Cause;
 use crate::cases::{crash, limits, revision};
+use crate::systems::rules::Spelling;
 use crate::systems::{SystemEntry, Wording};
 
 /// What stands between a rule and its step.
@@ -97,13 +98,28 @@ impl Named {
 
     /// Prints a warning, once, if no run can end at such a cause. `place` is where the user wrote it.
     pub fn warn_if_never_met(&self, system: &SystemEntry, place: &str) {
-        static TOLD: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
         let Some(why) = self.never_met(system) else { return };
-        let line = format::printable(&format!("{place}: `{self}` can never match: {why}"));
-        if TOLD.lock().is_ok_and(|mut told| told.insert(line.clone())) {
-            tell(&format!("{} {line}", styled(DOUBTFUL, "warning:")));
-        }
+        warn_once(&format!("{place}: `{self}` can never match: {why}"));
     }
+}
+
+fn warn_once(line: &str) {
+    static TOLD: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+    if TOLD.lock().is_ok_and(|mut told| told.insert(line.to_string())) {
+        tell(&format!("{} {}", styled(DOUBTFUL, "warning:"), format::printable(line)));
+    }
+}
+
+/// Fails if a rule that selects what runs check is misspelt, and warns if vopr cannot tell. `place` is where it stands.
+pub(super) fn check_spelling(system: &SystemEntry, rule: &str, place: &str) -> Result<(), error::Error> {
+    if system.check_spelling(rule).map_err(|why| error::Error::usage(format!("{place}: {why}")))? == Spelling::Unchecked
+    {
+        warn_once(&format!(
+            "{place}: vopr cannot check the spelling of `{rule}`, and a misspelt rule checks nothing; \
+             an invariant of your own can list its rules in `Invariant::RULES`"
+        ));
+    }
+    Ok(())
 }
 
 impl fmt::Display for Named {
@@ -129,7 +145,7 @@ pub fn names(text: &str, cause: &Cause) -> bool {
     let rule = cause.step.as_ref().and_then(|step| text.strip_suffix(step)?.strip_suffix(ON)).unwrap_or(text);
     revision::covers(rule, &cause.invariant, &cause.rule)
         || crash::covers(rule, cause)
-        || is_id(rule) && rule == cause.id()
+        || is_id(rule) && [cause.id(), cause.symptom().id()].iter().any(|id| id == rule)
 }
 
 /// Whether a word has the form of the [id](Cause::id) of a cause.
@@ -156,7 +172,7 @@ pub(super) fn stored_step(wording: Wording, step: &str) -> Result<String, String
 }
 
 /// The name with which a cause begins.
-pub(super) fn invariant(text: &str) -> &str {
+pub(crate) fn invariant(text: &str) -> &str {
     text.split([':', ',', ' ']).next().unwrap_or_default()
 }
 

@@ -5,6 +5,7 @@ mod described;
 pub mod edges;
 mod isolation;
 mod narrator;
+pub(crate) mod rules;
 mod running;
 #[doc(hidden)]
 pub mod servers;
@@ -182,7 +183,7 @@ impl SystemEntry {
         self.local_rules.iter().map(|rule| self.wording().stored_rule(rule)).collect()
     }
 
-    /// Fails if a local rule names an unknown invariant. Such a rule would never be checked.
+    /// Fails if a local rule names an unknown invariant or is misspelt. Such a rule would never be checked.
     pub(crate) fn check_local_rules(&self) -> Result<(), Error> {
         for rule in self.local_rules {
             let name = rule.split_once(": ").map_or(*rule, |(invariant, _)| invariant);
@@ -191,6 +192,8 @@ impl SystemEntry {
                 let (system, name) = (self.name, format::printable(name));
                 return Err(Error::usage(format!("LOCAL_RULES of {system}: there is no invariant `{name}`; {next}")));
             }
+            let spelling = self.check_spelling(&self.wording().stored_rule(rule));
+            spelling.map_err(|why| Error::usage(format!("LOCAL_RULES of {}: {why}", self.name)))?;
         }
         Ok(())
     }
@@ -370,6 +373,11 @@ mod tests {
         let error = Known::parse(&misspelt, "", "known.toml").unwrap_err().to_string();
         assert!(error.contains("LOCAL_RULES of vsr: there is no invariant `view_monotonik`"), "{error}");
         assert!(error.contains("view_monotonic"), "{error}");
+        let error = with(&["view_monotonic: a view was left"]).check_local_rules().unwrap_err().to_string();
+        assert!(
+            error.ends_with("has no rule `a view was left`; did you mean `a view was left for itself`?"),
+            "{error}"
+        );
     }
 
     #[test]

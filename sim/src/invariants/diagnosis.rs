@@ -5,7 +5,7 @@
 //! those symptoms. A diagnosis changes neither the trace of a run nor whether the run fails. It has three sources:
 //!
 //! 1. A broken property with a detail named `duty` has that duty as its diagnosis.
-//! 2. The system has called `properties::suspect` earlier in the run.
+//! 2. The system has called `properties::suspect` earlier in the run, or has marked a wrong step (`wrong_steps.rs`).
 //! 3. A Raft has stalled in a state that `evidence/stalls.rs` recognizes.
 
 use crate::base::name::Name;

@@ -21,6 +21,7 @@ pub mod process;
 pub mod progress;
 pub mod replication;
 mod support;
+mod wrong_steps;
 
 #[doc(hidden)]
 pub use Checkers as Judge;
@@ -275,6 +276,7 @@ pub struct Checkers {
     pub(crate) syncs: Syncs,
     /// The first known bug that the system has suspected in this run.
     suspected: Option<&'static str>,
+    wrong_steps: wrong_steps::WrongSteps,
     /// The rules from which it is exempt.
     waived: Vec<String>,
     /// How many times the end of the run was checked.
@@ -313,6 +315,7 @@ impl Checkers {
         self.bft.iter_mut().for_each(|bft| bft.reset(config.cluster.replicas));
         self.syncs.reset();
         self.suspected = None;
+        self.wrong_steps.reset();
         // Beside a liar, a system that trusts its peers owes nothing. Whether the lies split it is still worth knowing.
         let is_trusting = self.missed.has(Feature::Liars) && !liars.is_empty();
         self.evidence =
@@ -422,6 +425,7 @@ impl Checkers {
     /// Notes the known bug that the code of a replica has suspected since the last call, if any.
     pub(crate) fn note_suspicion(&mut self) {
         self.suspected = self.suspected.or(properties::simulation::take_suspicion());
+        self.wrong_steps.update();
     }
 
     /// Adds the [diagnosis] to the rule of a violation, if there is one. `has_stalled`: the heal phase is over.
@@ -431,7 +435,8 @@ impl Checkers {
         let evidence = self.evidence.as_ref().filter(|_| has_stalled || violation.rule == availability::RULE);
         // A panic names its place, and a known entry has to match it by that place.
         let suspected = self.suspected.filter(|_| !has_panics(violation.invariant));
-        if let Some(found) = suspected.or_else(|| evidence?.diagnose(cluster_view)) {
+        let marked = self.wrong_steps.diagnose(violation).or(suspected);
+        if let Some(found) = marked.or_else(|| evidence?.diagnose(cluster_view)) {
             violation.rule = diagnosis::add(violation.rule, found);
         }
     }

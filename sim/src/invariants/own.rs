@@ -14,6 +14,8 @@ pub struct OwnInvariant {
     pub name: &'static str,
     /// What it checks, in one sentence.
     pub sentence: &'static str,
+    /// Its [rules](Invariant::RULES), if it lists them.
+    pub rules: &'static [&'static str],
     interests: u128,
     of_liars: bool,
     create: fn() -> Box<dyn Judge>,
@@ -25,6 +27,7 @@ impl OwnInvariant {
         OwnInvariant {
             name: I::NAME,
             sentence: I::SENTENCE,
+            rules: I::RULES,
             interests: I::INTERESTS,
             of_liars: I::OF_LIARS,
             create: || Box::new(I::default()),

@@ -122,7 +122,7 @@ pub trait System: Sized + 'static {
 
     /// The rules, each as `invariant: rule`, that judge one step of a replica only by what that replica holds and has received.
     /// A known bug elsewhere in the cluster cannot break such a rule, so runs go on past known causes and check these rules.
-    /// An unknown invariant is an error. vopr has no list of all rules, so it cannot check the text after the colon.
+    /// An unknown invariant or rule is an error. List the rules of your own invariants in [`crate::Invariant::RULES`].
     const LOCAL_RULES: &'static [&'static str] = &[];
 
     /// Whether a leader can answer reads that have no entry in the log (`Cluster::reads_past_log`).

@@ -7,7 +7,7 @@ use sim::{Observation, ReplicaId, Time};
 /// The crate gives a request up after this time.
 const EXPIRY: Time = 500 * MILLISECOND;
 /// The crate's budget for each peer.
-const TO_A_PEER_MAX: usize = 2;
+pub const TO_A_PEER_MAX: usize = 2;
 
 /// The requests: the peer, the nonce, and the time on the replica's monotonic clock.
 #[derive(Default)]

@@ -30,7 +30,9 @@ use sim::{
 use crate::observe::Seen;
 use crate::repairs::Repairs;
 use crate::steps::contradiction::{contradiction, is_leaders};
+use crate::steps::duties::Duties;
 use crate::steps::evidence::{Evidence, Numbers, Received, Step};
+use crate::steps::findings::{Facts, Marks};
 use crate::steps::rules::{self, Rule};
 use crate::{applicable, command, marks, members, own_lies, steps, tamper};
 
@@ -75,6 +77,8 @@ pub struct Kimberlite {
     state: Option<Box<ReplicaState>>,
     seen: Seen,
     evidence: Evidence,
+    duties: Duties,
+    wrong_steps: Marks,
     repairs: Repairs,
     /// The rule that the replica broke in its last step.
     broken: Option<Observation>,
@@ -117,6 +121,7 @@ pub struct Left {
     applied: Vec<Applied>,
     crashes: u64,
     seen: Seen,
+    duties: Duties,
     broken: Option<Observation>,
 }
 
@@ -143,6 +148,7 @@ impl Kimberlite {
     }
 
     fn step(&mut self, env: &mut Env<'_, Self>, event: ReplicaEvent) {
+        self.duties.before_event(self.state.as_ref().expect("the crate is not at work"), &event);
         self.work(env, None, |state| state.process(event));
     }
 
@@ -189,14 +195,15 @@ impl Kimberlite {
     ) {
         let mut boxed = self.state.take().expect("the crate is not at work");
         let before = Numbers::of(&boxed);
+        if let Some(received) = received {
+            self.duties.before_message(&boxed, received.message);
+        }
         let output;
         (*boxed, output) = work(*boxed);
         let state = &*boxed;
         let (after, kept, last_normal) = (Numbers::of(state), self.seen.kept(state), self.seen.last_normal());
         let step = Step { received, before, after, last_normal, kept, state, output: &output };
-        if let Some(rule) = self.evidence.judge(&step).or_else(|| self.keeps_members(&step)) {
-            self.breaks(env, rule, state);
-        }
+        self.judge(env, &step);
         self.seen.step(env, state, kept);
         self.seen.commit_to(env, state);
         let view = state.is_acting_leader().then_some(after.view);
@@ -233,7 +240,18 @@ impl Kimberlite {
             }
             outgoing.push_back(Outgoing::Message(message));
         }
+        self.wrong_steps.end(self.id, before, after);
         self.state = Some(boxed);
+    }
+
+    fn judge(&mut self, env: &mut Env<'_, Self>, step: &Step<'_>) {
+        let has_duties = self.cluster.byzantine == 0 && !self.cluster.reconfigures();
+        let neglected = self.duties.neglected(step).filter(|_| has_duties);
+        let broken = self.evidence.judge(step).or_else(|| self.keeps_members(step)).or(neglected);
+        self.wrong_steps.begin(&Facts { step, duties: &self.duties, told: self.evidence.told, broken });
+        if let Some(rule) = broken {
+            self.breaks(env, rule, step.state);
+        }
     }
 
     fn breaks(&mut self, env: &mut Env<'_, Self>, rule: &'static Rule, state: &ReplicaState) {
@@ -469,6 +487,8 @@ impl System for Kimberlite {
             state: Some(state),
             seen,
             evidence: Evidence::default(),
+            duties: left.duties,
+            wrong_steps: Marks::default(),
             repairs: Repairs::default(),
             broken: None,
             keys: (0..signers).map(|id| members::key(id).verifying_key()).collect(),
@@ -498,10 +518,18 @@ impl System for Kimberlite {
     }
 
     fn crash(self) -> Left {
+        self.wrong_steps.crash(self.id);
         let Some(state) = self.state.filter(|_| !self.waits) else { return Left::default() };
         let (state, _) = state.process(ReplicaEvent::Crash);
         let Kimberlite { applied, crashes, broken, .. } = self;
-        Left { state: Some(Box::new(state)), applied, crashes: crashes + 1, seen: self.seen.after_crash(), broken }
+        Left {
+            state: Some(Box::new(state)),
+            applied,
+            crashes: crashes + 1,
+            seen: self.seen.after_crash(),
+            duties: self.duties.after_crash(),
+            broken,
+        }
     }
 
     fn deliver(&mut self, env: &mut Env<'_, Self>, from: ReplicaId, message: Rc<Message>) {

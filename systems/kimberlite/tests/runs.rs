@@ -2,6 +2,7 @@
 
 use kimberlite::Kimberlite;
 use scenarios::Scenario;
+use sim::invariants::diagnosis;
 use sim::{Case, Verdict};
 
 fn case(scenario: &str, seed: u64) -> Case {
@@ -68,7 +69,7 @@ fn findings_are_caught_at_their_steps() {
     ] {
         let shows_it = |seed| {
             let outcome = world.run(&case(scenario, seed), None, false);
-            matches!(outcome.verdict, Verdict::Violated(violation) if violation.rule == rule)
+            matches!(outcome.verdict, Verdict::Violated(violation) if diagnosis::split(violation.rule).0 == rule)
                 && world.trace().wrong_step().is_some_and(|wrong| wrong.to_string() == step)
         };
         assert!((1..=40).any(shows_it), "{rule}");

@@ -9,7 +9,7 @@ use omnipaxos::OmniPaxosConfig;
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
 use omnipaxos::messages::sequence_paxos::{Compaction, PaxosMessage, PaxosMsg};
-use vopr::properties::always_or_unreachable;
+use vopr::properties::{always_or_unreachable, suspect};
 
 use crate::storage::Command;
 use crate::version::Library;
@@ -111,6 +111,25 @@ impl Duties {
             _ => None,
         };
         self.owed.extend(owed);
+    }
+
+    /// Marks the two known steps by which a single server stays behind. The server is about to handle the message.
+    pub fn mark_known_bugs(&self, server: &Library, message: &Message<Command>) {
+        let Message::SequencePaxos(PaxosMessage { msg, .. }) = message else { return };
+        let promise = server.get_promise();
+        let awaits_itself = self.led != Some(promise) && !self.peers.contains(&promise.pid);
+        let ballot = match msg {
+            PaxosMsg::Prepare(it) => it.n,
+            PaxosMsg::AcceptSync(it) => it.n,
+            PaxosMsg::AcceptDecide(it) => it.n,
+            PaxosMsg::Decide(it) => it.n,
+            _ => return,
+        };
+        if awaits_itself && ballot < promise {
+            suspect("a restarted server that has promised to itself ignores the leader");
+        } else if matches!(msg, PaxosMsg::AcceptSync(_)) && ballot == promise && accepts(server) {
+            suspect("a follower ignores a second AcceptSync");
+        }
     }
 
     fn is_chosen(&self, index: usize) -> bool {

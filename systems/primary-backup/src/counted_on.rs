@@ -17,6 +17,7 @@ impl Invariant for CountedOn {
     const SENTENCE: &'static str =
         "Counted on: what the primary counts on a backup to hold, that backup has acknowledged.";
     const INTERESTS: u128 = kinds::CUSTOM;
+    const RULES: &'static [&'static str] = &["the primary counts on what no backup has acknowledged"];
 
     fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         let Observation::Custom { what } = context.seen.what else { return None };
@@ -28,7 +29,7 @@ impl Invariant for CountedOn {
         }
         context.violation(
             Self::NAME,
-            "the primary counts on what no backup has acknowledged",
+            Self::RULES[0],
             format!("at most op {holds}, which replica {replica} acknowledged"),
             format!("the primary counts on replica {replica} to hold op {op}"),
         )

@@ -104,6 +104,8 @@ impl Node {
     }
 
     fn accused(&self, evidence: &(impl Attributable + Viewable)) {
+        // The library reports a conflict where it drops the later vote, even if a certificate needs that vote.
+        vopr::properties::suspect("a validator drops a vote that conflicts with an earlier one");
         let culprit = ReplicaId(evidence.signer() as u8);
         self.runtime.port.observe(Observation::Accused { culprit, height: evidence.view() });
     }

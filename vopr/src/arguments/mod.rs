@@ -196,20 +196,8 @@ impl IgnoreArguments {
     /// All of them. An unknown invariant or an expired entry is an error.
     pub fn resolve(&self, system: &SystemEntry) -> Result<Vec<String>, Error> {
         let named = self.ignore.iter().map(|entry| ignored::stored(system, entry, "--ignore"));
-        let only = self.only.iter().map(|entry| ignored::stored(system, entry, "--only"));
-        let only = only.map(|entry| match entry? {
-            // A violation gets its diagnosis only after the run has decided to check its rule.
-            entry if entry.split(": ").next() == Some(sim::invariants::diagnosis::NAME) => {
-                Err(Error::usage("--only takes an invariant or a rule, and not a diagnosis alone"))
-            }
-            entry => Ok(format!("{}{entry}", sim::invariants::ignored::ONLY)),
-        });
+        let only = self.only.iter().map(|entry| engine::__private::only_entry(system, entry));
         let mut all = named.chain(only).collect::<Result<Vec<_>, _>>()?;
-        if self.only.iter().any(|entry| entry.contains(':')) {
-            engine::base::terminal::tell(
-                "warning: vopr cannot check the spelling of a rule in --only. A misspelt rule matches nothing, and then every run passes",
-            );
-        }
         for file in &self.ignore_file {
             all.extend(ignored::read(system, file)?);
         }

@@ -9,6 +9,7 @@ use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed};
 use crate::commands::failure::{kmb_files, read_kmb};
+use engine::__private::{UNMARKED_STALL, is_unmarked_stall};
 use engine::base::error::Error;
 use engine::base::terminal::{DOUBTFUL, styled};
 use engine::base::{exit, files, format, terminal};
@@ -67,6 +68,9 @@ pub(crate) fn run(common: &Common, Command::Add(arguments): &Command) -> Result<
                 refused(&file, &format!("its process dies ({how}), but not at a crash in the code of the system"))
             })?,
         };
+        if is_unmarked_stall(&cause.invariant, &cause.rule) {
+            return Err(refused(&file, UNMARKED_STALL));
+        }
         causes.push((file, system, cause, kmb.case.bugs.clone()));
     }
     let report = add(&path, causes, arguments)?;

@@ -22,13 +22,17 @@ pub(crate) struct KnownReport {
     /// The file of one of them.
     #[serde(serialize_with = "text::lossy_option")]
     pub file: Option<PathBuf>,
+    /// The mechanism that never works because of this bug.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub untested: Option<String>,
 }
 
 /// A report for each known cause. `directory` is where their runs were saved, if they were.
 pub(crate) fn reports(known: &Known, runs: &Counts, directory: Option<&Path>) -> Vec<KnownReport> {
     let report = |(entry, runs): (&Entry, u64)| {
         let file = directory.map(|directory| entry.file(directory)).filter(|file| runs > 0 && file.is_file());
-        KnownReport { entry: entry.clone(), runs, file }
+        let untested = engine::__private::untested(known, entry).map(str::to_string);
+        KnownReport { entry: entry.clone(), runs, file, untested }
     };
     known.counted(runs).map(report).collect()
 }
@@ -68,7 +72,7 @@ pub(super) fn text(reports: &[KnownReport], wording: Wording, verbose: bool) -> 
     let lists_met = verbose || met.len() <= LISTED_MAX;
     for same in met.chunk_by(|one, other| one.entry.reason == other.entry.reason).filter(|_| lists_met) {
         let _ = writeln!(text, "{} {}", styled(DOUBTFUL, "known:"), format::printable(&same[0].entry.reason));
-        for KnownReport { entry, runs, file } in same {
+        for KnownReport { entry, runs, file, .. } in same {
             let runs = count(*runs as usize, "run", "runs");
             let _ = writeln!(text, "    {} ({runs})", in_terms(&entry.to_string(), wording));
             if let Some(file) = file {
@@ -83,6 +87,11 @@ pub(super) fn text(reports: &[KnownReport], wording: Wording, verbose: bool) -> 
         }
         let is_complete = verbose || lists_met && others.is_empty();
         text.push_str(if is_complete { "\n" } else { "; --verbose lists all causes\n" });
+    }
+    let untested: Vec<_> = reports.iter().filter_map(|report| report.untested.as_deref()).collect();
+    if !untested.is_empty() {
+        let label = styled(DOUBTFUL, "untested, since known bugs keep them from ever working:");
+        let _ = writeln!(text, "{label} {}", format::printable(&untested.join("; ")));
     }
     text
 }

@@ -1,7 +1,8 @@
 # vopr as a gate. It fails at a cause that @KNOWN@ does not list.
 #
 # A change gets fixed seeds, fixed numbers of runs and no corpus, so the same code always gets the same verdict. The search at night
-# has a fresh seed, and continues from the night before.
+# has a fresh seed, and continues from the night before. It reports a new cause without failing if the last accepted
+# commit, which is that of the last green night, has the cause too.
 name: vopr
 on:
   push:
@@ -22,6 +23,8 @@ jobs:
       NIGHT: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
     steps:
       - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
       - run: rustup toolchain install stable --profile minimal
       - uses: Swatinem/rust-cache@v2
         with:
@@ -51,8 +54,47 @@ jobs:
           key: vopr-corpus-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: vopr-corpus-
       - name: Search for an hour
+        id: search
         if: ${{ !cancelled() && steps.restore.outcome == 'success' }}
-        run: @COMMAND@ fuzz --time 1h --jobs 4
+        run: |
+          mkdir -p failures
+          # The first night has no earlier night to compare with.
+          [ -s failures/accepted-commit ] || git rev-list --first-parent -2 HEAD | tail -n 1 > failures/accepted-commit
+          code=0
+          @COMMAND@ fuzz --time 1h --jobs 4 || code=$?
+          [ $code = 1 ] || exit $code
+          echo "found=true" >> "$GITHUB_OUTPUT"
+      - name: Build the earlier commit
+        id: before
+        if: github.event_name == 'pull_request' || steps.search.outputs.found
+        run: |
+          if [ "$NIGHT" = true ]; then
+            commit=$(cat failures/accepted-commit)
+          else
+            commit=$(git merge-base HEAD "origin/$GITHUB_BASE_REF")
+          fi
+          if ! git cat-file -e "$commit:vopr.toml"; then
+            echo "::warning::Nothing is compared, since $commit has no vopr.toml."
+            # A finding of the night stays a failure.
+            [ "$NIGHT" != true ]
+            exit
+          fi
+          git worktree add --detach ../vopr-before "$commit"
+          printf '#!/bin/sh\ncd ../vopr-before && exec @COMMAND@ "$@"\n' > "$RUNNER_TEMP/before"
+          chmod +x "$RUNNER_TEMP/before"
+          "$RUNNER_TEMP/before" --version
+          echo "built=true" >> "$GITHUB_OUTPUT"
+      - name: Compare with the merge base
+        if: env.NIGHT != 'true' && steps.before.outputs.built
+        run: @COMMAND@ regress --before "$RUNNER_TEMP/before" --seed 1
+      - name: Look for the findings in the last accepted commit
+        if: steps.search.outputs.found
+        run: |
+          @COMMAND@ regress --before "$RUNNER_TEMP/before" --failures failures --seed 1
+          echo "::warning::vopr found older bugs that @KNOWN@ does not list. Their files are in vopr-failures."
+      - name: Accept this commit
+        if: env.NIGHT == 'true'
+        run: git rev-parse HEAD > failures/accepted-commit
       # Plain `actions/cache` would save nothing after a finding.
       - name: Save the corpus and the findings
         if: always() && steps.restore.outcome == 'success'
@@ -60,11 +102,13 @@ jobs:
         with:
           path: failures
           key: vopr-corpus-${{ github.run_id }}-${{ github.run_attempt }}
-      - if: failure()
+      - if: failure() || steps.search.outputs.found
         uses: actions/upload-artifact@v7
         with:
           name: vopr-failures
-          path: failures/*.kmb
+          path: |
+            failures/*.kmb
+            failures/regress/*.kmb
           if-no-files-found: ignore
   # Its search has no fixed seed, so it does not judge pull requests.
   clusterfuzzlite:

@@ -6,7 +6,7 @@
 use serde::Serialize;
 use sim::Case;
 
-use super::signs::{Signs, gets_further};
+use super::signs::{BATCH, BATCHES_MAX, Signs, gets_further};
 use super::survey::{Flip, Survey};
 use super::{Basis, Builds, Difference, Kind, Regress, Side};
 use crate::analysis::minimize::Strategy;
@@ -18,9 +18,6 @@ use crate::search::past_known::is_selective;
 
 /// The minimization of a case tries at most so many others.
 const CANDIDATES_MAX: u32 = 80;
-/// Fresh seeds are run in batches, until the result is clear.
-const BATCH: u64 = 30;
-const BATCHES_MAX: u64 = 8;
 
 /// How often a plan fails under fresh seeds. For a cause that the earlier build had not shown, only failures with that cause count.
 #[derive(Clone, Copy, Debug, Default, Serialize)]

@@ -3,7 +3,7 @@
 //! In code with bugs, a case that passed before and fails now proves nothing: any change, a correct one too, leads some runs into
 //! bugs that were there all along. So `survey.rs` only collects the cases whose result flipped. `examine.rs` minimizes one of each
 //! cause, and compares both builds on that small plan under fresh seeds. `new_cause.rs` decides on a cause that the earlier
-//! build has not shown at all.
+//! build has not shown at all. `progress.rs` compares how much the runs commit.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,7 +22,9 @@ use crate::stored::known::Known;
 use crate::systems::SystemEntry;
 
 mod examine;
+pub(crate) mod failures;
 mod new_cause;
+mod progress;
 mod signs;
 mod survey;
 
@@ -113,6 +115,15 @@ pub enum Basis {
     HiddenBefore(Box<KmbFile>),
     /// Undecided: the earlier build breaks the rule in this run, but perhaps only as a consequence of other violations.
     PerhapsAConsequence(Box<KmbFile>),
+    /// The earlier build fails the same case with the same cause.
+    SameBefore,
+    /// Under significantly many fresh seeds, this build commits far fewer requests.
+    LessProgress {
+        /// The requests that the earlier build commits under all of the seeds.
+        before: u64,
+        /// The requests that this build commits.
+        now: u64,
+    },
 }
 
 impl Basis {
@@ -148,6 +159,8 @@ struct Builds<'a> {
     seen: [BTreeSet<Ended>; 2],
     /// Whether a regression has been established.
     has_regression: bool,
+    /// The requests that each has committed in the last case that both ran.
+    committed: [Option<u64>; 2],
 }
 
 impl Builds<'_> {
@@ -162,7 +175,9 @@ impl Builds<'_> {
         let [before, now] = [before, now].map(|case| if is_selective(&case) { brief(case) } else { case });
         self.judges[0].begin(&before, false)?;
         self.judges[1].begin(&now, with_coverage)?;
-        let results = [self.judges[0].finish()?, self.judges[1].finish()?];
+        let results = [self.judges[0].finish_with_progress()?, self.judges[1].finish_with_progress()?];
+        self.committed = results.each_ref().map(|(_, committed)| *committed);
+        let results = results.map(|(judged, _)| judged);
         for (seen, result) in self.seen.iter_mut().zip(&results).filter(|(_, run)| run.failed() && !is_selective(case))
         {
             seen.insert(result.ended.clone());
@@ -178,9 +193,7 @@ impl Regress<'_> {
         progress: &mut dyn FnMut(&str),
         found: &mut dyn FnMut(Difference, Basis) -> Result<(), Error>,
     ) -> Result<Counts, Error> {
-        let judges = [Judge::of(self.before, self.limits)?, Judge::of_this_program(self.limits)?];
-        let (system, bugs) = (self.system, &self.bugs);
-        let mut builds = Builds { system, judges, bugs, seen: Default::default(), has_regression: false };
+        let mut builds = self.start_builds()?;
         let survey = Survey::of(self, &mut builds, progress)?;
         for side in [Side::Now, Side::Before] {
             let mut open = self.flips(side, &survey, &builds);
@@ -216,7 +229,22 @@ impl Regress<'_> {
                 .filter(|_| side == Side::Now)
                 .try_for_each(|(difference, basis)| found(difference, basis))?;
         }
+        progress("comparing the progress of runs");
+        if let Some((difference, basis)) = self.loss_of_progress(&mut builds, &survey.setbacks)? {
+            found(difference, basis)?;
+        }
         Ok(survey.counts)
+    }
+
+    fn start_builds(&self) -> Result<Builds<'_>, Error> {
+        Ok(Builds {
+            system: self.system,
+            judges: [Judge::of(self.before, self.limits)?, Judge::of_this_program(self.limits)?],
+            bugs: &self.bugs,
+            seen: Default::default(),
+            has_regression: false,
+            committed: [None; 2],
+        })
     }
 
     #[doc(hidden)]
@@ -230,12 +258,15 @@ impl Regress<'_> {
 
     /// Whether only the build of this side is known to fail so.
     fn is_own(&self, builds: &Builds<'_>, side: Side, ended: &Ended) -> bool {
-        let is_listed = match ended {
+        (side == Side::Before || !self.is_listed(ended)) && !side.first(&builds.seen).1.contains(ended)
+    }
+
+    fn is_listed(&self, ended: &Ended) -> bool {
+        match ended {
             Ended::Violated(cause) => self.known.covers(cause),
             Ended::Died(how) => self.known.of_death(how).is_some(),
             Ended::Passed => false,
-        };
-        (side == Side::Before || !is_listed) && !side.first(&builds.seen).1.contains(ended)
+        }
     }
 
     /// The cases that fail on this side and pass on the other, or fail in a way that the other shows never or less often. They

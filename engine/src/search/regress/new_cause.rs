@@ -75,7 +75,7 @@ impl Regress<'_> {
 
     fn is_local(&self, ended: &Ended) -> bool {
         let Ended::Violated(cause) = ended else { return true };
-        self.system.local_rules().contains(&rule_of(cause))
+        self.system.local_rules().contains(&rule_of(&cause.symptom()))
     }
 
     /// A run of the earlier build that shows the cause, or the number of runs that did not.

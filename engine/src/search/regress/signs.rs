@@ -7,6 +7,9 @@ use crate::process::judge::Judged;
 
 /// The chance that one test calls two builds different that are not. A comparison makes some tens of tests.
 const CHANCE_MAX: f64 = 1e-5;
+/// Fresh seeds are run in batches, until the result is clear.
+pub(super) const BATCH: u64 = 30;
+pub(super) const BATCHES_MAX: u64 = 8;
 
 /// The number of cases in which one build does worse than the other, and the number in which it does better.
 #[derive(Clone, Copy, Debug, Default)]

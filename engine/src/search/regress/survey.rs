@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use sim::Case;
 
+use super::progress::Setback;
 use super::signs::{Signs, gets_further, wrong_at};
 use super::{Builds, Regress, Side};
 use crate::base::error::Error;
@@ -13,7 +14,7 @@ use crate::cases::{crash, seeds};
 use crate::process::judge::{Ended, Judged};
 use crate::search::fuzzing::INPUT_BYTES_MAX;
 use crate::search::mutator::Mutator;
-use crate::search::past_known::{case_past, checking_only};
+use crate::search::past_known::{case_past, case_showing};
 use crate::search::targets::Target;
 use crate::stored::kmb::{KmbFile, Origin};
 use crate::stored::known::{Entry, Known};
@@ -27,7 +28,7 @@ pub(super) struct Flip {
     pub origin: Origin,
     pub results: [Judged; 2],
     /// The runs of the case up to their first violations. They differ from `results` if the case goes on past known causes.
-    first: [Judged; 2],
+    pub first: [Judged; 2],
 }
 
 impl Flip {
@@ -62,10 +63,22 @@ pub struct Counts {
     pub stops_at_known: bool,
 }
 
+impl Counts {
+    /// Counts the runs of a case in both builds.
+    pub(super) fn add(&mut self, [before, now]: &[Judged; 2]) {
+        self.cases += 1;
+        self.changed += u64::from(before.digest != now.digest);
+        self.worse += u64::from(now.failed() && before.is_clean);
+        self.better += u64::from(before.failed() && now.is_clean);
+    }
+}
+
 /// The results of the first part.
 #[derive(Default)]
 pub(super) struct Survey {
     pub flips: Vec<Flip>,
+    /// The cases in which this build commits far less.
+    pub setbacks: Vec<Setback>,
     pub counts: Counts,
     /// The causes that the earlier build showed only after another cause, each with a run that does.
     pub hidden: BTreeMap<Ended, KmbFile>,
@@ -158,12 +171,10 @@ impl Survey {
         }
         let results = builds.run(&case, with_coverage)?;
         let [before, now] = &results;
-        counts.cases += 1;
-        counts.changed += u64::from(before.digest != now.digest);
-        counts.worse += u64::from(now.failed() && before.is_clean);
-        counts.better += u64::from(before.failed() && now.is_clean);
+        counts.add(&results);
         self.note_death(now);
         let first = results.each_ref().map(|it| Judged { reached: Vec::new(), moments: Vec::new(), ..it.clone() });
+        self.setbacks.extend(Setback::of(&case, &origin, &first, builds.committed));
         self.note_older(before);
         self.add_past_known(builds, &case, &origin, &first)?;
         if before.ended != now.ended {
@@ -207,8 +218,9 @@ impl Survey {
         self.counts.past_known += 1;
         self.counts.changed += u64::from(first[0].digest == first[1].digest && before.digest != now.digest);
         self.note_death(now);
+        let older = self.older.clone();
         let showing = |run: &Judged| match &run.ended {
-            Ended::Violated(behind) => checking_only(case, &behind.to_string()),
+            Ended::Violated(behind) => case_showing(case, behind, &older),
             _ => past.clone(),
         };
         if before.failed() && !self.hidden.contains_key(&before.ended) {

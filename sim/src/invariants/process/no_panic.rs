@@ -10,6 +10,7 @@ use std::sync::Mutex;
 
 use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
+use crate::invariants::diagnosis;
 use crate::invariants::support::{Invariant, Violation, kinds, set};
 use crate::protocol::observation::MessageKind;
 
@@ -98,6 +99,11 @@ pub fn message(words: &str) -> String {
 
 /// The rule of a panic without what changes from build to build: the line, and the version in the name of the crate's folder.
 pub fn stable(rule: &str) -> String {
+    let (panic, diagnosis) = rule.split_at(diagnosis::split(rule).0.len());
+    stable_panic(panic) + diagnosis
+}
+
+fn stable_panic(rule: &str) -> String {
     let Some((file, rest)) = rule.split_once(".rs:") else { return rule.to_owned() };
     let words = rest.split_once(": ").filter(|(line, _)| line.parse::<u32>().is_ok());
     let words = words.map_or_else(|| rest.trim_start(), |(_, words)| words);
@@ -111,7 +117,9 @@ pub fn stable(rule: &str) -> String {
 }
 
 /// Whether two rules can be about the same panic. The rule `panicked` has no place, and stands for any panic.
+/// If the first rule has no diagnosis, that of the second does not count.
 pub fn is_same(one: &str, other: &str) -> bool {
+    let other = if diagnosis::split(one).1.is_none() { diagnosis::split(other).0 } else { other };
     one == ANY || other == ANY || stable(one) == stable(other) || was_named(one, other) || was_named(other, one)
 }
 

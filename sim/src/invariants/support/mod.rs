@@ -46,6 +46,9 @@ pub trait Invariant: Clone + Debug + Default {
     /// Whether an invariant of a system judges liars, too. A liar runs the ordinary code, so a bug there shows at its own step
     /// and not in what the liar sends afterwards.
     const OF_LIARS: bool = false;
+    /// For an invariant of a system: all of its rules, so that a misspelt rule in `--only` or `System::LOCAL_RULES` is an
+    /// error. Write `invariant: rule` for a rule that it reports under the name of another invariant.
+    const RULES: &'static [&'static str] = &[];
 
     /// Whether the invariant is owed at all with this configuration and these liars.
     fn promised(_config: &Config, _liars: ReplicaSet) -> bool {

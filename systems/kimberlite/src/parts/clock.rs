@@ -6,7 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use kimberlite_vsr::clock::{CLOCK_OFFSET_TOLERANCE_MS, CLOCK_SYNC_WINDOW_MAX_MS, Clock as Kimberlites};
+use kimberlite_vsr::clock::{CLOCK_OFFSET_TOLERANCE_MS, CLOCK_SYNC_WINDOW_MAX_MS, Clock as Kimberlites, ClockError};
+use properties::__private::WrongStep;
 use sim::base::time::MILLISECOND;
 use sim::config::spec::{Cluster, clock_quorum};
 use sim::{ReplicaId, ReplicaSet, Time};
@@ -14,6 +15,18 @@ use vsr::bugs::Bugs;
 use vsr::parts::{Agreed, Agreement, Clocks};
 
 use crate::replica::{EPOCH, start_monotonic_clock};
+
+/// Finding 23. A primary without the time serves nothing.
+static REFUSED_AGREEMENT: WrongStep = WrongStep {
+    diagnosis: "clocks that agree are refused for the width of their interval",
+    symptoms: &[
+        "liveness: requests are not answered",
+        "liveness: clients get no session",
+        "liveness: a change of the membership is not done",
+        "clock_offset_detection: the time was lost among good clocks",
+    ],
+    spreads: true,
+};
 
 /// The crate's clock in one replica.
 #[derive(Clone, Debug)]
@@ -100,9 +113,14 @@ impl Agreement for Clock {
         if quorum == 1 {
             return Some(Agreed { offset: 0, uncertainty: 0 });
         }
-        if !matches!(self.clock.synchronize(), Ok(true)) {
+        let result = self.clock.synchronize();
+        if matches!(result, Err(ClockError::ToleranceExceeded { .. })) {
+            REFUSED_AGREEMENT.mark(self.id.0, true);
+        }
+        if !matches!(result, Ok(true)) {
             return None;
         }
+        REFUSED_AGREEMENT.mark(self.id.0, false);
         self.diagnose_agreement(clocks, quorum);
         self.earlier = None;
         let interval = self.clock.synchronized_interval()?;

@@ -40,7 +40,21 @@ impl Numbers {
         }
     }
 
-    fn is_normal(self) -> bool {
+    pub fn majority(self) -> u32 {
+        self.members.len() / 2 + 1
+    }
+
+    /// The first op that is not committed. A lie can make the commit number any number.
+    pub fn next_commit(self) -> u64 {
+        self.commit.saturating_add(1)
+    }
+
+    /// Whether the numbers fit the log.
+    pub fn is_consistent(self) -> bool {
+        self.op == self.entries && self.commit <= self.op
+    }
+
+    pub fn is_normal(self) -> bool {
         self.status == ReplicaStatus::Normal
     }
 }
@@ -66,15 +80,15 @@ pub struct Step<'a> {
 }
 
 impl Step<'_> {
-    fn payload(&self) -> Option<&Payload> {
+    pub fn payload(&self) -> Option<&Payload> {
         self.received.map(|received| &received.message.payload)
     }
 
-    fn id(&self) -> ReplicaId {
+    pub fn id(&self) -> ReplicaId {
         ReplicaId(self.state.replica_id().as_u8())
     }
 
-    fn sends(&self, is_it: impl Fn(&Payload) -> bool) -> bool {
+    pub fn sends(&self, is_it: impl Fn(&Payload) -> bool) -> bool {
         self.output.messages.iter().any(|message| is_it(&message.payload))
     }
 
@@ -86,7 +100,7 @@ impl Step<'_> {
         self.state.log_entry(entry.op_number) == Some(entry)
     }
 
-    fn enters_view(&self) -> bool {
+    pub fn enters_view(&self) -> bool {
         self.after.is_normal() && (!self.before.is_normal() || self.before.view != self.after.view)
     }
 
@@ -95,10 +109,14 @@ impl Step<'_> {
         self.entries(0, self.after.entries).take_while(|entry| entry.view.as_u64() < self.after.view).count() as u64
     }
 
-    /// Whether the replica has believed the message. To ask for entries or to leave its view is always safe.
-    fn takes_in(&self) -> bool {
+    pub fn changes_log(&self) -> bool {
         let Step { before, after, kept, .. } = *self;
         (before.op, before.commit, before.entries, kept) != (after.op, after.commit, after.entries, after.entries)
+    }
+
+    /// Whether the replica has believed the message. To ask for entries or to leave its view is always safe.
+    fn takes_in(&self) -> bool {
+        self.changes_log()
             || self.enters_view()
             || self.sends(|sent| matches!(sent, Payload::PrepareOk(_) | Payload::RepairResponse(_)))
     }
@@ -118,7 +136,7 @@ fn rank(vote: &DoViewChange) -> (u64, u64) {
 #[derive(Default)]
 pub struct Evidence {
     /// The highest commit number that a message stated.
-    told: u64,
+    pub told: u64,
     /// The highest view and op that each replica has acknowledged.
     acknowledged: [(u64, u64); REPLICAS_MAX],
     /// The highest view that each replica has asked or voted for.

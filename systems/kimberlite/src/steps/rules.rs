@@ -11,7 +11,7 @@ use sim::{Config, Context, CustomKind, Invariant, Observation, ReplicaSet, Viola
 pub struct Rule {
     invariant: &'static str,
     /// The invariant and the rule, as `invariant: rule`.
-    name: &'static str,
+    pub name: &'static str,
     /// The observation that it is broken, with the replica's numbers after the step.
     broken: CustomKind<4>,
     /// What a correct replica does.
@@ -43,6 +43,7 @@ macro_rules! rules {
                 expected: $expected,
             };
         )*
+        const NAMES: &[&str] = &[$($name.name),*];
         static RULES: &[&Rule] = &[$(&$name),*];
     };
 }
@@ -123,6 +124,44 @@ rules! {
         "takes the log of a view from the leader of that view";
     RECOVERING vsr_recovery_safety "votes or answers while it recovers", "says nothing of a log that it may have lost";
 
+    // A step that is left out.
+    NO_HEARTBEAT steps "sends no heartbeat",
+        "sends a heartbeat at each tick while it leads";
+    NO_ACKNOWLEDGEMENT steps "does not acknowledge the next entry",
+        "acknowledges the first copy of the Prepare that continues its log";
+    NO_COMMIT steps "does not commit what a majority has acknowledged",
+        "commits its next op when a majority has acknowledged that";
+    NO_BACKUP_COMMIT steps "does not commit what its leader calls committed",
+        "commits its entries up to the commit number of a heartbeat";
+    NO_RESEND steps "does not resend a Prepare",
+        "sends the Prepare of its first uncommitted op again at the timeout for that";
+    NO_REPAIR_REQUEST steps "does not ask for a repair",
+        "asks for the committed entries that a Prepare shows it to lack";
+    NO_REPAIR steps "does not serve a repair",
+        "sends the committed entries that a peer asks for";
+    UNUSED_REPAIR steps "does not use a repair",
+        "appends the entries that it has asked for";
+    NO_STATE_REQUEST steps "ignores the heartbeat of a later view",
+        "asks for the state or the start of a view that it has missed";
+    NO_STATE steps "does not serve a state transfer",
+        "sends its state to a peer that has committed less";
+    UNUSED_STATE steps "does not use a state transfer",
+        "commits the entries of a state on which a majority agrees";
+    NO_RECOVERY_REQUEST steps "does not ask for a recovery",
+        "asks its peers again at each timeout of its recovery";
+    NO_RECOVERY_ANSWER steps "does not answer a recovering replica",
+        "answers a RecoveryRequest while it is normal";
+    NO_RECOVERY steps "does not end its recovery",
+        "recovers when a majority in one view, with its leader, has answered";
+    NO_WISH steps "does not ask for a view change",
+        "sends a StartViewChange at a timeout, and when a peer wants a later view";
+    NO_VOTE steps "does not vote for a view that a majority wants",
+        "sends its DoViewChange when a majority has asked for the view";
+    NO_NEW_VIEW steps "does not start a view that has its votes",
+        "sends a StartView when it has a majority's votes and their commits";
+    NO_JOINING steps "does not join a view that has started",
+        "becomes normal at the StartView of its view";
+
     // The crate keeps its state across a crash, even of a step that nobody has seen.
     BEFORE_CRASH steps "has broken a rule in the step in which it crashed", "follows the rules of `steps` to its crash";
 }
@@ -150,6 +189,24 @@ pub const LOCAL: &[&str] = &[
     REPAIRS.name,
     FEW_ANSWERS.name,
     RECOVERING.name,
+    NO_HEARTBEAT.name,
+    NO_ACKNOWLEDGEMENT.name,
+    NO_COMMIT.name,
+    NO_BACKUP_COMMIT.name,
+    NO_RESEND.name,
+    NO_REPAIR_REQUEST.name,
+    NO_REPAIR.name,
+    UNUSED_REPAIR.name,
+    NO_STATE_REQUEST.name,
+    NO_STATE.name,
+    UNUSED_STATE.name,
+    NO_RECOVERY_REQUEST.name,
+    NO_RECOVERY_ANSWER.name,
+    NO_RECOVERY.name,
+    NO_WISH.name,
+    NO_VOTE.name,
+    NO_NEW_VIEW.name,
+    NO_JOINING.name,
     "vsr_agreement: a committed entry was truncated",
     "vsr_view_change_safety: a primary dropped a committed entry",
     "view_monotonic: a view was left for itself",
@@ -180,6 +237,7 @@ impl Invariant for Steps {
         "Steps: what a replica does in a step follows from the messages that it has received.";
     const INTERESTS: u128 = kinds::CUSTOM;
     const OF_LIARS: bool = true;
+    const RULES: &'static [&'static str] = NAMES;
 
     fn reset(&mut self, _: &Config, _: ReplicaSet) {
         *self = Steps::default();

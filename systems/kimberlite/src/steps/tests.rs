@@ -7,6 +7,7 @@ use kimberlite_vsr::{
 use sim::{ClientId, Field, How, Liar, Lie, LieClass, MessageKind, ReplicaSet, Request};
 
 use super::contradiction::contradiction;
+use super::duties::Duties;
 use super::evidence::{Evidence, Numbers, Received, Step};
 use super::rules::{self, Rule};
 use crate::{command, members, tamper};
@@ -184,4 +185,31 @@ fn a_lie_that_contradicts_itself_has_one_flaw_and_takes_no_guarantee_away() {
     };
     let oversized = resized(&start, How::Increase).unwrap();
     assert!(resized(&oversized, How::Decrease).is_none(), "two lies together would be a well-formed log");
+}
+
+#[test]
+fn a_replica_that_ignores_a_message_neglects_its_duty() {
+    let [mut leader, mut backup, mut other] = three();
+    let neglected = |state: &ReplicaState, message: &Message, is_ignored: bool| {
+        let mut duties = Duties::default();
+        duties.before_message(state, message);
+        let event = if is_ignored { ReplicaEvent::Tick } else { ReplicaEvent::Message(Box::new(message.clone())) };
+        let before = Numbers::of(state);
+        let (state, output) = &state.clone().process(event);
+        let received = Some(Received { message, flaw: None });
+        let step = Step { received, before, after: Numbers::of(state), last_normal: 0, kept: 0, state, output };
+        duties.neglected(&step).map(|rule| rule.name)
+    };
+    let demands = |replica: &mut Replica, message: &Message, rule: &Rule| {
+        assert_eq!([false, true].map(|ignored| neglected(&replica.state, message, ignored)), [None, Some(rule.name)]);
+        replica.get(message)
+    };
+    let ok = demands(&mut backup, &leader.request(1), &rules::NO_ACKNOWLEDGEMENT).remove(0);
+    leader.get(&ok);
+    demands(&mut backup, &leader.state.generate_heartbeat().unwrap(), &rules::NO_BACKUP_COMMIT);
+    let asked = demands(&mut other, &leader.request(2), &rules::NO_REPAIR_REQUEST).remove(0);
+    let peer = if asked.to == Some(leader.state.replica_id()) { &mut leader } else { &mut backup };
+    let answer = demands(peer, &asked, &rules::NO_REPAIR).remove(0);
+    demands(&mut other, &answer, &rules::UNUSED_REPAIR);
+    demands(&mut other, &backup.time_out(), &rules::NO_WISH);
 }

@@ -13,6 +13,9 @@ use std::collections::BTreeMap;
 use sim::{Config, Context, EntryHash, Invariant, Observation, ReplicaSet, Status, Violation, kinds};
 
 const NAME: &str = "view_log";
+const UNSTARTED: &str = "is normal in a view that no primary has started";
+const SHORT: &str = "lacks entries that its view started with";
+const FOREIGN: &str = "has an entry that the log of its view does not have";
 
 /// The invariant.
 #[derive(Clone, Debug, Default)]
@@ -27,6 +30,7 @@ impl Invariant for ViewLog {
         "View log: a backup that is normal in a view has the log of that view's primary, or the beginning of it.";
     const INTERESTS: u128 = kinds::VIEW_STARTED | kinds::APPENDED;
     const OF_LIARS: bool = true;
+    const RULES: &'static [&'static str] = &[UNSTARTED, SHORT, FOREIGN];
 
     fn reset(&mut self, _: &Config, _: ReplicaSet) {
         self.views.clear();
@@ -59,7 +63,7 @@ impl ViewLog {
         let Some((started_with, _)) = self.views.get(&view) else {
             return context.violation(
                 NAME,
-                "is normal in a view that no primary has started",
+                UNSTARTED,
                 format!("{id} follows the primary of view {view} when that has started it"),
                 "it did so before".to_owned(),
             );
@@ -70,7 +74,7 @@ impl ViewLog {
         }
         context.violation(
             NAME,
-            "lacks entries that its view started with",
+            SHORT,
             format!("{id} has the {started_with} entries of the start of view {view} when it is normal there"),
             format!("its log ends at op {}", me.op()),
         )
@@ -84,7 +88,7 @@ impl ViewLog {
         }
         context.violation(
             NAME,
-            "has an entry that the log of its view does not have",
+            FOREIGN,
             format!("the log of {} is that of the primary of view {view}", context.id),
             format!("it differs at op {op} or before"),
         )

@@ -15,7 +15,7 @@ const OF_THE_SERVER: [&str; 4] =
 pub(super) fn commands(system: &SystemEntry, selection: &[Scenario], iterations: u64) -> Option<Vec<String>> {
     let parts = SystemEntry::find(PARTS).ok().filter(|_| system.name == "kimberlite")?;
     // In a checkout, only the project's command contains the checkout's code.
-    let own = project::Project::find().ok().flatten().and_then(|project| project.command);
+    let own = project::Project::find().ok().flatten().and_then(|project| crate::defaults::command_here(&project));
     let program = own.map_or(text::program().to_string(), |command| text::printable(&command));
     let command = |scenario: &Scenario| {
         system.not_applicable(scenario)?;

@@ -9,6 +9,7 @@ use clap::Args;
 use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, OutputDirectory, Printed, ScenarioArguments, SystemArguments};
+use crate::commands::named_files::{kmb_files, read_kmb};
 use engine::base::error::Error;
 use engine::base::terminal::{DOUBTFUL, Progress, grouped, styled, tell};
 use engine::base::{exit, format, terminal};
@@ -17,6 +18,7 @@ use engine::search::corpus;
 use engine::search::fuzzing::seed_corpus;
 use engine::search::regress::Regress;
 use engine::search::targets::Target;
+use engine::stored::kmb::KmbFile;
 use engine::systems::SystemEntry;
 use report::{Report, Saved, Verdict};
 
@@ -25,7 +27,8 @@ use report::{Report, Saved, Verdict};
 #[command(after_help = "\
 Examples:
   vopr regress --before ./vopr-of-main
-  vopr regress --before ./vopr-of-main --iterations 100 --runs 10000    a longer look")]
+  vopr regress --before ./vopr-of-main --iterations 100 --runs 10000    a longer look
+  vopr regress --before ./vopr-of-main --failures failures              did a change cause these failures?")]
 pub(crate) struct Arguments {
     /// This program as it was built before the change
     #[arg(long, value_name = "PROGRAM")]
@@ -33,6 +36,9 @@ pub(crate) struct Arguments {
     /// Switch on a planted bug in the earlier build; --bug applies to this build (repeatable)
     #[arg(long, value_name = "NAME")]
     before_bug: Vec<String>,
+    /// Compare the builds only on this .kmb file, or on those in this folder (repeatable)
+    #[arg(long, value_name = "PATH", conflicts_with_all = ["corpus", "inputs", "target", "runs"])]
+    failures: Vec<PathBuf>,
     #[command(flatten)]
     scenarios: ScenarioArguments,
     /// The number of runs of each scenario
@@ -68,6 +74,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let (system, bugs) = arguments.system.resolve()?;
     let mut scenarios = arguments.scenarios.resolve(system)?;
     scenarios.retain(|scenario| system.not_applicable(scenario).is_none());
+    let failures = failures(system, &arguments.failures)?;
     let regress = Regress {
         system,
         before: &arguments.before,
@@ -75,7 +82,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         known: arguments.known.resolve(system)?,
         scenarios,
         iterations: arguments.iterations,
-        corpora: corpora(system, arguments)?,
+        corpora: if failures.is_empty() { corpora(system, arguments)? } else { Vec::new() },
         target: Target::find(system, &arguments.target, None)?,
         runs: arguments.runs,
         seed: arguments.seed.unwrap_or_else(seeds::fresh),
@@ -84,22 +91,45 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     arguments.output_directory.prepare()?;
     let folder = arguments.output_directory.path.join("regress");
     let (mut progress, mut differences) = (Progress::new(0), Vec::new());
-    let counts = regress.compare_builds(
-        &mut |doing| progress.set(0, || format::printable(doing)),
-        &mut |difference, basis| {
-            differences.push(Saved::new(difference, basis, &folder)?);
-            Ok(())
-        },
-    )?;
+    let mut found = |difference, basis| {
+        differences.push(Saved::new(difference, basis, &folder)?);
+        Ok(())
+    };
+    let counts = if failures.is_empty() {
+        regress.compare_builds(&mut |doing| progress.set(0, || format::printable(doing)), &mut found)?
+    } else {
+        engine::__private::compare_failures(&regress, &failures, &mut found)?
+    };
     drop(progress);
     if counts.cases == 0 {
         return Err(Error::usage("there is no case to compare; allow some with --iterations or --runs"));
+    }
+    if !failures.is_empty() && differences.is_empty() {
+        return Err(Error::usage(
+            "--failures: no file fails in this build with an unlisted cause, so there is nothing to compare",
+        ));
     }
     differences.sort_by_key(|saved| saved.verdict);
     let report = Report { regress: &regress, counts, differences };
     let code = terminal::exit_code(report.of(Verdict::Regression) > 0, [report.print(common.format)])?;
     let is_undecided = report.of(Verdict::Undecided) > 0 || counts.left_out > 0;
     Ok(if code == exit::CLEAN && is_undecided { exit::UNDECIDED } else { code })
+}
+
+/// The files that `--failures` names.
+fn failures(system: &SystemEntry, paths: &[PathBuf]) -> Result<Vec<KmbFile>, Error> {
+    let read = |path: &PathBuf| {
+        let file = read_kmb(path)?;
+        if file.case.system != system.name {
+            let other = format::printable(&file.case.system);
+            return Err(Error::usage(format!(
+                "{} is a failure of {other}; name that with --system",
+                format::path(path)
+            )));
+        }
+        Ok(file)
+    };
+    kmb_files(paths)?.iter().map(read).collect()
 }
 
 /// A target and its inputs.

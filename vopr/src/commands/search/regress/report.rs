@@ -85,6 +85,10 @@ impl Saved {
                 consequence: read the failure to see whether the change causes it"
                     .to_string()
             }
+            Basis::SameBefore => "the earlier build fails this case with the same cause".to_string(),
+            Basis::LessProgress { before, now } => {
+                format!("under fresh seeds, this plan committed {before} requests before, and commits {now} now")
+            }
             _ => return None,
         })
     }
@@ -113,6 +117,7 @@ impl Report<'_> {
         let Difference { ended, cases, kmb, rates: Rates { seeds, before, now }, .. } = &saved.difference;
         let (cases, actions) = (count(*cases, "case", "cases"), count(kmb.case.actions.len(), "action", "actions"));
         let ended = match ended {
+            _ if matches!(saved.basis, Basis::LessProgress { .. }) => "runs make less progress".to_string(),
             Ended::Violated(cause) => engine::systems::wording(&kmb.case.system).cause(cause).to_string(),
             _ => ended.to_string(),
         };
@@ -144,7 +149,7 @@ impl Printed for Report<'_> {
             "system {}, seed {}: {cases} cases in both builds; {changed} run differently, {worse} fail only now, {better} failed only before\n",
             self.regress.system.name, self.regress.seed
         );
-        if self.counts.changed == 0 {
+        if self.counts.changed == 0 && self.differences.is_empty() {
             text.push_str("both builds behave the same: check that --before was built without your change\n");
         }
         if deaths > 0 {
@@ -179,7 +184,12 @@ impl Printed for Report<'_> {
                 Ended::Died(how) => (None, Some(how)),
                 _ => (difference.kmb.cause(), None),
             };
+            let committed = match saved.basis {
+                Basis::LessProgress { before, now } => json!({ "before": before, "now": now }),
+                _ => Value::Null,
+            };
             json!({
+                "committed": committed,
                 "kind": verdict.names().0, "id": cause.as_ref().map(Cause::id), "cause": cause, "died": died,
                 "cases": difference.cases, "actions": difference.kmb.case.actions.len(), "rates": difference.rates,
                 "file": file.to_string_lossy(), "reason": saved.reason(),

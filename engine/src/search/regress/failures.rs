@@ -1,0 +1,40 @@
+//! Compares the builds on failures that a search has already found: does the earlier build have their causes, too?
+
+use std::collections::BTreeMap;
+
+use super::survey::{Flip, Survey};
+use super::{Basis, Counts, Difference, Kind, Rates, Regress, Side};
+use crate::base::error::Error;
+use crate::process::judge::Ended;
+use crate::stored::kmb::KmbFile;
+
+/// Replays the files in both builds, and tells `found` one difference for each unlisted cause that this build shows.
+pub fn compare_failures(
+    regress: &Regress<'_>,
+    files: &[KmbFile],
+    found: &mut dyn FnMut(Difference, Basis) -> Result<(), Error>,
+) -> Result<Counts, Error> {
+    let mut builds = regress.start_builds()?;
+    let mut counts = Counts::default();
+    let mut causes: BTreeMap<Ended, Vec<Flip>> = BTreeMap::new();
+    for file in files {
+        let results = builds.run(&file.case, false)?;
+        counts.add(&results);
+        if results[1].failed() && !regress.is_listed(&results[1].ended) {
+            let flip = Flip { case: file.case.clone(), origin: file.origin.clone(), first: results.clone(), results };
+            causes.entry(flip.results[1].ended.clone()).or_default().push(flip);
+        }
+    }
+    for (ended, flips) in causes {
+        let (difference, basis) = if let Some(same) = flips.iter().find(|flip| flip.results[0].ended == ended) {
+            let case = builds.case(Side::Now, &same.case);
+            let kmb = same.results[1].kmb(case, regress.system.version, same.origin.clone());
+            let rates = Rates::default();
+            (Difference { kind: Kind::NewlyVisible, ended, cases: flips.len(), kmb, rates }, Basis::SameBefore)
+        } else {
+            regress.examine(&mut builds, &Survey::default(), Side::Now, &flips.iter().collect::<Vec<_>>())?
+        };
+        found(difference, basis)?;
+    }
+    Ok(counts)
+}
