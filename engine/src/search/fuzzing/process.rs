@@ -113,8 +113,13 @@ impl Process {
         let _ = self.child.kill();
     }
 
-    /// Waits for a worker whose output has ended. Returns how it ended, in words that follow "a worker died".
-    pub fn wait(&mut self) -> String {
+    /// Waits for a worker whose output has ended.
+    pub fn wait(&mut self) {
+        let _ = self.child.wait();
+    }
+
+    /// How it ended, in words that follow "a worker died". This reads the symbols of the program, which is slow.
+    pub fn death(&mut self) -> String {
         let status = self.child.wait();
         match (self.exceeded, status) {
             (Some(Excess::Time(time)), _) => format!("in a run without an end after {} s", time.as_secs()),

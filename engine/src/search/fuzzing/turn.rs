@@ -371,7 +371,7 @@ impl Workers<'_, '_> {
     fn handle_end(&mut self, number: usize, progress: &Progress) -> Result<(), Error> {
         let worker = &mut self.slots[number];
         let Some(mut process) = worker.process.take() else { return Ok(()) };
-        let status = process.wait();
+        process.wait();
         let left = process.left();
         // The runs since the last status are known from what the worker left.
         worker.runs_before += std::mem::take(&mut worker.runs).max(left.runs);
@@ -379,6 +379,7 @@ impl Workers<'_, '_> {
         if worker.done {
             return Ok(());
         }
+        let status = process.death();
         // A stalled host looks like a hang. Once a hang is confirmed, trying again would only cost time.
         let is_confirmed = worker.second_try.take().is_some()
             || self.running.summary.deaths.iter().any(|death| death.status == status);
