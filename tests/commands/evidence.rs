@@ -71,3 +71,22 @@ fn a_second_copy_of_the_properties_is_an_error() {
     fs::write(here.path().join("Cargo.lock"), format!("{own}{own}source = \"git+file:///other\"\n")).unwrap();
     run.assert().code(2).stderr(contains("has vopr-properties from a path and from git+file:///other"));
 }
+
+#[test]
+fn a_list_for_another_version_of_the_system_is_an_error() {
+    let here = directory();
+    let entry = "[[known]]\nrule = 'durability'\nreason = 'r'\nexpires = '2099-01-01'";
+    for (version, code) in [(engine::systems::SYSTEMS[0].version, 0), ("0.2.4", 2)] {
+        fs::write(here.path().join("known.toml"), format!("system_version = '{version}'\n{entry}")).unwrap();
+        vopr(here.path(), "run --scenario baseline --iterations 1 --known known.toml").assert().code(code);
+    }
+}
+
+#[test]
+fn two_builds_that_both_do_nothing_are_no_comparison() {
+    let here = directory();
+    let program = example("sabotage");
+    let mut regress = command(&program, here.path(), "regress --iterations 1 --runs 0 --seed 1 --before");
+    regress.arg(&program).env("WORKLOAD", "register").env("SABOTAGE", "only-errors");
+    regress.assert().code(2).stderr(contains("nothing to compare"));
+}

@@ -84,8 +84,8 @@ impl Check {
             (Check::Held(_) | Check::Excused, _) => exit::CLEAN,
             (Check::Violated, _) | (Check::Undecided(_), Asker::Search) => exit::VIOLATION,
             (Check::Undecided(Doubt::Changed), Asker::Replay) => exit::CHANGED,
-            (Check::Undecided(_), Asker::Replay) => exit::CUT_OFF,
-            (Check::Undecided(_), Asker::Analysis) => exit::UNDECIDED,
+            (Check::Undecided(Doubt::CutOff), Asker::Replay) => exit::CUT_OFF,
+            (Check::Undecided(_), _) => exit::UNDECIDED,
         }
     }
 
@@ -108,7 +108,7 @@ mod tests {
     fn no_command_passes_without_evidence() {
         for checks in [vec![], vec![Check::held(0)], vec![Check::held(0), Check::Undecided(Doubt::NotRun)]] {
             let check = Check::all(checks);
-            assert_eq!([Asker::Search, Asker::Replay, Asker::Analysis].map(|it| check.exit_code(it)), [1, 5, 6]);
+            assert_eq!([Asker::Search, Asker::Replay, Asker::Analysis].map(|it| check.exit_code(it)), [1, 6, 6]);
         }
     }
 

@@ -338,7 +338,8 @@ fn judge(kept: &mut [Option<(Engine, Vec<String>)>; 2], frame: &[u8]) -> Result<
     if kind == COVERAGE {
         (judged.reached, judged.moments) = (engine.reached().to_vec(), engine.moments().to_vec());
     }
-    Ok(Answer { judged, committed: Some(outcome.committed) })
+    // A system without a log reports no commits.
+    Ok(Answer { judged, committed: Some(outcome.committed.max(outcome.service.answered)) })
 }
 
 /// The failure file in a frame, the frame's last byte, and its branch.

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use scenarios::Scenario;
 use serde::{Deserialize, Serialize};
 use sim::observers::outcomes::ActionOutcome;
-use sim::{ActionKind, Case};
+use sim::{ActionKind, Case, Mark};
 
 use crate::base::format;
 use crate::cases::limits;
@@ -31,7 +31,9 @@ impl Fates {
     /// Adds the last run of an engine.
     pub fn add(&mut self, scenario: &Scenario, case: &Case, engine: &Engine) {
         for (line, index) in scenario.actions_of_file(case) {
-            let is_untold = matches!(index.map(|index| case.actions[index].what),
+            // A `Lie` that the system has no code for becomes a `Falsify` of any field, without this mark.
+            let is_untold = case.marks.contains(&Mark::Falsified)
+                && matches!(index.map(|index| case.actions[index].what),
                 Some(ActionKind::Falsify(lie)) if !engine.exercised().falsified.contains(&lie.field));
             let fate = match index.and_then(|index| engine.outcomes().actions().get(index)) {
                 None => Fate::NotDrawn,

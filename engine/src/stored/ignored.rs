@@ -33,7 +33,18 @@ struct Entry {
     /// Why it is ignored.
     reason: String,
     /// The first day on which it is no longer ignored.
+    #[serde(default, deserialize_with = "date")]
     expires: Option<Datetime>,
+}
+
+/// Reads a date with or without quotes.
+pub(super) fn date<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Option<Datetime>, D::Error> {
+    let date = match toml::Value::deserialize(from)? {
+        toml::Value::Datetime(date) => Some(date),
+        toml::Value::String(text) => text.parse().ok(),
+        _ => None,
+    };
+    date.map(Some).ok_or_else(|| serde::de::Error::custom("a date such as 2030-01-31 is needed"))
 }
 
 /// Checks an invariant, or `invariant: rule`. Rules are known only once they are broken.

@@ -35,6 +35,8 @@ const ALIKE: f64 = 0.85;
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct File {
+    /// The version of the system that the list is for, if it is for only one.
+    system_version: Option<String>,
     /// A list of ignored rules is also a list of causes, each at any step.
     #[serde(default, alias = "ignore")]
     known: Vec<Spanned<Written>>,
@@ -46,6 +48,7 @@ struct Written {
     rule: String,
     step: Option<String>,
     reason: String,
+    #[serde(default, deserialize_with = "ignored::date")]
     expires: Option<Datetime>,
     untested: Option<String>,
 }
@@ -161,7 +164,17 @@ impl Known {
     /// `read` is told each entry and its line.
     fn parse_on(system: &SystemEntry, text: &str, today: Date, read: &dyn Fn(&Named, usize)) -> Result<Self, String> {
         let mut known = Known::default();
-        for written in ignored::from_toml::<File>(text)?.known {
+        let file = ignored::from_toml::<File>(text)?;
+        if let Some(version) = file.system_version.filter(|it| it != system.version && !file.known.is_empty()) {
+            return Err(format!(
+                "this lists the bugs of version {}, and could hide those of {} {}; delete the entries that do not apply, \
+                 and update `system_version`",
+                format::printable(&version),
+                system.name,
+                system.version
+            ));
+        }
+        for written in file.known {
             let line = line_of(text, written.span().start);
             let written = written.into_inner();
             let named = written.check(system, today).map_err(|message| format!("line {line}: {message}"))?;

@@ -3,12 +3,13 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use engine::__private::{Asker, Check, Doubt};
 use engine::analysis::check::{self, Checked, Counts};
 use engine::analysis::picture::{Heading, svg, text};
 use engine::analysis::timeline::page;
 use engine::base::error::Error;
+use engine::base::format;
 use engine::base::terminal::{self, count};
-use engine::base::{exit, format};
 use serde_json::{Value, json};
 use sim::history::Verdict;
 use sim::workloads::{self, Named};
@@ -72,8 +73,12 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         };
         write_output(path, drawn.as_bytes())
     });
-    let code = terminal::exit_code(picture.heading.is_violation, [written, report.print(common.format)])?;
-    Ok(if report.verdict() == "undecided" { exit::UNDECIDED } else { code })
+    let check = match (&report.checked.verdict, report.checked.examined) {
+        (Verdict::Invalid(_), _) => Check::Violated,
+        (Verdict::Valid, Some((examined, _))) => Check::held(examined),
+        _ => Check::Undecided(Doubt::GaveUp),
+    };
+    check.conclude(Asker::Analysis, [written, report.print(common.format)])
 }
 
 struct Report<'a> {

@@ -58,8 +58,8 @@ struct Example {
     dependencies: &'static str,
     /// What finds its planted bug.
     campaign: &'static str,
-    /// The known causes of the library.
-    known: Option<&'static str>,
+    /// The known causes of the library, after the version that its adapter reports.
+    known: Option<(&'static str, &'static str)>,
 }
 
 macro_rules! sources {
@@ -91,7 +91,7 @@ impl Kind {
                 dependencies: "omnipaxos = { version = \"0.2.4\", default-features = false, features = [\"serde\"] }\n\
                                serde = { version = \"1.0.229\", features = [\"derive\", \"rc\"] }\n",
                 campaign: "crash_recovery --bug sync-left-out",
-                known: Some(include_str!("../../templates/library/known.toml")),
+                known: Some(("0.2.4", include_str!("../../templates/library/known.toml"))),
             },
             Kind::Async => Example {
                 replica: "OpenRaft",
@@ -102,7 +102,7 @@ impl Kind {
                                serde = { version = \"1.0.229\", features = [\"derive\", \"rc\"] }\n\
                                tokio = { version = \"1.54.1\", default-features = false, features = [\"sync\"] }\n",
                 campaign: "crash_recovery --bug answered-before-durable",
-                known: Some(include_str!("../../templates/async/known.toml")),
+                known: Some(("0.9.25", include_str!("../../templates/async/known.toml"))),
             },
             Kind::Bft => Example {
                 replica: "Validator",
@@ -116,7 +116,7 @@ postcard = { version = "1.1.3", default-features = false, features = ["alloc"] }
 serde = { version = "1.0.229", features = ["derive", "rc"] }
 "#,
                 campaign: "bft_amnesia --bug lock-ignored",
-                known: Some(include_str!("../../templates/bft/known.toml")),
+                known: Some(("0.8.2", include_str!("../../templates/bft/known.toml"))),
             },
             Kind::Server => unreachable!("a server has no crate"),
         }
@@ -215,7 +215,9 @@ pub(crate) fn example(
         (".gitignore".to_string(), "/target/\n/failures/\n!/Cargo.lock\n".to_string()),
         (
             "known.toml".to_string(),
-            example.known.map_or(NO_KNOWN.into(), |known| format!("# {REPLACE_KNOWN}\n\n{known}")),
+            example.known.map_or(NO_KNOWN.into(), |(version, known)| {
+                format!("# {REPLACE_KNOWN}\nsystem_version = \"{version}\"\n\n{known}")
+            }),
         ),
         ("src/main.rs".to_string(), main_file(&library, replica)),
         ("tests/scenarios.rs".to_string(), test_file(&library, replica)),

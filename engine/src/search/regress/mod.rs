@@ -233,6 +233,9 @@ impl Regress<'_> {
         if let Some((difference, basis)) = self.loss_of_progress(&mut builds, &survey.setbacks)? {
             found(difference, basis)?;
         }
+        if survey.counts.cases > 0 && survey.flips.is_empty() && !survey.has_progress {
+            return Err(Error::usage("no request succeeded in either build, so there is nothing to compare"));
+        }
         Ok(survey.counts)
     }
 

@@ -79,6 +79,8 @@ pub(super) struct Survey {
     pub flips: Vec<Flip>,
     /// The cases in which this build commits far less.
     pub setbacks: Vec<Setback>,
+    /// Whether either build has served a request.
+    pub has_progress: bool,
     pub counts: Counts,
     /// The causes that the earlier build showed only after another cause, each with a run that does.
     pub hidden: BTreeMap<Ended, KmbFile>,
@@ -175,6 +177,7 @@ impl Survey {
         self.note_death(now);
         let first = results.each_ref().map(|it| Judged { reached: Vec::new(), moments: Vec::new(), ..it.clone() });
         self.setbacks.extend(Setback::of(&case, &origin, &first, builds.committed));
+        self.has_progress |= before.is_clean || now.is_clean || builds.committed != [Some(0); 2];
         self.note_older(before);
         self.add_past_known(builds, &case, &origin, &first)?;
         if before.ended != now.ended {

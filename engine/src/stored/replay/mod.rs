@@ -17,6 +17,7 @@ use sim::invariants::has_panics;
 use sim::invariants::process::property;
 use sim::{Case, Verdict};
 
+use crate::base::verdict::{Asker, Check, Doubt};
 use crate::base::{exit, format};
 use crate::cases::cause::{Cause, Stepped};
 use crate::cases::limits::IGNORED_MAX;
@@ -94,14 +95,16 @@ pub struct Replay {
 impl Replay {
     /// The exit code: whether the replay shows a violation that is not known, or fails to show that there is none.
     pub fn exit_code(&self, known: &Known) -> u8 {
-        let is_violated = matches!(self.outcome.verdict, Verdict::Violated(_));
-        match self.verdict {
-            Replayed::Changed => exit::CHANGED,
-            Replayed::CutOff => exit::CUT_OFF,
-            Replayed::Undecided => exit::UNDECIDED,
-            Replayed::Compared(_) if is_violated && self.known(known).is_none() => exit::VIOLATION,
-            Replayed::Compared(_) => exit::CLEAN,
-        }
+        let check = match (self.verdict, &self.outcome.verdict) {
+            (Replayed::Changed, _) => Check::Undecided(Doubt::Changed),
+            (Replayed::CutOff, _) => Check::Undecided(Doubt::CutOff),
+            (Replayed::Undecided, _) => Check::Undecided(Doubt::Vacuous),
+            (Replayed::Compared(_), Verdict::Violated(_)) => {
+                self.known(known).map_or(Check::Violated, |_| Check::Excused)
+            }
+            (Replayed::Compared(_), _) => Check::held(self.outcome.observations),
+        };
+        check.exit_code(Asker::Replay)
     }
 
     /// The known cause that explains the violation, if there is one.

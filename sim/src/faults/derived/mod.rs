@@ -149,7 +149,10 @@ impl<M: Clone> Falsifier<M> {
             }
             let Some(told) = tell(how, lie, (liar, kind), &self.known, &self.work, message) else { return true };
             all.push((told, lie.amount));
-            if !self.falsified.contains(&lie.field) {
+            // Without a field that has one of its words, a lie takes any other.
+            let is_meant = !lie.way.changes()
+                || !matches!(lie.field, Path::Like(words) if !words.as_str().split('|').any(|it| told.path.as_str().contains(it)));
+            if is_meant && !self.falsified.contains(&lie.field) {
                 self.falsified.push(lie.field);
             }
             let left = lie.count.checked_sub(1);

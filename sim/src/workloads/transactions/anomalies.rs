@@ -160,8 +160,8 @@ impl<'a> Facts<'a> {
                 key.order = (ordered, by);
             }
             if *earlier != Some(values) {
-                let updates = updated.contains(&name) && (written.is_empty() || self.isolation.has_snapshots());
-                key.reads.push(Read { by, values, updates });
+                let is_update = updated.contains(&name) && (written.is_empty() || self.isolation.has_snapshots());
+                key.reads.push(Read { by, values, updates: is_update });
             }
             if earlier.replace(values).is_some_and(|earlier| earlier != values) && self.isolation.repeats_reads() {
                 return self.broken(

@@ -19,6 +19,7 @@ use crate::arguments::limits::LimitArguments;
 use crate::arguments::release::ReleaseArguments;
 use crate::arguments::{Common, Format, OutputDirectory, SystemArguments};
 use crate::commands::failure::guard::{self, Ending};
+use engine::__private::{Asker, Check};
 use engine::base::error::Error;
 use engine::base::terminal::{self, DOUBTFUL, count, styled};
 use engine::base::{debugger, exit, format};
@@ -184,7 +185,7 @@ fn run_in_another_process(common: &Common, arguments: &Arguments, source: &Sourc
     let known = arguments.known.resolve(SystemEntry::find(&kmb.case.system)?)?;
     // A crash that comes before the violation of a file does not show that the violation is gone.
     let entry = known.of_death(&how).filter(|_| kmb.expected.is_none());
-    let code = if entry.is_some() { exit::CLEAN } else { exit::VIOLATION };
+    let code = entry.map_or(Check::Violated, |_| Check::Excused).exit_code(Asker::Replay);
     // As for any other known cause, the file of a raw input is not needed.
     if let Some(file) = record.as_ref().filter(|_| entry.is_some()) {
         let _ = std::fs::remove_file(file);

@@ -10,9 +10,10 @@ use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, OutputDirectory, Printed, ScenarioArguments, SystemArguments};
 use crate::commands::named_files::{kmb_files, read_kmb};
+use engine::__private::{Asker, Check, Doubt};
 use engine::base::error::Error;
+use engine::base::format;
 use engine::base::terminal::{DOUBTFUL, Progress, grouped, styled, tell};
-use engine::base::{exit, format, terminal};
 use engine::cases::seeds;
 use engine::search::corpus;
 use engine::search::fuzzing::seed_corpus;
@@ -111,9 +112,11 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     }
     differences.sort_by_key(|saved| saved.verdict);
     let report = Report { regress: &regress, counts, differences };
-    let code = terminal::exit_code(report.of(Verdict::Regression) > 0, [report.print(common.format)])?;
-    let is_undecided = report.of(Verdict::Undecided) > 0 || counts.left_out > 0;
-    Ok(if code == exit::CLEAN && is_undecided { exit::UNDECIDED } else { code })
+    let violated = (report.of(Verdict::Regression) > 0).then_some(Check::Violated);
+    let undecided =
+        (report.of(Verdict::Undecided) > 0 || counts.left_out > 0).then_some(Check::Undecided(Doubt::GaveUp));
+    let check = Check::all([Check::held(counts.cases)].into_iter().chain(violated).chain(undecided));
+    check.conclude(Asker::Analysis, [report.print(common.format)])
 }
 
 /// The files that `--failures` names.
