@@ -191,8 +191,8 @@ fn an_invariant_can_be_named_by_its_neutral_name() {
 #[test]
 fn no_entry_excuses_a_stall_without_a_diagnosis() {
     let here = directory();
-    let run = "run --scenario client_session_crash --bug vrr-client-crash --iterations 1 --seed 1 --no-minimize";
-    stdout(&mut vopr(here.path(), &format!("{run} --save-failures")), 1);
+    let run = "run --scenario client_session_crash --bug vrr-client-crash --iterations 1 --seed 1";
+    stdout(&mut vopr(here.path(), &format!("{run} --save-failures --no-minimize")), 1);
     let file = kmb_files(&here.path().join("failures")).remove(0);
     let stall = json(vopr(here.path(), "repro --format json").arg(&file), 1);
     let advice = || predicate::str::contains("a stall counts as known only if it has a diagnosis");

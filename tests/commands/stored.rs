@@ -181,3 +181,13 @@ fn a_replay_whose_fault_is_skipped_is_not_called_fixed() {
         assert_eq!(json(&mut vopr(here.path(), "repro a.kmb --other-seeds 2 --format json"), code)["result"], result);
     }
 }
+
+#[cfg(all(feature = "kimberlite", target_os = "linux"))]
+#[test]
+fn a_newer_rule_with_a_diagnosis_does_not_hide_the_stored_violation() {
+    let here = directory();
+    let kmb = released("bedf03e.kimberlite-vsr-0.9.1.views-decrease.kmb");
+    fs::write(here.path().join("old.kmb"), kmb.encode().unwrap()).unwrap();
+    let value = json(&mut vopr(here.path(), "repro old.kmb --other-seeds 0 --format json"), 1);
+    assert_eq!(value["result"], "same_violation_other_digest");
+}

@@ -72,8 +72,10 @@ impl Ignored {
     }
 
     /// Whether an entry names the diagnosis that a violation has just got; notes that it was seen.
-    pub(crate) fn covers_diagnosis(&mut self, violation: &Violation) -> bool {
-        self.note(|entry| covers(entry, violation.invariant, violation.rule))
+    pub(crate) fn covers_diagnosis(&mut self, violation: &Violation, step: Option<Step>) -> bool {
+        let step = step.map(|step| step.to_string());
+        let is_at_step = |entry: &str| step.is_some() && step_in(entry, violation) == step.as_deref();
+        self.note(|entry| covers(entry, violation.invariant, violation.rule) || is_at_step(entry))
     }
 
     /// Marks the first entry that matches as seen. Returns whether there is one.

@@ -496,7 +496,7 @@ impl<S: System> Core<S> {
         }
         let has_stalled = matches!(self.step, Some(Step { handling: Handling::End(_), .. }));
         self.checkers.diagnose(&mut violation, has_stalled, &self.cluster_view);
-        if self.checkers.ignored.covers_diagnosis(&violation) {
+        if self.checkers.ignored.covers_diagnosis(&violation, step) {
             return;
         }
         let enforced = guarantees::enforced(violation.invariant, self.owed);

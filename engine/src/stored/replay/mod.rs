@@ -13,8 +13,8 @@ mod similar;
 
 use std::time::Duration;
 
-use sim::invariants::has_panics;
 use sim::invariants::process::property;
+use sim::invariants::{diagnosis, has_panics};
 use sim::{Case, Verdict};
 
 use crate::base::verdict::{Asker, Check, Doubt};
@@ -317,7 +317,13 @@ impl<'a> Replayer<'a> {
     fn past_others(&self, engine: &mut Engine, mut replay: Replay, expected: Option<&Violation>) -> Replay {
         while let Verdict::Violated(violation) = &replay.outcome.verdict {
             let is_full = replay.passed.len() == PASSED_MAX || replay.case.ignored.len() == IGNORED_MAX;
-            let rule = BrokenRule::from(violation).to_string();
+            let mut rule = BrokenRule::from(violation);
+            // Ignored by its diagnosis, a violation would still hide another one that the same observation shows.
+            let symptom = diagnosis::split(violation.rule).0;
+            if expected.is_none_or(|it| diagnosis::split(&it.rule).0 != symptom) {
+                rule.rule = symptom.to_string();
+            }
+            let rule = rule.to_string();
             let is_final = has_panics(violation.invariant) || replay.case.ignored.contains(&rule);
             if is_full || is_final || expected.is_some_and(|it| it.matches(violation)) {
                 break;
