@@ -196,7 +196,11 @@ fn every_search_counts_the_runs_that_an_ignored_panic_cuts_off() {
     assert!(code == Some(5) && again.contains("a replica panicked"), "{again}");
 
     let fuzz = format!("fuzz {SCENARIO} {PANICS} --runs 60 --ignore no_panic --output-dir fuzzed");
-    let text = stdout(&mut vopr(here.path(), &fuzz), 0);
+    // Each run that gets to the lie panics, so runs pass only without the marks of the scenario.
+    assert!(stdout(&mut vopr(here.path(), &fuzz.replace("fuzzed", "alone")), 1).contains("VACUOUS"));
+    let exported = stdout(&mut vopr(here.path(), &format!("scenarios --export {SCENARIO}")), 0);
+    fs::write(here.path().join("mine.toml"), exported.replace("\nmarks = ", "\nmarks = [] # ")).unwrap();
+    let text = stdout(&mut vopr(here.path(), &fuzz.replace(SCENARIO, "--scenario-file mine.toml")), 0);
     let line = text.lines().find(|line| line.contains(" cut off: a replica panicked")).expect("a count");
     assert!(!text.contains("nothing found") && text.contains("vopr repro fuzzed/cut-off/"), "{text}");
     assert!(stdout(&mut vopr(here.path(), "stats --data-dir fuzzed"), 0).contains(line));
