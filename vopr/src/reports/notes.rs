@@ -64,7 +64,7 @@ fn without_remarks(reached: &Counts) -> (Counts, String) {
     for (name, runs) in reached {
         match name.strip_prefix("reachable \"").and_then(|rest| rest.strip_prefix(REMARK)?.strip_suffix('"')) {
             Some(remark) => {
-                _ = writeln!(lines, "in {}, {}", count(*runs as usize, "run", "runs"), format::printable(remark))
+                _ = writeln!(lines, "in {}, {}", count(*runs as usize, "run", "runs"), format::printable(remark));
             }
             None => _ = stated.insert(name.clone(), *runs),
         }

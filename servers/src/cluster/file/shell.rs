@@ -49,7 +49,7 @@ impl Scanner {
                 (Quoting::None, '"') => self.open.push(Quoting::Double),
                 (Quoting::None, '#') if before.is_whitespace() => self.open.push(Quoting::Comment),
                 (Quoting::None | Quoting::Double, '(') if before == '$' || self.quoting() == Quoting::None => {
-                    self.open.push(Quoting::None)
+                    self.open.push(Quoting::None);
                 }
                 (Quoting::None, '<') if before == '<' => {
                     let word = line[at + 1..].trim_start_matches('-').split_whitespace().next();

@@ -37,6 +37,9 @@ fn is_normal(step: &Step<'_>) -> bool {
     step.after.is_normal()
 }
 
+/// The nonce of a request, and the answer of each replica.
+type Answers<T> = (Nonce, BTreeMap<ReplicaId, T>);
+
 /// What a replica has collected since its view or its status last changed.
 #[derive(Default)]
 struct Collected {
@@ -48,9 +51,9 @@ struct Collected {
     /// Whether a vote contradicts itself, or has commits that the replica may want to fetch first.
     has_hard_vote: bool,
     /// Its last request for a state, and the answers to that.
-    transfer: Option<(Nonce, BTreeMap<ReplicaId, StateTransferResponse>)>,
+    transfer: Option<Answers<StateTransferResponse>>,
     /// Its last request for a recovery, and the view and commit number of each answer to that.
-    recovery: Option<(Nonce, BTreeMap<ReplicaId, (u64, u64)>)>,
+    recovery: Option<Answers<(u64, u64)>>,
 }
 
 /// The duties of one replica.
