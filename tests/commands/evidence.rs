@@ -29,7 +29,8 @@ fn a_green_search_says_what_it_checked() {
     assert_eq!(value["checked"]["examined"]["commits"], value["scenarios"][0]["committed"], "{value}");
     assert!(value["checked"]["faults"].as_u64() >= Some(5), "{value}");
     vopr(here.path(), run).assert().code(0).stdout(contains(" commits in 5 passing runs with "));
-    vopr(here.path(), "fuzz baseline --runs 1").assert().code(0).stdout(contains(" commits in 1 passing run with "));
+    let fuzz = "fuzz baseline --runs 1 --seed 1";
+    vopr(here.path(), fuzz).assert().code(0).stdout(contains(" commits in 1 passing run with "));
 }
 
 #[test]

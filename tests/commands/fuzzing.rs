@@ -94,7 +94,7 @@ fn a_scenario_of_a_target_can_be_selected() {
     let of_target =
         |it: &&serde_json::Value| it["targets"].as_array().is_some_and(|them| them.contains(&"byzantine_dvc".into()));
     let name = scenarios.iter().find(of_target).and_then(|it| it["name"].as_str()).expect("a scenario");
-    let fuzz = format!("fuzz byzantine_dvc --scenario {name} --runs 10 --format json");
+    let fuzz = format!("fuzz byzantine_dvc --scenario {name} --runs 30 --seed 1 --format json");
     let value = json(&mut vopr(here.path(), &fuzz), 0);
     assert_eq!(value["target"], name);
 }

@@ -20,6 +20,16 @@ pub(super) enum Evidence {
     None(String),
 }
 
+/// Why a run without a violation shows nothing at all. A minimized plan is too short for the other marks of its scenario.
+pub(super) fn shows_nothing(replay: &Replay) -> Option<&'static str> {
+    let Verdict::Vacuous(missing) = &replay.outcome.verdict else { return None };
+    if missing.contains(&Mark::OrderDecided) {
+        return Some("a check has decided nothing");
+    }
+    let has_requests = replay.case.config.workload.requests > 0;
+    (has_requests && missing.contains(&Mark::Committed(1))).then_some("no request has succeeded")
+}
+
 /// What a run has to do to count.
 pub(super) struct Demands<'a> {
     pub expected: &'a Violation,
@@ -35,13 +45,8 @@ impl Demands<'_> {
         if let Some(why) = &replay.cut_off {
             return Evidence::None(why.clone());
         }
-        // A minimized plan is too short for the other marks of its scenario.
-        if let Verdict::Vacuous(missing) = &replay.outcome.verdict {
-            if missing.contains(&Mark::OrderDecided) {
-                return Evidence::None("a check has decided nothing".into());
-            } else if missing.contains(&Mark::Committed(1)) && replay.case.config.workload.requests > 0 {
-                return Evidence::None("no request has succeeded".into());
-            }
+        if let Some(why) = shows_nothing(replay) {
+            return Evidence::None(why.into());
         }
         let rule = &self.expected.rule;
         if self.needs_assertion && !engine.properties().iter().any(|met| met.reached && met.property.message == rule) {

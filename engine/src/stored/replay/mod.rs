@@ -179,6 +179,10 @@ impl<'a> Replayer<'a> {
             Some(expected) if seems_fixed && description::withdrawn(&replay.case).is_empty() => {
                 self.confirm(engine, replay, expected)
             }
+            None if seems_fixed => match fix_evidence::shows_nothing(&replay) {
+                Some(why) => Replay { verdict: Replayed::Undecided, cut_off: Some(why.into()), ..replay },
+                None => replay,
+            },
             _ => replay,
         }
     }
