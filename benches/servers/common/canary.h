@@ -12,7 +12,7 @@ extern const char *bug_name;
 #define BUG(name) (strcmp(bug_name, name) == 0)
 
 // Reports that the bug would have struck, if all of up to five conditions hold. Each name has one CANARY.
-// All conditions are evaluated, and nothing is called before the report, so coverage cannot see a near miss.
+// All conditions are evaluated, and nothing is called before the report, so the macro shows no near miss.
 #define CANARY(name, ...)                                                                                              \
     do {                                                                                                               \
         static atomic_flag is_reported = ATOMIC_FLAG_INIT;                                                             \

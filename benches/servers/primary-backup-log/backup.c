@@ -6,8 +6,6 @@
 #include "timers.h"
 
 static long fetch_at;
-// The watermark at which this backup began to follow, until the primary has answered; otherwise -1.
-static long unconfirmed_from = -1;
 
 static void fetch(void) {
     struct message message = {.kind = FETCH, .length = log_length()};
@@ -26,18 +24,12 @@ static void sync_or_exit(void) {
 
 // A backup learns the watermark late, so entries above its own may be committed. Only the primary can tell.
 void backup_start(void) {
-    unconfirmed_from = broker.watermark;
+    broker.awaits_entries = true;
     if (BUG("truncation_to_watermark") && broker.watermark < log_length()) {
         log_truncate(broker.watermark);
         sync_or_exit();
     }
     fetch();
-}
-
-// The broker becomes the primary, and the coordinator knows this many entries to be committed.
-void backup_stop(long committed) {
-    CANARY("truncation_to_watermark", unconfirmed_from >= 0, unconfirmed_from < committed);
-    unconfirmed_from = -1;
 }
 
 void backup_tick(void) {
@@ -59,7 +51,7 @@ void handle_entries(const struct message *message) {
     if (message->count > 0) {
         sync_or_exit();
     }
-    unconfirmed_from = -1;
+    broker.awaits_entries = false;
     broker.watermark = MAX(broker.watermark, MIN(message->watermark, log_length()));
     broker.serves_polls |= broker.watermark >= message->watermark;
     fetch();

@@ -2,6 +2,7 @@
 #include <signal.h>
 #include <stdlib.h>
 
+#include "canary.h"
 #include "cluster.h"
 #include "logging.h"
 #include "network.h"
@@ -31,7 +32,8 @@ static void handle_view(const struct message *message) {
     broker.view = message->view;
     if (is_primary() && (is_new_epoch || !was_primary)) {
         log_line("became primary in epoch %ld", broker.view.epoch);
-        backup_stop(message->watermark);
+        CANARY("truncation_to_watermark", broker.awaits_entries, broker.watermark < message->watermark);
+        broker.awaits_entries = false;
         broker.watermark = MAX(broker.watermark, MIN(message->watermark, log_length()));
         primary_start();
         gateway_retry_now();

@@ -64,6 +64,8 @@ struct broker {
     struct buffer entries;
     long watermark;
     bool serves_polls;
+    // Whether it has begun to follow a primary, and has had no ENTRIES from it.
+    bool awaits_entries;
 };
 
 extern struct broker broker;
@@ -96,7 +98,6 @@ void handle_produce(long connection, const struct message *message);
 
 // backup.c
 void backup_start(void);
-void backup_stop(long committed);
 void backup_tick(void);
 void handle_entries(const struct message *message);
 void handle_diverged(const struct message *message);

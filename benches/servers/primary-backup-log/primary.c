@@ -12,7 +12,7 @@ struct peer {
     // The length of this log at its last fetch. If it reaches that with the next one, it keeps up.
     long goal;
     long lagging_at;
-    // A fetch waits here until there is news.
+    // A fetch waits here until there are new entries. A new watermark waits for the next answer.
     bool is_waiting;
     long waiting_until;
     struct message fetch;
@@ -90,8 +90,7 @@ static void propose_in_sync(void) {
 static void answer_fetches(void) {
     for (struct peer *peer = peers; peer < peers + BROKERS; peer++) {
         const struct message *fetch = &peer->fetch;
-        bool has_news = fetch->length < log_length() || fetch->watermark < broker.watermark;
-        if (!peer->is_waiting || !(has_news || is_due(peer->waiting_until))) {
+        if (!peer->is_waiting || (fetch->length == log_length() && !is_due(peer->waiting_until))) {
             continue;
         }
         struct message answer = {.kind = ENTRIES, .length = fetch->length};

@@ -7,7 +7,7 @@
 
 static long election_timeout;
 static long election_at;
-// When a leader sends heartbeats, and a candidate asks again.
+// When a candidate asks again.
 static long repeat_at;
 
 static void draw_election_timeout(void) {
@@ -65,9 +65,8 @@ void election_tick(void) {
         start_election();
     } else if (node.role == CANDIDATE && is_due(repeat_at)) {
         ask_for_votes();
-    } else if (node.role == LEADER && is_due(repeat_at)) {
-        broadcast_appends();
-        repeat_at = deadline_after(HEARTBEAT_INTERVAL);
+    } else if (node.role == LEADER) {
+        send_heartbeats();
     }
 }
 
@@ -99,5 +98,4 @@ void handle_vote_reply(const struct message *message) {
     }
     log_line("became leader at term %ld", node.term);
     propose(&(struct request){.kind = REQUEST_READ});
-    repeat_at = deadline_after(HEARTBEAT_INTERVAL);
 }

@@ -70,6 +70,7 @@ struct progress {
     long next;
     long match;
     long round;
+    long heartbeat_at;
     // The snapshot that is on its way, and how many of its bytes have arrived.
     long transfer_index;
     long transfer_offset;
@@ -131,6 +132,7 @@ void handle_vote_reply(const struct message *message);
 // replication.c
 void propose(const struct request *request);
 void broadcast_appends(void);
+void send_heartbeats(void);
 void reply_to_append(const struct message *message, bool is_accepted, long index);
 void handle_append(const struct message *message);
 void handle_append_reply(const struct message *message);

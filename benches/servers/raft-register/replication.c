@@ -4,12 +4,14 @@
 #include "logging.h"
 #include "numbers.h"
 #include "raft.h"
+#include "timers.h"
 
 // How far this node would have committed if it had taken each leader's commit index for its whole log.
 static long unchecked_commit;
 
 static void send_append(long peer) {
-    const struct progress *progress = &node.progress[peer];
+    struct progress *progress = &node.progress[peer];
+    progress->heartbeat_at = deadline_after(HEARTBEAT_INTERVAL);
     if (progress->next <= node.base_index) {
         send_chunk(peer);
         return;
@@ -33,6 +35,14 @@ static void send_append(long peer) {
 void broadcast_appends(void) {
     for (long peer = 0; peer < NODES; peer++) {
         if (peer != node.self) {
+            send_append(peer);
+        }
+    }
+}
+
+void send_heartbeats(void) {
+    for (long peer = 0; peer < NODES; peer++) {
+        if (peer != node.self && is_due(node.progress[peer].heartbeat_at)) {
             send_append(peer);
         }
     }
