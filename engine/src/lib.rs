@@ -34,6 +34,8 @@ pub mod __private {
     pub use crate::base::lock_file::check_one_copy_of_properties;
     pub use crate::base::verdict::{Asker, Check, Doubt};
     pub use crate::campaigns::evidence::Evidence;
+    pub use crate::campaigns::pairs::{Extent, Ledger, Row};
+    pub use crate::measure::bench::canaries::{Canaries, CanaryReport};
     pub use crate::search::judgement::check_scenario;
     pub use crate::search::regress::failures::compare_failures;
     pub use crate::stored::kmb::provenance::check_folder;

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use sim::history::Clients;
 use sim::{ActionKind, Case, ReplicaId, Runner};
 
-use crate::__private::Facts;
+use crate::__private::{Facts, Roster};
 use crate::Layout;
 
 /// The content of the file that describes a system. It answers what the constants of [`System`](sim::System) answer for others.
@@ -39,6 +39,11 @@ pub trait Description: Debug + Send + Sync {
     #[doc(hidden)]
     fn facts(&'static self, _case: &Case, _broken: Option<(&str, &str)>) -> Facts {
         Facts::default()
+    }
+    /// Its roles and operations. This method is no API.
+    #[doc(hidden)]
+    fn roster(&self) -> Option<&Roster> {
+        None
     }
 }
 

@@ -1,6 +1,7 @@
 //! Fits a scenario to a deployment that the user has described, such as a cluster of servers. The scenario gets the size of the
 //! deployment, and no action aims at a machine, a fault or an event that the deployment lacks.
 
+use sim::__private::AtSite;
 use sim::config::spec::Cluster;
 use sim::plan::{Detail, Target};
 use sim::protocol::observation::Fault;
@@ -73,6 +74,7 @@ impl Layout {
         let When::After { watch, replica, count, delay } = when else { return when };
         let (request, packet) = (Trigger::Delivered(MessageKind::Request), Trigger::Delivered(MessageKind::Other));
         let seen = match watch {
+            _ if AtSite::of(&when).is_some() => watch,
             Trigger::Wrote | Trigger::Synced | Trigger::Renamed if self.lacks(Fault::DiskSlow).is_none() => watch,
             Trigger::Crashed if self.lacks(Fault::Crash).is_none() => watch,
             _ if self.has_driver => packet,
@@ -144,6 +146,11 @@ impl Scenario {
         self.layout.is_some()
     }
 
+    /// The number of nodes in its cases, without the machine of a driver.
+    pub(crate) fn nodes(&self) -> u8 {
+        self.layout.and_then(|layout| layout.nodes).unwrap_or(self.config.cluster.replicas)
+    }
+
     /// Why the scenario is about something that its deployment lacks.
     pub(crate) fn lacking_in_layout(&self) -> Option<&'static str> {
         let is_named = |name| self.own.script.is_some_and(|script| script.name == name);
@@ -171,12 +178,12 @@ impl Scenario {
         let (spelled_out, kills) = (self.rule_actions(case.seed), self.own.script.is_some_and(|it| it.name == KILL));
         let fitted = |action: &Action| match action.what {
             _ if spelled_out.contains(&Some(*action)) => Some(*action),
-            ActionKind::Crash { target, .. } if kills => {
+            ActionKind::Crash { target, .. } if kills && AtSite::of(&action.when).is_none() => {
                 layout.fit(Action { what: ActionKind::Kill { target }, ..*action }, nodes)
             }
             _ => layout.fit(*action, nodes),
         };
-        case.actions = case.actions.iter().filter_map(fitted).collect();
+        case.actions = case.actions.iter().filter_map(fitted).map(|action| self.with_name(action, nodes)).collect();
         case.marks.retain(|mark| match mark {
             Mark::Committed(_) => !layout.has_driver,
             // Some of the faults that would overlap are left out.

@@ -33,6 +33,7 @@ mod neutral;
 mod palette;
 mod phases;
 mod released;
+mod roster;
 mod rule;
 mod script;
 pub mod swarm;
@@ -220,6 +221,7 @@ pub struct Scenario {
     is_named: bool,
     /// The deployment that it was fitted to, see [`Scenario::in_layout`].
     layout: Option<&'static Layout>,
+    roster: Option<&'static roster::Roster>,
 }
 
 /// The file that a scenario comes from.
@@ -298,6 +300,7 @@ impl Scenario {
             derives_lies: false,
             is_named: false,
             layout: None,
+            roster: None,
         }
     }
 
@@ -353,6 +356,7 @@ impl Scenario {
                 actions.push(action);
             }
         }
+        self.draw_for_roster(&mut actions, seed);
         self.case(system, bugs, seed, pick, actions)
     }
 
@@ -411,7 +415,7 @@ impl Scenario {
 
     /// The action of a plan if the palette allows it, and otherwise its replacement.
     pub fn allow(&self, action: &Action) -> Option<ActionKind> {
-        if self.palette.allows(&action.what) {
+        if self.palette.allows(&action.what) || self.is_at_a_site(action) {
             Some(action.what)
         } else {
             self.frozen_palette().allow(action, &self.config)
@@ -492,7 +496,8 @@ impl Scenario {
     /// For each rule of the file, its action under this seed, if it has one.
     fn rule_actions(&self, seed: u64) -> Vec<Option<Action>> {
         let (mut draw, rules) = (Draw::new(seed, "rules"), self.own.rules.iter().filter(|_| !self.own.bare));
-        rules.map(|rule| rule.draw(&mut draw).filter(|action| self.is_before_healing(action))).collect()
+        let meant = |action: Action| Action { what: self.as_written(action.what), ..action };
+        rules.map(|rule| rule.draw(&mut draw).map(meant).filter(|action| self.is_before_healing(action))).collect()
     }
 
     fn is_before_healing(&self, action: &Action) -> bool {
@@ -508,7 +513,8 @@ impl Scenario {
     pub fn actions_of_file(&self, case: &Case) -> Vec<(usize, Option<usize>)> {
         let mut from = 0;
         let mut index = |action: Action| {
-            from += case.actions[from..].iter().position(|other| *other == self.derive(action))? + 1;
+            let action = self.with_name(self.derive(action), self.nodes());
+            from += case.actions[from..].iter().position(|other| *other == action)? + 1;
             Some(from - 1)
         };
         let actions = self.own.rules.iter().zip(self.rule_actions(case.seed));

@@ -3,8 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+pub use crate::roster::{Roster, admits, exact_fault, roster_of, with_roster};
+
 /// A `reachable` property whose message begins like this is a remark of vopr on a run, and no assertion of the system.
 pub const REMARK: &str = "vopr: ";
+
+/// A `reachable` property whose message begins like this says that a bug would have struck. No search is told of it.
+pub const CANARY: &str = "canary ";
 
 /// What a failure of a described system depends on besides its case.
 #[derive(Debug, Default)]

@@ -4,6 +4,7 @@
 //! a range (`{ between = ["60ms", "250ms"] }`), and any value can be a choice (`{ pick = ["Primary", "Subject"] }`).
 
 use serde::Deserialize;
+use sim::__private::AtSite;
 use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
 use sim::{Action, ActionKind, Target, Time, When};
 use toml::{Table, Value};
@@ -73,7 +74,10 @@ impl Rule {
     pub(crate) fn earliest(&self) -> Time {
         let choices = count_choices(&self.when).max(1) as u64;
         let actions = (0..choices).filter_map(|choice| self.action(&mut |choices| choice.min(choices - 1)).ok());
-        actions.map(|Action { when: When::At(at) | When::After { delay: at, .. }, .. }| at).min().unwrap_or(0)
+        let begin = |Action { when: when @ (When::At(at) | When::After { delay: at, .. }), .. }| {
+            AtSite::of(&when).map_or(at, |site| site.delay)
+        };
+        actions.map(begin).min().unwrap_or(0)
     }
 
     /// The action of the rule in one run, if it is carried out.
@@ -130,6 +134,7 @@ fn has_number(value: &Value) -> bool {
 fn plain(value: Value, key: &str) -> Result<Value, String> {
     Ok(match value {
         Value::String(text) => match (time(&text), key) {
+            (_, "name") => Value::String(text),
             (Some(time), key) if TIMES.contains(&key) => Value::Integer(time as i64),
             (Some(_), key) => return Err(format!("`{key}` is \"{text}\"; it is no time, so a number is needed")),
             (None, key) if TIMES.contains(&key) => {

@@ -65,6 +65,11 @@ pub use world::system::{AdminCommand, Bug, BugSet, ClusterSpec, Env, System};
 pub mod __private {
     pub use crate::base::checking::listen_to_checks;
     pub use crate::observers::exercised::Exercised;
+    pub use crate::observers::sites::{Deed, Site, SiteVisit, Situation};
+    pub use crate::plan::at_site::AtSite;
+    pub use crate::plan::label::Label;
+    pub use crate::plan::named::Named;
+    pub use crate::world::at_sites::{stops, visit};
 }
 
 mod released;

@@ -33,9 +33,13 @@ mod scenario_files;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod servers_faults;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_fixed;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_search;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod servers_sites;
 mod sharing;
 mod stored;
 mod timeline;

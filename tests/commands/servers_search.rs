@@ -8,7 +8,7 @@ use super::servers::python;
 use crate::support::{directory, json, kmb_files, stdout, vopr};
 
 /// Writes a cluster file in which `RUN` stands for this script.
-fn write(here: &Path, script: &str, cluster: &str) {
+pub(super) fn write(here: &Path, script: &str, cluster: &str) {
     fs::write(here.join("node.py"), script).expect("a file");
     let cluster = cluster.replace("RUN", &format!("{} -IS {{here}}/node.py", python()));
     fs::write(here.join("cluster.toml"), cluster).expect("a file");

@@ -35,7 +35,10 @@ fn inputs_reach_the_campaigns_of_the_same_system_bugs_and_target() {
     vopr(here.path(), "corpus import combined a/corpus/combined --corpus b/corpus/combined").assert().code(0);
     assert_eq!(states(), before, "the second has every state of the first");
     for other in ["clock", "combined --bug crash-loop-wipes-disk"] {
-        fuzz(&format!("{other} --runs 30 --seed 1 --output-dir c")).assert().code(0).stderr(contains("received 0 inputs"));
+        fuzz(&format!("{other} --runs 30 --seed 1 --output-dir c"))
+            .assert()
+            .code(0)
+            .stderr(contains("received 0 inputs"));
     }
 }
 

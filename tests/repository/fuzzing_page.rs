@@ -85,6 +85,22 @@ fn actions() -> String {
     format!("\n| action | fields |\n| --- | --- |\n{}\n", rows.collect::<String>())
 }
 
+/// The named actions with their fields, classes and meanings.
+fn named_actions() -> String {
+    let row = |(name, fields, meaning): &(&str, &[&str], &str)| {
+        let value = |field: &str| match field {
+            "target" => serde_json::json!("Subject"),
+            "name" => serde_json::json!("compact"),
+            _ => serde_json::json!(1),
+        };
+        let values: BTreeMap<_, _> = fields.iter().map(|field| (*field, value(field))).collect();
+        let what: sim::ActionKind = serde_json::from_value(serde_json::json!({ *name: values })).expect("an action");
+        format!("| `{name}` | `{}` | `{:?}` |{meaning} |\n", fields.join("`, `"), what.fault())
+    };
+    let rows: String = sim::__private::Named::TABLE.iter().map(row).collect();
+    format!("\n| action | fields | class | meaning |\n| --- | --- | --- | --- |\n{rows}\n")
+}
+
 /// Compares the tables of a page with those of the code, or writes them.
 fn check(page: &str, tables: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/reference").join(page);
@@ -101,6 +117,11 @@ fn check(page: &str, tables: &str) {
 #[test]
 fn the_page_about_scenario_files_has_the_actions_of_the_code() {
     check("scenario-files.md", &actions());
+}
+
+#[test]
+fn the_page_about_sites_has_the_named_actions_of_the_code() {
+    check("sites.md", &named_actions());
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Formats the parts of a case as text: actions, observations, marks, violations. Text from files is made safe for
 //! terminals.
 
+use sim::__private::AtSite;
 use sim::base::time::{MICROSECOND, MILLISECOND};
 use sim::config::settings::Setting;
 use sim::config::spec::Workload;
@@ -62,12 +63,25 @@ pub fn action(action: &Action) -> String {
 fn when(when: &When) -> String {
     match when {
         When::At(at) => format!("at {}", time(*at)),
+        _ if let Some(site) = AtSite::of(when) => {
+            let who = site.replica.map_or("any replica".to_string(), |id| id.to_string());
+            format!("{} (visit {} of {who})", at_site(site), site.count)
+        }
         When::After { watch, replica, count, delay } => {
             let watch = format!("{watch:?}").replace('(', " ").replace(')', "");
             let who = replica.map_or("any replica".to_string(), |ReplicaId(id)| format!("replica {id}"));
             let delay = if *delay == 0 { "just".to_string() } else { time(*delay) };
             format!("{delay} after {who}'s {watch} number {count}")
         }
+    }
+}
+
+/// Such as "just after the rename of `snap/N.db`".
+pub(crate) fn at_site(AtSite { name, delay, .. }: AtSite) -> String {
+    match (delay, name.text()) {
+        (0, Some(_)) => format!("just {name}"),
+        (0, None) => format!("at the site {name}"),
+        _ => format!("{} from the site \"{name}\"", time(delay)),
     }
 }
 

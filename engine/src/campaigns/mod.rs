@@ -7,5 +7,6 @@ pub mod counts;
 pub mod data_dir;
 pub(crate) mod evidence;
 pub mod finding;
+pub(crate) mod pairs;
 pub mod reached;
 pub mod unchecked;

@@ -1,6 +1,7 @@
 //! Small changes of an action: another time, another replica.
 
 use scenarios::Draw;
+use sim::__private::AtSite;
 use sim::plan::Target;
 use sim::{Action, ActionKind, ReplicaId, When};
 
@@ -15,9 +16,10 @@ pub fn step(draw: &mut Draw, max: u64) -> i64 {
 pub fn shift(when: &mut When, draw: &mut Draw) {
     const UNIT: u64 = 100 * sim::base::time::MICROSECOND;
     let stepped = |span: &mut u64, by: i64, unit: u64| *span = span.saturating_add_signed(by * unit as i64);
+    let is_at_site = AtSite::of(when).is_some();
     match when {
         When::At(at) => stepped(at, step(draw, 4_096), UNIT),
-        When::After { count, .. } if draw.chance(50) => {
+        When::After { count, .. } if is_at_site || draw.chance(50) => {
             *count = count.saturating_add_signed(step(draw, 4) as i8).max(1);
         }
         When::After { delay, .. } => stepped(delay, step(draw, 1_024), UNIT / 10),

@@ -1,6 +1,7 @@
 //! Whether a case from an untrusted file stays within bounds: `Case::check` looks at the configuration and at the numbers
 //! of things, this module at the names and at the numbers inside the actions.
 
+use sim::__private::AtSite;
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::SECOND;
 use sim::plan::Detail;
@@ -84,7 +85,7 @@ fn check_action(action: &Action) -> Result<(), String> {
     match action.when {
         When::At(at) => check_span(at)?,
         When::After { replica, delay, .. } => {
-            check_span(delay)?;
+            check_span(AtSite::of(&action.when).map_or(delay, |site| site.delay))?;
             replica.map_or(Ok(()), check_replica)?;
         }
     }

@@ -99,7 +99,7 @@ impl SystemEntry {
     pub fn scenario(&self, scenario: Scenario) -> Scenario {
         let scenario = (self.scenario)(scenario);
         match self.description() {
-            Some(description) => scenario.in_layout(description.layout()),
+            Some(it) => scenarios::__private::with_roster(scenario.in_layout(it.layout()), it.roster()),
             None => scenario,
         }
     }

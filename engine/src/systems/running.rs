@@ -3,13 +3,13 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use scenarios::described::Inspection;
-use sim::__private::Exercised;
+use sim::__private::{Exercised, SiteVisit};
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::cut_off::CutOff;
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Note;
 use sim::protocol::property::Met;
-use sim::{Branch, Case, Observation, Outcome, Runner, Seen};
+use sim::{Branch, Case, Observation, Outcome, Runner, Seen, Verdict};
 
 #[cfg(vopr_edges)]
 use super::edges;
@@ -40,6 +40,7 @@ pub struct Engine {
     pub(super) runner: Box<dyn Runner>,
     /// How many events the last run simulated.
     simulated: u64,
+    has_passed: bool,
     /// Held while the fields before it are dropped.
     #[cfg(vopr_edges)]
     pub(super) last_turn: Option<edges::Turn>,
@@ -60,6 +61,7 @@ impl Engine {
             system,
             runner: system.description().map_or_else(system.create, |it| it.world(inspection)),
             simulated: 0,
+            has_passed: false,
             #[cfg(vopr_edges)]
             last_turn: None,
         }
@@ -142,6 +144,7 @@ impl Engine {
         let _turn = edges::turn();
         let outcome = revision::run_with_old_names(case, |case| self.runner.run(case, branch, record));
         self.simulated = outcome.events.saturating_sub(self.runner.resumed());
+        self.has_passed = !matches!(outcome.verdict, Verdict::Violated(_)) && self.cut_off().is_none();
         ENDED.fetch_add(1, Ordering::Relaxed);
         outcome
     }
@@ -170,6 +173,16 @@ impl Engine {
     /// When and where the last run reached each of these slots.
     pub fn moments(&self) -> &[Moment] {
         self.runner.moments()
+    }
+
+    /// Where the last run came to sites.
+    pub(crate) fn visits(&self) -> &[SiteVisit] {
+        SiteVisit::of(self.runner.trace())
+    }
+
+    /// Whether the last run came to its end without a violation.
+    pub(crate) fn has_passed(&self) -> bool {
+        self.has_passed
     }
 
     /// How many events the last run simulated: all but those before the snapshot that it continued from.

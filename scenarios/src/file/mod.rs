@@ -190,6 +190,7 @@ impl Scenario {
             derives_lies: false,
             is_named: true,
             layout: None,
+            roster: None,
         };
         // A script has more actions for some seeds than for others.
         let of_script =

@@ -1,16 +1,15 @@
 //! What a machine does besides serving: it restarts its servers, and runs the commands of the operator, the command that names
 //! the leader, the driver and the final check.
 
-use sim::base::random::below;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::world::deployment::{Deployment, Period};
 use sim::{Observation, ReplicaSet, Time};
 
 use super::deployment::Run;
+use super::invariants;
 use super::node::{Disk, Ended, Purpose, Version};
 use super::operator::{Step, Task};
 use super::replica::{Chore, Servers, World, reboot};
-use super::{inspection, invariants};
 use crate::kernel::Halt;
 
 /// The times here are in the world's time. A server or a driver that has ended stays away for this long.
@@ -57,17 +56,17 @@ impl Servers {
 
     /// Does what the deployment has ordered since the last event, and the chores that are due.
     pub(super) fn attend(&mut self, env: &mut World<'_>) -> Result<(), String> {
-        let (site, now, own) = (self.site.clone(), self.now(env), ReplicaSet(1 << self.id.0));
+        let (site, now) = (self.site.clone(), self.now(env));
         let mut run = site.run();
         let remarks = run.damage.carry_out(self.id, self.node.machine.files(), self.node.place.nodes);
-        let (period, step, is_doomed) = (run.period, run.operator.step(), run.doomed.has(self.id));
-        run.doomed = run.doomed.without(own);
+        let (period, step) = (run.period, run.operator.step());
+        let orders: Vec<_> = run.orders.extract_if(.., |(id, _)| *id == self.id).collect();
         drop(run);
         for remark in remarks {
             self.print(env, &format!("vopr: {remark}"));
         }
-        if is_doomed && self.node.server(0).is_some() {
-            self.kill(env);
+        for (_, order) in orders {
+            self.obey(env, order);
         }
         self.notice(env, period);
         let is_operating = [Chore::Operate, Chore::AbortOperation].iter().any(|chore| self.agenda.contains_key(chore));
@@ -86,6 +85,7 @@ impl Servers {
         if period >= Period::Healed && self.since[0].is_none() {
             self.since[0] = Some(now);
             self.wind_driver_down(env);
+            self.node.machine.end_exact_faults();
             self.agenda.remove(&Chore::AskForLeader);
             self.agenda.entry(Chore::Restart).and_modify(|due| *due = now);
             self.agenda.entry(Chore::Thaw).and_modify(|due| *due = now + SECOND);
@@ -101,6 +101,10 @@ impl Servers {
         let (command, purpose) = match chore {
             Chore::Restart => return self.start_servers(env),
             Chore::Thaw | Chore::Attend => return Ok(()),
+            Chore::EndGrace => {
+                self.end_grace(env);
+                return Ok(());
+            }
             Chore::Operate => return self.operate(env),
             Chore::AbortOperation | Chore::AbortCheck | Chore::AbortTest => {
                 let purpose = match chore {
@@ -133,7 +137,8 @@ impl Servers {
     }
 
     fn start_servers(&mut self, env: &mut World<'_>) -> Result<(), String> {
-        self.has_failed_sync = false;
+        self.end_grace(env);
+        self.has_failed_call = false;
         let stopped = self.site.run().damage.stopped;
         self.site.run().damage.stopped = stopped.without(ReplicaSet(1 << self.id.0));
         self.report_down(env, self.node.version == Version::Removed);
@@ -141,37 +146,25 @@ impl Servers {
     }
 
     /// Tells the observers when the servers stop or start on a machine that keeps running.
-    fn report_down(&mut self, env: &mut World<'_>, is_down: bool) {
+    pub(super) fn report_down(&mut self, env: &mut World<'_>, is_down: bool) {
         if std::mem::replace(&mut self.is_reported_down, is_down) != is_down {
             env.observe(if is_down { Observation::Crashed } else { Observation::Restarted });
         }
     }
 
-    /// The servers are back either before the others notice, or after an election.
-    fn kill(&mut self, env: &mut World<'_>) {
-        self.print(env, "vopr: the servers are killed; the machine keeps running, so no write is lost");
-        self.node.kill_servers();
-        self.site.run().kills[self.id.index()] += 1;
-        let moment = format!("kill-{}", self.site.run().kills[self.id.index()]);
-        inspection::copy_machine(&self.site.inspection, &mut self.node.machine, self.id, &moment);
-        self.report_down(env, true);
-        let (least, spread) = if below(env.random(), 2) == 0 { (10, 50) } else { (600, 400) };
-        let down = (least + below(env.random(), spread)) * MILLISECOND;
-        self.schedule(env, Chore::Restart, down);
-    }
-
-    /// A server that ends by itself is a finding, unless a sync has failed since it started, its files are damaged, it is being
-    /// removed, or the file says `restarts = true`.
+    /// A server that ends by itself is a finding, unless the disk has failed a call since it started, its files are damaged, it is
+    /// being removed or stopped, or the file says `restarts = true`.
     pub(super) fn server_ended(&mut self, env: &mut World<'_>, position: usize, ended: &Ended) {
         let run = self.site.run();
         let (is_damaged, is_leaving) = (run.damage.is_damaged(self.id), run.operator.is_leaving(self.id.0));
         drop(run);
+        let is_leaving = is_leaving || !self.terminating.is_empty();
         let subject = if position == 0 { "node" } else { "sidecar" };
-        if !(self.has_failed_sync || is_damaged || is_leaving || self.site.cluster.keys.restarts) {
+        if !(self.has_failed_call || is_damaged || is_leaving || self.site.cluster.keys.restarts) {
             invariants::report_ending(env, subject, ended, self.now(env));
         }
         self.print(env, &format!("vopr: the {subject} ended with {}", ended.how));
-        if is_damaged && !self.has_failed_sync {
+        if is_damaged && !self.has_failed_call {
             // It would find the same files again.
             self.site.run().damage.stopped.insert(self.id);
         } else if !is_leaving {
@@ -215,6 +208,7 @@ impl Servers {
                 let disk = Disk::new(self.site.cluster, self.node.place, Version::Removed);
                 self.node = reboot(env, &self.site, self.id, Some(disk));
                 self.syncs.clear();
+                self.terminating.clear();
                 self.set_clocks(env);
                 (Version::Removed, "stops, and gets an empty disk")
             }

@@ -6,13 +6,14 @@ use std::collections::BTreeMap;
 
 use scenarios::Scenario;
 use scenarios::described::Inspection;
+use sim::__private::Named;
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
 use sim::history::Clients;
 use sim::protocol::observation::{Fault, SkipReason};
 use sim::world::deployment::{Deployment, Period};
-use sim::{ActionKind, Case, Config, Property, ReplicaId, ReplicaSet, Request, Time};
+use sim::{ActionKind, Case, Config, Property, ReplicaId, ReplicaSet, Request, Target, Time};
 
 use super::damage::Damage;
 use super::file::Cluster;
@@ -70,8 +71,10 @@ pub(super) struct Run {
     pub elections: u64,
     pub operator: Operator,
     pub damage: Damage,
-    /// The nodes whose processes are to be killed.
-    pub doomed: ReplicaSet,
+    /// The actions that machines still have to carry out.
+    pub orders: Vec<(ReplicaId, Named)>,
+    /// For each machine, the time of its clock until which its disk is full.
+    pub full_until: [Time; REPLICAS_MAX],
     /// For each machine, how often it has crashed, and whether its next crash leaves the page cache.
     pub crashes: [(u64, bool); REPLICAS_MAX],
     /// For each machine, how often its servers were killed while it kept running.
@@ -100,8 +103,9 @@ pub(super) struct Run {
 
 impl Run {
     pub fn list(&mut self, property: &'static Property, is_reached: bool) {
-        if !self.listed.iter().any(|(known, _)| std::ptr::eq(*known, property)) {
-            self.listed.push((property, is_reached));
+        match self.listed.iter_mut().find(|(known, _)| std::ptr::eq(*known, property)) {
+            Some((_, was_reached)) => *was_reached |= is_reached,
+            None => self.listed.push((property, is_reached)),
         }
     }
 }
@@ -134,6 +138,28 @@ impl Site {
             ReplicaSet(ready.iter().map(|(id, (node, _))| u8::from(node.ungreeted().is_some()) << id).sum());
         Ok(ready)
     }
+
+    fn act_by_name(
+        &self,
+        run: &mut Run,
+        named: Named,
+        (id, is_up): (ReplicaId, bool),
+    ) -> Result<Option<Fault>, SkipReason> {
+        match named {
+            Named::HoldThreads { .. } | Named::DropMessage { .. } | Named::DelayMessage { .. } => return Ok(None),
+            Named::Admin { target, .. } | Named::Upgrade { target } => {
+                // The world does not know the node of a `Tune`.
+                let node = if let Target::Replica(own) = target { own.0 % run.nodes } else { id.0 };
+                run.operator.plan((self.cluster, run.nodes), named.into(), (node, None))?;
+            }
+            Named::ResetConnection { .. } if !self.cluster.roster.has_connections => {
+                return Err(SkipReason::NotAllowed);
+            }
+            _ if is_up || matches!(named, Named::FillDisk { .. }) => run.orders.push((id, named)),
+            _ => return Err(SkipReason::NoTarget),
+        }
+        Ok(Some(named.class()))
+    }
 }
 
 impl Deployment for Site {
@@ -161,7 +187,8 @@ impl Deployment for Site {
     fn act(&self, what: ActionKind, target: Option<(ReplicaId, bool)>) -> Result<Option<Fault>, SkipReason> {
         let (run, fault) = (&mut *self.run(), what.fault());
         let (id, is_up) = target.unwrap_or_default();
-        if self.cluster.layout().lacks(fault).is_some() {
+        let is_exempt = target.is_some() && fault != Fault::Tuning && self.cluster.roster.exempt.has(id);
+        if is_exempt || self.cluster.layout().lacks(fault).is_some() {
             return Err(SkipReason::NotAllowed);
         }
         if id.0 >= run.nodes {
@@ -170,10 +197,8 @@ impl Deployment for Site {
         run.has_faults = true;
         let leader = run.leader.node();
         match what {
-            ActionKind::Kill { .. } if !is_up => return Err(SkipReason::NoTarget),
-            ActionKind::Kill { .. } => {
-                run.doomed.insert(id);
-                return Ok(Some(Fault::Crash));
+            _ if let Some(named) = self.cluster.roster.named(&what, run.nodes) => {
+                return self.act_by_name(run, named, (id, is_up));
             }
             ActionKind::Crash { .. } | ActionKind::CrashMidway { .. } => {
                 // The n-th crash of each machine is of the same kind, so that a crash of all machines is one fault.
@@ -186,7 +211,7 @@ impl Deployment for Site {
                 run.operator.plan((self.cluster, run.nodes), what, (id.0, leader))?;
                 run.damage.wiped(id);
             }
-            ActionKind::Transfer { .. } | ActionKind::Reconfigure { .. } | ActionKind::Tune { .. } => {
+            ActionKind::Transfer { .. } | ActionKind::Reconfigure { .. } => {
                 run.operator.plan((self.cluster, run.nodes), what, (id.0, leader))?;
             }
             _ if fault.damages() => run.damage.order(id, what, run.nodes)?,
@@ -217,7 +242,7 @@ impl Deployment for Site {
     }
 
     fn spares(&self, replica: ReplicaId) -> bool {
-        replica.0 >= self.run().nodes
+        replica.0 >= self.run().nodes || self.cluster.roster.exempt.has(replica)
     }
 
     fn stopped(&self) -> ReplicaSet {

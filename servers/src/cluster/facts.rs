@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use scenarios::__private::Facts;
+use sim::__private::Named;
 use sim::invariants::process::no_panic;
+use sim::protocol::observation::Fault;
 use sim::{ActionKind, Case};
 
 use super::file::{Cluster, PowerLoss};
@@ -43,8 +45,11 @@ pub(super) fn of(cluster: &'static Cluster, case: &Case, broken: Option<(&str, &
     if case.config.network.duplication > 0 {
         require("`duplicates`", cluster.duplicates().to_string());
     }
-    let operations = actions().filter(|what| matches!(what, ActionKind::Tune { .. }));
-    let operations: BTreeSet<_> = operations.filter_map(|what| cluster.describe(what)).collect();
+    let words = |what: &ActionKind| match Named::of(what) {
+        Some(Named::Admin { name, .. }) if cluster.admin.command(name).is_none() => Some(format!("no `{name}`")),
+        _ => cluster.describe(what),
+    };
+    let operations: BTreeSet<_> = actions().filter(|what| what.fault() == Fault::Tuning).filter_map(words).collect();
     if !operations.is_empty() {
         require("the plan's use of `[admin]`", Vec::from_iter(operations).join(", "));
     }

@@ -7,6 +7,7 @@
 //! | `stage`, `setup`, `pace`, `ready` | the cluster before the world's time 0, and the copy from which runs begin |
 //! | `deployment`, `shared`, `leader`, `operator`, `damage` | what the machines of a run share |
 //! | `replica`, `chores`, `invariants` | a machine in the world, and its findings |
+//! | `orders`, `visits` | the named actions that a machine carries out, and the sites that its servers come to |
 //! | `driver`, `assertion` | the user's own driver or test, and its failed assertions |
 //! | `runner`, `facts` | the world of a cluster, and what a failure file records of the cluster |
 //! | `trial`, `inspection` | the run without faults that precedes a search; files, processes and versions for people |
@@ -26,6 +27,7 @@ mod leader;
 mod maelstrom;
 mod node;
 mod operator;
+mod orders;
 mod pace;
 mod ready;
 pub(crate) mod released;
@@ -37,12 +39,13 @@ mod shared;
 mod stage;
 mod statements;
 mod trial;
+mod visits;
 
 use std::path::{Path, PathBuf};
 
 use file::Cluster;
 pub use replica::Servers;
-use scenarios::__private::Facts;
+use scenarios::__private::{Facts, Roster};
 use scenarios::Layout;
 use scenarios::described::{Description, Inspection};
 use sim::history::Clients;
@@ -85,6 +88,9 @@ impl Description for Cluster {
     }
     fn facts(&'static self, case: &Case, broken: Option<(&str, &str)>) -> Facts {
         facts::of(self, case, broken)
+    }
+    fn roster(&self) -> Option<&Roster> {
+        Some(&self.roster)
     }
     fn programs(&self) -> Vec<(PathBuf, Option<String>)> {
         self.server_launches().into_iter().map(|(path, launch)| (path, inspection::version(launch))).collect()

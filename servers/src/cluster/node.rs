@@ -323,6 +323,14 @@ impl Node {
         self.kill(|job| matches!(job, Job::Server(_)));
     }
 
+    /// Kills these commands, and what is left of their descendants.
+    pub fn kill_commands(&mut self, commands: &[Id]) {
+        for id in commands {
+            self.processes.remove(id);
+            self.machine.kill(*id);
+        }
+    }
+
     /// Kills the command that runs for this purpose, if there is one, and returns it as a failure.
     pub fn abort(&mut self, purpose: Purpose) -> Option<Ended> {
         let id = self.find(|job| matches!(job, Job::Command(own) if *own == purpose))?;

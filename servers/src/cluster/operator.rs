@@ -5,10 +5,11 @@
 
 use std::collections::VecDeque;
 
+use sim::__private::Named;
 use sim::protocol::observation::SkipReason;
 use sim::{ActionKind, ReplicaSet};
 
-use super::file::{Cluster, Command, Custom};
+use super::file::{Cluster, Command};
 
 /// With this many steps waiting, the operator accepts no further operation.
 const STEPS_MAX: usize = 16;
@@ -61,15 +62,16 @@ impl Operator {
         let on = |machine, target, task| Step { task, target, machine, is_binding: false, failures: 0 };
         let (target, tasks) = match (what, self.outside) {
             _ if self.steps.len() >= STEPS_MAX => return Err(SkipReason::NotAllowed),
-            (ActionKind::Tune { draws }, outside) => {
-                let selected = admin.select(draws, nodes).filter(|(_, node)| Some(*node) != outside);
-                self.steps.push_back(match selected.ok_or(SkipReason::NoTarget)? {
-                    (Custom::Command(name, command), node) => on(node, node, Task::Run(name, command)),
-                    (Custom::Upgrade, node) if cluster.role(node, nodes).upgrade.is_some() => {
-                        on(node, node, Task::Upgrade)
+            (_, outside) if let Some(named) = Named::of(&what) => {
+                let task = match named {
+                    Named::Admin { name, .. } => {
+                        let (name, command) = admin.command(name).ok_or(SkipReason::NotAllowed)?;
+                        Some(Task::Run(name, command))
                     }
-                    (Custom::Upgrade, _) => return Err(SkipReason::NoTarget),
-                });
+                    _ => cluster.role(target, nodes).upgrade.as_ref().map(|_| Task::Upgrade),
+                };
+                let task = task.filter(|_| outside != Some(target)).ok_or(SkipReason::NoTarget)?;
+                self.steps.push_back(on(target, target, task));
                 return Ok(());
             }
             (ActionKind::Transfer { .. }, outside) => {

@@ -25,7 +25,7 @@ use super::inspection;
 use super::invariants::{self, DriverAssertions, FinalCheck, OneLeader, OneLog, TestPasses, ValidMessages};
 use super::node::{Disk, Event, Message, Node, Version};
 use super::shared::{BOOTED, EPOCH};
-use crate::kernel::Effect;
+use crate::kernel::{Effect, Id};
 use crate::model::files::Sync;
 
 /// The most bytes of printed lines that the record of a run has.
@@ -55,6 +55,8 @@ pub(super) enum Chore {
     Check,
     AbortCheck,
     AbortTest,
+    /// Kill the servers that have not ended after `SIGTERM`.
+    EndGrace,
 }
 
 /// A machine of a cluster of servers. Only the world of a [cluster file](super::describe) can run it.
@@ -65,8 +67,10 @@ pub struct Servers {
     /// What it has to do later, with the time on its monotonic clock.
     pub(super) agenda: BTreeMap<Chore, Time>,
     pub(super) syncs: Vec<(IoId, Sync)>,
-    /// Whether a sync has failed since its servers started.
-    pub(super) has_failed_sync: bool,
+    /// Whether the disk has failed a call since its servers started.
+    pub(super) has_failed_call: bool,
+    /// The servers that have got `SIGTERM`, until all their processes have ended.
+    pub(super) terminating: Vec<Id>,
     /// Whether the world was told that its servers are down, although the machine runs.
     pub(super) is_reported_down: bool,
     /// When it noticed that the faults had ended, and that the calm period had.
@@ -128,19 +132,20 @@ impl System for Servers {
             node.machine.reseed(env.random());
             inspection::copy_machine(&site.inspection, &mut node.machine, id, "start");
         }
-        let (agenda, syncs, has_failed_sync, is_reported_down, since, spins, received, edges_due) = Default::default();
+        let (agenda, syncs, has_failed_call, is_reported_down, since, spins, received, edges_due) = Default::default();
         let mut this = Servers {
             site,
             id,
             node,
             agenda,
             syncs,
-            has_failed_sync,
+            has_failed_call,
             is_reported_down,
             since,
             spins,
             received,
             edges_due,
+            terminating: Vec::new(),
             deferred: Vec::new(),
         };
         for event in events {
@@ -172,6 +177,7 @@ impl System for Servers {
             agenda: self.agenda.clone(),
             syncs: self.syncs.clone(),
             received: self.received.clone(),
+            terminating: self.terminating.clone(),
             deferred: self.deferred.clone(),
             ..*self
         })
@@ -232,7 +238,7 @@ impl System for Servers {
 
     fn disk_done(&mut self, env: &mut World<'_>, io: IoId, result: IoResult<'_>) {
         let succeeds = matches!(result, IoResult::Synced);
-        self.has_failed_sync |= !succeeds;
+        self.has_failed_call |= !succeeds;
         if succeeds {
             env.observe(Observation::Synced);
         }
@@ -323,9 +329,13 @@ impl Servers {
     fn run(&mut self, env: &mut World<'_>) -> Result<bool, String> {
         if self.agenda.contains_key(&Chore::Thaw) {
             return Ok(false);
+        } else if !self.set_stops(env) {
+            return Ok(true);
         }
+        self.fill_disk(env);
         let mut events = Vec::new();
         let has_more = self.node.run(&mut events);
+        self.report_hits(env);
         // The world checks properties after the event. A process that exits at a broken one has to fail under that name.
         if events.iter().any(|event| matches!(event, Event::Stated(statement) if statement.is_broken())) {
             self.deferred
@@ -334,6 +344,8 @@ impl Servers {
         for event in events {
             self.carry_out(env, event);
         }
+        self.report_visits(env);
+        self.watch_termination(env);
         match has_more {
             Err(halt) => self.stuck(env, halt).map(|()| false),
             Ok(has_more) => {
@@ -352,7 +364,7 @@ impl Servers {
             Event::Stated(statement) => {
                 self.site.run().checks += u64::from(statement.is_a_check());
                 match statement.report(self.site.cluster) {
-                    Ok(Some(registered)) => self.site.run().list(registered, false),
+                    Ok(Some((property, is_reached))) => self.site.run().list(property, is_reached),
                     Ok(None) => {}
                     Err(why) => env.cut_off(why),
                 }

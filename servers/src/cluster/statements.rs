@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use properties::{Kind, Property};
-use scenarios::__private::REMARK;
+use scenarios::__private::{CANARY, REMARK};
 use serde_json::Value;
 
 use super::file::Cluster;
@@ -88,12 +88,14 @@ impl Statement {
         self.value.is_some_and(|value| self.kind == Kind::Unreachable || self.is_a_check() && value == 0)
     }
 
-    /// Reports the statement to the world whose replica is running. Returns the property if it is only registered.
-    pub fn report(&self, cluster: &Cluster) -> Result<Option<&'static Property>, String> {
+    /// Reports the statement to the world whose replica is running. A property that is only registered, and a canary, are
+    /// returned instead, with whether they were reached.
+    pub fn report(&self, cluster: &Cluster) -> Result<Option<(&'static Property, bool)>, String> {
         let property =
             known(self.kind, &self.message).ok_or(format!("there are more than {PROPERTIES_MAX} properties"))?;
-        let Some(value) = self.value else {
-            return Ok(Some(property));
+        let is_canary = self.kind == Kind::Reachable && self.message.starts_with(CANARY);
+        let Some(value) = self.value.filter(|_| !is_canary) else {
+            return Ok(Some((property, self.value.is_some())));
         };
         if self.kind == Kind::Always && value != 0 {
             cluster.used().assertions.insert(property.message);

@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use scenarios::ScenarioType;
+use sim::__private::Named;
 use sim::base::time::MILLISECOND;
 use sim::invariants::liveness;
 use sim::protocol::observation::Fault;
@@ -11,7 +12,7 @@ use sim::world::calls::MISFIT;
 use sim::{Action, ActionKind, Case, ReplicaId, ReplicaSet, System, Target, Verdict, When, World};
 
 use super::deployment::Site;
-use super::file::{Cluster, Custom};
+use super::file::Cluster;
 use super::invariants::INVALID_MESSAGE;
 use super::replica::Servers;
 
@@ -47,9 +48,10 @@ pub fn try_out(cluster: &'static Cluster) -> Result<(), String> {
 fn operations(cluster: &Cluster) -> Vec<ActionKind> {
     let nodes = cluster.usual_nodes();
     let (target, all) = (Target::Replica(ReplicaId(nodes - 1)), ReplicaSet::first(nodes));
-    let custom = (0..).zip(&cluster.admin.custom).map(|(position, operation)| {
-        let fits = |id: &u8| matches!(operation, Custom::Command(..)) || cluster.role(*id, nodes).upgrade.is_some();
-        ActionKind::Tune { draws: 10 * position + u16::from((0..nodes).find(fits).unwrap_or(0)) }
+    let upgraded = (0..nodes).find(|id| cluster.role(*id, nodes).upgrade.is_some()).unwrap_or(0);
+    let custom = cluster.roster.operations(Target::Replica(ReplicaId(0))).into_iter().map(|named| match named {
+        Named::Upgrade { .. } => Named::Upgrade { target: Target::Replica(ReplicaId(upgraded)) }.into(),
+        named => ActionKind::from(named),
     });
     let members = [ReplicaSet::first(nodes - 1), all].map(|members| ActionKind::Reconfigure { members });
     let others =

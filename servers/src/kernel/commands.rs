@@ -96,6 +96,11 @@ impl Machine {
         }
     }
 
+    /// The processes of these commands, with their descendants.
+    pub(crate) fn processes_of(&self, commands: &[Id]) -> Vec<Id> {
+        self.tasks.iter().filter(|(_, task)| commands.contains(&task.command)).map(|(id, _)| *id).collect()
+    }
+
     /// How the first process of a command has ended, if it has.
     pub fn ending(&self, command: Id) -> Option<Ending> {
         self.commands.get(&command)?.ending

@@ -16,6 +16,7 @@ mod crashes;
 mod descriptors;
 mod dispatch;
 mod edges;
+mod exact;
 mod exec;
 mod futex;
 mod halt;
@@ -43,6 +44,8 @@ mod procfs;
 mod scheduler;
 mod segments;
 mod signals;
+mod site_names;
+mod sites;
 mod snapshot;
 mod socket_data;
 mod sockets;
@@ -60,6 +63,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use rustix::io::Errno;
+use sim::__private::Label;
 use sim::Time;
 use sim::base::random::prf;
 use syscalls::Sysno;
@@ -69,6 +73,7 @@ use crate::model::network::{Network, Packet};
 use crate::model::timer::Timer;
 use crate::process::{Call, Process, Space};
 pub use commands::Ending;
+pub(crate) use exact::Exact;
 pub(crate) use halt::Halt;
 use open::{Open, OpenId, Pipe};
 pub use paths::prepare;
@@ -203,6 +208,11 @@ struct Thread {
     held_until: Time,
     /// How many bytes its call has written so far.
     written: usize,
+    /// The site that its call is, and whether a fault lets the call write only half of its bytes.
+    step: Option<sites::Step>,
+    is_cut_short: bool,
+    /// The site of its last log line, and how many more steps belong to that line.
+    line: Option<(Label, u8)>,
     /// How often in a row it has asked not to wait, and found nothing to do.
     idle: u32,
     /// How often in that time the loader has reported that it keeps reading a clock.
@@ -355,6 +365,8 @@ pub struct Machine {
     pace: crashes::Pace,
     effort: scheduler::Effort,
     holding: holding::Holding,
+    sites: sites::Sites,
+    exact: exact::ExactFaults,
     locks: locks::LockTable,
     aio: aio::Contexts,
     network: Network,
@@ -399,6 +411,8 @@ impl Machine {
             pace: crashes::Pace::default(),
             effort: scheduler::Effort::default(),
             holding: holding::Holding::default(),
+            sites: sites::Sites::default(),
+            exact: exact::ExactFaults::default(),
             locks: locks::LockTable::default(),
             aio: aio::Contexts::new(),
             network,

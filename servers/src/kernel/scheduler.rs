@@ -38,7 +38,8 @@ impl Machine {
         while !self.pace.is_midway {
             self.fire_timers();
             self.apply_default_actions();
-            let Some(id) = self.choose() else {
+            let stopped = self.sites.stopped.take().filter(|id| self.can_go_on_from_site(*id));
+            let Some(id) = stopped.or_else(|| self.choose()) else {
                 self.effort = Effort::default();
                 break;
             };
@@ -52,7 +53,7 @@ impl Machine {
                 break;
             }
             let (command, known) = (self.task().command, self.effects.len());
-            self.step()?;
+            self.step(stopped.is_some())?;
             // The world knows only the processes that it has started.
             for effect in &mut self.effects[known..] {
                 if let Effect::Line(process, ..) = effect
@@ -94,6 +95,12 @@ impl Machine {
         self.tasks[&thread.process].is_stopped
     }
 
+    fn can_go_on_from_site(&self, id: Id) -> bool {
+        self.threads.get(&id).is_some_and(|thread| {
+            matches!(thread.wait, Wait::Turn | Wait::Return(_)) && !self.is_stopped(thread) && !self.is_held(thread)
+        })
+    }
+
     fn choose(&self) -> Option<Id> {
         let goes_on = |thread: &Thread| match thread.wait {
             _ if self.is_stopped(thread) || self.is_held(thread) => false,
@@ -119,16 +126,16 @@ impl Machine {
     }
 
     /// Carries out the call of the current thread and, if it has a result, gives the thread's process a turn.
-    fn step(&mut self) -> Result<(), Halt> {
+    fn step(&mut self, is_at_site: bool) -> Result<(), Halt> {
         let call = self.thread().call;
-        if matches!(self.thread().wait, Wait::Turn) && self.holds(20) {
+        if matches!(self.thread().wait, Wait::Turn) && (self.holds(20) || self.stops_before_call()) {
             return Ok(());
         }
-        let answer = match self.thread().wait {
+        let answer = self.suffer(is_at_site).and_then(|()| match self.thread().wait {
             Wait::Return(result) => Ok(result),
             Wait::Resume | Wait::Yielded => Err(Stop::Resume),
             _ => self.dispatch(&call),
-        };
+        });
         let result = match answer {
             Ok(result) => Some(result),
             Err(Stop::Error(error)) => Some(-i64::from(error.raw_os_error())),
@@ -136,6 +143,7 @@ impl Machine {
             Err(Stop::Gone) => return Ok(()),
             Err(Stop::Wait(wait)) if wait.is_interruptible() && self.is_interrupted() => self.interrupt(),
             Err(Stop::Wait(wait)) => {
+                self.thread().line.take_if(|_| wait.is_interruptible());
                 self.thread().wait = wait;
                 return Ok(());
             }
@@ -145,7 +153,7 @@ impl Machine {
             }
         };
         self.thread().wait = result.map_or(Wait::Resume, Wait::Return);
-        if result.is_some() && self.holds(22) {
+        if result.is_some_and(|result| self.stops_after_call(result) || self.holds(22)) {
             return Ok(());
         }
         if self.deliver_signals() { self.take_turn() } else { Ok(()) }
@@ -200,6 +208,7 @@ impl Machine {
         let thread = self.thread();
         let numbers = [std::mem::replace(&mut thread.previous, thread.call.number), thread.call.number];
         (thread.deadline, thread.written, thread.calls) = (None, 0, thread.calls + 1);
+        (thread.step, thread.is_cut_short) = (None, false);
         self.effects.push(Effect::Returned(Returned { thread: id, numbers, result, digest }));
     }
 
@@ -217,7 +226,7 @@ impl Machine {
                 (thread.call, thread.wait) = (call, Wait::Return(result));
             }
             Event::Parked(call, deadline) => {
-                (thread.call, thread.deadline) = (call, deadline);
+                (thread.call, thread.deadline, thread.line) = (call, deadline, None);
                 thread.end_polling();
                 self.thread().wait = self.parked_in(&call);
             }

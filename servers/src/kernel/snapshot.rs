@@ -90,6 +90,8 @@ impl Machine {
             pace: self.pace.clone(),
             effort: self.effort.clone(),
             holding: self.holding.clone(),
+            sites: self.sites.clone(),
+            exact: self.exact.clone(),
             host_files: self.host_files.clone(),
             locks: self.locks.clone(),
             aio: self.aio.clone(),

@@ -70,6 +70,8 @@ impl Machine {
         self.check_direct(inode, flags, start, transfer)?;
         if start >= LENGTH_MAX {
             return Err(Errno::FBIG.into());
+        } else if start + bytes.len() > self.files.content(inode).len() {
+            self.need_room()?;
         }
         self.before_change()?;
         self.store(start.saturating_sub(self.files.content(inode).head().len()) + bytes.len())?;

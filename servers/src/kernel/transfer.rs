@@ -9,6 +9,7 @@ use sim::base::random::prf;
 use super::operands::{Buffer, Fd, Offset, Operands, field};
 use super::socket_data::{Envelope, MessageFlags, Received};
 use super::{Answer, Effect, Kind, Machine, Stop, Wait, refused};
+use crate::model::files::SECTOR;
 use crate::model::ready::{ERROR, HUNG_UP, IN, OUT};
 
 /// The most bytes that one attempt of a call moves.
@@ -68,7 +69,7 @@ impl Transfer {
     }
 
     /// The buffers without their first bytes, and with at most `most` bytes in all.
-    fn window(&self, mut skipped: usize, mut most: usize) -> impl Iterator<Item = Buffer> {
+    pub fn window(&self, mut skipped: usize, mut most: usize) -> impl Iterator<Item = Buffer> {
         self.parts.iter().map(move |part| {
             let start = skipped.min(part.length);
             let length = (part.length - start).min(most);
@@ -215,6 +216,11 @@ impl Machine {
     }
 
     pub(super) fn write_all(&mut self, fd: Fd, transfer: &Transfer) -> Answer<usize> {
+        let mut length = transfer.length();
+        if self.thread().is_cut_short {
+            let unit = if self.open_of(fd)?.flags & libc::O_DIRECT == 0 { 1 } else { SECTOR };
+            length = (length / 2).max(1).next_multiple_of(unit).min(length);
+        }
         loop {
             let (before, id) = (self.thread().written, self.usable(fd)?);
             // The error is left for the next call.
@@ -222,7 +228,7 @@ impl Machine {
                 return Ok(before);
             }
             let mut bytes = Vec::new();
-            for part in transfer.window(before, TRANSFER_MAX) {
+            for part in transfer.window(before, TRANSFER_MAX.min(length.saturating_sub(before))) {
                 bytes.extend(self.memory().read(part.address, part.length)?);
             }
             let count = match self.put(fd, transfer, &bytes) {
@@ -234,7 +240,7 @@ impl Machine {
                 other => before + other?,
             };
             self.thread().written = written;
-            if written == transfer.length() || matches!(self.opens[&id].kind, Kind::Counter { .. }) {
+            if written == length || matches!(self.opens[&id].kind, Kind::Counter { .. }) {
                 return Ok(written);
             }
         }
@@ -297,6 +303,7 @@ impl Machine {
                 return refused(" to print a line of more than 1 MiB");
             } else if line.pop_if(|last| *last == b'\n').is_some() {
                 let line = String::from_utf8_lossy(&std::mem::take(line)).into_owned();
+                self.visit_line(stream, &line);
                 self.effects.push(Effect::Line(process, stream, line));
             }
         }

@@ -13,7 +13,7 @@ use sim::base::random::prf;
 use super::tcp::{Connection, Phase, Segment, Tuning};
 
 /// The ports that the machine chooses from.
-const EPHEMERAL: std::ops::Range<u16> = 32_768..61_000;
+pub(crate) const EPHEMERAL: std::ops::Range<u16> = 32_768..61_000;
 pub(crate) const DATAGRAM_MAX: usize = 65_507;
 /// What a datagram takes of a buffer besides its bytes.
 const DATAGRAM_OVERHEAD: usize = 256;

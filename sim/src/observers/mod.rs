@@ -10,5 +10,6 @@ pub mod mark;
 pub mod marks;
 pub mod outcomes;
 pub mod service;
+pub(crate) mod sites;
 pub mod trace;
 pub mod triggers;

@@ -10,6 +10,7 @@ use crate::base::time::Time;
 use crate::history::Transcript;
 use crate::observers::cut_off::CutOff;
 use crate::observers::exercised::Exercised;
+use crate::observers::sites::SiteVisit;
 use crate::protocol::observation::{Seen, Who};
 use crate::protocol::step::Step;
 
@@ -46,6 +47,14 @@ pub struct Trace {
     pub(crate) own_with_data: u64,
     pub(crate) reached_its_situation: bool,
     pub(crate) exercised: Exercised,
+    pub(crate) visits: Vec<SiteVisit>,
+}
+
+impl SiteVisit {
+    /// Where the run with this trace came to sites, behind the last branch of its plan and before its heal phase.
+    pub fn of(trace: &Trace) -> &[SiteVisit] {
+        &trace.visits
+    }
 }
 
 impl Exercised {
@@ -70,6 +79,7 @@ impl Default for Trace {
             own_with_data: 0,
             reached_its_situation: false,
             exercised: Exercised::default(),
+            visits: Vec::new(),
         }
     }
 }

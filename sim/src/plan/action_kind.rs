@@ -3,7 +3,7 @@
 //! From an entry follow the variant, its number in encoded plans, the fault's name in observations, the bytes of its
 //! details, and its words. Its effect on the cluster is in `faults/active.rs` (what lasts) or `world/inject.rs` (what
 //! is done once); a test of each names what is missing there. How it is drawn at random is in the palette of
-//! `scenarios`.
+//! `scenarios`. This table is closed; a new action goes into that of `named.rs`.
 
 use std::fmt;
 
@@ -14,14 +14,53 @@ use crate::base::time::{MICROSECOND, Time};
 use crate::base::words::{replicas, time};
 use crate::plan::Target;
 use crate::plan::detail::{Detail, Record, decode};
+use crate::plan::label::Label;
+use crate::plan::named::{Named, with_named_actions};
 use crate::protocol::bft::Weights;
 use crate::protocol::derived_lie::DerivedLie;
 use crate::protocol::lie::Lie;
 use crate::protocol::observation::Fault;
 
+/// Declares the form of an action in files: the variants in brackets, and the named actions behind them.
+macro_rules! stored {
+    (
+        [$($(#[$own_doc:meta])* $own:ident $({ $($own_field:ident: $own_type:ty,)* })? $(($value:ident: $value_type:ty))?;)*]
+        $(#[$doc:meta] $slot:literal $name:ident { $($field:ident: $type:ty),* } => $class:ident, $($words:expr),+;)*
+    ) => {
+        #[derive(Serialize, Deserialize)]
+        #[serde(rename = "ActionKind", deny_unknown_fields)]
+        enum Stored {
+            $($(#[$own_doc])* $own $({ $($own_field: $own_type,)* })? $(($value_type))?,)*
+            $($name { $($field: $type),* },)*
+        }
+
+        impl From<ActionKind> for Stored {
+            fn from(what: ActionKind) -> Self {
+                match (Named::of(&what), what) {
+                    $((Some(Named::$name { $($field),* }), _) => Stored::$name { $($field),* },)*
+                    $((None, ActionKind::$own $({ $($own_field),* })? $(($value))?) => {
+                        Stored::$own $({ $($own_field),* })? $(($value))?
+                    })*
+                }
+            }
+        }
+
+        impl From<Stored> for ActionKind {
+            fn from(stored: Stored) -> Self {
+                match stored {
+                    $(Stored::$own $({ $($own_field),* })? $(($value))? => {
+                        ActionKind::$own $({ $($own_field),* })? $(($value))?
+                    })*
+                    $(Stored::$name { $($field),* } => Named::$name { $($field),* }.into(),)*
+                }
+            }
+        }
+    };
+}
+
 /// An entry is `slot lasts Variant { field: type = detail, ... } => fault, words;`, with `once` instead of `lasts` if
-/// the action has no duration. Slots are the numbers in encoded plans. A new entry takes the next slot and goes to the
-/// end, since `.kmb` files store the index of the variant. `detail` is the kind of the field, which determines its
+/// the action has no duration. Slots are the numbers in encoded plans. No entry moves, since `.kmb` files store the
+/// index of the variant. `detail` is the kind of the field, which determines its
 /// bytes ([`Detail`]). The words are the arguments of a `format!`.
 macro_rules! action_kinds {
     ($(
@@ -34,10 +73,12 @@ macro_rules! action_kinds {
         /// The effect of an action. Durations count from the moment when it is carried out; the heal phase ends all
         /// effects.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-        #[serde(deny_unknown_fields)]
+        #[serde(from = "Stored", into = "Stored")]
         pub enum ActionKind {
             $($(#[$doc])* $name $({ $($(#[$field_doc])* $field: $type,)* })? $(($value_type))?,)*
         }
+
+        with_named_actions!(stored! { [$($(#[$doc])* $name $({ $($field: $type,)* })? $(($value: $value_type))?;)*] });
 
         impl ActionKind {
             /// The number of kinds.
@@ -46,6 +87,7 @@ macro_rules! action_kinds {
             /// The fault's name in observations and in the palette of a scenario.
             pub fn fault(&self) -> Fault {
                 match self {
+                    _ if let Some(named) = Named::of(self) => named.class(),
                     $(ActionKind::$name { .. } => Fault::$fault,)*
                 }
             }
@@ -53,6 +95,7 @@ macro_rules! action_kinds {
             /// Whether the effect lasts, so that `faults/active.rs` applies it; other actions take effect once.
             pub(crate) fn lasts(&self) -> bool {
                 match self {
+                    _ if Named::of(self).is_some() => false,
                     $(ActionKind::$name { .. } => action_kinds!(@ $time),)*
                 }
             }
@@ -76,6 +119,11 @@ macro_rules! action_kinds {
 
             /// Calls `each` with every detail, to read or change it.
             pub fn details<'a>(&'a mut self, mut each: impl FnMut(Detail<'a>)) {
+                if let Some(named) = Named::of(self) {
+                    let ActionKind::Throttle { target, duration, .. } = self else { return };
+                    each(Detail::Target(target));
+                    return named.has("duration").then_some(Detail::Duration(duration)).into_iter().for_each(each);
+                }
                 match self {
                     $(ActionKind::$name $({ $($field),* })? $(($value))? => {
                         $($(each(Detail::$detail($field));)*)?
@@ -88,6 +136,7 @@ macro_rules! action_kinds {
         impl fmt::Display for ActionKind {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 match *self {
+                    _ if let Some(named) = Named::of(self) => named.fmt(f),
                     $(ActionKind::$name $({ $($field),* })? $(($value))? => write!(f, $($words),+),)*
                 }
             }

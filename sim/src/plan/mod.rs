@@ -3,8 +3,11 @@
 //! `plan/codec.rs` converts bytes to plans and back; a scenario adds a plan to its own faults.
 
 pub mod action_kind;
+pub(crate) mod at_site;
 pub mod codec;
 pub mod detail;
+pub(crate) mod label;
+pub(crate) mod named;
 pub mod slots;
 
 pub use action_kind::ActionKind;
@@ -96,7 +99,7 @@ impl Action {
 
 /// When an action is carried out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(try_from = "at_site::Stored", into = "at_site::Stored")]
 pub enum When {
     /// At this virtual time.
     At(Time),

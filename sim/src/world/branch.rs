@@ -266,6 +266,7 @@ impl<S: System> World<S> {
         if let ActionKind::Branch { draws: draws @ 1.. } = self.core.actions[branch].what {
             self.core.keys.branch(draws);
         }
+        self.core.sites.branch();
         for (at, action) in self.core.next_part() {
             self.core.triggered += 1;
             self.core.queue.push(at.max(self.core.now), Event::Act { action, subject: None });

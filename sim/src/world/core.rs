@@ -39,6 +39,7 @@ use crate::observers::mark::Mark;
 use crate::observers::marks::Marks;
 use crate::observers::outcomes::Outcomes;
 use crate::observers::service::ServiceMeter;
+use crate::observers::sites::Sites;
 use crate::observers::trace::Trace;
 use crate::observers::triggers::{Fired, Triggers};
 use crate::plan::{Action, ActionKind};
@@ -89,6 +90,15 @@ pub(crate) struct Node<M> {
     pub(crate) device: Device,
     /// The number of messages that it has sent to each client.
     pub(crate) replies: Vec<u64>,
+    /// What happens to its next message, if it is a server.
+    pub(crate) next_message: Option<Mishap>,
+}
+
+/// A fault of a single message.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Mishap {
+    Lost,
+    Late(Time),
 }
 
 /// `Core::effects_left` of an event without a crash.
@@ -138,6 +148,7 @@ pub struct Core<S: System> {
     /// additional delay of its links.
     pub(crate) conditions: [(ReplicaSet, bool, Time); REPLICAS_MAX],
     pub(crate) triggers: Triggers,
+    pub(crate) sites: Sites,
     pub(crate) liars: ReplicaSet,
     pub(crate) lies: Lies<S::Message>,
     pub(crate) falsifier: Falsifier<S::Message>,
@@ -209,6 +220,7 @@ impl<M> Node<M> {
             deferred: Vec::new(),
             device: Device::default(),
             replies: Vec::new(),
+            next_message: None,
         }
     }
 
@@ -262,6 +274,7 @@ impl<S: System> Core<S> {
             faults: Faults::default(),
             conditions: [(ReplicaSet::default(), true, 0); REPLICAS_MAX],
             triggers: Triggers::default(),
+            sites: Sites::default(),
             liars: ReplicaSet::default(),
             lies: Lies::default(),
             falsifier: Falsifier::new(),

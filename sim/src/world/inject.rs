@@ -12,13 +12,16 @@ use crate::base::time::{MILLISECOND, Time, transfer};
 use crate::devices::client;
 use crate::devices::disk::{Disk, NothingWritten};
 use crate::observers::outcomes::ActionOutcome;
+use crate::observers::sites::Sites;
+use crate::plan::at_site::AtSite;
+use crate::plan::named::Named;
 use crate::plan::{ActionKind, Target, When};
 use crate::protocol::lie::How;
 use crate::protocol::observation::{Observation, SkipReason, Status, Who};
 use crate::protocol::options::Options;
 use crate::protocol::profile::Feature;
 use crate::world::case::Case;
-use crate::world::core::{ALL_EFFECTS, Core};
+use crate::world::core::{ALL_EFFECTS, Core, Mishap};
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway};
 use crate::world::system::{AdminCommand, System};
@@ -58,6 +61,7 @@ impl<S: System> Core<S> {
     pub(crate) fn plan(&mut self, case: &Case) {
         self.actions.clone_from(&case.actions);
         self.triggers.clear();
+        self.sites = Sites::default();
         self.begun = 0;
         self.planned = self.next_part();
         self.planned.sort_unstable_by_key(|planned| std::cmp::Reverse(*planned));
@@ -74,7 +78,10 @@ impl<S: System> Core<S> {
                 When::At(_) => {}
                 When::After { watch, replica, count, delay } => {
                     let replica = replica.map(|id| ReplicaId(id.0 % self.config.cluster.replicas));
-                    self.triggers.arm(index, watch, replica, count, delay);
+                    match AtSite::of(&action.when) {
+                        Some(site) => self.sites.arm(index, AtSite { replica, ..site }),
+                        None => self.triggers.arm(index, watch, replica, count, delay),
+                    }
                 }
             }
             self.begun += 1;
@@ -104,6 +111,7 @@ impl<S: System> Core<S> {
             self.next_planned();
         }
         self.activity = self.now;
+        self.sites.acts(action);
         if self.planless {
             self.heal_when_quiescent();
             return Effect::Done;
@@ -114,6 +122,7 @@ impl<S: System> Core<S> {
             Ok(effect) => {
                 self.actions_done += 1;
                 self.coverage.fault_hits(what.fault(), target);
+                self.sites.hit(what.fault());
                 self.outcomes.acted(action, ActionOutcome::Done { at, event, target });
                 effect
             }
@@ -145,6 +154,7 @@ impl<S: System> Core<S> {
         // Only actions that have a target use it.
         let target = target.unwrap_or(ReplicaId(0));
         match what {
+            _ if let Some(named) = Named::of(&what) => return self.attempt_named(action, named, target),
             ActionKind::Crash { down, .. } | ActionKind::Wipe { down, .. } => {
                 self.observe(who, injected);
                 let back = self.now.saturating_add(down.max(MILLISECOND));
@@ -233,6 +243,22 @@ impl<S: System> Core<S> {
             _ if what.fault().damages() => self.harm(what, target, injected)?,
             _ => unreachable!("{what:?} has no effect"),
         }
+        Ok(Effect::Done)
+    }
+
+    /// Carries out a named action that the deployment has left to the world. Other systems have none.
+    fn attempt_named(&mut self, action: u16, named: Named, id: ReplicaId) -> Result<Effect, (Who, SkipReason)> {
+        let not_allowed = Err((Who::Replica(id), SkipReason::NotAllowed));
+        self.nodes[id.index()].next_message = Some(match named {
+            _ if self.deployment().is_none() => return not_allowed,
+            Named::HoldThreads { target, duration } => {
+                return Ok(self.starve(action, ActionKind::Starve { target, duration }, id));
+            }
+            Named::DropMessage { .. } => Mishap::Lost,
+            Named::DelayMessage { duration, .. } => Mishap::Late(duration),
+            _ => return not_allowed,
+        });
+        self.observe(Who::Replica(id), Observation::Injected { fault: named.class() });
         Ok(Effect::Done)
     }
 

@@ -19,6 +19,7 @@
 
 mod admin;
 mod applicable;
+pub(crate) mod at_sites;
 mod audit;
 pub mod branch;
 mod byzantine;
@@ -578,6 +579,8 @@ impl<S: System> World<S> {
         self.twins.clear();
         (core.midway, core.split) = (None, None);
         core.triggers.clear();
+        core.sites.heal();
+        core.nodes.iter_mut().for_each(|node| node.next_message = None);
         core.lies.heal();
         if !core.bears(core.liars) {
             core.falsifier.heal();
@@ -688,6 +691,7 @@ impl<S: System> World<S> {
             core.trace.transcript = checking(|| core.transcript()).map(Box::new);
         }
         core.trace.wrong_step = core.wrong_step;
+        core.trace.visits = std::mem::take(&mut core.sites.visits);
         core.trace.own_with_data = core.checkers.own_with_data();
         core.trace.reached_its_situation = core.has_reached_its_situation();
         Outcome {

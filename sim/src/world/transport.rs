@@ -13,7 +13,7 @@ use crate::faults::liars;
 use crate::observers::marks::Marks;
 use crate::protocol::lie::{Field, How, LieClass};
 use crate::protocol::observation::{DropReason, MessageKind, Observation, Who};
-use crate::world::core::Core;
+use crate::world::core::{Core, Mishap};
 use crate::world::event::Event;
 use crate::world::system::System;
 
@@ -126,6 +126,8 @@ impl<S: System> Core<S> {
         if self.checkers.sent(self.event, self.liars.has(from)) {
             self.answer_of_many(from, to, kind, &message);
         }
+        let mishap = if self.deployment().is_some() { self.nodes[from.index()].next_message.take() } else { None };
+        let late = if let Some(Mishap::Late(by)) = mishap { by } else { late };
         let effects = self.faults.effects();
         let leaves = if self.network.is_limited(effects) {
             self.network.queue(effects, self.now, from, to, S::size(&message))
@@ -137,6 +139,8 @@ impl<S: System> Core<S> {
             Some(DropReason::Cut)
         } else if leaves.is_none() {
             Some(DropReason::Full)
+        } else if matches!(mishap, Some(Mishap::Lost)) {
+            Some(DropReason::Lost)
         } else {
             arrivals.garbled.and_then(|draw| self.garble(from, to, &mut message, draw))
         };

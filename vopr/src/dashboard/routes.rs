@@ -147,7 +147,10 @@ async fn failure_page(State(dashboard): Shared, Path(name): Path<String>) -> Res
 
 async fn coverage_page(State(dashboard): Shared, RawQuery(query): RawQuery) -> Result<Html<String>, Response> {
     let query = query.unwrap_or_default();
-    about_data(dashboard, Section::Coverage, "Coverage", move |data, _| coverage::page(data, &query)).await
+    about_data(dashboard, Section::Coverage, "Coverage", move |data, dashboard| {
+        coverage::page(data, dashboard.store.directory(), &query)
+    })
+    .await
 }
 
 async fn invariants_page(State(dashboard): Shared) -> Result<Html<String>, Response> {

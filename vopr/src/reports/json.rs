@@ -8,6 +8,7 @@ use crate::reports::known::KnownReport;
 use crate::reports::results::{Own, Results};
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
 use crate::reports::unchecked::UncheckedReport;
+use engine::__private::Ledger;
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::rate;
@@ -79,13 +80,17 @@ impl<'a> Run<'a> {
 fn fuzz(campaign: &Campaign, summary: &Summary) -> Value {
     let targets = campaign.targets.iter().zip(&summary.shares).map(|(target, share)| {
         let reached = share.states.reached();
-        json!({
+        let mut entry = json!({
             "target": target.name, "turns": share.turns, "runs": share.runs, "violated": share.violated,
             "seconds": share.elapsed.as_secs_f64(), "runs_per_second": rate(share.runs, share.elapsed),
             "states": reached.states, "states_estimated": reached.estimated(), "regions": REGIONS.map(|region| reached.of_region(&region)),
             "collisions_estimated": reached.collisions(), "new_in_last_turn": share.last_turn.0,
             "saturated": share.saturated(), "ignored": share.ignored, "undecided": share.undecided, "properties": share.properties, "corpus": share.corpus, "corpus_directory": campaign.corpus(target).to_string_lossy(),
-        })
+        });
+        if campaign.system.is_described() {
+            entry["pairs"] = json!(Ledger::read(&campaign.output_directory, &target.name).extent());
+        }
+        entry
     });
     let again = summary.again.iter().map(|finding| WithStep { finding, step: summary.step(&finding.file) });
     let names: Vec<_> = campaign.targets.iter().map(|target| target.name.as_str()).collect();

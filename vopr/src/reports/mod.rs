@@ -26,6 +26,7 @@ mod junit;
 pub(crate) mod kimberlite;
 pub(crate) mod known;
 pub(crate) mod notes;
+pub(crate) mod pairs;
 pub(crate) mod results;
 mod run;
 mod sarif;

@@ -1,6 +1,7 @@
 //! Reductions of a case: actions with smaller parameters, smaller configurations, and similar cases with fewer actions.
 
 use scenarios::Draw;
+use sim::__private::AtSite;
 use sim::base::time::MILLISECOND;
 use sim::plan::Detail;
 use sim::{Action, ActionKind, Case, Lie, Seen, Target, Time, Trigger, When};
@@ -65,10 +66,11 @@ pub fn simpler(action: &Action) -> Vec<Action> {
         let mut push = |count, delay| {
             all.push(Action { when: When::After { watch, replica, count, delay }, what: action.what });
         };
-        if delay > 0 {
+        let has_delay = delay > 0 && AtSite::of(&action.when).is_none();
+        if has_delay {
             push(count, 0);
         }
-        if delay > MILLISECOND {
+        if has_delay && delay > MILLISECOND {
             push(count, delay / 2);
         }
         if count > 1 {

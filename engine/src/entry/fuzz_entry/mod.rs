@@ -93,8 +93,7 @@ pub fn run(target: &str, input: &[u8]) {
         let is_known = entry.run(input, counters::publish);
         let Entry { engine, mutator, opening, .. } = entry;
         opening.ran(input);
-        let saw = if is_known { Mutator::saw_known } else { Mutator::saw };
-        saw(mutator, input, engine.reached(), engine.moments(), engine.simulated());
+        mutator.saw_run(input, engine, is_known);
     });
     ran.unwrap_or_else(|error| panic!("{error}"));
 }

@@ -1,16 +1,16 @@
-//! What both benchmarks need: a trial in a process of its own, and the file from which an interrupted benchmark continues.
+//! What all benchmarks need: the loop over their trials, a process for each, and the file from which an interrupted one continues.
 
 use std::fs::{self, File};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::base::error::Error;
 use crate::base::exit;
-use crate::measure::bench::trial::Found;
 
 /// A file of JSON lines: the settings, and then the trials.
 pub(super) struct Journal {
@@ -50,17 +50,52 @@ impl Journal {
         Ok((journal, lines.filter_map(|line| serde_json::from_str(line).ok()).collect()))
     }
 
-    /// Appends a line and syncs it to the disk.
-    pub fn append(&mut self, value: &impl Serialize) -> Result<(), Error> {
+    /// Does the tasks on this many threads. Returns their results in order, or the first error, after which no task begins.
+    pub fn in_parallel<T: Sync, R: Send>(
+        tasks: &[T],
+        jobs: usize,
+        work: impl Fn(&T) -> Result<R, Error> + Sync,
+    ) -> Result<Vec<R>, Error> {
+        let next = AtomicUsize::new(0);
+        let take = || Some(next.fetch_add(1, Ordering::Relaxed)).filter(|number| *number < tasks.len());
+        let one = |number: usize| {
+            Ok((number, work(&tasks[number]).inspect_err(|_| next.store(tasks.len(), Ordering::Relaxed))?))
+        };
+        let thread = || std::iter::from_fn(take).map(one).collect::<Result<Vec<_>, Error>>();
+        let mut results = Vec::new();
+        std::thread::scope(|scope| {
+            for thread in (0..jobs.clamp(1, tasks.len().max(1))).map(|_| scope.spawn(thread)).collect::<Vec<_>>() {
+                results.extend(thread.join().map_err(|_| Error::Internal("a thread died".to_string()))??);
+            }
+            Ok::<_, Error>(())
+        })?;
+        results.sort_by_key(|(number, _)| *number);
+        Ok(results.into_iter().map(|(_, result)| result).collect())
+    }
+
+    /// Makes a trial and appends it, unless `stop` is set. Ctrl-C reaches the trial's process too, so a later result is discarded.
+    pub fn record<T: Serialize>(
+        &self,
+        stop: &AtomicBool,
+        trial: impl FnOnce() -> Result<T, Error>,
+    ) -> Result<Option<T>, Error> {
+        let goes_on = || !stop.load(Ordering::Relaxed);
+        let trial = goes_on().then(trial).filter(|_| goes_on()).transpose()?;
+        trial.iter().try_for_each(|trial| self.append(trial))?;
+        Ok(trial)
+    }
+
+    /// Appends a line in one write, and syncs it to the disk.
+    fn append(&self, value: &impl Serialize) -> Result<(), Error> {
         let mut line = serde_json::to_string(value).map_err(|error| Error::Internal(format!("no JSON: {error}")))?;
         line.push('\n');
-        let written = self.file.write_all(line.as_bytes()).and_then(|()| self.file.sync_data());
+        let written = (&self.file).write_all(line.as_bytes()).and_then(|()| self.file.sync_data());
         written.map_err(|error| Error::io("write", &self.path, &error, "make room and start the benchmark again"))
     }
 }
 
 /// Runs the process of a trial, which searches for `what` and writes to the folder `failures`.
-pub(super) fn result_of(mut command: Command, what: &str, failures: &Path) -> Result<Found, Error> {
+pub(super) fn result_of<T: DeserializeOwned>(mut command: Command, what: &str, failures: &Path) -> Result<T, Error> {
     // The trial ends when this process does, since its standard input closes then.
     let child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let program = Path::new(command.get_program());

@@ -7,7 +7,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use serde::{Deserialize, Serialize};
@@ -22,6 +21,7 @@ use statistics::Time;
 use trial::{Arm, Found};
 
 pub mod blind;
+pub(crate) mod canaries;
 mod journal;
 pub mod needles;
 pub mod plot;
@@ -147,7 +147,7 @@ type Key = (String, Arm, u32);
 impl Benchmark {
     /// Runs the missing trials until all are complete or `stop` is set. Returns all trials in order.
     pub fn run(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Result<Vec<Trial>, Error> {
-        let (mut file, known) = Journal::open::<_, Trial>(self.directory.join(TRIALS), &self.settings)?;
+        let (journal, known) = Journal::open::<_, Trial>(self.directory.join(TRIALS), &self.settings)?;
         let mut known: BTreeMap<Key, Trial> =
             known.into_iter().map(|it| ((it.bug.clone(), it.arm, it.number), it)).collect();
         let wanted = self.wanted();
@@ -165,8 +165,12 @@ impl Benchmark {
             let missing: Vec<_> =
                 budgets.filter(|(key, budget)| !known.get(key).is_some_and(|it| budget.ends(&it.found))).collect();
             done.fetch_add(keys.len() - missing.len(), Ordering::Relaxed);
-            let one_done = || progress(done.fetch_add(1, Ordering::Relaxed) + 1, wanted.len());
-            known.extend(self.run_trials(&missing, &mut file, stop, &one_done)?);
+            let made = Journal::in_parallel(&missing, self.jobs, |(key, budget)| {
+                let trial = journal.record(stop, || self.trial(key, *budget))?;
+                progress(done.fetch_add(1, Ordering::Relaxed) + 1, wanted.len());
+                Ok(trial.map(|trial| ((*key).clone(), trial)))
+            })?;
+            known.extend(made.into_iter().flatten());
         }
         Ok(wanted.iter().filter_map(|key| known.remove(key)).collect())
     }
@@ -187,46 +191,6 @@ impl Benchmark {
             cpu_milliseconds: cpu_milliseconds.map(larger).into_iter().chain(enough).min(),
             runs: runs.map(larger),
         }
-    }
-
-    /// Runs these trials in parallel until `stop` is set, and appends each to the file.
-    fn run_trials(
-        &self,
-        missing: &[(&Key, Budget)],
-        file: &mut Journal,
-        stop: &AtomicBool,
-        one_done: &(dyn Fn() + Sync),
-    ) -> Result<BTreeMap<Key, Trial>, Error> {
-        let next = AtomicUsize::new(0);
-        let state = Mutex::new((BTreeMap::new(), file, None::<Error>));
-        std::thread::scope(|scope| {
-            for _ in 0..self.jobs.clamp(1, missing.len().max(1)) {
-                scope.spawn(|| {
-                    while let Some((key, budget)) = missing.get(next.fetch_add(1, Ordering::Relaxed)) {
-                        if stop.load(Ordering::Relaxed) {
-                            return;
-                        }
-                        let result = self.trial(key, *budget);
-                        let Ok(mut state) = state.lock() else { return };
-                        let (known, file, failure) = &mut *state;
-                        // Ctrl-C reaches the trial process as well, so a result that arrives after it is discarded.
-                        if stop.load(Ordering::Relaxed) || failure.is_some() {
-                            return;
-                        }
-                        match result.and_then(|trial| file.append(&trial).map(|()| trial)) {
-                            Ok(trial) => drop(known.insert((*key).clone(), trial)),
-                            Err(error) => {
-                                failure.get_or_insert(error);
-                                return;
-                            }
-                        }
-                        one_done();
-                    }
-                });
-            }
-        });
-        let (known, _, failure) = state.into_inner().map_err(|_| Error::Internal("a thread died".to_string()))?;
-        failure.map_or(Ok(known), Err)
     }
 
     /// The folder for violations that need no planted bug.

@@ -1,10 +1,11 @@
 //! One trial: a search for one planted bug in a separate process, until the bug is found or the budget is used up.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Duration;
 
 use cpu_time::ProcessTime;
+use scenarios::__private::CANARY;
 use scenarios::Draw;
 use serde::{Deserialize, Serialize};
 use sim::plan::RECORD_BYTES;
@@ -107,6 +108,15 @@ pub struct Found {
     pub unplanted: usize,
 }
 
+/// The result of a trial, with the CPU time at which each canary of the system was first triggered, if it was.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct WithCanaries {
+    #[serde(flatten)]
+    pub found: Found,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub canaries: BTreeMap<String, Option<f64>>,
+}
+
 struct Trial {
     engine: Engine,
     target: Target,
@@ -124,6 +134,7 @@ struct Trial {
     failures: PathBuf,
     /// The invariants and rules that were broken without the planted bug.
     unplanted: BTreeSet<(&'static str, &'static str)>,
+    canaries: BTreeMap<String, Option<f64>>,
 }
 
 /// Runs a trial and prints its result as a line of JSON.
@@ -198,6 +209,7 @@ impl Trial {
             runs: 0,
             failures: options.failures.clone(),
             unplanted: BTreeSet::new(),
+            canaries: BTreeMap::new(),
         })
     }
 
@@ -265,6 +277,12 @@ impl Trial {
             _ => None,
         };
         let time = cpu_time();
+        for met in self.engine.properties() {
+            if let Some(name) = met.property.message.strip_prefix(CANARY) {
+                let first = self.canaries.entry(name.into()).or_default();
+                *first = first.or(met.reached.then_some(time.as_secs_f64()));
+            }
+        }
         if invariant.is_none() && self.runs < self.runs_max && time < self.time_max {
             return Next::Continue;
         }
@@ -275,7 +293,7 @@ impl Trial {
             states: self.slots.count(),
             unplanted: self.unplanted.len(),
         };
-        match terminal::print_json(&found) {
+        match terminal::print_json(&WithCanaries { found, canaries: std::mem::take(&mut self.canaries) }) {
             Ok(()) => Next::Leave(0),
             Err(_) => Next::Leave(exit::IO.into()),
         }
@@ -285,8 +303,7 @@ impl Trial {
 impl Harness for Trial {
     fn test(&mut self, input: &[u8]) -> Next {
         let next = self.run_input(input);
-        let saw = if self.met_another { Mutator::saw_known } else { Mutator::saw };
-        saw(&mut self.mutator, input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
+        self.mutator.saw_run(input, &self.engine, self.met_another);
         if self.mutator.was_new() {
             counters::publish(self.engine.reached());
         }

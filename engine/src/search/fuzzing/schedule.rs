@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use crate::base::error::Error;
 use crate::base::{files, platform, terminal};
 use crate::campaigns::campaign_log::{Log, Record, Started};
+use crate::campaigns::pairs::Ledger;
 use crate::cases::crash;
 use crate::search::fuzzing::campaign::{Campaign, Running, Share, Summary};
 use crate::search::fuzzing::last_input::Hashes;
@@ -17,6 +18,7 @@ use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::turn::Turn;
 use crate::search::sharing::Sharing;
 use crate::search::tolerance::Tolerance;
+use crate::stored::kmb::provenance::digest_of_cluster;
 
 const OTHER: &str = "choose another with --output-dir";
 /// The minimum length of a turn, unless the total time is too short for one such turn per target.
@@ -55,6 +57,7 @@ impl Campaign {
         if let Some(sharing) = sharing {
             opened.copy_to(sharing.lines());
         }
+        self.begin_ledgers()?;
         let mut running = Running {
             campaign: self,
             known: self.known(),
@@ -87,6 +90,21 @@ impl Campaign {
         running.summary.elapsed = started.elapsed();
         running.note(Record::Ended { interrupted: running.summary.interrupted });
         Ok(running.summary)
+    }
+
+    /// Prepares the file in which the workers of each target count their tries of sites and faults.
+    fn begin_ledgers(&self) -> Result<(), Error> {
+        for target in &self.targets {
+            let case = self.system.is_described().then(|| target.case(&[], &[]));
+            let Some(programs) = case.and_then(|case| digest_of_cluster(self.system, &case)) else { continue };
+            let had_others = Ledger::begin(&self.output_directory, &target.name, &programs);
+            if had_others
+                .map_err(|error| Error::io("write the tried pairs in", &self.output_directory, &error, OTHER))?
+            {
+                terminal::tell("the cluster has changed, so each fault is tried at each site again");
+            }
+        }
+        Ok(())
     }
 }
 

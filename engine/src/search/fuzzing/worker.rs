@@ -14,6 +14,7 @@ use crate::base::error::Error;
 use crate::base::terminal;
 use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::finding::Finding;
+use crate::campaigns::pairs::Ledger;
 use crate::campaigns::reached::States;
 use crate::campaigns::unchecked::{Example, Unchecked};
 use crate::cases::cause::{Cause, Stepped};
@@ -159,7 +160,7 @@ pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, d
     let mut worker = Worker {
         engine,
         engine_past_known: Engine::without_coverage(system),
-        mutator: Mutator::new(&target.choice),
+        mutator: Mutator::new(&target.choice).with_ledger(Ledger::open(&options.output_dir, &target.name)),
         target,
         bugs,
         output_directory: options.output_dir.clone(),
@@ -278,8 +279,7 @@ impl Harness for Worker {
         let case = self.target.case(&self.bugs, input);
         let outcome = self.engine.run_with_step(&case, false);
         self.inbox.iter_mut().for_each(|inbox| inbox.saw(input, self.engine.reached()));
-        let saw = if self.known.is_met_by(&outcome) { Mutator::saw_known } else { Mutator::saw };
-        saw(&mut self.mutator, input, self.engine.reached(), self.engine.moments(), self.engine.simulated());
+        self.mutator.saw_run(input, &self.engine, self.known.is_met_by(&outcome));
         if self.mutator.was_new() {
             counters::publish(self.engine.reached());
         }

@@ -6,6 +6,7 @@
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
+use sim::__private::Label;
 use sim::observers::coverage::Region;
 
 /// The regions of the coverage map in each part but the last, which has all others and the waypoints.
@@ -30,6 +31,11 @@ impl Focus {
     /// The parts of these workers, if the parts are spread evenly over `all` workers.
     pub fn of(workers: Range<u64>, all: u64) -> Self {
         Focus(workers.start * PARTS / all..(workers.end * PARTS).div_ceil(all))
+    }
+
+    /// How many times the pairs of a site count. Each site belongs to one part.
+    pub(super) fn weight_of_site(&self, site: Label) -> u64 {
+        if self.0.contains(&(u64::from(site.0 >> 8) % PARTS)) { WEIGHT } else { 1 }
     }
 
     /// How many times the trail of a region counts, or with `None` that of a waypoint.

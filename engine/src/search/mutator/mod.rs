@@ -10,6 +10,7 @@
 //! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), change inputs that reached a new
 //! state, or are libFuzzer's own. What led to new states lately is done more often (`ways.rs`).
 //! In the target `swarm`, fresh plans have a cluster of their own and few kinds of faults (`stage.rs`).
+//! For servers, most plans come from a table of sites and faults instead (`pairs`).
 //! `vopr bench --without` measures what a part gains.
 //!
 //! The output is a pure function of the bytes, libFuzzer's seed, the focus (`focus.rs`), and the earlier inputs and mutations.
@@ -18,16 +19,20 @@ use std::rc::Rc;
 
 use scenarios::{Choice, Draw, Scenario, swarm};
 use serde::{Deserialize, Serialize};
+use sim::__private::AtSite;
 use sim::base::time::MILLISECOND;
 use sim::observers::coverage::Moment;
 use sim::plan::detail::TIME_UNIT;
 use sim::plan::{RECORD_BYTES, codec};
 use sim::{Action, ActionKind, Plan, Time, When};
 
+use crate::campaigns::pairs::Ledger;
 use crate::cases::action_changes::{retarget, shift, step};
+use crate::systems::Engine;
 
 use focus::Focus;
 use frontier::{Frontier, Place};
+use pairs::Pairs;
 use stage::Stage;
 use ways::{Way, Ways};
 
@@ -36,6 +41,7 @@ pub(crate) mod focus;
 mod fresh;
 mod frontier;
 mod lying;
+mod pairs;
 mod stage;
 mod ways;
 
@@ -172,6 +178,8 @@ const AGAIN: u64 = 25;
 const SOON: Time = 100 * MILLISECOND;
 /// The percentage of fresh plans of `swarm` that have the cluster and the kinds of faults of a known input.
 const SAME_SWARM: u64 = 30;
+/// The percentage of plans for servers that come from the table of sites and faults.
+const AT_SITES: u64 = 80;
 /// The percentage of fresh plans for a deployment that only add a few faults to the script of a scenario.
 const SCRIPTED_IN_LAYOUT: u64 = 50;
 /// The most actions of a plan for a deployment, and the most that one continuation adds. Nearly every fault shows a server a new
@@ -193,6 +201,8 @@ pub struct Mutator {
     without: Vec<Change>,
     ways: Ways,
     frontier: Frontier,
+    /// The table of sites and faults, if the system has sites.
+    pairs: Option<Pairs>,
     /// The inputs that reached a new state, in the order in which they were found.
     inputs: Vec<Rc<[u8]>>,
     was_new: bool,
@@ -210,8 +220,9 @@ impl Mutator {
             swarm,
             has_layout,
             without: Vec::new(),
-            ways: if has_layout { Ways::of_deployment() } else { Ways::new(swarm.is_some()) },
+            ways: Ways::new(swarm.is_some()),
             frontier: Frontier::default(),
+            pairs: Pairs::new(choice),
             inputs: Vec::new(),
             was_new: false,
             classics: None,
@@ -226,7 +237,25 @@ impl Mutator {
 
     /// Leaves the states outside of this focus to other campaigns.
     pub(crate) fn focus_on(&mut self, focus: Focus) {
+        self.pairs.iter_mut().for_each(|pairs| pairs.focus = focus.clone());
         self.frontier.focus = focus;
+    }
+
+    /// Counts the tries of sites and faults in this ledger, together with other workers.
+    pub(crate) fn with_ledger(mut self, ledger: Ledger) -> Self {
+        if let Some(pairs) = &mut self.pairs {
+            pairs.ledger = ledger;
+        }
+        self
+    }
+
+    /// Records the engine's last run, which was that of this input and may have ended at a known cause.
+    pub(crate) fn saw_run(&mut self, input: &[u8], engine: &Engine, is_known: bool) {
+        let saw = if is_known { Mutator::saw_known } else { Mutator::saw };
+        saw(self, input, engine.reached(), engine.moments(), engine.simulated());
+        if let Some(pairs) = &mut self.pairs {
+            pairs.saw(&self.choice, input, (engine.visits(), engine.outcomes().actions()), engine.has_passed());
+        }
     }
 
     /// Records that an input was run and reached these slots of the coverage map at these moments. `events` were simulated.
@@ -268,13 +297,14 @@ impl Mutator {
         bytes: Option<MutateBytes>,
     ) -> usize {
         let mut draw = Draw::new(seed.into(), "mutate");
+        let room = max_size;
         let max_size = if self.has_layout { max_size.min((1 + ACTIONS_IN_LAYOUT) * RECORD_BYTES) } else { max_size };
         let size = if self.has_layout { size.min(max_size) } else { size };
         let Some(actions_max) = (max_size / RECORD_BYTES).checked_sub(1) else {
             return bytes.map_or(size, |bytes| bytes(data, size, max_size));
         };
-        if let Some(plan) = self.next_classic(seed) {
-            return write_plan(data, &plan);
+        if let Some(plan) = self.next_classic(seed).or_else(|| self.next_pair(&mut draw)) {
+            return write_plan(data, plan, room);
         }
         let without = &self.without;
         let is_possible = |way: Way| match way.part() {
@@ -303,7 +333,7 @@ impl Mutator {
         if !matches!(way, Way::Continue) && plan.actions.len() < actions_max {
             fresh::tune(self.choice.pick(plan.scenario), &mut plan.actions, &mut draw);
         }
-        write_plan(data, &plan)
+        write_plan(data, plan, room)
     }
 
     /// The next of the [classic](Scenario::classics) plans, if the target has their scenarios. A run of real processes takes seconds,
@@ -318,6 +348,12 @@ impl Mutator {
         let draw =
             || Scenario::classics(&mut Draw::new(seed.into(), "classics")).into_iter().rev().filter_map(plan).collect();
         self.classics.get_or_insert_with(draw).pop()
+    }
+
+    /// For servers, mostly a plan that tries a fault at a site.
+    fn next_pair(&mut self, draw: &mut Draw) -> Option<Plan> {
+        let is_wanted = self.makes(Change::Continue);
+        self.pairs.as_mut().filter(|_| is_wanted && draw.chance(AT_SITES))?.plan(&self.choice, draw)
     }
 
     fn makes(&self, change: Change) -> bool {
@@ -548,9 +584,12 @@ fn open_ended(input: &[u8]) -> Plan {
     plan
 }
 
-/// Writes a plan to a buffer that is large enough, and returns its length.
-fn write_plan(data: &mut [u8], plan: &Plan) -> usize {
-    let bytes = codec::encode(plan);
+/// Writes as many actions of a plan as fit into `room` bytes, and returns the length. One that waits for a site takes two records.
+fn write_plan(data: &mut [u8], mut plan: Plan, room: usize) -> usize {
+    let mut bytes = codec::encode(&plan);
+    while bytes.len() > room && plan.actions.pop().is_some() {
+        bytes = codec::encode(&plan);
+    }
     data[..bytes.len()].copy_from_slice(&bytes);
     bytes.len()
 }
@@ -564,6 +603,10 @@ fn any_seed(draw: &mut Draw) -> u32 {
 fn tweak(scenario: &Scenario, action: &mut Action, draw: &mut Draw) {
     let Some(what) = scenario.allow(action) else { return };
     action.what = what;
+    // A record does not have the name of a site.
+    if AtSite::of(&action.when).is_some() {
+        return shift(&mut action.when, draw);
+    }
     let record = codec::encode_action(action);
     // A change to an unused number has no effect, so another number is tried.
     for _ in 0..8 {

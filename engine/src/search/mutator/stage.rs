@@ -6,6 +6,7 @@
 use std::borrow::Cow;
 use std::ops::Deref;
 
+use scenarios::__private::{exact_fault, roster_of};
 use scenarios::{Draw, Scenario};
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, MessageKind, Plan, Trigger, When};
@@ -16,6 +17,8 @@ const COMMON: [(Fault, u64); 3] = [(Fault::Crash, 65), (Fault::Partition, 65), (
 const OTHERS: [u64; 8] = [0, 0, 0, 1, 1, 2, 3, 6];
 /// The percentage of changed plans that may get one more kind.
 const WIDENED: u64 = 20;
+/// The percentage of a server's random actions that are exact faults.
+const EXACT: u64 = 20;
 
 /// What can be seen of unmodified programs. A trigger that is listed twice is drawn twice as often.
 const OF_DEPLOYMENTS: [Trigger; 8] = [
@@ -109,6 +112,12 @@ impl<'a> Stage<'a> {
 
     /// The same at a random moment.
     pub fn action(&self, draw: &mut Draw) -> Option<Action> {
+        if roster_of(self).is_some()
+            && draw.chance(EXACT)
+            && let Some(action) = exact_fault(self, draw)
+        {
+            return Some(action);
+        }
         let mut action = self.palette.random_action(draw, &self.config)?;
         if self.is_narrow() {
             action.what = self.what(draw)?;

@@ -55,7 +55,6 @@ pub struct Ways {
     /// The way of the plan that runs next.
     last: Option<Way>,
     is_swarm: bool,
-    is_deployment: bool,
     /// The events of the whole search, and of its scripts.
     all: u64,
     scripted: u64,
@@ -75,12 +74,6 @@ impl Way {
             Way::Bytes | Way::Change => 1,
             Way::Script | Way::Swarm(_) => 0,
         }
-    }
-
-    /// The same for a deployment. Its search is over before the ways have shown what they lead to, and a run from a copy saves
-    /// about a second.
-    fn worth_in_deployment(self) -> u64 {
-        if self == Way::Continue { 8 } else { self.worth() }
     }
 
     /// The same in the target `swarm`. Larger runs get their turn when small ones no longer lead to new states.
@@ -115,22 +108,13 @@ impl Ways {
         Ways { is_swarm, ..Ways::default() }
     }
 
-    /// For the neutral scenarios of a deployment.
-    pub fn of_deployment() -> Self {
-        Ways { is_deployment: true, ..Ways::default() }
-    }
-
     /// The way to make the next plan, one of the possible ones.
     pub fn pick(&mut self, is_possible: impl Fn(Way) -> bool, draw: &mut Draw) -> Way {
         if self.is_swarm && self.scripted < scripts_due(self.all) && is_possible(Way::Script) {
             return *self.last.insert(Way::Script);
         }
         let events_of_plan = self.events.iter().sum::<u64>() / self.plans.iter().sum::<u64>().max(1) + 1;
-        let worth = match () {
-            () if self.is_swarm => Way::worth_in_swarm,
-            () if self.is_deployment => Way::worth_in_deployment,
-            () => Way::worth,
-        };
+        let worth = if self.is_swarm { Way::worth_in_swarm } else { Way::worth };
         let weight = |way: Way| {
             let events = self.events[way.index()] + PLANS_BEFORE * events_of_plan;
             let rate = 1_000_000_000_000 * (self.successes[way.index()] + 1) / events;

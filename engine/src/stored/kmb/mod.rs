@@ -5,7 +5,7 @@
 
 pub(crate) mod provenance;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::fs::File;
 use std::io::Read;
@@ -13,7 +13,9 @@ use std::ops::{Deref, DerefMut};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use sim::{Case, Outcome, Verdict};
+use sim::__private::{AtSite, Label, Named};
+use sim::plan::ACTIONS_MAX;
+use sim::{Action, Case, Outcome, Verdict};
 
 use crate::base::files;
 use crate::cases::cause::{Cause, Stepped};
@@ -96,6 +98,8 @@ impl From<Kmb> for KmbFile {
 pub(super) type Notes = BTreeMap<String, String>;
 const STEP: &str = "step";
 const REVISION_NOTE: &str = "revision";
+/// The texts of the labels in the case, as a JSON list.
+const LABELS: &str = "labels";
 
 /// Where a case came from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -257,7 +261,8 @@ impl KmbFile {
     pub(super) fn encode_with(&self, mut notes: Notes) -> Result<Vec<u8>, KmbError> {
         let malformed = |error: bincode::error::EncodeError| KmbError::Malformed(error.to_string());
         let mut body = bincode::serde::encode_to_vec(&self.kmb, CODEC).map_err(malformed)?;
-        let own = [(STEP, self.step.clone()), (REVISION_NOTE, self.revision.map(|number| number.to_string()))];
+        let revision = self.revision.map(|number| number.to_string());
+        let own = [(STEP, self.step.clone()), (REVISION_NOTE, revision), (LABELS, labels_of(&self.case))];
         notes.extend(own.into_iter().filter_map(|(name, text)| Some((name.to_string(), text?))));
         let mut version = VERSION_WITHOUT_IGNORED;
         if !self.case.ignored.is_empty() || !notes.is_empty() {
@@ -338,6 +343,10 @@ impl KmbFile {
             let length;
             (notes, length) = bincode::serde::decode_from_slice(rest, CODEC).map_err(malformed)?;
             kmb.step = notes.remove(STEP);
+            let texts = notes.remove(LABELS).and_then(|list| serde_json::from_str::<Vec<String>>(&list).ok());
+            for text in texts.iter().flatten().take(2 * ACTIONS_MAX) {
+                Label::of(text);
+            }
             kmb.revision = notes.get(REVISION_NOTE).and_then(|text| text.parse().ok());
             rest = &rest[length..];
         }
@@ -432,6 +441,16 @@ fn read_from(file: File) -> std::io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     file.take(FILE_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
     Ok(bytes)
+}
+
+/// The note with the names of a case's sites and commands, if it has any.
+fn labels_of(case: &Case) -> Option<String> {
+    let of_action = |action: &Action| {
+        let command = if let Some(Named::Admin { name, .. }) = Named::of(&action.what) { Some(name) } else { None };
+        [AtSite::of(&action.when).map(|site| site.name), command]
+    };
+    let texts: BTreeSet<_> = case.actions.iter().flat_map(of_action).flatten().filter_map(Label::text).collect();
+    serde_json::to_string(&texts).ok().filter(|_| !texts.is_empty())
 }
 
 fn case_hash(case: &Case) -> [u8; 32] {

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use serde::{Deserialize, Serialize};
+use sim::Case;
 use toml::{Table, Value};
 
 use crate::base::error::Error;
@@ -111,6 +112,14 @@ impl Provenance {
 
 pub(crate) fn notes(provenance: Option<&Provenance>) -> Notes {
     provenance.and_then(|it| Some((NOTE.to_string(), serde_json::to_string(it).ok()?))).into_iter().collect()
+}
+
+/// A digest of the keys and the programs of this process's cluster, if the system is one.
+pub(crate) fn digest_of_cluster(system: &SystemEntry, case: &Case) -> Option<String> {
+    let named = system.description()?.facts(case, None).named;
+    let programs: BTreeSet<_> = named.iter().filter_map(|path| digest_of(path)).collect();
+    let all = serde_json::to_vec(&(keys_of(&system_file::named()?), programs)).ok()?;
+    Some(format!("{:.16}", blake3::hash(&all).to_hex()))
 }
 
 /// Fails if a data directory has failures of another cluster file than that of this process.

@@ -51,6 +51,8 @@ pub(crate) struct Role {
     pub client: Option<Command>,
     /// Whether clients ask these nodes.
     pub serves: Option<bool>,
+    /// Whether faults may hit them.
+    pub faults: Option<bool>,
     /// How `{members}` names each node.
     pub member: Option<String>,
     pub environment: BTreeMap<String, String>,
@@ -227,6 +229,10 @@ impl Keys {
                 "a `driver` or a `test` has a machine of its own, so there are at most 7 nodes",
             ),
             (has_driver || roles.iter().any(|role| role.serves != Some(false)), "no role serves the clients"),
+            (
+                roles.iter().any(|role| role.faults != Some(false)),
+                "all roles have `faults = false`, so nothing would be tested",
+            ),
             (
                 !has_driver || !has_workload && !self.maelstrom,
                 "a `driver` or a `test` chooses its operations itself, so it has no workload",

@@ -1,11 +1,12 @@
 //! What a cluster file means for scenarios: which faults the cluster lacks, and what the actions of a plan stand for.
 
+use scenarios::__private::Roster;
 use scenarios::Layout;
-use sim::base::words::time;
+use sim::__private::Label;
 use sim::protocol::observation::Fault;
-use sim::{ActionKind, ReplicaId};
+use sim::{ActionKind, ReplicaSet};
 
-use super::{Cluster, Custom, PowerLoss};
+use super::{Cluster, PowerLoss};
 
 const NETWORK: [Fault; 9] = [
     Fault::Partition,
@@ -43,7 +44,7 @@ impl Cluster {
             (Fault::Transfer, has_peers && admin.transfer.is_some()),
             (Fault::Wipe, self.usual_nodes() >= 3 && admin.replaces),
             (Fault::Reconfiguration, has_peers && admin.remove.is_some()),
-            (Fault::Tuning, !admin.custom.is_empty()),
+            (Fault::Tuning, !admin.custom.is_empty() || self.roster.has_upgrade),
         ];
         let those = |wanted| operations.iter().filter(|it| it.1 == wanted).map(|it| it.0).collect::<Vec<_>>();
         let lacking: [(bool, &[Fault], &str); 9] = [
@@ -76,18 +77,24 @@ impl Cluster {
         }
     }
 
-    /// The words for an action that means something else for servers than for other systems.
-    pub fn describe(&self, what: &ActionKind) -> Option<String> {
-        match *what {
-            ActionKind::Kill { target } => Some(format!("kill the processes of {target}, and restart them")),
-            ActionKind::Starve { target, duration } => {
-                Some(format!("hold threads of {target} between their system calls, for {}", time(duration)))
-            }
-            ActionKind::Tune { draws } => Some(match self.admin.select(draws, self.usual_nodes())? {
-                (Custom::Command(name, _), node) => format!("run `{name}` on {}", ReplicaId(node)),
-                (Custom::Upgrade, node) => format!("upgrade {}", ReplicaId(node)),
-            }),
-            _ => None,
+    pub(super) fn describe_roster(&self) -> Roster {
+        let (keys, nodes) = (&self.keys, self.usual_nodes());
+        let of_roles = |is_hit| {
+            let those = (0..self.roles.len()).filter(move |role| self.roles[*role].faults.unwrap_or(true) == is_hit);
+            those.map(move |role| self.nodes_of(role, nodes))
+        };
+        Roster {
+            commands: self.admin.custom.iter().map(|(name, _)| Label::of(name)).collect(),
+            has_upgrade: self.roles.iter().any(|role| role.upgrade.is_some()),
+            roles: of_roles(true).filter(|_| self.roles.len() > 1).collect(),
+            exempt: ReplicaSet(of_roles(false).flatten().map(|id| 1 << id).sum()),
+            has_leader: keys.leader.is_some() || keys.observations.leads.is_some(),
+            has_connections: !keys.maelstrom,
         }
+    }
+
+    /// The words for an action of an earlier release that means something else for servers than for other systems.
+    pub fn describe(&self, what: &ActionKind) -> Option<String> {
+        self.roster.named(what, self.usual_nodes()).map(|named| named.to_string())
     }
 }

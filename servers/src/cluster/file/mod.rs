@@ -15,13 +15,14 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
+use scenarios::__private::Roster;
 use scenarios::Layout;
 use sim::Time;
 use sim::base::time::SECOND;
 use sim::history::Clients;
 use sim::workloads::{self, Register};
 
-pub(crate) use admin::{Admin, Custom};
+pub(crate) use admin::Admin;
 pub(crate) use keys::Source;
 use keys::{Keys, Operation, Role};
 pub(crate) use placeholders::Place;
@@ -56,6 +57,7 @@ pub struct Cluster {
     /// The folder of the file.
     here: String,
     layout: Layout,
+    pub(crate) roster: Roster,
     /// The programs that were checked.
     programs: Mutex<BTreeMap<PathBuf, Program>>,
     /// The speed that `pace.rs` has measured.
@@ -82,19 +84,21 @@ impl Cluster {
     fn read(text: &str, here: String) -> Result<Cluster, String> {
         misplaced::check(text)?;
         let (keys, roles) = Keys::parse(text)?;
-        let admin = Admin::read(&keys, &roles, text)?;
-        let (layout, programs, measured_speed) = Default::default();
+        let admin = Admin::read(&keys, text)?;
+        let (layout, roster, programs, measured_speed) = Default::default();
         let mut cluster = Cluster {
             keys,
             roles,
             admin,
             here,
             layout,
+            roster,
             programs,
             measured_speed,
             test_duration: OnceLock::new(),
             used: Mutex::default(),
         };
+        cluster.roster = cluster.describe_roster();
         cluster.layout = cluster.describe_layout();
         cluster.workload()?;
         for (command, place) in cluster.commands() {

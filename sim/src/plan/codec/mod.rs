@@ -39,11 +39,17 @@
 //! `HOWS`), amount (mostly 1, see `amount`), receiver (like the trigger's replica), count less 1.
 //!
 //! Stored inputs have every value in byte 1. So a slot from 40 on counts only in a record with a mark in bytes 10, 11 and 15.
+//!
+//! A record with a second mark in these bytes is a named action (`plan/named.rs`), whose slot is in byte 1 and whose label is in
+//! bytes 8, 9, 12 and 13. With the slot 255 it is no action, but the site that the trigger of the next record waits for.
 
 use arbitrary::{Arbitrary, Unstructured};
 
 use crate::base::time::{MICROSECOND, Time};
-use crate::plan::detail::{TIME_UNIT, decode_replica, encode_replica, put, units};
+use crate::plan::at_site::AtSite;
+use crate::plan::detail::{Record, TIME_UNIT, decode, decode_replica, encode_replica, put, units};
+use crate::plan::label::Label;
+use crate::plan::named::{Named, Parts};
 use crate::plan::slots::{frozen, number, pick, slot};
 use crate::plan::{ACTIONS_MAX, Action, ActionKind, Plan, RECORD_BYTES, Trigger, When};
 
@@ -52,6 +58,28 @@ const DELAY_UNIT: Time = 10 * MICROSECOND;
 
 /// The bytes that mark a record whose slot is one of the later ones, with their values.
 const MARK: [(usize, u8); 3] = [(10, 0xB7), (11, 0x5C), (15, 0xE9)];
+/// The same for a named action or a site.
+const NAMED_MARK: [(usize, u8); 3] = [(10, 0x4E), (11, 0xA3), (15, 0x6D)];
+const SITE_SLOT: u8 = 255;
+const LABEL_BYTES: [usize; 4] = [8, 9, 12, 13];
+
+fn has_mark(record: &Record, mark: [(usize, u8); 3]) -> bool {
+    mark.iter().all(|(at, byte)| record[*at] == *byte)
+}
+
+fn put_bytes(record: &mut Record, bytes: impl IntoIterator<Item = (usize, u8)>) {
+    for (at, byte) in bytes {
+        record[at] = byte;
+    }
+}
+
+fn label_in(record: &Record) -> Label {
+    Label(u32::from_le_bytes(LABEL_BYTES.map(|at| record[at])))
+}
+
+fn put_named(record: &mut Record, slot: u8, label: Label) {
+    put_bytes(record, LABEL_BYTES.into_iter().zip(label.0.to_le_bytes()).chain(NAMED_MARK).chain([(1, slot)]));
+}
 
 /// Decodes a plan. Every byte string is a valid plan.
 ///
@@ -79,6 +107,11 @@ pub fn encode(plan: &Plan) -> Vec<u8> {
     header[4..8].copy_from_slice(&plan.seed.to_le_bytes());
     bytes.extend_from_slice(&header);
     for action in plan.actions.iter().take(ACTIONS_MAX) {
+        if let Some(site) = AtSite::of(&action.when) {
+            let mut record = [0; RECORD_BYTES];
+            put_named(&mut record, SITE_SLOT, site.name);
+            bytes.extend_from_slice(&record);
+        }
         bytes.extend_from_slice(&encode_action(action));
     }
     bytes
@@ -94,8 +127,18 @@ impl<'a> Arbitrary<'a> for Plan {
             seed: u32::from_le_bytes([header[4], header[5], header[6], header[7]]),
             actions: Vec::with_capacity(u.len().div_ceil(RECORD_BYTES).min(ACTIONS_MAX)),
         };
+        let mut site = None;
         while !u.is_empty() && plan.actions.len() < ACTIONS_MAX {
-            plan.actions.push(decode_action(&record(u)?));
+            let record = record(u)?;
+            if record[1] == SITE_SLOT && has_mark(&record, NAMED_MARK) {
+                site = Some(label_in(&record));
+                continue;
+            }
+            let mut action = decode_action(&record);
+            if let (Some(name), When::After { replica, count, delay, .. }) = (site.take(), action.when) {
+                action.when = AtSite { name, replica, count, delay }.into();
+            }
+            plan.actions.push(action);
         }
         Ok(plan)
     }
@@ -126,8 +169,11 @@ pub fn decode_action(record: &[u8; RECORD_BYTES]) -> Action {
             delay: Time::from(word(5)) * DELAY_UNIT,
         }
     };
-    let is_marked = MARK.iter().all(|(at, byte)| record[*at] == *byte);
-    let kinds = if is_marked { ActionKind::COUNT } else { frozen::UNMARKED };
+    let parts = || Parts { target: decode::Target(record), duration: decode::Duration(record), name: label_in(record) };
+    if let Some(named) = has_mark(record, NAMED_MARK).then(|| Named::join(record[1], parts())).flatten() {
+        return Action { when, what: named.into() };
+    }
+    let kinds = if has_mark(record, MARK) { ActionKind::COUNT } else { frozen::UNMARKED };
     Action { when, what: ActionKind::decode(slot(record[1], kinds, frozen::KINDS), record) }
 }
 
@@ -136,7 +182,7 @@ pub fn each_kind(byte: u8) -> impl Iterator<Item = ActionKind> {
     (0..ActionKind::COUNT).map(move |slot| ActionKind::decode(slot, &[byte; RECORD_BYTES]))
 }
 
-/// Encodes an action as a record; unused bytes are 0.
+/// Encodes an action as a record; unused bytes are 0. The name of a site needs a record of its own, which [`encode`] adds.
 pub fn encode_action(action: &Action) -> [u8; RECORD_BYTES] {
     let mut record = [0; RECORD_BYTES];
     match action.when {
@@ -147,14 +193,15 @@ pub fn encode_action(action: &Action) -> [u8; RECORD_BYTES] {
             record[2] = number(&Trigger::ALL, &numbered);
             record[3] = encode_replica(replica);
             record[4] = count.saturating_sub(1);
+            let delay = AtSite::of(&action.when).map_or(delay, |site| site.delay);
             put(&mut record, 5, units(delay, DELAY_UNIT));
         }
     }
     record[1] = action.what.slot();
-    if usize::from(record[1]) >= frozen::UNMARKED {
-        for (at, byte) in MARK {
-            record[at] = byte;
-        }
+    if let Some((slot, parts)) = Named::of(&action.what).map(Named::split) {
+        put_named(&mut record, slot, parts.name);
+    } else if usize::from(record[1]) >= frozen::UNMARKED {
+        put_bytes(&mut record, MARK);
     }
     let mut what = action.what;
     what.details(|detail| detail.encode(&mut record));

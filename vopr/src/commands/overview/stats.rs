@@ -12,8 +12,9 @@ use sim::observers::coverage::{EDGES, REGIONS, WAYPOINTS};
 use crate::arguments::{Common, Format};
 use crate::commands::overview::compare;
 use crate::commands::overview::source::Source;
-use crate::reports::notes;
 use crate::reports::unchecked::UncheckedReport;
+use crate::reports::{notes, pairs};
+use engine::__private::Ledger;
 use engine::base::error::Error;
 use engine::base::table::Table;
 use engine::base::terminal;
@@ -24,6 +25,7 @@ use engine::cases::cause::Cause;
 
 /// The arguments of `vopr stats`.
 #[derive(Args)]
+#[allow(clippy::struct_excessive_bools, reason = "the flags of a command")]
 pub(crate) struct Arguments {
     #[command(flatten)]
     source: Source,
@@ -36,6 +38,9 @@ pub(crate) struct Arguments {
     /// Print how often each invariant was checked, and how often it was broken
     #[arg(long)]
     invariants: bool,
+    /// List the sites of servers, and how many faults were tried at each
+    #[arg(long)]
+    sites: bool,
     /// Compare the two campaigns with these names: their speed, and their states after the same number of runs
     #[arg(long, num_args = 2, value_names = ["CAMPAIGN", "OTHER"])]
     compare: Vec<String>,
@@ -57,16 +62,22 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     }
     let mut unchecked = UncheckedReport { without_data: data.without_data().to_vec(), ..UncheckedReport::default() };
     data.cut_off().for_each(|(target, runs)| unchecked.add(target, runs, Some(&directory), None));
+    let ledgers = Ledger::all(&directory, &data);
     match common.format {
-        Format::Human => terminal::print(&human(arguments, &data, &unchecked, copy))?,
-        Format::Json => terminal::print_json(&unchecked.added_to(as_json(&data, copy)))?,
+        Format::Human => terminal::print(&human(arguments, &data, (&unchecked, &ledgers), copy))?,
+        Format::Json => terminal::print_json(&unchecked.added_to(as_json(&data, &ledgers, copy)))?,
         Format::Compact => terminal::print(&compact(&data))?,
     }
     Ok(engine::base::exit::CLEAN)
 }
 
 /// `copy` is the directory, if it is the copy of a store.
-fn human(arguments: &Arguments, data: &Directory, unchecked: &UncheckedReport, copy: Option<&Path>) -> String {
+fn human(
+    arguments: &Arguments,
+    data: &Directory,
+    (unchecked, ledgers): (&UncheckedReport, &[(String, Ledger)]),
+    copy: Option<&Path>,
+) -> String {
     let mut text = String::new();
     let Sums { runs, violated, elapsed } = Sums::of(data.latest());
     let _ = writeln!(
@@ -93,6 +104,15 @@ fn human(arguments: &Arguments, data: &Directory, unchecked: &UncheckedReport, c
         let _ = writeln!(text, "{}", styled(DOUBTFUL, count(died as usize, "worker died", "workers died")));
     }
     text.push_str(&unchecked.text(data.campaigns.last().map_or("", |past| &past.started.system)));
+    for (target, ledger) in ledgers {
+        text.push_str(&pairs::line(target, ledger));
+        text.extend(arguments.sites.then(|| pairs::table(ledger)));
+    }
+    if arguments.sites && ledgers.is_empty() {
+        text.push_str(
+            "there are no sites: only a campaign on servers finds them, and a shared store does not have them\n",
+        );
+    }
     if arguments.detailed {
         campaigns(data, &mut text);
     }
@@ -250,7 +270,7 @@ fn compact(data: &Directory) -> String {
     data.latest().map(line).collect()
 }
 
-fn as_json(data: &Directory, copy: Option<&Path>) -> serde_json::Value {
+fn as_json(data: &Directory, ledgers: &[(String, Ledger)], copy: Option<&Path>) -> serde_json::Value {
     let campaigns = data.campaigns.iter().map(|past| {
         let targets = past.progress.values().filter_map(|series| {
             let (_, latest) = series.last()?;
@@ -288,6 +308,9 @@ fn as_json(data: &Directory, copy: Option<&Path>) -> serde_json::Value {
         "properties": data.properties(),
         "unreadable": data.unreadable.iter().map(|(file, why)| json!({ "file": file, "why": why })).collect::<Vec<_>>(),
     });
+    if !ledgers.is_empty() {
+        value["pairs"] = ledgers.iter().map(|(target, ledger)| pairs::json(target, ledger)).collect();
+    }
     if let Some(copy) = copy {
         value["fleet"] = json!({ "directory": copy.to_string_lossy(), "running": data.active(now()) });
     }

@@ -9,8 +9,8 @@ use sim::Bug;
 
 use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Format, stop_at_interrupt};
-use crate::commands::search::bench_blind;
 use crate::commands::search::run::parse_jobs;
+use crate::commands::search::{bench_blind, bench_canaries};
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::Progress;
@@ -40,7 +40,9 @@ pub(crate) struct Arguments {
 enum ActionKind {
     /// Search for each planted bug in its own fuzz target, with guidance and at random
     Bugs(Bugs),
-    /// The same for the needles, a fixed set of benchmark bugs; the random search gets a larger budget
+    /// Count the bugs that one campaign triggers in servers with canaries, with guidance and at random
+    Canaries(bench_canaries::Arguments),
+    /// The same as `bugs` for the needles, a fixed set of benchmark bugs; the random search gets a larger budget
     #[command(hide = true)]
     Needles(Bugs),
 }
@@ -97,6 +99,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let Some(what) = arguments.what else { return bench_blind::run(common, arguments.blind) };
     let benchmark = match what {
         ActionKind::Bugs(bugs) => bugs.benchmark(false)?,
+        ActionKind::Canaries(canaries) => return bench_canaries::run(common, canaries),
         ActionKind::Needles(mut bugs) => {
             if bugs.names.is_empty() {
                 bugs.names = needles::of_system(&bugs.system).map(str::to_string).collect();

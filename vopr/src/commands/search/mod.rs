@@ -2,6 +2,7 @@
 
 pub(crate) mod bench;
 mod bench_blind;
+mod bench_canaries;
 pub(crate) mod bench_trial;
 pub(crate) mod corpus;
 pub(crate) mod digests;

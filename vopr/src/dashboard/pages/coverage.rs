@@ -1,10 +1,13 @@
 //! The coverage page: the number of protocol states that each target reached over time, and an estimate of those that
 //! are left.
 
+use std::path::Path;
+
 use maud::{Markup, html};
 use sim::observers::coverage::{MAP_SIZE, REGIONS};
 
-use crate::dashboard::parts::{charts, frame};
+use crate::dashboard::parts::{charts, frame, pairs};
+use engine::__private::Ledger;
 use engine::base::format;
 use engine::base::terminal::grouped;
 use engine::campaigns::campaign_log::Progress;
@@ -15,7 +18,7 @@ use engine::campaigns::data_dir::{Data, Past, date};
 const CAMPAIGNS_SHOWN: usize = 6;
 
 /// The page; `query` may choose two campaigns to compare, by their places in the log.
-pub fn page(data: &Data, query: &str) -> Markup {
+pub fn page(data: &Data, directory: &Path, query: &str) -> Markup {
     let campaigns = data.campaigns.iter().rev().filter(|past| !past.progress.is_empty());
     html! {
         h1 { "Coverage" }
@@ -39,6 +42,7 @@ pub fn page(data: &Data, query: &str) -> Markup {
             }
         }
         (comparison(data, query))
+        @for (target, ledger) in Ledger::all(directory, data) { (pairs::table(&target, &ledger)) }
     }
 }
 

@@ -2,3 +2,4 @@
 
 pub(super) mod charts;
 pub(super) mod frame;
+pub(super) mod pairs;

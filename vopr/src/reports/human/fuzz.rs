@@ -3,7 +3,8 @@
 use std::fmt::Write;
 
 use crate::reports::results::Results;
-use crate::reports::{known, notes};
+use crate::reports::{known, notes, pairs};
+use engine::__private::Ledger;
 use engine::base::table::Table;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, shown_rate, styled};
 use engine::base::{format, system_file};
@@ -29,6 +30,7 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
         counts::add(&mut reached, &share.properties);
     }
     for (target, share) in campaign.targets.iter().zip(&summary.shares) {
+        text.push_str(&pairs::line(&target.name, &Ledger::read(&campaign.output_directory, &target.name)));
         text.push_str(&goal(target, share));
     }
     text.push_str(&notes::ignored(

@@ -10,6 +10,7 @@ mod protocol;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
+use sim::__private::AtSite;
 use sim::invariants::RequestId;
 use sim::observers::cluster_view::ClusterView;
 use sim::{
@@ -316,6 +317,8 @@ impl<'a> Facts<'a> {
                 let until = until.map_or_else(String::new, |until| format!(" (until {until})"));
                 let own = systems::wording(&self.case.system).own_words(&what);
                 let what = own.unwrap_or_else(|| format!("{what}{until}"));
+                let site = AtSite::of(&self.case.actions[usize::from(begun.action)].when);
+                let what = site.map(|site| format!("{what}, {}", format::at_site(site))).unwrap_or(what);
                 let weight = if self.begun_in_all() > 8 { 72 } else { 88 };
                 let (number, of) = (begun.action + 1, self.case.actions.len());
                 self.add_sentence(seen, weight, format!("fault, action {number} of {of}: {what}"));

@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::Command;
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use serde::{Deserialize, Serialize};
@@ -107,45 +106,29 @@ impl Blind {
         };
         let pairs = self.bugs.iter().flat_map(|bug| self.searches.iter().map(move |search| (*bug, *search)));
         let pairs: Vec<_> = pairs.filter(is_possible).collect();
-        let (next, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
-        let (journal, trials) = (Mutex::new(journal), Mutex::new(Vec::new()));
-        let died = || Error::Internal("a thread died".to_string());
-        let work = || -> Result<(), Error> {
-            while let Some((bug, search)) = pairs.get(next.fetch_add(1, Ordering::Relaxed)) {
-                let mut missed = 0;
-                for number in 0..if bug.is_safe() { 1 } else { self.trials } {
-                    let trial = match known.get(&(bug.name, *search, number)) {
-                        Some(trial) => (*trial).clone(),
-                        // No further trial can bring the median within the limit.
-                        None if 2 * missed >= self.trials || stop.load(Ordering::Relaxed) => break,
-                        None => {
-                            let trial = self.trial(bug, *search, number);
-                            // Ctrl-C reaches the trial's process, too.
-                            if stop.load(Ordering::Relaxed) {
-                                break;
-                            }
-                            // An earlier build may lack the bug or its system.
-                            if let (Err(Error::Usage(why)), Search::Earlier) = (&trial, search) {
-                                terminal::tell(&format!("left out: {why}"));
-                                break;
-                            }
-                            let trial = trial.inspect_err(|_| next.store(pairs.len(), Ordering::Relaxed))?;
-                            journal.lock().map_err(|_| died())?.append(&trial)?;
-                            trial
-                        }
-                    };
-                    missed += u32::from(trial.found.invariant.is_none());
-                    trials.lock().map_err(|_| died())?.push(trial);
+        let done = AtomicUsize::new(0);
+        let trials = Journal::in_parallel(&pairs, self.jobs, |(bug, search)| {
+            let mut trials: Vec<Trial> = Vec::new();
+            for number in 0..if bug.is_safe() { 1 } else { self.trials } {
+                let missed = trials.iter().filter(|trial| trial.found.invariant.is_none()).count() as u32;
+                let trial = match known.get(&(bug.name, *search, number)) {
+                    Some(trial) => Ok(Some((*trial).clone())),
+                    // No further trial can bring the median within the limit.
+                    None if 2 * missed >= self.trials => break,
+                    None => journal.record(stop, || self.trial(bug, *search, number)),
+                };
+                // An earlier build may lack the bug or its system.
+                if let (Err(Error::Usage(why)), Search::Earlier) = (&trial, search) {
+                    terminal::tell(&format!("left out: {why}"));
+                    break;
                 }
-                progress(done.fetch_add(1, Ordering::Relaxed) + 1, pairs.len());
+                let Some(trial) = trial? else { break };
+                trials.push(trial);
             }
-            Ok(())
-        };
-        std::thread::scope(|scope| {
-            let threads: Vec<_> = (0..self.jobs.clamp(1, pairs.len().max(1))).map(|_| scope.spawn(work)).collect();
-            threads.into_iter().try_for_each(|thread| thread.join().map_err(|_| died())?)
+            progress(done.fetch_add(1, Ordering::Relaxed) + 1, pairs.len());
+            Ok(trials)
         })?;
-        trials.into_inner().map_err(|_| died())
+        Ok(trials.concat())
     }
 
     /// The folder for violations that need no planted bug.

@@ -1,0 +1,209 @@
+//! The roles and operations of a deployment, and the named actions that its cases get.
+
+use std::ops::Range;
+
+use sim::__private::{AtSite, Label, Named};
+use sim::protocol::observation::Fault;
+use sim::{Action, ActionKind, ReplicaId, ReplicaSet, Target};
+
+use crate::neutral::KILL;
+use crate::{Draw, Scenario};
+
+/// The percentage of random runs that get an exact fault.
+const EXACT: u64 = 50;
+
+/// What scenarios have to know of a deployment besides its [`Layout`](crate::Layout), which is released and gets no field.
+#[derive(Clone, Debug, Default)]
+pub struct Roster {
+    /// The names of its own administrative commands, in the order of its file.
+    pub commands: Vec<Label>,
+    /// Whether a node can be upgraded.
+    pub has_upgrade: bool,
+    /// The nodes of each role that faults may hit, if it has several roles.
+    pub roles: Vec<Range<u8>>,
+    /// The nodes that no fault may hit.
+    pub exempt: ReplicaSet,
+    /// Whether its file says how to find the leader.
+    pub has_leader: bool,
+    /// Whether its nodes use sockets.
+    pub has_connections: bool,
+}
+
+impl Roster {
+    /// The named action that an action means in a cluster of this many nodes. Plans and files of earlier releases have `Kill`,
+    /// `Starve` and `Tune` in the place of such actions, and this is the only function that reads them.
+    pub fn named(&self, what: &ActionKind, nodes: u8) -> Option<Named> {
+        match *what {
+            ActionKind::Kill { target } => Some(Named::Restart { target }),
+            ActionKind::Starve { target, duration } => Some(Named::HoldThreads { target, duration }),
+            // The tens count operations, and the last digit nodes.
+            ActionKind::Tune { draws } => {
+                let target = Target::Replica(ReplicaId((draws % 10) as u8 % nodes));
+                let operations = self.operations(target);
+                operations.get(usize::from(draws / 10).checked_rem(operations.len())?).copied()
+            }
+            _ => Named::of(what),
+        }
+    }
+
+    /// Each of its own operations, on this node.
+    pub fn operations(&self, target: Target) -> Vec<Named> {
+        let commands = self.commands.iter().map(|name| Named::Admin { name: *name, target });
+        commands.chain(self.has_upgrade.then_some(Named::Upgrade { target })).collect()
+    }
+
+    /// Another target for a random fault, if that spreads the faults evenly over the roles or spares an exempt node.
+    fn spread(&self, target: Target, draw: &mut Draw) -> Target {
+        let is_moved = match target {
+            Target::Replica(id) => !self.has_leader || self.exempt.has(id),
+            Target::Primary => !self.has_leader,
+            Target::Subject => false,
+        };
+        if !is_moved || self.roles.is_empty() {
+            return target;
+        }
+        let role = &self.roles[draw.below(self.roles.len() as u64) as usize];
+        Target::Replica(ReplicaId(role.start + draw.below(role.len() as u64) as u8))
+    }
+}
+
+/// The scenario for a deployment with this roster. Call [`Scenario::in_layout`] first.
+pub fn with_roster(scenario: Scenario, roster: Option<&'static Roster>) -> Scenario {
+    Scenario { roster, ..scenario }
+}
+
+/// The roster of the scenario's deployment.
+pub fn roster_of(scenario: &Scenario) -> Option<&'static Roster> {
+    scenario.roster
+}
+
+/// Whether a search of this scenario may try this action on its deployment.
+pub fn admits(scenario: &Scenario, what: &ActionKind) -> bool {
+    let (Some(layout), Some(roster)) = (scenario.layout, scenario.roster) else { return false };
+    let faults = scenario.palette.faults;
+    let only_kills = layout.only_kills.is_some() || scenario.own.script.is_some_and(|script| script.name == KILL);
+    match Named::of(what) {
+        Some(Named::Restart { .. } | Named::Terminate { .. }) if faults.contains(&Fault::Stranding) => true,
+        Some(Named::ResetConnection { .. }) if !roster.has_connections => false,
+        None if only_kills && what.fault() == Fault::Crash => false,
+        _ => faults.contains(&what.fault()),
+    }
+}
+
+/// An exact fault that the scenario admits, at a random moment.
+pub fn exact_fault(scenario: &Scenario, draw: &mut Draw) -> Option<Action> {
+    scenario.roster?;
+    let Action { when, .. } = scenario.palette.random_action(draw, &scenario.config)?;
+    let ActionKind::Pause { target, duration } = scenario.palette.random(Fault::Pause, draw, &scenario.config) else {
+        return None;
+    };
+    let all = [
+        Named::Terminate { target },
+        Named::NoSpace { target },
+        Named::IoError { target },
+        Named::ShortWrite { target },
+        Named::HoldThread { target, duration },
+        Named::DropMessage { target },
+        Named::DelayMessage { target, duration },
+        Named::ResetConnection { target },
+    ];
+    let admitted: Vec<_> = all.into_iter().map(ActionKind::from).filter(|what| admits(scenario, what)).collect();
+    (!admitted.is_empty()).then(|| Action { when, what: draw.pick(&admitted) })
+}
+
+impl Scenario {
+    /// Whether the palette is passed over for this action. A search tries the faults of all its scenarios at each site.
+    pub(crate) fn is_at_a_site(&self, action: &Action) -> bool {
+        let is_possible = self.layout.is_some_and(|layout| layout.lacks(action.what.fault()).is_none());
+        is_possible && AtSite::of(&action.when).is_some()
+    }
+
+    /// Changes the actions of a random case of a neutral scenario for its deployment.
+    pub(crate) fn draw_for_roster(&self, actions: &mut Vec<Action>, seed: u64) {
+        let Some(roster) = self.roster.filter(|_| self.file.is_none() && Scenario::is_neutral(self.name)) else {
+            return;
+        };
+        let mut draw = Draw::new(seed, "roster");
+        if draw.chance(EXACT) {
+            actions.extend(exact_fault(self, &mut draw));
+        }
+        // Faults at the same time are meant for different nodes, such as all of them.
+        let times: Vec<_> = actions.iter().filter(|it| it.what.target().is_some()).map(|it| it.when).collect();
+        for action in actions {
+            action.what = self.as_written(action.what);
+            if let Some(target) = action.what.target_mut()
+                && times.iter().filter(|when| **when == action.when).count() == 1
+            {
+                *target = roster.spread(*target, &mut draw);
+            }
+        }
+    }
+
+    /// What an action of a scenario file or of a random run means for the deployment. In a stored plan, a full disk fails only
+    /// syncs.
+    pub(crate) fn as_written(&self, what: ActionKind) -> ActionKind {
+        match what {
+            ActionKind::DiskFull { target, duration } if self.roster.is_some() => {
+                Named::FillDisk { target, duration }.into()
+            }
+            what => what,
+        }
+    }
+
+    /// The action under its name for the deployment, if it has one.
+    pub(crate) fn with_name(&self, action: Action, nodes: u8) -> Action {
+        let named = self.roster.and_then(|roster| roster.named(&action.what, nodes));
+        Action { what: named.map_or(action.what, ActionKind::from), ..action }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Layout;
+
+    fn scenario(name: &str, roster: Roster) -> Scenario {
+        let layout = Layout { nodes: Some(4), operations: vec![Fault::Tuning], ..Layout::default() };
+        let scenario = Scenario::find(name).unwrap().in_layout(Box::leak(Box::new(layout)));
+        with_roster(scenario, Some(Box::leak(Box::new(roster))))
+    }
+
+    fn actions(scenario: &Scenario) -> impl Iterator<Item = ActionKind> {
+        (0..600).flat_map(|seed| scenario.random_case("servers", &[], seed).actions).map(|action| action.what)
+    }
+
+    #[test]
+    fn a_case_has_the_name_of_a_command_and_not_its_number() {
+        let [compact, defrag] = ["compact", "defrag"].map(Label::of);
+        let roster = Roster { commands: vec![compact, defrag], has_upgrade: true, ..Roster::default() };
+        let named = [10, 21, 37].map(|draws| roster.named(&ActionKind::Tune { draws }, 3).unwrap().to_string());
+        assert_eq!(named, ["run `defrag` on replica 0", "upgrade replica 1", "run `compact` on replica 1"]);
+        for what in actions(&scenario("mixed", roster)) {
+            assert!(!matches!(what, ActionKind::Tune { .. } | ActionKind::Kill { .. } | ActionKind::Starve { .. }));
+        }
+    }
+
+    #[test]
+    fn without_a_leader_each_role_is_hit_as_often_and_an_exempt_one_never() {
+        let roster = Roster { roles: vec![0..2, 2..3], exempt: ReplicaSet(8), ..Roster::default() };
+        let mut hits = [0; 4];
+        for what in actions(&scenario("pause", roster)) {
+            if let ActionKind::Pause { target: Target::Replica(id), .. } = what {
+                hits[id.index()] += 1;
+            }
+        }
+        assert!((90..=110).contains(&(100 * (hits[0] + hits[1]) / hits[2])) && hits[3] == 0, "{hits:?}");
+    }
+
+    #[test]
+    fn random_runs_get_the_exact_faults_that_their_scenario_is_about() {
+        let has = |name, is_it: fn(Named) -> bool| {
+            let roster = Roster { has_connections: true, ..Roster::default() };
+            actions(&scenario(name, roster)).filter_map(|what| Named::of(&what)).any(is_it)
+        };
+        let names = ["mixed", "partition", "kill"];
+        assert_eq!(names.map(|name| has(name, |it| matches!(it, Named::NoSpace { .. }))), [true, false, false]);
+        assert_eq!(names.map(|name| has(name, |it| matches!(it, Named::Terminate { .. }))), [true, false, true]);
+        assert_eq!(names.map(|name| has(name, |it| matches!(it, Named::ResetConnection { .. }))), [true, true, false]);
+    }
+}

@@ -1,0 +1,36 @@
+//! Passes sites between a machine and the world: where the machine has to stop, and where its servers have been.
+
+use sim::__private::{self as world, Label};
+
+use super::replica::{Servers, World};
+
+impl Servers {
+    /// Returns whether the machine may run. It must not while an action is due at the site at which it stands.
+    pub(super) fn set_stops(&mut self, env: &World<'_>) -> bool {
+        let Some(stops) = world::stops(env) else { return false };
+        let servers = self.node.servers();
+        let sites = self.node.machine.sites();
+        (sites.servers, sites.stops, sites.speaks_maelstrom) = (servers, stops, self.site.cluster.keys.maelstrom);
+        true
+    }
+
+    pub(super) fn report_visits(&mut self, env: &mut World<'_>) {
+        let visits = std::mem::take(&mut self.node.machine.sites().visits);
+        if visits.is_empty() {
+            return;
+        }
+        let standing = match self.site.run().leader.node() {
+            None => "node",
+            Some(leader) if leader == self.id.0 => "leader",
+            Some(_) => "follower",
+        };
+        let role = match &*self.site.cluster.role(self.id.0, self.node.place.nodes).name {
+            "" => Label::of(standing),
+            name if standing == "leader" => Label::of(&format!("leading {name}")),
+            name => Label::of(name),
+        };
+        for site in visits {
+            world::visit(env, site, role);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+//! Exact faults: each hits one call of a server, the next one that it fits. A full disk hits all that need room.
+
+use rustix::io::Errno;
+use sim::__private::Deed;
+use sim::Time;
+
+use super::mapping::WHOLE;
+use super::sites::{Object, Step};
+use super::{Answer, Id, Machine, Stop, Wait};
+
+/// A fault that waits for its call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Exact {
+    NoSpace,
+    IoError,
+    ShortWrite,
+    Reset,
+    /// The thread is held for this long.
+    Hold(Time),
+}
+
+impl Exact {
+    fn fits(self, deed: Deed) -> bool {
+        match self {
+            Exact::NoSpace => matches!(deed, Deed::Write | Deed::Create),
+            Exact::IoError => matches!(deed, Deed::Write | Deed::Sync | Deed::Create | Deed::Change),
+            Exact::ShortWrite => deed == Deed::Write,
+            Exact::Reset => deed == Deed::Stream,
+            Exact::Hold(_) => true,
+        }
+    }
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct ExactFaults {
+    pub waiting: Vec<Exact>,
+    pub is_disk_full: bool,
+    /// A sentence for each call that was hit, with whether the disk has failed it. The world takes them.
+    pub hits: Vec<(String, bool)>,
+    held: Vec<Id>,
+}
+
+impl Machine {
+    pub(crate) fn exact_faults(&mut self) -> &mut ExactFaults {
+        &mut self.exact
+    }
+
+    pub(crate) fn end_exact_faults(&mut self) {
+        for id in std::mem::take(&mut self.exact).held {
+            self.threads.entry(id).and_modify(|thread| thread.held_until = 0);
+        }
+    }
+
+    /// Applies a waiting fault to the call of the current thread. An error takes the place of the call.
+    pub(super) fn suffer(&mut self, is_at_site: bool) -> Answer<()> {
+        if self.exact.waiting.is_empty() && !self.exact.is_disk_full {
+            return Ok(());
+        }
+        let thread = self.thread();
+        let step = thread.step.clone().filter(|_| matches!(thread.wait, Wait::Turn) && thread.written == 0);
+        let fits = |fault: &Exact| match &step {
+            Some(step) => fault.fits(step.deed),
+            None => is_at_site && matches!(fault, Exact::Hold(_)),
+        };
+        let fault = self.exact.waiting.iter().position(fits).map(|place| self.exact.waiting.remove(place));
+        match (fault, step) {
+            (Some(Exact::Hold(span)), step) => {
+                let before = step.map(|step| format!(" before {}", step.words)).unwrap_or_default();
+                self.exact.hits.push((format!("a thread is held{before}"), false));
+                self.exact.held.push(self.current);
+                self.thread().held_until = self.clocks[0] + span;
+                Err(Stop::Wait(self.thread().wait.clone()))
+            }
+            (Some(fault), Some(step)) => self.hit(fault, &step),
+            (_, Some(Step { deed: Deed::Create, .. })) => self.need_room(),
+            _ => Ok(()),
+        }
+    }
+
+    fn hit(&mut self, fault: Exact, step: &Step) -> Answer<()> {
+        match (fault, step.object) {
+            (Exact::Reset, Object::Connection(end)) => {
+                self.exact.hits.push((format!("the connection is reset before {}", step.words), false));
+                self.network.with(end, |connection, _| connection.reset(Errno::CONNRESET));
+                Ok(())
+            }
+            (Exact::ShortWrite, _) => {
+                self.exact.hits.push((format!("{} takes only half of its bytes", step.words), true));
+                self.thread().is_cut_short = true;
+                Ok(())
+            }
+            (Exact::NoSpace, _) => self.fail(&step.words, Errno::NOSPC),
+            (_, Object::File(inode)) if step.deed == Deed::Sync => {
+                self.take_stores(inode, WHOLE)?;
+                self.files.end_sync(self.files.begin_sync(inode), false);
+                self.fail(&step.words, Errno::IO)
+            }
+            _ => self.fail(&step.words, Errno::IO),
+        }
+    }
+
+    /// The call of the current thread makes a file longer, or creates one.
+    pub(super) fn need_room(&mut self) -> Answer<()> {
+        let step = self.exact.is_disk_full.then(|| self.thread().step.clone()).flatten();
+        step.map_or(Ok(()), |step| self.fail(&step.words, Errno::NOSPC))
+    }
+
+    fn fail(&mut self, words: &str, error: Errno) -> Answer<()> {
+        let name = if error == Errno::NOSPC { "ENOSPC" } else { "EIO" };
+        self.exact.hits.push((format!("{words} fails with {name}"), true));
+        Err(error.into())
+    }
+}

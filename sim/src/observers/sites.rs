@@ -1,0 +1,198 @@
+//! Sites: steps of a server whose names are the same in every run, such as "after the rename of `snap/N.db`".
+//!
+//! An action can wait for a site, and a search wants to know where a run came to each. A visit is no observation, so it is not
+//! part of the digest.
+
+use std::collections::BTreeMap;
+
+use crate::base::ids::ReplicaId;
+use crate::base::time::Time;
+use crate::observers::triggers::Fired;
+use crate::plan::at_site::AtSite;
+use crate::plan::detail::TIME_UNIT;
+use crate::plan::label::Label;
+use crate::protocol::observation::Fault;
+
+/// A run keeps no more visits.
+const VISITS_MAX: usize = 4_096;
+
+/// What a server does at a site.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Deed {
+    /// It prints a log line.
+    Line,
+    /// It opens a file that exists. That changes nothing, so only the moment before it is a site.
+    Open,
+    /// It writes to a file.
+    Write,
+    /// It syncs a file or a folder.
+    Sync,
+    /// It creates one, or allocates room in it.
+    Create,
+    /// It renames, removes or truncates one.
+    Change,
+    /// It sends on a TCP connection to another machine.
+    Stream,
+    /// It sends a datagram, or a message of Maelstrom's protocol, to another machine.
+    Message,
+    /// It sends to a client or another process on its own machine.
+    Local,
+}
+
+/// A step of a server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Site {
+    /// Its name.
+    pub name: Label,
+    /// What the server does.
+    pub deed: Deed,
+    /// Whether the server is about to do that, or has done it.
+    pub is_before: bool,
+    /// The site of the log line that its thread has just printed, which tells apart the uses of one step.
+    pub line: Option<Label>,
+}
+
+/// A site in a role.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Situation {
+    /// The site.
+    pub site: Site,
+    /// The role of the node, or whether it leads.
+    pub role: Label,
+}
+
+/// A moment at which a run came to a site. A plan returns to it by a branch at `since`, and then the trigger `at_site`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SiteVisit {
+    /// Where the node was.
+    pub situation: Situation,
+    /// The last time before the visit that an input can express.
+    pub since: Time,
+    /// The visit, counted from then.
+    pub at_site: AtSite,
+    /// The number of faults until then.
+    pub faults: u16,
+}
+
+/// The sites of a run.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Sites {
+    /// The actions that wait, each with the number of visits that are still missing.
+    armed: Vec<(u16, AtSite)>,
+    /// The actions that are due at once, with the nodes that stand still for them.
+    due: Vec<(u16, ReplicaId)>,
+    faults: u16,
+    /// The visits since a time.
+    recent: (Time, Vec<(Label, ReplicaId)>),
+    /// How often each situation was met since the last branch or fault.
+    counts: BTreeMap<Situation, u32>,
+    /// The first, second, fourth and so on of these visits, since the last branch.
+    pub visits: Vec<SiteVisit>,
+}
+
+impl Sites {
+    pub fn arm(&mut self, action: u16, site: AtSite) {
+        self.armed.push((action, AtSite { count: site.count.max(1), ..site }));
+    }
+
+    /// The sites at which a node has to stop, each with the number of the visit.
+    pub fn stops_of(&self, id: ReplicaId) -> Vec<(Label, u8)> {
+        let own = self.armed.iter().filter(|(_, it)| it.delay == 0 && it.replica.is_none_or(|replica| replica == id));
+        own.map(|(_, site)| (site.name, site.count)).collect()
+    }
+
+    /// Whether an action is due at the site at which this node stands.
+    pub fn holds(&self, id: ReplicaId) -> bool {
+        self.due.iter().any(|(_, subject)| *subject == id)
+    }
+
+    /// A node comes to a site. Returns the actions that have waited for that.
+    pub fn fire(&mut self, id: ReplicaId, name: Label) -> Vec<Fired> {
+        let is_over = |(_, site): &mut (u16, AtSite)| {
+            site.count -= u8::from(site.name == name && site.replica.is_none_or(|replica| replica == id));
+            site.count == 0
+        };
+        let fired = self.armed.extract_if(.., is_over);
+        let fired: Vec<_> = fired.map(|(action, site)| Fired { action, delay: site.delay, subject: id }).collect();
+        self.due.extend(fired.iter().filter(|it| it.delay == 0).map(|it| (it.action, id)));
+        fired
+    }
+
+    /// Notes a visit for the search.
+    pub fn note(&mut self, (at, id): (Time, ReplicaId), site: Site, role: Label) {
+        // The set-up ends at time 0, and no branch comes before that.
+        let Some(since) = at.checked_sub(1).map(|before| before - before % TIME_UNIT) else { return };
+        if std::mem::replace(&mut self.recent.0, since) != since {
+            self.recent.1.clear();
+        }
+        if self.recent.1.len() >= u8::MAX.into() {
+            return;
+        }
+        self.recent.1.push((site.name, id));
+        let situation = Situation { site, role };
+        let seen = self.counts.entry(situation).or_default();
+        *seen += 1;
+        if seen.is_power_of_two() && self.visits.len() < VISITS_MAX {
+            let count = self.recent.1.iter().filter(|visit| **visit == (site.name, id)).count() as u8;
+            let at_site = AtSite { name: site.name, replica: Some(id), count, delay: 0 };
+            self.visits.push(SiteVisit { situation, since, at_site, faults: self.faults });
+        }
+    }
+
+    /// The time of an action has come.
+    pub fn acts(&mut self, action: u16) {
+        self.due.retain(|(due, _)| *due != action);
+    }
+
+    /// An action was carried out.
+    pub fn hit(&mut self, fault: Fault) {
+        if !matches!(fault, Fault::Branch | Fault::Heal | Fault::Burst) {
+            self.faults += 1;
+            self.counts.clear();
+        }
+    }
+
+    /// A branch of the plan begins. A further one cannot come earlier, so earlier visits are of no use.
+    pub fn branch(&mut self) {
+        self.visits.clear();
+        self.counts.clear();
+    }
+
+    /// The faults end.
+    pub fn heal(&mut self) {
+        self.armed.clear();
+        self.due.clear();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ONE: ReplicaId = ReplicaId(1);
+
+    #[test]
+    fn a_node_stands_still_from_the_awaited_visit_until_the_action() {
+        let (mut sites, name) = (Sites::default(), Label(5));
+        sites.arm(9, AtSite { name, replica: Some(ONE), count: 2, delay: 0 });
+        for (id, name) in [(ReplicaId(0), name), (ONE, Label(6)), (ONE, name)] {
+            assert_eq!(sites.fire(id, name), []);
+        }
+        assert_eq!((sites.stops_of(ReplicaId(0)), sites.stops_of(ONE)), (vec![], vec![(name, 1)]));
+        assert_eq!(sites.fire(ONE, name), [Fired { action: 9, delay: 0, subject: ONE }]);
+        assert!(sites.holds(ONE) && !sites.holds(ReplicaId(0)));
+        sites.acts(9);
+        assert!(!sites.holds(ONE) && sites.stops_of(ONE).is_empty());
+    }
+
+    #[test]
+    fn a_visit_counts_from_the_last_time_that_an_input_can_express() {
+        let (mut sites, site) =
+            (Sites::default(), Site { name: Label(5), deed: Deed::Write, is_before: false, line: None });
+        for at in [0, 1, TIME_UNIT, TIME_UNIT + 1, TIME_UNIT + 2] {
+            sites.note((at, ONE), site, Label(0));
+        }
+        let kept: Vec<_> = sites.visits.iter().map(|visit| (visit.since, visit.at_site.count)).collect();
+        assert_eq!(kept, [(0, 1), (0, 2), (TIME_UNIT, 2)]);
+    }
+}

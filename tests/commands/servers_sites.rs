@@ -1,0 +1,118 @@
+//! Sites of servers: as triggers, and as the rows of the table that a campaign works through.
+
+use std::fs;
+
+use super::servers_faults::{RUN, scenario};
+use super::servers_search::write;
+use crate::support::{directory, json, kmb_files, stdout, vopr};
+
+/// A set in a snapshot and a journal. After the eighth addition, it moves the journal into the snapshot. With `early`, it empties
+/// the journal before the snapshot has its name, without any wait between these steps.
+const COMPACTOR: &str = "import json, os, sys
+def numbers(name): return [int(word) for word in open(name).read().split()] if os.path.exists(name) else []
+journal = os.open('journal', os.O_WRONLY | os.O_CREAT | os.O_APPEND)
+if os.path.exists('new.8') and not numbers('journal'): os.write(2, b'vopr reachable 1 canary emptied_early\\n')
+elements = sorted(set(numbers('snapshot.8') + numbers('journal')))
+def compact():
+    with open('new.8', 'w') as file: file.write(' '.join(map(str, elements)))
+    steps = [lambda: os.rename('new.8', 'snapshot.8'), lambda: os.ftruncate(journal, 0)]
+    for step in steps[::-1] if sys.argv[1] == 'early' else steps: step()
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message['body']
+    if body['type'] == 'add':
+        os.write(journal, b'%d ' % body['element']), elements.append(body['element'])
+        if len(elements) == 8: compact()
+    print(json.dumps({'dest': message['src'], 'body': {'type': body['type'] + '_ok', 'value': elements, 'in_reply_to': body['msg_id']}}), flush=True)";
+
+fn cluster(order: &str) -> String {
+    let promises = "crashes = true\npower_loss = false\ndisk_errors = false";
+    format!("nodes = 1\nmaelstrom = true\nworkload = 'set'\n{promises}\ncalm = '100ms'\nnode = 'RUN {order}'")
+}
+
+const RESTART: &str = "Restart = { target = 'Subject' }";
+
+#[test]
+fn a_fault_comes_exactly_at_its_site_and_a_misspelt_site_is_no_pass() {
+    for (order, site, code, words) in [
+        ("early", "after the truncation of `journal`", 1, "\nset: "),
+        ("early", "before the rename of `new.N`", 1, "\nset: "),
+        ("early", "before the truncation of `journal`", 0, "passed"),
+        ("early", "after the rename of `new.N`", 0, "passed"),
+        ("late", "after the truncation of `journal`", 0, "passed"),
+        ("early", "after the truncation of `jurnal`", 1, "it was never due"),
+    ] {
+        let here = directory();
+        write(here.path(), COMPACTOR, &cluster(order));
+        scenario(here.path(), &[(&format!("Site = {{ name = '{site}' }}"), RESTART)]);
+        let text =
+            stdout(&mut vopr(here.path(), &format!("{} --check-determinism", RUN.replace("runs 1", "runs 4"))), code);
+        assert!(text.contains(words), "{order}, {site}: {text}");
+    }
+}
+
+#[test]
+fn a_campaign_finds_a_window_of_one_call_and_its_file_names_the_site() {
+    let here = directory();
+    write(here.path(), COMPACTOR, &cluster("early"));
+    let run = |arguments: &str, code| stdout(&mut vopr(here.path(), arguments), code);
+    run("fuzz --system cluster.toml --scenario kill --runs 80 --seed 1 --stop-on-first --no-minimize", 1);
+    let file = kmb_files(&here.path().join("failures")).remove(0);
+    let (file, site) = (file.display(), "just after the truncation of `journal`");
+    assert!(run(&format!("show {file}"), 0).contains(site));
+    assert!(run(&format!("explain {file} --system cluster.toml"), 0).contains(&format!("restart them, {site}")));
+    assert!(run(&format!("repro {file} --system cluster.toml"), 1).contains("the same violation and the same digest"));
+    run(&format!("minimize {file} --system cluster.toml --output small.kmb"), 0);
+    assert!(run("show small.kmb", 0).contains(site));
+}
+
+#[test]
+fn a_campaign_says_what_it_has_tried_and_the_next_one_goes_on_until_the_server_changes() {
+    let here = directory();
+    write(here.path(), COMPACTOR, &cluster("late"));
+    let fuzz = "fuzz --system cluster.toml --scenario kill --seed 1 --corpus inputs";
+    let pairs = |more: &str| {
+        let _ = fs::remove_dir_all(here.path().join("inputs"));
+        let report = json(&mut vopr(here.path(), &format!("{fuzz} --format json {more}")), 0);
+        ["tried", "all"].map(|key| report["targets"][0]["pairs"][key].as_u64().expect("a number"))
+    };
+    let ([first, _], [second, all]) = (pairs("--runs 10"), pairs("--runs 10 --jobs 2"));
+    assert!(0 < first && first < second && second < all, "{first}, then {second} of {all}");
+    let stats = stdout(&mut vopr(here.path(), "stats --sites"), 0);
+    assert!(stats.contains(&format!("{second} of {all} pairs tried")), "{stats}");
+    assert!(stats.contains("after the rename of `new.N`"), "{stats}");
+    #[cfg(feature = "dashboard")]
+    {
+        let program = std::path::Path::new(env!("CARGO_BIN_EXE_vopr"));
+        let page =
+            crate::interfaces::dashboard::Dashboard::by(program, &here.path().join("failures")).page("/coverage");
+        assert!(page.contains("after the rename of `new.N`") && page.contains(">SIGTERM<"), "{page}");
+    }
+    write(here.path(), &format!("{COMPACTOR}\n# another version"), &cluster("late"));
+    let changed = vopr(here.path(), &format!("{fuzz} --runs 1")).assert().code(0);
+    changed.stderr(predicates::str::contains("the cluster has changed")).stdout(predicates::str::contains(": 0 of "));
+}
+
+#[test]
+fn the_benchmark_counts_canaries_and_no_search_sees_them() {
+    let here = directory();
+    let registers = "import os\nos.write(2, b'vopr reachable 1 canary at_the_start\\n')\n";
+    let states = |script: &str| {
+        write(here.path(), script, &cluster("late"));
+        let run = "run --system cluster.toml --scenario baseline --seed 1 --runs 1 --coverage --json";
+        json(&mut vopr(here.path(), run), 0)["scenarios"][0]["states"].as_u64().expect("a count")
+    };
+    let as_canary = states(&format!("{registers}{COMPACTOR}"));
+    assert!(states(&format!("{}{COMPACTOR}", registers.replace("canary ", "normal "))) > as_canary);
+    write(here.path(), &format!("{registers}{COMPACTOR}"), &cluster("late"));
+    let bench = "bench canaries cluster.toml --trials 2 --limit 1s --jobs 2 --format json";
+    let report = json(&mut vopr(here.path(), bench), 0);
+    for (result, search) in report["results"].as_array().expect("a list").iter().zip(["fuzz", "run"]) {
+        assert_eq!(
+            (&result["search"], &result["canaries"]["at_the_start"]["found"]),
+            (&search.into(), &2.into()),
+            "{report}"
+        );
+    }
+    assert_eq!(json(&mut vopr(here.path(), bench), 0), report, "it continues from its file");
+}

@@ -1,0 +1,78 @@
+//! `vopr bench canaries`: how many bugs of a server one campaign triggers.
+
+use std::path::{Path, PathBuf};
+use std::sync::Mutex;
+use std::time::Duration;
+
+use clap::Args;
+use engine::__private::Canaries;
+use engine::base::error::Error;
+use engine::base::terminal::{self, Progress};
+use engine::base::{exit, files};
+use engine::measure::bench::blind::{Search, Settings};
+use engine::search::mutator::Change;
+
+use crate::arguments::limits::parse_duration;
+use crate::arguments::{Common, Format, stop_at_interrupt};
+use crate::commands::search::run::parse_jobs;
+
+/// The version of the file of trials.
+const VERSION: u32 = 1;
+
+#[derive(Args)]
+pub(super) struct Arguments {
+    /// Cluster files whose servers state `reachable` properties with the names `canary NAME`
+    #[arg(value_name = "FILE", required = true)]
+    clusters: Vec<String>,
+    /// Only this command (repeatable) [default: fuzz and run]
+    #[arg(long = "search", value_name = "COMMAND", value_parser = ["fuzz", "run"])]
+    searches: Vec<String>,
+    /// The number of campaigns for each cluster and command
+    #[arg(long, value_name = "N", default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=10_000))]
+    trials: u32,
+    /// The CPU time of a campaign: 90, 60s, 5m
+    #[arg(long, value_parser = parse_duration, value_name = "TIME", default_value = "10s")]
+    limit: Duration,
+    /// Switch off one kind of mutation (repeatable), to measure its effect
+    #[arg(long, value_enum, value_name = "CHANGE", hide_possible_values = true)]
+    without: Vec<Change>,
+    /// The seed from which the seeds of all campaigns are derived
+    #[arg(long, env = "VOPR_SEED", value_name = "S", default_value_t = 1)]
+    seed: u64,
+    /// The number of parallel campaigns, one core each
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = parse_jobs)]
+    jobs: usize,
+    /// The folder for the results; an interrupted benchmark continues from them
+    #[arg(long, value_name = "DIR", default_value = "./bench/")]
+    output_dir: PathBuf,
+}
+
+/// Runs the command.
+pub(super) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
+    let Arguments { mut clusters, searches, trials, limit, without, seed, jobs, output_dir } = arguments;
+    clusters.sort_unstable();
+    clusters.dedup();
+    for cluster in &clusters {
+        files::read_toml(Path::new(cluster), "a cluster file")?;
+    }
+    let is_wanted = |search: &Search| searches.is_empty() || searches.iter().any(|name| name == search.name());
+    let searches = [Search::Fuzz, Search::Run].into_iter().filter(is_wanted).collect();
+    let settings = Settings { version: VERSION, seed, cpu_milliseconds: limit.as_millis() as u64, without };
+    files::prepare(&output_dir, "choose another with --output-dir")?;
+    let benchmark = Canaries { clusters, searches, trials, settings, directory: output_dir, jobs };
+    let stop = stop_at_interrupt()?;
+    let report = {
+        let progress = Mutex::new(Progress::new(0));
+        benchmark.run(&stop, &|done, of| {
+            if let Ok(mut progress) = progress.lock() {
+                progress.set(done as u64, || format!("{done} of {of} campaigns"));
+            }
+        })?
+    };
+    match common.format {
+        Format::Human => terminal::print(&report.human())?,
+        Format::Json => terminal::print_json(&report.json())?,
+        Format::Compact => terminal::print(&report.compact())?,
+    }
+    Ok(exit::CLEAN)
+}

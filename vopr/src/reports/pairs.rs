@@ -1,0 +1,48 @@
+//! What the campaigns of a data directory have tried of their tables of sites and faults.
+
+use std::fmt::Write;
+
+use engine::__private::{Extent, Ledger, Row};
+use engine::base::format::printable;
+use engine::base::table::Table;
+use engine::base::terminal::{count, grouped};
+use serde_json::{Value, json};
+
+/// Such as "412 of 1,100 pairs tried".
+pub(crate) fn tried(Extent { tried, all }: Extent) -> String {
+    format!("{} of {} pairs tried", grouped(tried as u64), grouped(all as u64))
+}
+
+/// A line about a target's table; empty if it has none.
+pub(crate) fn line(target: &str, ledger: &Ledger) -> String {
+    if ledger.rows().is_empty() {
+        return String::new();
+    }
+    let sites = count(ledger.rows().len(), "site", "sites");
+    format!("{}: {}, of {sites} and the faults that fit them\n", printable(target), tried(ledger.extent()))
+}
+
+/// The log line that a row follows; empty if there is none.
+pub(crate) fn context(row: &Row) -> String {
+    let line = row.line.map(|line| line.to_string()).unwrap_or_default();
+    line.strip_prefix("after the line ").unwrap_or(&line).to_string()
+}
+
+/// The rows of a table, each with the number of its faults that were tried.
+pub(crate) fn table(ledger: &Ledger) -> String {
+    let mut table = Table::new(["site", "node", "just after the line", "faults tried"]);
+    for (row, tries) in ledger.sorted() {
+        let tried = format!("{} of {}", tries.values().filter(|tries| **tries > 0).count(), tries.len());
+        table.add_row([row.site.to_string(), row.role.to_string(), context(row), tried]);
+    }
+    let mut text = String::new();
+    let _ = writeln!(text, "{table}");
+    text
+}
+
+/// A table as JSON.
+pub(crate) fn json(target: &str, ledger: &Ledger) -> Value {
+    let row = |(row, tries): (&Row, _)| json!({ "site": row.site, "role": row.role, "line": row.line, "tries": tries });
+    let Extent { tried, all } = ledger.extent();
+    json!({ "target": target, "tried": tried, "all": all, "sites": ledger.sorted().into_iter().map(row).collect::<Vec<_>>() })
+}
