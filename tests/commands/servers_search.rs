@@ -102,9 +102,14 @@ fn the_commands_about_a_failure_of_servers_adapt_to_servers() {
     let file = files[0].display();
 
     let hint = "name the cluster file with --system";
-    assert!(run(&format!("show {file}"), 0).contains(hint));
-    let shown = run(&format!("show {file} --system cluster.toml"), 0);
-    assert!(shown.contains("kill the processes") && !shown.contains(hint), "{shown}");
+    let mut old = engine::stored::kmb::KmbFile::read(&files[0]).expect("a failure");
+    old.case.actions[0].what = sim::ActionKind::Kill { target: sim::Target::Primary };
+    fs::write(here.path().join("old.kmb"), old.encode().expect("bytes")).expect("a file");
+    assert!(run("show old.kmb", 0).contains(hint));
+    for arguments in ["old.kmb --system cluster.toml".to_string(), file.to_string()] {
+        let shown = run(&format!("show {arguments}"), 0);
+        assert!(shown.contains("kill the processes") && !shown.contains(hint), "{shown}");
+    }
 
     let bisect = format!("bisect {file} --system cluster.toml --checkpoint-interval 1000000 --output curve.json");
     assert!(run(&bisect, 0).contains(".kmb --system cluster.toml` explains"));

@@ -128,7 +128,9 @@ impl Ledger {
                 && (bytes.ends_with(b"\n") || count as u64 == LINE_BYTES_MAX)
             {
                 offset += count as u64;
-                serde_json::from_slice(&bytes).into_iter().for_each(|line| self.apply(line));
+                if let Ok(line) = serde_json::from_slice(&bytes) {
+                    self.apply(line);
+                }
                 bytes.clear();
             }
         }

@@ -141,10 +141,9 @@ impl Scenario {
             let unknown = || wrong(invariant.span().start, format!("there is no invariant {}", invariant.get_ref()));
             owed.push(known.ok_or_else(unknown)?);
         }
-        let toward = match &file.toward {
-            None => None,
-            Some(goal) => Some(read_goal(goal.get_ref()).map_err(|message| wrong(goal.span().start, message))?),
-        };
+        let goal =
+            |goal: &Spanned<String>| read_goal(goal.get_ref()).map_err(|message| wrong(goal.span().start, message));
+        let toward = file.toward.as_ref().map(goal).transpose()?;
         let mut rules = Vec::new();
         for rule in file.actions {
             let at = rule.span().start;

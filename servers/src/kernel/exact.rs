@@ -1,5 +1,7 @@
 //! Exact faults: each hits one call of a server, the next one that it fits. A full disk hits all that need room.
 
+use std::ops::Range;
+
 use rustix::io::Errno;
 use sim::__private::Deed;
 use sim::Time;
@@ -7,6 +9,7 @@ use sim::Time;
 use super::mapping::WHOLE;
 use super::sites::{Object, Step};
 use super::{Answer, Id, Machine, Stop, Wait};
+use crate::model::files::{Inode, PAGE};
 
 /// A fault that waits for its call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -85,7 +88,6 @@ impl Machine {
                 Ok(())
             }
             (Exact::ShortWrite, _) => {
-                self.exact.hits.push((format!("{} takes only half of its bytes", step.words), true));
                 self.thread().is_cut_short = true;
                 Ok(())
             }
@@ -96,6 +98,26 @@ impl Machine {
                 self.fail(&step.words, Errno::IO)
             }
             _ => self.fail(&step.words, Errno::IO),
+        }
+    }
+
+    /// How many bytes a write of this range takes. A limit of the file's size can end a write at any byte behind the end of the
+    /// file. Otherwise Linux stops only between two pages, and logs in allocated files rely on that.
+    pub(super) fn bytes_taken(&mut self, inode: Inode, flags: i32, range: Range<usize>) -> usize {
+        if !self.thread().is_cut_short {
+            return range.len();
+        }
+        let middle = range.start.midpoint(range.end);
+        let anywhere = (middle >= self.files.content(inode).len() && flags & libc::O_DIRECT == 0).then_some(middle);
+        let mut ends = anywhere.into_iter().chain([middle.next_multiple_of(PAGE), middle - middle % PAGE]);
+        ends.find(|end| range.start < *end && *end < range.end).map_or(range.len(), |end| end - range.start)
+    }
+
+    /// The write of the current thread has taken so many of its bytes.
+    pub(super) fn note_taken(&mut self, taken: usize, all: usize) {
+        if let Some(step) = self.thread().step.as_ref().filter(|_| taken < all) {
+            let sentence = format!("{} takes only {taken} of {all} bytes", step.words);
+            self.exact.hits.push((sentence, true));
         }
     }
 

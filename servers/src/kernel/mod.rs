@@ -208,7 +208,7 @@ struct Thread {
     held_until: Time,
     /// How many bytes its call has written so far.
     written: usize,
-    /// The site that its call is, and whether a fault lets the call write only half of its bytes.
+    /// The site that its call is, and whether a fault lets the call write only some of its bytes.
     step: Option<sites::Step>,
     is_cut_short: bool,
     /// The site of its last log line, and how many more steps belong to that line.

@@ -9,7 +9,6 @@ use sim::base::random::prf;
 use super::operands::{Buffer, Fd, Offset, Operands, field};
 use super::socket_data::{Envelope, MessageFlags, Received};
 use super::{Answer, Effect, Kind, Machine, Stop, Wait, refused};
-use crate::model::files::SECTOR;
 use crate::model::ready::{ERROR, HUNG_UP, IN, OUT};
 
 /// The most bytes that one attempt of a call moves.
@@ -216,11 +215,6 @@ impl Machine {
     }
 
     pub(super) fn write_all(&mut self, fd: Fd, transfer: &Transfer) -> Answer<usize> {
-        let mut length = transfer.length();
-        if self.thread().is_cut_short {
-            let unit = if self.open_of(fd)?.flags & libc::O_DIRECT == 0 { 1 } else { SECTOR };
-            length = (length / 2).max(1).next_multiple_of(unit).min(length);
-        }
         loop {
             let (before, id) = (self.thread().written, self.usable(fd)?);
             // The error is left for the next call.
@@ -228,7 +222,7 @@ impl Machine {
                 return Ok(before);
             }
             let mut bytes = Vec::new();
-            for part in transfer.window(before, TRANSFER_MAX.min(length.saturating_sub(before))) {
+            for part in transfer.window(before, TRANSFER_MAX) {
                 bytes.extend(self.memory().read(part.address, part.length)?);
             }
             let count = match self.put(fd, transfer, &bytes) {
@@ -240,7 +234,8 @@ impl Machine {
                 other => before + other?,
             };
             self.thread().written = written;
-            if written == length || matches!(self.opens[&id].kind, Kind::Counter { .. }) {
+            let is_over = written == transfer.length() || self.thread().is_cut_short;
+            if is_over || matches!(self.opens[&id].kind, Kind::Counter { .. }) {
                 return Ok(written);
             }
         }
@@ -258,11 +253,13 @@ impl Machine {
             Kind::File(inode) => {
                 let start = transfer.offset.map_or(position, |offset| offset + written);
                 let start = if flags & libc::O_APPEND == 0 { start } else { self.files.content(inode).len() };
-                self.write_file(inode, flags, start, bytes, transfer)?;
+                let taken = self.bytes_taken(inode, flags, start..start + bytes.len());
+                self.write_file(inode, flags, start, &bytes[..taken], transfer)?;
+                self.note_taken(taken, bytes.len());
                 if transfer.offset.is_none() {
-                    self.open_of(fd)?.position = (start + bytes.len()) as u64;
+                    self.open_of(fd)?.position = (start + taken) as u64;
                 }
-                bytes.len()
+                taken
             }
             Kind::ThreadName(id) => {
                 self.threads.get_mut(&id).ok_or(Errno::SRCH)?.set_name(bytes);

@@ -38,8 +38,8 @@ macro_rules! with_named_actions {
             5 NoSpace { target: Target } => DiskFull, "fail the next write of {target} with ENOSPC";
             /// The target's next write, sync or other change of a file fails with `EIO`.
             6 IoError { target: Target } => DiskError, "fail the next call of {target} on a file with EIO";
-            /// The target's next write to a file takes only half of its bytes.
-            7 ShortWrite { target: Target } => DiskFull, "let the next write of {target} take half of its bytes";
+            /// The target's next write to a file takes half of its bytes. Within a file, it ends at a page boundary, if it has one.
+            7 ShortWrite { target: Target } => DiskFull, "cut the next write of {target} short";
             /// Each call of the target that creates a file or makes one longer fails with `ENOSPC`.
             8 FillDisk { target: Target, duration: Time } => DiskFull, "fill the disk of {target} for {}", time(duration);
             /// Holds the thread that is at a site, or comes to the next one. The other threads go on.

@@ -41,7 +41,7 @@ pub struct Canaries {
 struct Trial {
     cluster: String,
     search: Search,
-    trial: u32,
+    number: u32,
     #[serde(flatten)]
     result: WithCanaries,
 }
@@ -83,7 +83,7 @@ impl Canaries {
             (0..self.trials).flat_map(|number| pairs.iter().map(move |pair| (*pair, number))).collect();
         let done = AtomicUsize::new(0);
         let trials = Journal::in_parallel(&wanted, self.jobs, |&((cluster, search), number)| {
-            let earlier = known.iter().find(|it| (&it.cluster, it.search, it.trial) == (cluster, search, number));
+            let earlier = known.iter().find(|it| (&it.cluster, it.search, it.number) == (cluster, search, number));
             let trial = match earlier {
                 Some(trial) => Some(trial.clone()),
                 None => journal.record(stop, || self.trial(cluster, search, number))?,
@@ -101,10 +101,10 @@ impl Canaries {
         self.directory.join("failures")
     }
 
-    fn trial(&self, cluster: &str, search: Search, trial: u32) -> Result<Trial, Error> {
+    fn trial(&self, cluster: &str, search: Search, number: u32) -> Result<Trial, Error> {
         let cannot = cannot("run a campaign");
         let (corpus, seed) =
-            (tempfile::tempdir().map_err(cannot)?, seeds::mix(self.settings.seed, "canaries", trial.into()));
+            (tempfile::tempdir().map_err(cannot)?, seeds::mix(self.settings.seed, "canaries", number.into()));
         let arm = if search == Search::Fuzz { Arm::Guided } else { Arm::Baselines };
         let mut command = std::process::Command::new(std::env::current_exe().map_err(cannot)?);
         command.env(system_file::VARIABLE, cluster);
@@ -113,7 +113,7 @@ impl Canaries {
         command.args(["--seed", &seed.to_string(), "--cpu-milliseconds", &self.settings.cpu_milliseconds.to_string()]);
         command.args(self.settings.without.iter().flat_map(|change| ["--without", change.name()]));
         let what = format!("the canaries of {} ({}, seed {seed})", cluster.escape_debug(), search.name());
-        Ok(Trial { cluster: cluster.into(), search, trial, result: result_of(command, &what, &self.failures())? })
+        Ok(Trial { cluster: cluster.into(), search, number, result: result_of(command, &what, &self.failures())? })
     }
 }
 

@@ -6,6 +6,7 @@ use std::sync::atomic::AtomicBool;
 
 use clap::Args;
 use serde_json::json;
+use sim::{Action, ActionKind};
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format};
@@ -140,7 +141,12 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
     for (number, action) in (1..).zip(description::actions(case, engine)) {
         let _ = writeln!(text, "    {number:>3}. {action}");
     }
-    if case.system == system_file::SYSTEM && SystemEntry::find(&case.system).is_err() {
+    // Files of earlier releases have these in the place of named actions.
+    let is_old = |action: &Action| {
+        matches!(action.what, ActionKind::Kill { .. } | ActionKind::Starve { .. } | ActionKind::Tune { .. })
+    };
+    if case.system == system_file::SYSTEM && case.actions.iter().any(is_old) && SystemEntry::find(&case.system).is_err()
+    {
         text.push_str("    Some actions mean something else for servers. To see their meaning, name the cluster file with --system.\n");
     }
     text.push_str(&description::withdrawn(case));

@@ -131,18 +131,18 @@ impl Pairs {
     /// The plan for a pair that was tried least; `None` if no site is known.
     pub fn plan(&mut self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
         self.ledger.refresh();
-        let mut least = self.least_tried();
+        let mut candidates = self.least_tried();
         let has_more =
-            |last: &Attempt| last.stay < STAY && least.iter().any(|pair| pair.0 == last.place.visit.situation);
+            |last: &Attempt| last.stay < STAY && candidates.iter().any(|pair| pair.0 == last.place.visit.situation);
         let last = self.last.take().filter(has_more);
-        least.retain(|pair| last.as_ref().is_none_or(|last| pair.0 == last.place.visit.situation));
+        candidates.retain(|pair| last.as_ref().is_none_or(|last| pair.0 == last.place.visit.situation));
         let weight = |(situation, column): &(Situation, usize)| {
             self.columns[*column].weight * self.focus.weight_of_site(situation.site.name)
         };
-        let mut left = draw.below(least.iter().map(weight).sum::<u64>().max(1));
+        let mut left = draw.below(candidates.iter().map(weight).sum::<u64>().max(1));
         let is_drawn =
             |pair: &(Situation, usize)| left.checked_sub(weight(pair)).inspect(|less| left = *less).is_none();
-        let (situation, column) = least.into_iter().find(is_drawn)?;
+        let (situation, column) = candidates.into_iter().find(is_drawn)?;
         let (place, stay) =
             last.map_or_else(|| (self.known[&situation].place.clone(), 1), |it| (it.place, it.stay + 1));
         let (plan, behind) = continued(choice, &place, &self.columns[column], draw);
