@@ -30,11 +30,7 @@ impl Servers {
             Named::ShortWrite { .. } => Exact::ShortWrite,
             Named::ResetConnection { .. } => Exact::Reset,
             Named::HoldThread { duration, .. } => Exact::Hold(duration * speed),
-            Named::Admin { .. }
-            | Named::Upgrade { .. }
-            | Named::HoldThreads { .. }
-            | Named::DropMessage { .. }
-            | Named::DelayMessage { .. } => unreachable!("the operator or the world carries out {order:?}"),
+            _ => unreachable!("the operator or the world carries out {order:?}"),
         };
         self.node.machine.exact_faults().waiting.push(exact);
     }

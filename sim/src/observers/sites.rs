@@ -18,6 +18,7 @@ const VISITS_MAX: usize = 4_096;
 
 /// What a server does at a site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
 pub enum Deed {
     /// It prints a log line.
     Line,

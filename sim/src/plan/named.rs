@@ -70,6 +70,7 @@ macro_rules! declare {
         /// An action on a server.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         #[allow(missing_docs, reason = "the fields are the same in all variants")]
+        #[non_exhaustive]
         pub enum Named {
             $(#[doc = $doc] $name { $($field: $type),* },)*
         }
