@@ -13,13 +13,14 @@ if part == 'serve':
     file = os.open('count', os.O_CREAT | os.O_WRONLY | os.O_APPEND | os.O_TRUNC * (argument != 'keeps'))
     port.bind(('', 7))
     while source := port.recvfrom(9)[1]: os.write(file, b'.'), port.sendto(b'%d' % os.fstat(file).st_size, source)
-port.settimeout(0.2)
 for _ in range(int(argument)):
     while True:
+        port.settimeout(0.2)
         port.sendto(b'?', ('10.0.0.1', 7))
         try: count = int(port.recv(9)); break
         except OSError:
             if part == 'impatient': raise
+            port = _socket.socket(type=_socket.SOCK_DGRAM)  # A late reply must not answer the next request.
     assert count > last, f'the count went back to {count}'
     last = count
     time.sleep(0.05)";
