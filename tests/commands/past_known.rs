@@ -125,3 +125,10 @@ fn an_early_vote_after_a_refused_start_view_is_a_known_bug() {
     let only = ["--only", "view_quorum: votes before a majority wants the view"];
     assert!(stdout(run.args(only), 0).contains("known: finding 29"));
 }
+
+#[test]
+fn a_false_op_number_in_a_state_transfer_is_a_known_bug() {
+    let here = directory();
+    let file = root().join("results/findings/kimberlite-vsr-0.9.1/state-with-a-false-op-number.kmb");
+    vopr(here.path(), "repro --known built-in").arg(file).assert().code(0).stdout(contains("finding 6:"));
+}

@@ -135,7 +135,12 @@ static FINDINGS: &[Finding] = &[
     finding(
         FINDING_6,
         Lasts::Step,
-        &[rules::GAP.name, "a committed entry was truncated", "a primary dropped a committed entry"],
+        &[
+            rules::GAP.name,
+            rules::FAR_OP.name,
+            "a committed entry was truncated",
+            "a primary dropped a committed entry",
+        ],
         clears_log,
     ),
     finding(FINDING_8, Lasts::Step, &[rules::RECOVERED_LEADER.name, rules::NO_LEADERS_ANSWER.name, VIEW_LOG], recovers),
