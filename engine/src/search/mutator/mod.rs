@@ -533,14 +533,7 @@ impl Mutator {
         let needs_none = [Change::Add, Change::Seed, Change::Scenario, Change::Header];
         let possible =
             CHANGES.iter().filter(|(change, _)| self.makes(*change) && (!empty || needs_none.contains(change)));
-        let mut left = draw.below(possible.clone().map(|(_, share)| share).sum::<u64>().max(1));
-        for (change, share) in possible {
-            match left.checked_sub(*share) {
-                None => return *change,
-                Some(less) => left = less,
-            }
-        }
-        Change::Seed
+        by_weight(possible.copied(), draw).unwrap_or(Change::Seed)
     }
 }
 
@@ -582,6 +575,12 @@ fn open_ended(input: &[u8]) -> Plan {
     let mut plan = codec::decode(input);
     plan.actions.retain(|action| action.what != ActionKind::Heal);
     plan
+}
+
+/// One of the items, each with a chance in proportion to its weight. `None` if no weight is above 0.
+fn by_weight<T>(mut items: impl Iterator<Item = (T, u64)> + Clone, draw: &mut Draw) -> Option<T> {
+    let mut left = draw.below(items.clone().map(|(_, weight)| weight).sum::<u64>().max(1));
+    items.find(|(_, weight)| left.checked_sub(*weight).inspect(|less| left = *less).is_none()).map(|(item, _)| item)
 }
 
 /// Writes as many actions of a plan as fit into `room` bytes, and returns the length. One that waits for a site takes two records.

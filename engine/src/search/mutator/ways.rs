@@ -123,13 +123,7 @@ impl Ways {
         let weights = WAYS.map(weight);
         let least = weights.iter().sum::<u64>() / SHARE_MIN;
         let weights = weights.map(|weight| if weight == 0 { 0 } else { weight.max(least) });
-        let mut left = draw.below(weights.iter().sum::<u64>().max(1));
-        let picked = WAYS.into_iter().zip(weights).find(|(_, weight)| {
-            let is_here = left < *weight;
-            left = left.saturating_sub(*weight);
-            is_here
-        });
-        let way = picked.map_or(Way::Change, |(way, _)| way);
+        let way = super::by_weight(WAYS.into_iter().zip(weights), draw).unwrap_or(Way::Change);
         self.last = Some(way);
         way
     }

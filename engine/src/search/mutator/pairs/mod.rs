@@ -14,7 +14,7 @@ use sim::plan::codec;
 use sim::{Action, ActionKind, Plan, Time, When};
 
 use super::focus::Focus;
-use super::{ACTIONS_IN_LAYOUT, is_branch, open_ended};
+use super::{ACTIONS_IN_LAYOUT, by_weight, is_branch, open_ended};
 use crate::campaigns::pairs::{Ledger, Row};
 use menu::Column;
 
@@ -139,10 +139,7 @@ impl Pairs {
         let weight = |(situation, column): &(Situation, usize)| {
             self.columns[*column].weight * self.focus.weight_of_site(situation.site.name)
         };
-        let mut left = draw.below(candidates.iter().map(weight).sum::<u64>().max(1));
-        let is_drawn =
-            |pair: &(Situation, usize)| left.checked_sub(weight(pair)).inspect(|less| left = *less).is_none();
-        let (situation, column) = candidates.into_iter().find(is_drawn)?;
+        let (situation, column) = by_weight(candidates.iter().map(|pair| (*pair, weight(pair))), draw)?;
         let (place, stay) =
             last.map_or_else(|| (self.known[&situation].place.clone(), 1), |it| (it.place, it.stay + 1));
         let (plan, behind) = continued(choice, &place, &self.columns[column], draw);
