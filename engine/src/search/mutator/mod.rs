@@ -254,7 +254,9 @@ impl Mutator {
         let saw = if is_known { Mutator::saw_known } else { Mutator::saw };
         saw(self, input, engine.reached(), engine.moments(), engine.simulated());
         if let Some(pairs) = &mut self.pairs {
-            pairs.saw(&self.choice, input, (engine.visits(), engine.outcomes().actions()), engine.has_passed());
+            // A run that was cut off has not shown what its fault does, so it is no try.
+            let outcomes = if engine.cut_off().is_some() { &[] } else { engine.outcomes().actions() };
+            pairs.saw(&self.choice, input, (engine.visits(), outcomes), engine.has_passed());
         }
     }
 
