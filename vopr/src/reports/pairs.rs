@@ -1,6 +1,6 @@
 //! What the campaigns of a data directory have tried of their tables of sites and faults.
 
-use std::fmt::Write;
+use std::collections::BTreeSet;
 
 use engine::__private::{Extent, Ledger, Row};
 use engine::base::format::printable;
@@ -18,8 +18,9 @@ pub(crate) fn line(target: &str, ledger: &Ledger) -> String {
     if ledger.rows().is_empty() {
         return String::new();
     }
-    let sites = count(ledger.rows().len(), "site", "sites");
-    format!("{}: {}, of {sites} and the faults that fit them\n", printable(target), tried(ledger.extent()))
+    let sites: BTreeSet<_> = ledger.rows().keys().map(|row| row.site).collect();
+    let sites = count(sites.len(), "site", "sites");
+    format!("{}: {}; a pair is a fault at one of {sites}\n", printable(target), tried(ledger.extent()))
 }
 
 /// The log line that a row follows; empty if there is none.
@@ -35,9 +36,7 @@ pub(crate) fn table(ledger: &Ledger) -> String {
         let tried = format!("{} of {}", tries.values().filter(|tries| **tries > 0).count(), tries.len());
         table.add_row([row.site.to_string(), row.role.to_string(), context(row), tried]);
     }
-    let mut text = String::new();
-    let _ = writeln!(text, "{table}");
-    text
+    format!("{table}\n")
 }
 
 /// A table as JSON.

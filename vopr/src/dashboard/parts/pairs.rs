@@ -41,7 +41,7 @@ pub fn table(target: &str, ledger: &Ledger) -> Markup {
         p {
             strong { (pairs::tried(extent)) } ". A cell counts the runs in which that fault hit at that site, and is empty if the "
             "fault does not fit there."
-            @if ledger.rows().len() > ROWS_MAX { " Only the first " (ROWS_MAX) " sites are shown; `vopr stats --sites` lists all." }
+            @if ledger.rows().len() > ROWS_MAX { " Only the first " (ROWS_MAX) " rows are shown; `vopr stats --sites` lists all." }
         }
         (frame::table("Sites and faults", &headers, &rows))
     }
