@@ -11,7 +11,6 @@ use crate::support::{directory, json, kmb_files, stdout, vopr};
 const COMPACTOR: &str = "import json, os, sys
 def numbers(name): return [int(word) for word in open(name).read().split()] if os.path.exists(name) else []
 journal = os.open('journal', os.O_WRONLY | os.O_CREAT | os.O_APPEND)
-if os.path.exists('new.8') and not numbers('journal'): os.write(2, b'vopr reachable 1 canary emptied_early\\n')
 elements = sorted(set(numbers('snapshot.8') + numbers('journal')))
 def compact():
     with open('new.8', 'w') as file: file.write(' '.join(map(str, elements)))
@@ -107,6 +106,7 @@ fn the_benchmark_counts_canaries_and_no_search_sees_them() {
     write(here.path(), &format!("{registers}{COMPACTOR}"), &cluster("late"));
     let bench = "bench canaries cluster.toml --trials 2 --limit 1s --jobs 2 --format json";
     let report = json(&mut vopr(here.path(), bench), 0);
+    assert_eq!(report["results"].as_array().map(Vec::len), Some(2), "{report}");
     for (result, search) in report["results"].as_array().expect("a list").iter().zip(["fuzz", "run"]) {
         assert_eq!(
             (&result["search"], &result["canaries"]["at_the_start"]["found"]),
@@ -115,4 +115,7 @@ fn the_benchmark_counts_canaries_and_no_search_sees_them() {
         );
     }
     assert_eq!(json(&mut vopr(here.path(), bench), 0), report, "it continues from its file");
+    write(here.path(), COMPACTOR, &cluster("late"));
+    let without = "bench canaries cluster.toml --trials 1 --limit 1s --search run --output-dir other";
+    assert!(stdout(&mut vopr(here.path(), without), 0).contains("no process of cluster.toml stated a "));
 }

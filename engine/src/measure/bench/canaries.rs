@@ -167,6 +167,9 @@ impl CanaryReport<'_> {
             add("bugs in a campaign", &|outcome| format!("{:.1}", outcome.bugs));
             add("runs in a campaign", &|outcome| format!("{:.0}", outcome.runs));
             let _ = writeln!(report, "{table}\n");
+            if outcomes[0].canaries.is_empty() {
+                let _ = writeln!(report, "no process of {cluster} stated a `reachable` property `canary NAME`\n");
+            }
         }
         report.push_str("how many campaigns triggered each canary, and the median CPU time\n");
         if self.outcomes.iter().any(|outcome| outcome.with_violations > 0) {
