@@ -15,6 +15,8 @@ pub struct WrongStep {
     pub symptoms: &'static [&'static str],
     /// Whether it also explains a violation that names only other replicas.
     pub spreads: bool,
+    /// Whether it counts only if a liar takes it. Most invariants do not check a liar, so its wrong step shows only later, at others.
+    pub of_liars: bool,
 }
 
 /// A wrong step, a replica, and whether the step has an effect on that replica now.

@@ -126,6 +126,14 @@ fn an_early_vote_after_a_refused_start_view_is_a_known_bug() {
     assert!(stdout(run.args(only), 0).contains("known: finding 29"));
 }
 
+/// No invariant checks the commits of a liar, so the wrong step shows only when a client gets its answer.
+#[test]
+fn what_follows_from_a_wrong_step_of_a_liar_is_a_known_bug() {
+    let here = directory();
+    let file = root().join("results/findings/kimberlite-vsr-0.9.1/a-liar-commits-its-own-entry.kmb");
+    vopr(here.path(), "repro --known built-in").arg(file).assert().code(0).stdout(contains("finding 2:"));
+}
+
 #[test]
 fn a_false_op_number_in_a_state_transfer_is_a_known_bug() {
     let here = directory();

@@ -4,6 +4,7 @@ use properties::__private::{WrongStep, take_marks};
 
 use crate::base::ids::ReplicaId;
 use crate::invariants::support::Violation;
+use crate::observers::cluster_view::ClusterView;
 
 /// Each step with the replica that took it, the latest last.
 #[derive(Clone, Debug, Default)]
@@ -25,11 +26,12 @@ impl WrongSteps {
     }
 
     /// The diagnosis of the latest step that explains the violation.
-    pub fn diagnose(&self, violation: &Violation) -> Option<&'static str> {
+    pub fn diagnose(&self, violation: &Violation, cluster_view: &ClusterView) -> Option<&'static str> {
         let name = format!("{}: {}", violation.invariant, violation.rule);
         let found = self.0.iter().rev().find(|(step, id)| {
             let reaches = step.spreads || violation.replicas.is_empty() || violation.replicas.has(*id);
-            reaches && step.symptoms.iter().any(|symptom| name.contains(symptom))
+            let counts = !step.of_liars || !cluster_view.correct(*id);
+            reaches && counts && step.symptoms.iter().any(|symptom| name.contains(symptom))
         });
         found.map(|(step, _)| step.diagnosis)
     }

@@ -26,6 +26,7 @@ static REFUSED_AGREEMENT: WrongStep = WrongStep {
         "clock_offset_detection: the time was lost among good clocks",
     ],
     spreads: true,
+    of_liars: false,
 };
 
 /// The crate's clock in one replica.

@@ -17,6 +17,7 @@ const FINDING_5: &str = "a state transfer appends behind uncommitted entries";
 const FINDING_6: &str = "a state transfer clears the log";
 const FINDING_8: &str = "a recovery adopts a view without the log of its leader";
 const FINDING_9: &str = "a repair takes entries that may be uncommitted";
+const FINDING_15: &str = "a log has one request twice";
 const FINDING_16: &str = "a backup drops a resent Prepare as a replay";
 const FINDING_17: &str = "a backup ignores a commit number past its log";
 const FINDING_21: &str = "a replica asks for a state instead of joining a later view";
@@ -37,16 +38,19 @@ const LOST_COMMIT: &str = "vsr_view_change_safety: a view started without a comm
 const VIEWS_DECREASE: &str = "log_consistency: the views of entries decrease";
 const COMMIT_PAST_VIEW: &str = "vsr_view_change_safety: committed past a view that started without it";
 const NO_QUORUM: &str = "commit_quorum: committed without a quorum";
+const TWO_PREPARED: &str = "log_consistency: two entries for one view and op";
+const LATER_ENTRY: &str = "log_consistency: an entry from a later view";
 
-/// The panics of a replica whose log does not fit its numbers, or has entries at wrong places.
-const PANICS: &[&str] = &[
-    "entry op_number must match message op_number",
-    "range start index # out of range for slice of length #",
-    "[vsr.commit_le_op_after_apply]",
-    "commit_number=# exceeded op_number=#",
-    "commit_message_timeout: commit_number=# > op_number=#",
-    "VSR CommitBound violated in on_prepare",
-];
+/// A replica whose log does not fit its numbers, or has entries at wrong places, can break any assertion of the crate. A run gets
+/// that far only after a lie, since otherwise it ends at the step that has spoiled the log. A panic names its file.
+const PANICS: &[&str] = &["kimberlite-vsr", "[vsr.commit_le_op_after_apply]"];
+
+/// What shows that the logs of replicas have diverged. No local rule is among these.
+const DIVERGENCE: &[&str] =
+    &[VIEW_LOG, TWO_ENTRIES, TWO_PREPARED, LATER_ENTRY, VIEWS_DECREASE, LOST_COMMIT, COMMIT_PAST_VIEW, NO_QUORUM];
+/// What follows later from diverged logs, at other replicas and at the clients.
+const AFTERMATH: &[&str] =
+    &[rules::OWN_ENTRIES.name, rules::OTHER_ENTRY.name, "linearizability: ", "durability: ", "mvcc_visibility: "];
 
 /// For how long a wrong step explains its symptoms.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -82,13 +86,19 @@ const fn finding(
     is_taken: fn(&Facts<'_>) -> bool,
 ) -> Finding {
     let spreads = matches!(lasts, Lasts::Step | Lasts::Run);
-    Finding { wrong_step: WrongStep { diagnosis, symptoms, spreads }, lasts, is_taken }
+    Finding { wrong_step: WrongStep { diagnosis, symptoms, spreads, of_liars: false }, lasts, is_taken }
 }
 
 impl Finding {
     /// The same, if the replica that stands still also holds up others.
     const fn spreading(mut self) -> Self {
         self.wrong_step.spreads = true;
+        self
+    }
+
+    /// The same, only at a liar. A correct replica is caught in that very step if the step does harm.
+    const fn of_liars(mut self) -> Self {
+        self.wrong_step.of_liars = true;
         self
     }
 }
@@ -104,34 +114,30 @@ static FINDINGS: &[Finding] = &[
     finding(FINDING_6, Lasts::Run, PANICS, clears_log),
     finding(FINDING_9, Lasts::Run, PANICS, |it| repairs(it) && spoils_log(it)),
     finding(FINDING_22, Lasts::Run, PANICS, |it| recovers(it) && spoils_log(it)),
-    finding(FINDING_30, Lasts::Run, PANICS, |it| gets!(it, Prepare) && misplaces(it.step)),
-    finding(FINDING_9, Lasts::Run, &[LOST_COMMIT, TWO_ENTRIES], repairs_blindly),
-    finding(
-        FINDING_9,
-        Lasts::Step,
-        &[
-            rules::FEW_ACKNOWLEDGEMENTS.name,
-            "log_consistency: an entry from a later view",
-            "log_consistency: two entries for one view and op",
-            COMMIT_PAST_VIEW,
-        ],
-        repairs_blindly,
-    ),
+    finding(FINDING_30, Lasts::Run, PANICS, |it| {
+        gets!(it, Prepare) && (misplaces(it.step) || it.step.before.is_consistent() && spoils_log(it))
+    }),
+    finding(FINDING_15, Lasts::Run, &["duplicate commit: client"], |it| repeats_request(it.step)),
+    finding(FINDING_2, Lasts::Run, DIVERGENCE, commits_own_entries).of_liars(),
+    finding(FINDING_2, Lasts::Run, AFTERMATH, commits_own_entries).of_liars(),
+    finding(FINDING_5, Lasts::Run, DIVERGENCE, state_commits_own_entries).of_liars(),
+    finding(FINDING_5, Lasts::Run, AFTERMATH, state_commits_own_entries).of_liars(),
+    finding(FINDING_9, Lasts::Run, DIVERGENCE, repairs_blindly),
+    finding(FINDING_9, Lasts::Run, AFTERMATH, repairs_blindly),
+    finding(FINDING_9, Lasts::Step, &[rules::FEW_ACKNOWLEDGEMENTS.name], repairs_blindly),
     // Its log is then no longer the one that it has voted with.
     finding(FINDING_9, Lasts::View, &[rules::WRONG_LOG.name, rules::OWN_ENTRIES.name, FOREIGN_ENTRY], |it| {
         repairs(it) && !it.step.before.is_normal()
     }),
     finding(FINDING_1, Lasts::Step, &[rules::LEADER_BEHIND.name, rules::SHORT_LOG.name, rules::GAP.name], starts_view),
     finding(FINDING_2, Lasts::Step, &[rules::OWN_ENTRIES.name, FOREIGN_ENTRY], has_own_entries),
-    finding(FINDING_2, Lasts::Step, &[LOST_COMMIT, TWO_ENTRIES, VIEWS_DECREASE], |it| {
-        // A message has no entries below its commit number, so the replica's own stay there.
-        has_own_entries(it) && it.told > it.step.before.commit
-    }),
+    finding(FINDING_2, Lasts::Step, DIVERGENCE, commits_own_entries),
     finding(FINDING_4, Lasts::Step, &[rules::FEW_ACKNOWLEDGEMENTS.name], starts_view),
     finding(FINDING_31, Lasts::Step, &[VIEW_LOG, "view_monotonic: a view decreased", rules::FEW_VOTES.name], |it| {
         gets!(it, StateTransferResponse) && it.step.enters_view()
     }),
     finding(FINDING_5, Lasts::Step, &[rules::SURPLUS.name], appends_behind_uncommitted),
+    finding(FINDING_5, Lasts::Step, DIVERGENCE, state_commits_own_entries),
     finding(
         FINDING_6,
         Lasts::Step,
@@ -201,6 +207,23 @@ fn has_own_entries(facts: &Facts<'_>) -> bool {
     starts_view(facts) && facts.step.before.entries > facts.step.before.commit
 }
 
+/// A message has no entries below its commit number, so the replica's own stay there.
+fn commits_own_entries(facts: &Facts<'_>) -> bool {
+    has_own_entries(facts) && facts.told > facts.step.before.commit
+}
+
+fn state_commits_own_entries(facts: &Facts<'_>) -> bool {
+    let Step { before, after, kept, .. } = *facts.step;
+    gets!(facts, StateTransferResponse) && kept.min(after.commit) > before.commit
+}
+
+/// Whether a new entry is for the request of an earlier one.
+fn repeats_request(step: &Step<'_>) -> bool {
+    let request = |op| step.state.log_entry(OpNumber::new(op)).and_then(|it| it.client_id.zip(it.request_number));
+    let is_repeated = |op| request(op).is_some_and(|new| (1..op).any(|earlier| request(earlier) == Some(new)));
+    (step.kept + 1..=step.after.entries).any(is_repeated)
+}
+
 fn takes_only_the_view(facts: &Facts<'_>) -> bool {
     let Step { before, after, .. } = *facts.step;
     gets!(facts, StartView) && after.view > before.view && after.status == before.status && !facts.step.changes_log()
@@ -249,7 +272,7 @@ pub struct Marks(Vec<(&'static Finding, bool)>);
 impl Marks {
     /// Marks what is wrong in a step, before the step is reported.
     pub fn begin(&mut self, facts: &Facts<'_>) {
-        if facts.step.received.is_none() {
+        if facts.step.received.is_none() && !facts.step.changes_log() {
             return;
         }
         for finding in FINDINGS.iter().filter(|finding| (finding.is_taken)(facts)) {
