@@ -156,7 +156,7 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
         }
         None if is_vacuous => text.push_str("violation  none: the run missed a mark\n"),
         None if kmb.digest.is_some() => {
-            text.push_str("violation  none: the run missed a mark, was cut off, or met the goal of a search\n");
+            text.push_str("violation  none: the run passed, missed a mark, was cut off, or met the goal of a search\n");
         }
         None => text.push_str(
             "violation  none: the case was saved without a run, or the system under test or vopr died at it\n",
