@@ -14,6 +14,7 @@ mod fuzzing;
 mod histories;
 mod ignoring;
 mod known;
+mod library_sites;
 mod lies;
 mod lists;
 mod matrix;

@@ -17,6 +17,8 @@ use crate::cases::limits::check_name;
 
 /// Further tries of a pair are not written, so that the file stops growing.
 const TRIES_MAX: u32 = 16;
+/// A longer file gets only the first try of each pair. A campaign of a library makes hundreds of tries in a second.
+const BYTES_FOR_ALL: u64 = 4 << 20;
 /// The bounds of what is read.
 const ROWS_MAX: usize = 20_000;
 const FAULTS_MAX: usize = 200;
@@ -173,7 +175,8 @@ impl Ledger {
 
     /// Counts a try. Returns false if the ledger takes no more of this pair.
     pub(crate) fn add_try(&mut self, row: Row, fault: &str) -> bool {
-        let has_room = self.tries(row, fault).is_some_and(|tries| tries < TRIES_MAX);
+        let most = if self.file.as_ref().is_some_and(|(_, length)| *length > BYTES_FOR_ALL) { 1 } else { TRIES_MAX };
+        let has_room = self.tries(row, fault).is_some_and(|tries| tries < most);
         if has_room {
             self.add(Line::Tried { row, fault: fault.into() });
         }

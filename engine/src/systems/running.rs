@@ -176,8 +176,9 @@ impl Engine {
     }
 
     /// Where the last run came to sites.
-    pub(crate) fn visits(&self) -> &[SiteVisit] {
-        SiteVisit::of(self.runner.trace())
+    pub(crate) fn visits(&self) -> impl Iterator<Item = SiteVisit> {
+        let trace = self.runner.trace();
+        SiteVisit::of(trace).iter().copied().chain(SiteVisit::of_steps(trace))
     }
 
     /// Whether the last run came to its end without a violation.

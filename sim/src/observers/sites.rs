@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
+use crate::observers::step_sites::Steps;
 use crate::observers::triggers::Fired;
 use crate::plan::at_site::AtSite;
 use crate::plan::detail::TIME_UNIT;
@@ -14,7 +15,7 @@ use crate::plan::label::Label;
 use crate::protocol::observation::Fault;
 
 /// A run keeps no more visits.
-const VISITS_MAX: usize = 4_096;
+pub(super) const VISITS_MAX: usize = 4_096;
 
 /// What a server does at a site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,6 +39,11 @@ pub enum Deed {
     Message,
     /// It sends to a client or another process on its own machine.
     Local,
+    /// A replica of a library takes a protocol step.
+    Step {
+        /// A bit for each kind of message that it sends.
+        sends: u32,
+    },
 }
 
 /// A step of a server.
@@ -82,7 +88,8 @@ pub(crate) struct Sites {
     armed: Vec<(u16, AtSite)>,
     /// The actions that are due at once, with the nodes that stand still for them.
     due: Vec<(u16, ReplicaId)>,
-    faults: u16,
+    pub faults: u16,
+    pub steps: Steps,
     /// The visits since a time.
     recent: (Time, Vec<(Label, ReplicaId)>),
     /// How often each situation was met since the last branch or fault.
@@ -91,7 +98,18 @@ pub(crate) struct Sites {
     pub visits: Vec<SiteVisit>,
 }
 
+/// The last time before this one that an input can express. The set-up ends at time 0, and no branch comes before that.
+pub(super) fn time_before(at: Time) -> Option<Time> {
+    at.checked_sub(1).map(|before| before - before % TIME_UNIT)
+}
+
 impl Sites {
+    /// Whether an action waits for a site.
+    #[inline]
+    pub fn is_armed(&self) -> bool {
+        !self.armed.is_empty()
+    }
+
     pub fn arm(&mut self, action: u16, site: AtSite) {
         self.armed.push((action, AtSite { count: site.count.max(1), ..site }));
     }
@@ -121,8 +139,7 @@ impl Sites {
 
     /// Notes a visit for the search.
     pub fn note(&mut self, (at, id): (Time, ReplicaId), site: Site, role: Label) {
-        // The set-up ends at time 0, and no branch comes before that.
-        let Some(since) = at.checked_sub(1).map(|before| before - before % TIME_UNIT) else { return };
+        let Some(since) = time_before(at) else { return };
         if std::mem::replace(&mut self.recent.0, since) != since {
             self.recent.1.clear();
         }
@@ -150,11 +167,14 @@ impl Sites {
         if !matches!(fault, Fault::Branch | Fault::Heal | Fault::Burst) {
             self.faults += 1;
             self.counts.clear();
+            self.steps.count_anew();
         }
     }
 
     /// A branch of the plan begins. A further one cannot come earlier, so earlier visits are of no use.
     pub fn branch(&mut self) {
+        self.steps.visits.clear();
+        self.steps.count_anew();
         self.visits.clear();
         self.counts.clear();
     }

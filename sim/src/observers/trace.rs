@@ -11,6 +11,7 @@ use crate::history::Transcript;
 use crate::observers::cut_off::CutOff;
 use crate::observers::exercised::Exercised;
 use crate::observers::sites::SiteVisit;
+use crate::observers::step_sites::StepVisit;
 use crate::protocol::observation::{Seen, Who};
 use crate::protocol::step::Step;
 
@@ -48,12 +49,18 @@ pub struct Trace {
     pub(crate) reached_its_situation: bool,
     pub(crate) exercised: Exercised,
     pub(crate) visits: Vec<SiteVisit>,
+    pub(crate) steps: Vec<StepVisit>,
 }
 
 impl SiteVisit {
     /// Where the run with this trace came to sites, behind the last branch of its plan and before its heal phase.
     pub fn of(trace: &Trace) -> &[SiteVisit] {
         &trace.visits
+    }
+
+    /// The same for the protocol steps of a library.
+    pub fn of_steps(trace: &Trace) -> impl Iterator<Item = SiteVisit> {
+        trace.steps.iter().filter_map(StepVisit::named)
     }
 }
 
@@ -80,6 +87,7 @@ impl Default for Trace {
             reached_its_situation: false,
             exercised: Exercised::default(),
             visits: Vec::new(),
+            steps: Vec::new(),
         }
     }
 }

@@ -100,7 +100,7 @@ impl Trigger {
 
 /// The bit of the trigger that an observation satisfies.
 #[inline]
-fn bit_of(what: &Observation) -> u128 {
+pub(super) fn bit_of(what: &Observation) -> u128 {
     1 << match *what {
         Observation::Sent { kind, .. } => SENT + kind as usize,
         Observation::Delivered { kind, .. } => DELIVERED + kind as usize,
@@ -114,7 +114,7 @@ fn bit_of(what: &Observation) -> u128 {
 }
 
 /// The kind of observation that `watch` waits for, as a bit.
-fn bit(watch: Trigger) -> u128 {
+pub(super) const fn bit(watch: Trigger) -> u128 {
     match watch {
         Trigger::Sent(kind) => 1 << (SENT + kind as usize),
         Trigger::Delivered(kind) => 1 << (DELIVERED + kind as usize),

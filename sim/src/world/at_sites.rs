@@ -1,8 +1,11 @@
-//! What the servers of a deployment tell the world about their [sites](crate::observers::sites), and what they ask about them.
+//! The visits of [sites](crate::observers::sites). Servers report theirs, and the world itself sees the steps of a library.
 
+use crate::base::ids::ReplicaId;
 use crate::observers::sites::Site;
+use crate::observers::step_sites::StepVisit;
 use crate::observers::triggers::Fired;
 use crate::plan::label::Label;
+use crate::world::core::Core;
 use crate::world::event::Event;
 use crate::world::system::{Env, System};
 
@@ -21,10 +24,33 @@ pub fn visit<S: System>(env: &mut Env<'_, S>, site: Site, role: Label) {
     if core.coverage.counted {
         core.sites.note((core.now, env.id), site, role);
     }
-    for Fired { action, delay, subject } in core.sites.fire(env.id, site.name) {
-        if core.now + delay < core.config.heal_at {
-            core.queue.push(core.now + delay, Event::Act { action, subject: Some(subject) });
-            core.triggered += 1;
+    core.fire_at_site(env.id, site.name);
+}
+
+impl<S: System> Core<S> {
+    /// This replica has ended a step.
+    #[inline]
+    pub(super) fn visit_step(&mut self, id: ReplicaId) {
+        if self.healed || self.deployment().is_some() || !(self.coverage.counted || self.sites.is_armed()) {
+            return;
+        }
+        let Some(taken) = self.step.and_then(|step| self.sites.steps.taken(step)) else { return };
+        if self.coverage.counted {
+            let (standing, faults) = (self.coverage.standing(id), self.sites.faults);
+            self.sites.steps.note(StepVisit { taken, standing, at: self.now, id, faults });
+        }
+        if self.sites.is_armed() {
+            self.fire_at_site(id, taken.site().name);
+        }
+    }
+
+    #[inline(never)]
+    fn fire_at_site(&mut self, id: ReplicaId, site: Label) {
+        for Fired { action, delay, subject } in self.sites.fire(id, site) {
+            if self.now + delay < self.config.heal_at {
+                self.queue.push(self.now + delay, Event::Act { action, subject: Some(subject) });
+                self.triggered += 1;
+            }
         }
     }
 }

@@ -387,6 +387,7 @@ impl<S: System> Core<S> {
     /// Notes what a replica is about to handle.
     #[inline]
     pub(crate) fn step_begins(&mut self, id: ReplicaId, handling: Handling) {
+        self.sites.steps.begin();
         // What a replica reported before its crash says nothing about its start.
         let before = self.cluster_view.replicas[id.index()].status;
         self.step =
@@ -425,6 +426,7 @@ impl<S: System> Core<S> {
         self.coverage.observe_for_goal(seen, &self.cluster_view);
         self.cluster_view.apply(seen);
         self.coverage.observe(seen, &self.cluster_view);
+        self.sites.steps.observe(what);
         if let Some(nearness) = self.checkers.nearness.take() {
             self.coverage.near(nearness);
         }

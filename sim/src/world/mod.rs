@@ -438,6 +438,7 @@ impl<S: System> World<S> {
             self.core.step_begins(id, handling);
             self.core.run_code(id, |core| call(replica, &mut Env { id, core }));
             self.core.step_ends(id);
+            self.core.visit_step(id);
             if self.core.midway.is_some() {
                 self.crash_midway(id);
             }
@@ -504,6 +505,7 @@ impl<S: System> World<S> {
         self.core.step_begins(id, Handling::Start);
         let replica = self.core.run_code(id, |core| S::boot(&mut Env { id, core }, id, &self.spec, left));
         self.replicas[id.index()] = Some(replica);
+        self.core.visit_step(id);
         if self.core.midway.is_some() {
             self.crash_midway(id);
         }
@@ -692,6 +694,7 @@ impl<S: System> World<S> {
         }
         core.trace.wrong_step = core.wrong_step;
         core.trace.visits = std::mem::take(&mut core.sites.visits);
+        core.trace.steps = std::mem::take(&mut core.sites.steps.visits);
         core.trace.own_with_data = core.checkers.own_with_data();
         core.trace.reached_its_situation = core.has_reached_its_situation();
         Outcome {

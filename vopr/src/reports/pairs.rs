@@ -29,12 +29,24 @@ pub(crate) fn context(row: &Row) -> String {
     line.strip_prefix("after the line ").unwrap_or(&line).to_string()
 }
 
+/// Whether a log line tells some rows apart. A library has none.
+pub(crate) fn has_lines(ledger: &Ledger) -> bool {
+    ledger.rows().keys().any(|row| row.line.is_some())
+}
+
+/// The headers of the columns that name a row.
+pub(crate) fn headers<'a>(ledger: &Ledger) -> impl Iterator<Item = &'a str> + use<'a> {
+    ["site", "node"].into_iter().chain(has_lines(ledger).then_some("just after the line"))
+}
+
 /// The rows of a table, each with the number of its faults that were tried.
 pub(crate) fn table(ledger: &Ledger) -> String {
-    let mut table = Table::new(["site", "node", "just after the line", "faults tried"]);
+    let has_lines = has_lines(ledger);
+    let mut table = Table::new(headers(ledger).chain(["faults tried"]));
     for (row, tries) in ledger.sorted() {
         let tried = format!("{} of {}", tries.values().filter(|tries| **tries > 0).count(), tries.len());
-        table.add_row([row.site.to_string(), row.role.to_string(), context(row), tried]);
+        let line = has_lines.then(|| context(row));
+        table.add_row([row.site.to_string(), row.role.to_string()].into_iter().chain(line).chain([tried]));
     }
     format!("{table}\n")
 }

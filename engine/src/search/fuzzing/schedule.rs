@@ -18,7 +18,7 @@ use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::turn::Turn;
 use crate::search::sharing::Sharing;
 use crate::search::tolerance::Tolerance;
-use crate::stored::kmb::provenance::digest_of_cluster;
+use crate::stored::kmb::provenance::{digest_of_build, digest_of_cluster};
 
 const OTHER: &str = "choose another with --output-dir";
 /// The minimum length of a turn, unless the total time is too short for one such turn per target.
@@ -95,13 +95,17 @@ impl Campaign {
     /// Prepares the file in which the workers of each target count their tries of sites and faults.
     fn begin_ledgers(&self) -> Result<(), Error> {
         for target in &self.targets {
-            let case = self.system.is_described().then(|| target.case(&[], &[]));
-            let Some(programs) = case.and_then(|case| digest_of_cluster(self.system, &case)) else { continue };
+            let (tested, programs) = if self.system.is_described() {
+                ("cluster", digest_of_cluster(self.system, &target.case(&[], &[])))
+            } else {
+                ("program", Some(digest_of_build(self.system, &self.bugs)))
+            };
+            let Some(programs) = programs else { continue };
             let had_others = Ledger::begin(&self.output_directory, &target.name, &programs);
             if had_others
                 .map_err(|error| Error::io("write the tried pairs in", &self.output_directory, &error, OTHER))?
             {
-                terminal::tell("the cluster has changed, so each fault is tried at each site again");
+                terminal::tell(&format!("the {tested} has changed, so each fault is tried at each site again"));
             }
         }
         Ok(())

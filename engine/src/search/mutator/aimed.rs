@@ -163,8 +163,13 @@ pub fn reaction(subject: Option<ReplicaId>, scenario: &Stage<'_>, draw: &mut Dra
 
 /// One to three faults of the scenario's palette, at one moment and one target.
 fn together(when: When, target: Target, scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
-    let Scenario { palette, config, .. } = &**scenario;
-    let mut faults: Vec<_> = (0..draw.pick(&[1, 1, 2])).filter_map(|_| scenario.what(draw)).collect();
+    let faults = (0..draw.pick(&[1, 1, 2])).filter_map(|_| scenario.what(draw)).collect();
+    shaped(faults, target, scenario, draw).into_iter().map(|what| Action { when, what }).collect()
+}
+
+/// Random faults at this target, with the details that matter at one moment.
+pub fn shaped(mut faults: Vec<ActionKind>, target: Target, scenario: &Scenario, draw: &mut Draw) -> Vec<ActionKind> {
+    let Scenario { palette, config, .. } = scenario;
     // A replica reads most of its disk only when it restarts. Until then, the damage may be overwritten or repaired.
     if faults.iter().any(|what| what.fault().damages()) && palette.faults.contains(&Fault::Crash) && draw.chance(75) {
         faults.push(palette.random(Fault::Crash, draw, config));
@@ -182,7 +187,7 @@ fn together(when: When, target: Target, scenario: &Stage<'_>, draw: &mut Draw) -
             _ => {}
         });
     }
-    faults.into_iter().map(|what| Action { when, what }).collect()
+    faults
 }
 
 #[cfg(test)]

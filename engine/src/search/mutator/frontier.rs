@@ -86,6 +86,8 @@ pub struct Frontier {
     current: Option<Current>,
     /// The trails that are followed most.
     pub focus: Focus,
+    /// Whether only the trails of properties and of the goal are followed.
+    is_named_only: bool,
 }
 
 impl Default for Frontier {
@@ -95,11 +97,17 @@ impl Default for Frontier {
             trails: std::array::from_fn(|_| Trail::default()),
             current: None,
             focus: Focus::default(),
+            is_named_only: false,
         }
     }
 }
 
 impl Frontier {
+    /// A frontier that follows only the progress that a user has named.
+    pub fn of_named_progress() -> Self {
+        Frontier { is_named_only: true, ..Frontier::default() }
+    }
+
     /// Records that the run of an input reached these slots at these moments. Returns whether it was the first at one.
     pub fn saw(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment]) -> bool {
         self.current.iter_mut().for_each(|current| current.tried = false);
@@ -152,7 +160,8 @@ impl Frontier {
         let mut weights = self.trails.each_ref().map(Trail::weight);
         weights[trail(STEPS.start)] *= STEPS_WEIGHT;
         for (number, weight) in weights.iter_mut().enumerate() {
-            *weight *= self.focus.weight(REGIONS.get(number));
+            let is_named = number == TOWARD || REGIONS.get(number).is_some_and(|region| region.name == "properties");
+            *weight *= if self.is_named_only && !is_named { 0 } else { self.focus.weight(REGIONS.get(number)) };
         }
         let all = weights.iter().sum();
         if all == 0 {

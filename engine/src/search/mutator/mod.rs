@@ -10,7 +10,7 @@
 //! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), change inputs that reached a new
 //! state, or are libFuzzer's own. What led to new states lately is done more often (`ways.rs`).
 //! In the target `swarm`, fresh plans have a cluster of their own and few kinds of faults (`stage.rs`).
-//! For servers, most plans come from a table of sites and faults instead (`pairs`).
+//! Some plans come from a table of sites and faults (`pairs`). Servers have a search of their own (`deployment.rs`).
 //! `vopr bench --without` measures what a part gains.
 //!
 //! The output is a pure function of the bytes, libFuzzer's seed, the focus (`focus.rs`), and the earlier inputs and mutations.
@@ -37,6 +37,8 @@ use stage::Stage;
 use ways::{Way, Ways};
 
 mod aimed;
+mod bare_majority;
+mod deployment;
 pub(crate) mod focus;
 mod fresh;
 mod frontier;
@@ -172,20 +174,19 @@ const AIMED_ADDED: u64 = 70;
 const HEALED: u64 = 60;
 /// An upper bound on the random actions behind a rare state (exclusive).
 const FURTHER_MAX: u64 = 4;
-/// The percentage of plans that go on from a rare state by what came last before it.
+/// The percentage of resumed plans that repeat the actions which led up to the rare state.
 const AGAIN: u64 = 25;
 /// The first time after a rare state, in which half of the new actions with a fixed time happen.
 const SOON: Time = 100 * MILLISECOND;
 /// The percentage of fresh plans of `swarm` that have the cluster and the kinds of faults of a known input.
 const SAME_SWARM: u64 = 30;
-/// The percentage of plans for servers that come from the table of sites and faults.
-const AT_SITES: u64 = 80;
-/// The percentage of fresh plans for a deployment that only add a few faults to the script of a scenario.
-const SCRIPTED_IN_LAYOUT: u64 = 50;
-/// The most actions of a plan for a deployment, and the most that one continuation adds. Nearly every fault shows a server a new
-/// state, so plans would grow until the cluster does no work, and each restart costs as much as many requests.
-const ACTIONS_IN_LAYOUT: usize = 16;
-const FURTHER_IN_LAYOUT: usize = 4;
+/// The percentage of plans for a library that come from the table of sites and faults.
+const AT_SITES: u64 = 10;
+/// The table takes the visits of one in so many runs of a library, and those of each run that reaches a new state.
+const SAMPLED: u64 = 8;
+/// The most actions of a plan that tries a fault at a site, or resumes a run of servers. Otherwise, plans would grow until the
+/// cluster does no work.
+const BRANCHED_MAX: usize = 16;
 /// The percentage of changed plans that also get another seed.
 const RESEEDED: u64 = 20;
 /// The percentage of changes that are immediately followed by another change.
@@ -206,6 +207,7 @@ pub struct Mutator {
     /// The inputs that reached a new state, in the order in which they were found.
     inputs: Vec<Rc<[u8]>>,
     was_new: bool,
+    runs: u64,
     /// The plans with which a search of a deployment begins, the first one last; `None` until they are drawn.
     classics: Option<Vec<Plan>>,
 }
@@ -221,10 +223,11 @@ impl Mutator {
             has_layout,
             without: Vec::new(),
             ways: Ways::new(swarm.is_some()),
-            frontier: Frontier::default(),
+            frontier: if has_layout { Frontier::of_named_progress() } else { Frontier::default() },
             pairs: Pairs::new(choice),
             inputs: Vec::new(),
             was_new: false,
+            runs: 0,
             classics: None,
         }
     }
@@ -256,7 +259,12 @@ impl Mutator {
         if let Some(pairs) = &mut self.pairs {
             // A run that was cut off has not shown what its fault does, so it is no try.
             let outcomes = if engine.cut_off().is_some() { &[] } else { engine.outcomes().actions() };
-            pairs.saw(&self.choice, input, (engine.visits(), outcomes), engine.has_passed());
+            pairs.count_try(input, outcomes);
+            self.runs += 1;
+            // A library's runs are so short that naming the steps of each would show in their rate.
+            if self.has_layout || self.was_new || self.runs.is_multiple_of(SAMPLED) {
+                pairs.meet(&self.choice, input, engine.visits(), engine.has_passed());
+            }
         }
     }
 
@@ -299,14 +307,14 @@ impl Mutator {
         bytes: Option<MutateBytes>,
     ) -> usize {
         let mut draw = Draw::new(seed.into(), "mutate");
-        let room = max_size;
-        let max_size = if self.has_layout { max_size.min((1 + ACTIONS_IN_LAYOUT) * RECORD_BYTES) } else { max_size };
-        let size = if self.has_layout { size.min(max_size) } else { size };
         let Some(actions_max) = (max_size / RECORD_BYTES).checked_sub(1) else {
             return bytes.map_or(size, |bytes| bytes(data, size, max_size));
         };
-        if let Some(plan) = self.next_classic(seed).or_else(|| self.next_pair(&mut draw)) {
-            return write_plan(data, plan, room);
+        if self.has_layout {
+            return write_plan(data, self.of_deployment(seed, &mut draw), max_size);
+        }
+        if let Some(plan) = self.next_pair(AT_SITES, &mut draw) {
+            return write_plan(data, plan, max_size);
         }
         let without = &self.without;
         let is_possible = |way: Way| match way.part() {
@@ -319,12 +327,7 @@ impl Mutator {
             Way::Script => self.scripted(actions_max, &mut draw),
             Way::Swarm(size) => self.swarmed(size.into(), actions_max, &mut draw),
             Way::Continue if let Some(place) = self.frontier.pick(|count| draw.below(count)) => {
-                // A branch, the new faults and an early heal phase have to fit behind the place.
-                if self.has_layout && open_ended(&place.input).actions.len() + FURTHER_IN_LAYOUT + 2 > actions_max {
-                    self.fresh(actions_max, &mut draw)
-                } else {
-                    self.continued(&place, actions_max, &mut draw)
-                }
+                self.continued(&place, actions_max, &mut draw)
             }
             Way::Bytes if let Some(bytes) = bytes => return bytes(data, size, max_size),
             Way::Change if let Some(input) = self.known(&mut draw) => self.changed(input, actions_max, &mut draw),
@@ -335,27 +338,13 @@ impl Mutator {
         if !matches!(way, Way::Continue) && plan.actions.len() < actions_max {
             fresh::tune(self.choice.pick(plan.scenario), &mut plan.actions, &mut draw);
         }
-        write_plan(data, plan, room)
+        write_plan(data, plan, max_size)
     }
 
-    /// The next of the [classic](Scenario::classics) plans, if the target has their scenarios. A run of real processes takes seconds,
-    /// so the faults that most often find something come first.
-    fn next_classic(&mut self, seed: u32) -> Option<Plan> {
-        let (choice, is_wanted) = (&self.choice, !self.without.contains(&Change::Fresh));
-        let plan = |(name, seed): (&str, u32)| {
-            let index =
-                choice.scenarios().iter().position(|it| it.has_layout() && it.file.is_none() && it.name == name);
-            Some(Plan { scenario: choice.byte(index.filter(|_| is_wanted)?), seed, ..Plan::default() })
-        };
-        let draw =
-            || Scenario::classics(&mut Draw::new(seed.into(), "classics")).into_iter().rev().filter_map(plan).collect();
-        self.classics.get_or_insert_with(draw).pop()
-    }
-
-    /// For servers, mostly a plan that tries a fault at a site.
-    fn next_pair(&mut self, draw: &mut Draw) -> Option<Plan> {
+    /// With a chance of so many percent, a plan that tries a fault at a site.
+    fn next_pair(&mut self, percent: u64, draw: &mut Draw) -> Option<Plan> {
         let is_wanted = self.makes(Change::Continue);
-        self.pairs.as_mut().filter(|_| is_wanted && draw.chance(AT_SITES))?.plan(&self.choice, draw)
+        self.pairs.as_mut().filter(|_| is_wanted && draw.chance(percent))?.plan(&self.choice, draw)
     }
 
     fn makes(&self, change: Change) -> bool {
@@ -368,9 +357,6 @@ impl Mutator {
         let is_aimed = self.makes(Change::Aim) && draw.chance(AIMED_FRESH);
         let seed = any_seed(draw);
         let stage = Stage::fresh(self.choice.pick(scenario), seed, draw);
-        if stage.has_layout() && draw.chance(SCRIPTED_IN_LAYOUT) {
-            return Plan { scenario, seed, ..fresh::scripted(&stage, actions_max, draw) };
-        }
         Plan { scenario, seed, ..fresh::plan(&stage, is_aimed, actions_max, draw) }
     }
 
@@ -438,7 +424,7 @@ impl Mutator {
             further.extend(last_part(&plan.actions, begin));
         }
         if self.has_layout {
-            further.truncate(1 + FURTHER_IN_LAYOUT);
+            further.truncate(1 + deployment::FURTHER_MAX);
         }
         if self.makes(Change::Heal) && draw.chance(HEALED) {
             further

@@ -206,21 +206,27 @@ fn a_plan_goes_on_from_its_place_and_not_from_a_later_branch_or_heal_phase() {
     assert_eq!(actions[1].when, When::At(201 * MILLISECOND + TIME_UNIT), "where its heal phase began");
 }
 
-#[test]
-fn plans_for_a_deployment_stay_short_although_each_reaches_a_new_state() {
+/// The actions of 2,000 plans for servers, each of which reaches a new state in this region of the map.
+fn plans_for_a_deployment(region: &str) -> Vec<Vec<Action>> {
     let layout = &*Box::leak(Box::new(scenarios::Layout { nodes: Some(3), ..scenarios::Layout::default() }));
     let choice = Choice::of_neutral(|scenario| Some(scenario.in_layout(layout))).expect("scenarios");
+    let region = sim::observers::coverage::REGIONS.into_iter().find(|it| it.name == region).expect("a region");
     let mut mutator = Mutator::new(&choice);
-    let mut branched_twice = 0;
-    for seed in 0..2_000 {
-        // This stand-in for libFuzzer's own mutation uses all the room that it gets.
-        let mut input = vec![0; 2048];
-        let size = mutator.mutate(&mut input, 1024, 2048, seed, Some(|_, _, max_size| max_size));
-        input.truncate(size);
-        let actions = codec::decode(&input).actions;
-        assert!(actions.len() <= ACTIONS_IN_LAYOUT, "{actions:?}");
-        branched_twice += u32::from(actions.iter().filter(|action| is_branch(action)).count() > 1);
-        mutator.saw(&input, &[seed], &[Moment { at: u64::from(seed) * MILLISECOND, ..Moment::default() }], 1_000);
-    }
+    let plan = |seed: u32| {
+        let input = mutated(&mut mutator, &[0; 1024], 2048, seed);
+        let moment = Moment { at: u64::from(seed) * MILLISECOND, ..Moment::default() };
+        mutator.saw(&input, &[region.start + seed / 2], &[moment], 1_000);
+        codec::decode(&input).actions
+    };
+    (0..2_000).map(plan).collect()
+}
+
+#[test]
+fn plans_for_a_deployment_resume_only_from_properties_and_stay_short() {
+    let branches = |actions: &Vec<Action>| actions.iter().filter(|action| is_branch(action)).count();
+    let plans = plans_for_a_deployment("properties");
+    assert!(plans.iter().all(|actions| actions.len() <= BRANCHED_MAX));
+    let branched_twice = plans.iter().filter(|actions| branches(actions) > 1).count();
     assert!(branched_twice > 100, "{branched_twice} of 2,000");
+    assert!(plans_for_a_deployment("replica states").iter().all(|actions| branches(actions) == 0));
 }

@@ -122,6 +122,12 @@ pub(crate) fn digest_of_cluster(system: &SystemEntry, case: &Case) -> Option<Str
     Some(format!("{:.16}", blake3::hash(&all).to_hex()))
 }
 
+/// A digest of a library as this program has it. Its size and time stand for the program, which takes long to read.
+pub(crate) fn digest_of_build(system: &SystemEntry, bugs: &[String]) -> String {
+    let program = std::env::current_exe().and_then(std::fs::metadata).ok().map(|it| (it.len(), it.modified().ok()));
+    format!("{:.16}", blake3::hash(format!("{:?}", (system.name, bugs, program)).as_bytes()).to_hex())
+}
+
 /// Fails if a data directory has failures of another cluster file than that of this process.
 pub fn check_folder(directory: &Path) -> Result<(), Error> {
     let Some(own) = system_file::named().and_then(|file| file.canonicalize().ok()) else { return Ok(()) };

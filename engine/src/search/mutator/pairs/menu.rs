@@ -2,9 +2,12 @@
 
 use scenarios::__private::{admits, roster_of};
 use scenarios::{Draw, FAILOVER, Scenario};
-use sim::__private::{Deed, Label, Named, Situation};
+use sim::__private::{Deed, Named, Site};
 use sim::base::time::MILLISECOND;
-use sim::{ActionKind, ReplicaSet, Target, Time};
+use sim::protocol::observation::Fault;
+use sim::{ActionKind, Lie, MessageKind, ReplicaSet, Target, Time};
+
+use super::super::aimed::shaped;
 
 const NODE: Target = Target::Subject;
 const LEADER: Target = Target::Primary;
@@ -16,12 +19,18 @@ enum Spot {
     Before(&'static [Deed]),
     /// After any step.
     After,
+    /// The same, or at the entry of a function.
+    Anywhere,
     /// After a step of a node that does not lead.
     AfterFollower,
+    /// In a step of a library that sends a message.
+    Sending,
+    /// In a step in which a liar sends this kind of message.
+    Lying(MessageKind),
 }
 
-/// Draws the actions of a fault, for a cluster of this many nodes.
-type Make = Box<dyn Fn(&mut Draw, u8) -> Vec<ActionKind>>;
+/// Draws the actions of a fault, for the cluster of a scenario.
+type Make = Box<dyn Fn(&mut Draw, &Scenario) -> Vec<ActionKind>>;
 
 /// A fault with open details.
 pub(super) struct Column {
@@ -30,26 +39,56 @@ pub(super) struct Column {
     pub weight: u64,
     spot: Spot,
     pub make: Make,
+    /// What the palette of a run's scenario has to allow. At the sites of servers, the palette does not count.
+    needs: Option<ActionKind>,
 }
 
 impl Column {
-    pub fn fits(&self, Situation { site, role, .. }: &Situation) -> bool {
+    fn new(name: &str, weight: u64, spot: Spot, make: Make) -> Column {
+        Column { name: name.into(), weight, spot, make, needs: None }
+    }
+
+    /// Whether the fault has to begin before the step of its site.
+    pub fn precedes(&self) -> bool {
+        matches!(self.spot, Spot::Sending | Spot::Lying(_))
+    }
+
+    pub fn is_allowed_in(&self, scenario: &Scenario) -> bool {
+        self.needs.is_none_or(|what| scenario.palette.allows(&what))
+    }
+
+    /// `role` is the text of the row's role.
+    pub fn fits(&self, site: &Site, role: &str) -> bool {
+        let sends = if let Deed::Step { sends } = site.deed { sends } else { 0 };
         match self.spot {
+            Spot::Sending => sends != 0,
+            Spot::Lying(kind) => sends >> kind as u32 & 1 == 1 && role.contains(", lying"),
             Spot::Before(deeds) => site.is_before && deeds.contains(&site.deed),
             Spot::After => !site.is_before,
-            Spot::AfterFollower => !site.is_before && *role == Label::of("follower"),
+            Spot::Anywhere => !site.is_before || site.deed == Deed::Enter,
+            Spot::AfterFollower => !site.is_before && ["follower", "backup"].iter().any(|it| role.starts_with(it)),
         }
     }
 }
 
 /// A time that is longer than a failover.
-fn long(draw: &mut Draw) -> Time {
+pub fn long(draw: &mut Draw) -> Time {
     draw.between(FAILOVER * 3 / 2, FAILOVER * 5 / 2)
 }
 
 /// A time that no other node notices.
-fn short(draw: &mut Draw) -> Time {
+pub fn short(draw: &mut Draw) -> Time {
     draw.between(10, 60) * MILLISECOND
+}
+
+/// Damage to one of the last 64 writes of a node.
+pub fn damage(target: Target, draw: &mut Draw) -> ActionKind {
+    let (zone, record, offset) = (0, draw.magnitude(1, 6) as u16 - 1, draw.below(1 << 12) as u16);
+    match draw.below(3) {
+        0 => ActionKind::BitFlip { target, zone, record, bit: offset },
+        1 => ActionKind::TruncatedRecord { target, zone, record, keep: offset },
+        _ => ActionKind::LostWrite { target, zone, record },
+    }
 }
 
 fn either(draw: &mut Draw) -> Time {
@@ -58,34 +97,81 @@ fn either(draw: &mut Draw) -> Time {
 
 /// The faults that one of the scenarios admits.
 pub(super) fn columns(scenarios: &[Scenario]) -> Vec<Column> {
-    let Some(roster) = scenarios.iter().find_map(roster_of) else { return Vec::new() };
+    let Some(roster) = scenarios.iter().find_map(roster_of) else { return of_library(scenarios) };
     let mut all: Vec<_> = of_calls().into_iter().chain(of_nodes()).chain(of_several_actions()).collect();
     for named in roster.operations(NODE) {
         let name = if let Named::Admin { name, .. } = named { format!("`{name}`") } else { "upgrade".into() };
-        all.push(Column { name, weight: 2, spot: Spot::After, make: Box::new(move |_, _| vec![named.into()]) });
+        all.push(Column::new(&name, 2, Spot::After, Box::new(move |_, _| vec![named.into()])));
     }
     let is_admitted = |what: &ActionKind| scenarios.iter().any(|scenario| admits(scenario, what));
-    all.retain(|column| (column.make)(&mut Draw::new(0, "menu"), 3).iter().all(is_admitted));
+    all.retain(|column| (column.make)(&mut Draw::new(0, "menu"), &scenarios[0]).iter().all(is_admitted));
     all
 }
 
 fn column(name: &str, weight: u64, spot: Spot, make: fn(&mut Draw) -> ActionKind) -> Column {
-    Column { name: name.into(), weight, spot, make: Box::new(move |draw, _| vec![make(draw)]) }
+    Column::new(name, weight, spot, Box::new(move |draw, _| vec![make(draw)]))
+}
+
+/// Each fault and each lie of the scenarios' palettes.
+fn of_library(scenarios: &[Scenario]) -> Vec<Column> {
+    let mut all: Vec<Column> = Vec::new();
+    let mut add = |column: Column, needs| {
+        if all.iter().all(|other| other.name != column.name) {
+            all.push(Column { needs: Some(needs), ..column });
+        }
+    };
+    for Scenario { palette, config, .. } in scenarios.iter().filter(|scenario| !scenario.has_layout()) {
+        for &fault in palette.faults.iter().chain(palette.system_faults) {
+            let needs = palette.random(fault, &mut Draw::new(0, "menu"), config);
+            let at = |target| -> Make {
+                Box::new(move |draw, it| shaped(vec![it.palette.random(fault, draw, &it.config)], target, it, draw))
+            };
+            let name = format!("{fault:?}");
+            match fault {
+                Fault::Crash | Fault::Partition => {
+                    add(Column::new(&name, 8, Spot::After, at(NODE)), needs);
+                    add(Column::new(&format!("{name} of the primary"), 8, Spot::AfterFollower, at(LEADER)), needs);
+                }
+                Fault::CrashMidway => add(Column::new(&name, 8, Spot::Sending, at(NODE)), needs),
+                Fault::Cut
+                | Fault::Clog
+                | Fault::Pause
+                | Fault::DiskSlow
+                | Fault::PowerLoss
+                | Fault::Reconfiguration => {
+                    add(Column::new(&name, 4, Spot::After, at(NODE)), needs);
+                }
+                _ if needs.target().is_some() => add(Column::new(&name, 1, Spot::After, at(NODE)), needs),
+                // These do not hit one replica at one moment.
+                _ => {}
+            }
+        }
+        for &(kind, field, how) in palette.lies.iter().chain(palette.system_lies).filter(|_| !palette.lies.is_empty()) {
+            let told = move |draw: &mut Draw, it: &Scenario| match it.palette.random(Fault::Lie, draw, &it.config) {
+                ActionKind::Lie(lie) => vec![ActionKind::Lie(Lie { kind, field, how, ..lie })],
+                _ => Vec::new(),
+            };
+            let name = format!("lie: {kind:?} {field:?} {how:?}");
+            let needs = ActionKind::Lie(Lie { kind, field, how, amount: 1, to: None, count: 1 });
+            add(Column::new(&name, 2, Spot::Lying(kind), Box::new(told)), needs);
+        }
+    }
+    all
 }
 
 fn of_calls() -> [Column; 7] {
-    use Deed::{Change, Create, Local, Message, Open, Stream, Sync, Write};
+    use Deed::{Change, Create, Enter, Local, Message, Open, Stream, Sync, Write};
     let before = Spot::Before;
     // On Linux, a write is mostly short because the disk has become full.
-    let short_write = |draw: &mut Draw, _| {
+    let short_write = |draw: &mut Draw, _: &Scenario| {
         let both = [Named::ShortWrite { target: NODE }, Named::NoSpace { target: NODE }].map(ActionKind::from);
         both[..draw.between(1, 2) as usize].to_vec()
     };
     [
         column("ENOSPC", 8, before(&[Write, Create]), |_| Named::NoSpace { target: NODE }.into()),
         column("EIO", 8, before(&[Write, Sync, Create, Change]), |_| Named::IoError { target: NODE }.into()),
-        Column { name: "short write".into(), weight: 8, spot: before(&[Write]), make: Box::new(short_write) },
-        column("held thread", 4, before(&[Open, Write, Sync, Create, Change, Stream, Message, Local]), |draw| {
+        Column::new("short write", 8, before(&[Write]), Box::new(short_write)),
+        column("held thread", 4, before(&[Open, Write, Sync, Create, Change, Stream, Message, Local, Enter]), |draw| {
             Named::HoldThread { target: NODE, duration: either(draw) }.into()
         }),
         // TCP would only send it again.
@@ -100,11 +186,11 @@ fn of_calls() -> [Column; 7] {
 fn of_nodes() -> [Column; 12] {
     let (after, of_follower) = (Spot::After, Spot::AfterFollower);
     [
-        column("power failure", 8, after, |draw| ActionKind::Crash { target: NODE, down: either(draw) }),
+        column("power failure", 8, Spot::Anywhere, |draw| ActionKind::Crash { target: NODE, down: either(draw) }),
         column("power failure of all", 2, after, |draw| ActionKind::PowerLoss { down: short(draw) }),
         column("kill", 2, after, |_| Named::Restart { target: NODE }.into()),
         column("SIGTERM", 1, after, |_| Named::Terminate { target: NODE }.into()),
-        column("isolation", 4, after, |draw| ActionKind::Isolate { target: NODE, duration: long(draw) }),
+        column("isolation", 4, Spot::Anywhere, |draw| ActionKind::Isolate { target: NODE, duration: long(draw) }),
         column("one-way cut", 1, after, |draw| ActionKind::Cut {
             target: NODE,
             outgoing: draw.chance(50),
@@ -130,18 +216,12 @@ fn of_nodes() -> [Column; 12] {
 }
 
 fn of_several_actions() -> [Column; 3] {
-    let column = |name: &str, make: Make| Column { name: name.into(), weight: 2, spot: Spot::After, make };
+    let column = |name: &str, make: Make| Column::new(name, 2, Spot::After, make);
     // A server reads its files only when it starts.
-    let damage = |draw: &mut Draw, _| {
-        let (target, zone, record, offset) = (NODE, 0, draw.magnitude(1, 4) as u16 - 1, draw.below(1 << 12) as u16);
-        let damage = match draw.below(3) {
-            0 => ActionKind::BitFlip { target, zone, record, bit: offset },
-            1 => ActionKind::TruncatedRecord { target, zone, record, keep: offset },
-            _ => ActionKind::LostWrite { target, zone, record },
-        };
-        vec![damage, ActionKind::Crash { target, down: short(draw) }]
-    };
-    let removal = |draw: &mut Draw, nodes: u8| {
+    let damage =
+        |draw: &mut Draw, _: &Scenario| vec![damage(NODE, draw), ActionKind::Crash { target: NODE, down: short(draw) }];
+    let removal = |draw: &mut Draw, scenario: &Scenario| {
+        let nodes = scenario.config.cluster.replicas;
         let members = ReplicaSet::first(nodes).without(ReplicaSet(1 << draw.below(nodes.into())));
         vec![ActionKind::Reconfigure { members }]
     };

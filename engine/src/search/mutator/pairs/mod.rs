@@ -1,24 +1,24 @@
 //! The table of sites and faults. The search takes a pair that it has tried least, returns to a run that came to the site, and
 //! injects that one fault there. The sites behind the fault join the table, and get their turn since they are untried.
 
-mod menu;
+pub(super) mod menu;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use scenarios::{Choice, Draw, FAILOVER};
-use sim::__private::{SiteVisit, Situation};
+use scenarios::{Choice, Draw, FAILOVER, Scenario};
+use sim::__private::{Deed, Site, SiteVisit, Situation};
 use sim::base::time::MILLISECOND;
 use sim::observers::outcomes::ActionOutcome;
 use sim::plan::codec;
-use sim::{Action, ActionKind, Plan, Time, When};
+use sim::{Action, ActionKind, Plan, Target, Time, When};
 
 use super::focus::Focus;
-use super::{ACTIONS_IN_LAYOUT, by_weight, is_branch, open_ended};
+use super::{BRANCHED_MAX, by_weight, is_branch, open_ended};
 use crate::campaigns::pairs::{Ledger, Row};
 use menu::Column;
 
-/// A server may put anything into its log lines and file names, so the table is bounded.
+/// A server may put anything into its log lines and file names, so the table is bounded. Functions get as many rows again.
 const ROWS_MAX: usize = 4_000;
 /// A branch, two actions of a fault and the heal phase.
 const ADDED_MAX: usize = 4;
@@ -53,6 +53,20 @@ struct Known {
     weights: u64,
     /// The columns that fit, each with the tries that the ledger does not have.
     columns: BTreeMap<usize, u32>,
+    /// All its tries, when the ledger was last asked.
+    tries: u64,
+}
+
+impl Known {
+    /// How often each of its faults was tried.
+    fn round(&self) -> u64 {
+        self.tries / self.columns.len() as u64
+    }
+
+    /// The tries that are left of this round.
+    fn left(&self) -> u64 {
+        self.columns.len() as u64 - self.tries % self.columns.len() as u64
+    }
 }
 
 /// The plan that was made last.
@@ -62,14 +76,17 @@ struct Attempt {
     column: usize,
     /// The number of actions behind the first one of the fault.
     behind: usize,
-    /// How many faults in a row were tried at its place.
+    /// How many faults in a row were tried at its place, and the round of its row then.
     stay: u32,
+    round: u64,
 }
 
 /// The table of one fuzz target.
 pub(super) struct Pairs {
     columns: Vec<Column>,
     known: BTreeMap<Situation, Known>,
+    /// The number of rows of other sites, and of functions.
+    rows: [usize; 2],
     pub ledger: Ledger,
     pub focus: Focus,
     last: Option<Attempt>,
@@ -80,29 +97,29 @@ impl Pairs {
     pub fn new(choice: &Choice) -> Option<Pairs> {
         let columns = menu::columns(choice.scenarios());
         let (known, ledger, focus) = Default::default();
-        (!columns.is_empty()).then_some(Pairs { columns, known, ledger, focus, last: None })
+        (!columns.is_empty()).then_some(Pairs { columns, known, rows: [0; 2], ledger, focus, last: None })
     }
 
-    /// Takes in the visits of a run, and what became of its actions.
-    pub fn saw(&mut self, choice: &Choice, input: &[u8], run: (&[SiteVisit], &[ActionOutcome]), has_passed: bool) {
-        self.count_try(input, run.1);
+    /// Takes in the visits of a run.
+    pub fn meet(&mut self, choice: &Choice, input: &[u8], visits: impl Iterator<Item = SiteVisit>, has_passed: bool) {
         let plan = open_ended(input);
         // A further branch would wait for one whose time is not known.
         let is_triggered = |action: &Action| is_branch(action) && !matches!(action.when, When::At(_));
-        if plan.actions.len() + ADDED_MAX > ACTIONS_IN_LAYOUT || plan.actions.iter().any(is_triggered) {
+        if plan.actions.len() + ADDED_MAX > BRANCHED_MAX || plan.actions.iter().any(is_triggered) {
             return;
         }
-        let (heal_at, input) = (choice.pick(plan.scenario).config.heal_at, Rc::<[u8]>::from(input));
-        let mut draw = Draw::new(u64::from(plan.seed) << 16 | run.0.len() as u64, "places");
-        for visit in run.0.iter().filter(|visit| visit.since + AFTERMATH < heal_at) {
-            let visit = SiteVisit { faults: visit.faults + if has_passed { 0 } else { DOOMED }, ..*visit };
+        let heal_at = choice.pick(plan.scenario).drawn(plan.seed).config.heal_at;
+        let mut draw = Draw::new(crc32fast::hash(input).into(), "places");
+        let input = Rc::<[u8]>::from(input);
+        for visit in visits.filter(|visit| visit.since + AFTERMATH < heal_at) {
+            let visit = SiteVisit { faults: visit.faults.saturating_add(if has_passed { 0 } else { DOOMED }), ..visit };
             let place = Place { input: input.clone(), visit };
             if let Some(known) = self.known.get_mut(&visit.situation) {
                 known.weights = known.weights.min(MEMORY * known.place.weight()) + place.weight();
                 if draw.below(known.weights) < place.weight() {
                     known.place = place;
                 }
-            } else if self.known.len() < ROWS_MAX {
+            } else if self.rows[usize::from(visit.situation.site.deed == Deed::Enter)] < ROWS_MAX {
                 self.add_row(place);
             }
         }
@@ -110,83 +127,116 @@ impl Pairs {
 
     fn add_row(&mut self, place: Place) {
         let situation = place.visit.situation;
-        let fitting = || self.columns.iter().enumerate().filter(|(_, column)| column.fits(&situation));
-        self.ledger.meet(Row::from(&situation), fitting().map(|(_, column)| column.name.clone()).collect());
-        let columns = fitting().map(|(number, _)| (number, 0)).collect();
-        self.known.insert(situation, Known { weights: place.weight(), place, columns });
+        let role = situation.role.to_string();
+        let fitting = || self.columns.iter().enumerate().filter(|(_, column)| column.fits(&situation.site, &role));
+        let columns: BTreeMap<_, _> = fitting().map(|(number, _)| (number, 0)).collect();
+        if !columns.is_empty() {
+            self.ledger.meet(Row::from(&situation), fitting().map(|(_, column)| column.name.clone()).collect());
+            self.known.insert(situation, Known { weights: place.weight(), place, columns, tries: 0 });
+            self.rows[usize::from(situation.site.deed == Deed::Enter)] += 1;
+            self.tries_at(&situation);
+        }
     }
 
-    /// The ledger has a pair only if its fault took place. One that did not also waits for the next round.
-    fn count_try(&mut self, input: &[u8], outcomes: &[ActionOutcome]) {
+    /// Takes in what became of the actions of a run. The ledger has a pair only if its fault took place. One that did not also waits
+    /// for the next round.
+    pub fn count_try(&mut self, input: &[u8], outcomes: &[ActionOutcome]) {
         let Some(last) = self.last.as_ref().filter(|last| last.input == input) else { return };
-        let situation = &last.place.visit.situation;
+        let situation = last.place.visit.situation;
         let has_hit = matches!(outcomes.iter().nth_back(last.behind), Some(ActionOutcome::Done { .. }));
-        if !(has_hit && self.ledger.add_try(Row::from(situation), &self.columns[last.column].name))
-            && let Some(known) = self.known.get_mut(situation)
+        if !(has_hit && self.ledger.add_try(Row::from(&situation), &self.columns[last.column].name))
+            && let Some(known) = self.known.get_mut(&situation)
         {
             known.columns.entry(last.column).and_modify(|tries| *tries += 1);
         }
+        self.tries_at(&situation);
+    }
+
+    /// The tries of each column of a row, with those of other workers.
+    fn tries_at(&mut self, situation: &Situation) -> Vec<(usize, u32)> {
+        let Some(known) = self.known.get_mut(situation) else { return Vec::new() };
+        let counted = self.ledger.rows().get(&Row::from(situation));
+        let all = |(column, own): (&usize, &u32)| {
+            let counted = counted.and_then(|tries| tries.get(&self.columns[*column].name));
+            (*column, own.saturating_add(*counted.unwrap_or(&0)))
+        };
+        let tries: Vec<_> = known.columns.iter().map(all).collect();
+        known.tries = tries.iter().map(|(_, tries)| u64::from(*tries)).sum();
+        tries
     }
 
     /// The plan for a pair that was tried least; `None` if no site is known.
     pub fn plan(&mut self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
         self.ledger.refresh();
-        let mut candidates = self.least_tried();
-        let has_more =
-            |last: &Attempt| last.stay < STAY && candidates.iter().any(|pair| pair.0 == last.place.visit.situation);
-        let last = self.last.take().filter(has_more);
-        candidates.retain(|pair| last.as_ref().is_none_or(|last| pair.0 == last.place.visit.situation));
-        let weight = |(situation, column): &(Situation, usize)| {
-            self.columns[*column].weight * self.focus.weight_of_site(situation.site.name)
-        };
-        let (situation, column) = by_weight(candidates.iter().map(|pair| (*pair, weight(pair))), draw)?;
-        let (place, stay) =
-            last.map_or_else(|| (self.known[&situation].place.clone(), 1), |it| (it.place, it.stay + 1));
-        let (plan, behind) = continued(choice, &place, &self.columns[column], draw);
-        self.last = Some(Attempt { input: codec::encode(&plan), place, column, behind, stay });
-        Some(plan)
+        let mut last = self.last.take().filter(|last| last.stay < STAY).map(|last| (last.place, last.stay, last.round));
+        loop {
+            let (place, stay, round) = match last.take() {
+                Some(last) => last,
+                None => self.next_row(draw).map(|known| (known.place.clone(), 0, known.round()))?,
+            };
+            let tries = self.tries_at(&place.visit.situation);
+            // The round is over at this row, maybe by the tries of another worker.
+            if self.known[&place.visit.situation].round() > round {
+                continue;
+            }
+            let mut plan = open_ended(&place.input);
+            let scenario = choice.pick(plan.scenario).drawn(plan.seed);
+            let allowed = || tries.iter().filter(|(column, _)| self.columns[*column].is_allowed_in(&scenario));
+            let fewest = allowed().map(|(_, tries)| *tries).min();
+            let least = allowed().filter(|(_, tries)| Some(*tries) == fewest);
+            let Some(column) = by_weight(least.map(|(column, _)| (*column, self.columns[*column].weight)), draw) else {
+                // By the next round, the row may have a visit in another scenario.
+                self.known.get_mut(&place.visit.situation)?.columns.values_mut().for_each(|tries| *tries += 1);
+                self.tries_at(&place.visit.situation);
+                return None;
+            };
+            let behind = add_fault(&mut plan, &scenario, &place.visit, &self.columns[column], draw);
+            self.last = Some(Attempt { input: codec::encode(&plan), place, column, behind, stay: stay + 1, round });
+            return Some(plan);
+        }
     }
 
-    /// The rows and columns of the pairs with the fewest tries.
-    fn least_tried(&self) -> Vec<(Situation, usize)> {
-        let mut all = Vec::new();
-        for (situation, known) in &self.known {
-            let counted = self.ledger.rows().get(&Row::from(situation));
-            for (column, own) in &known.columns {
-                let counted = counted.and_then(|tries| tries.get(&self.columns[*column].name));
-                all.push((own.saturating_add(*counted.unwrap_or(&0)), *situation, *column));
-            }
-        }
-        let fewest = all.iter().map(|pair| pair.0).min();
-        all.into_iter()
-            .filter(|pair| Some(pair.0) == fewest)
-            .map(|(_, situation, column)| (situation, column))
-            .collect()
+    /// One of the rows with the fewest tries. Each kind of site gets as many turns, since a server has hundreds of log lines and
+    /// functions for each rename.
+    fn next_row(&self, draw: &mut Draw) -> Option<&Known> {
+        let round = self.known.values().map(Known::round).min()?;
+        let open = || self.known.iter().filter(|(_, known)| known.round() == round);
+        let kinds: BTreeSet<_> = open().map(|(situation, _)| kind_of(&situation.site)).collect();
+        let kind = *kinds.iter().nth(draw.below(kinds.len() as u64) as usize)?;
+        let rows = open().filter(|(situation, _)| kind_of(&situation.site) == kind);
+        by_weight(rows.map(|(at, known)| (known, known.left() * self.focus.weight_of_site(at.site.name))), draw)
     }
 }
 
-/// The plan of a place with this fault at its visit, and the number of actions behind the fault's first one.
-fn continued(choice: &Choice, Place { input, visit }: &Place, column: &Column, draw: &mut Draw) -> (Plan, usize) {
-    let mut plan = open_ended(input);
-    let config = &choice.pick(plan.scenario).config;
+fn kind_of(site: &Site) -> (Deed, bool) {
+    (if let Deed::Step { .. } = site.deed { Deed::Step { sends: 0 } } else { site.deed }, site.is_before)
+}
+
+/// Adds this fault at a visit of the plan's run. Returns the number of actions behind the fault's first one.
+fn add_fault(plan: &mut Plan, scenario: &Scenario, visit: &SiteVisit, column: &Column, draw: &mut Draw) -> usize {
     // The run has not come to these branches.
     let is_later = |action: &Action| is_branch(action) && matches!(action.when, When::At(at) if at > visit.since);
     plan.actions.truncate(plan.actions.iter().position(is_later).unwrap_or(usize::MAX));
     plan.actions.push(Action { when: When::At(visit.since), what: ActionKind::Branch { draws: 0 } });
-    let (first, faults) = (plan.actions.len(), (column.make)(draw, config.cluster.replicas));
-    plan.actions.extend(faults.iter().map(|what| Action { when: visit.at_site.into(), what: *what }));
+    let (first, faults) = (plan.actions.len(), (column.make)(draw, scenario));
+    for mut what in faults.iter().copied() {
+        let node = visit.at_site.replica.filter(|_| column.precedes());
+        what.target_mut().into_iter().zip(node).for_each(|(target, id)| *target = Target::Replica(id));
+        plan.actions
+            .push(Action { when: if node.is_some() { When::At(visit.since) } else { visit.at_site.into() }, what });
+    }
     let lasts = faults.iter().filter_map(ActionKind::duration).max().unwrap_or(FAILOVER);
     let heal = visit.since + lasts + draw.magnitude(AFTERMATH, 2);
-    plan.actions.extend((heal < config.heal_at).then_some(Action { when: When::At(heal), what: ActionKind::Heal }));
-    let behind = plan.actions.len() - first - 1;
-    (plan, behind)
+    let is_early = heal < scenario.config.heal_at;
+    plan.actions.extend(is_early.then_some(Action { when: When::At(heal), what: ActionKind::Heal }));
+    plan.actions.len().saturating_sub(first + 1)
 }
 
 #[cfg(test)]
 mod tests {
     use scenarios::__private::{Roster, with_roster};
-    use scenarios::{Layout, Scenario};
-    use sim::__private::{AtSite, Deed, Label, Named, Site};
+    use scenarios::Layout;
+    use sim::__private::{AtSite, Label, Named};
     use sim::protocol::observation::Fault;
 
     use super::*;
@@ -207,7 +257,7 @@ mod tests {
     /// Makes a plan, and reports that its actions have ended so.
     fn attempt(pairs: &mut Pairs, choice: &Choice, seed: u64, outcome: ActionOutcome) -> Plan {
         let plan = pairs.plan(choice, &mut Draw::new(seed, "")).unwrap();
-        pairs.saw(choice, &codec::encode(&plan), (&[], &vec![outcome; plan.actions.len()]), true);
+        pairs.count_try(&codec::encode(&plan), &vec![outcome; plan.actions.len()]);
         plan
     }
 
@@ -217,22 +267,32 @@ mod tests {
     fn no_pair_is_tried_twice_before_each_was_tried_and_new_sites_come_first() {
         let choice = choice(&[]);
         let mut pairs = Pairs::new(&choice).unwrap();
-        pairs.saw(&choice, &[], (&[visit(1, true), visit(2, false)], &[]), true);
+        pairs.meet(&choice, &[], [visit(1, true), visit(2, false)].into_iter(), true);
         let all = pairs.ledger.extent().all;
         for tried in 1..=all {
             attempt(&mut pairs, &choice, tried as u64, DONE);
             assert_eq!(pairs.ledger.extent().tried, tried);
         }
-        pairs.saw(&choice, &[], (&[visit(3, false)], &[]), true);
+        pairs.meet(&choice, &[], [visit(3, false)].into_iter(), true);
         let plan = attempt(&mut pairs, &choice, 0, DONE);
         assert_eq!(AtSite::of(&plan.actions[1].when).map(|site| site.name), Some(Label(3)));
+    }
+
+    #[test]
+    fn a_kind_of_site_with_few_rows_gets_as_many_turns_as_one_with_many() {
+        let choice = choice(&[]);
+        let mut pairs = Pairs::new(&choice).unwrap();
+        pairs.meet(&choice, &[], (1..=500).map(|name| visit(name, false)).chain([visit(0, true)]), true);
+        let is_rare =
+            |seed: &u64| pairs.next_row(&mut Draw::new(*seed, "")).unwrap().place.visit.situation.site.is_before;
+        assert!((30..70).contains(&(0..100).filter(is_rare).count()));
     }
 
     #[test]
     fn a_fault_that_has_not_taken_place_is_not_counted_and_holds_up_no_other() {
         let choice = choice(&[]);
         let mut pairs = Pairs::new(&choice).unwrap();
-        pairs.saw(&choice, &[], (&[visit(1, true)], &[]), true);
+        pairs.meet(&choice, &[], [visit(1, true)].into_iter(), true);
         let all = pairs.ledger.extent().all;
         let faults =
             (0..all as u64).map(|seed| attempt(&mut pairs, &choice, seed, ActionOutcome::NotDue).actions[1].what);
