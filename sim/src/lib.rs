@@ -69,7 +69,7 @@ pub mod __private {
     pub use crate::plan::at_site::AtSite;
     pub use crate::plan::label::Label;
     pub use crate::plan::named::Named;
-    pub use crate::world::at_sites::{stops, visit};
+    pub use crate::world::at_sites::{awaited, is_in_last_part, stops, visit};
 }
 
 mod released;

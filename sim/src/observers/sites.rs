@@ -16,6 +16,8 @@ use crate::protocol::observation::Fault;
 
 /// A run keeps no more visits.
 pub(super) const VISITS_MAX: usize = 4_096;
+/// Entries of functions have a bound of their own, since a server makes thousands of them at once.
+const ENTRIES_MAX: usize = 8_192;
 
 /// What a server does at a site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,6 +46,8 @@ pub enum Deed {
         /// A bit for each kind of message that it sends.
         sends: u32,
     },
+    /// It enters a function. Only the moment before the first instruction is a site.
+    Enter,
 }
 
 /// A step of a server.
@@ -96,6 +100,10 @@ pub(crate) struct Sites {
     counts: BTreeMap<Situation, u32>,
     /// The first, second, fourth and so on of these visits, since the last branch.
     pub visits: Vec<SiteVisit>,
+    /// How many of them are entries of functions.
+    entries: usize,
+    /// How many branches of the plan have begun.
+    pub branches: usize,
 }
 
 /// The last time before this one that an input can express. The set-up ends at time 0, and no branch comes before that.
@@ -120,6 +128,12 @@ impl Sites {
         own.map(|(_, site)| (site.name, site.count)).collect()
     }
 
+    /// The sites at which an action waits for a node, with or without a delay, each with the number of the visit.
+    pub fn awaited_of(&self, id: ReplicaId) -> Vec<(Label, u8)> {
+        let own = self.armed.iter().filter(|(_, it)| it.replica.is_none_or(|replica| replica == id));
+        own.map(|(_, site)| (site.name, site.count)).collect()
+    }
+
     /// Whether an action is due at the site at which this node stands.
     pub fn holds(&self, id: ReplicaId) -> bool {
         self.due.iter().any(|(_, subject)| *subject == id)
@@ -140,6 +154,10 @@ impl Sites {
     /// Notes a visit for the search.
     pub fn note(&mut self, (at, id): (Time, ReplicaId), site: Site, role: Label) {
         let Some(since) = time_before(at) else { return };
+        let situation = Situation { site, role };
+        if site.deed == Deed::Enter {
+            return self.note_entry((since, id), situation);
+        }
         if std::mem::replace(&mut self.recent.0, since) != since {
             self.recent.1.clear();
         }
@@ -147,12 +165,22 @@ impl Sites {
             return;
         }
         self.recent.1.push((site.name, id));
-        let situation = Situation { site, role };
         let seen = self.counts.entry(situation).or_default();
         *seen += 1;
-        if seen.is_power_of_two() && self.visits.len() < VISITS_MAX {
+        if seen.is_power_of_two() && self.visits.len() - self.entries < VISITS_MAX {
             let count = self.recent.1.iter().filter(|visit| **visit == (site.name, id)).count() as u8;
             let at_site = AtSite { name: site.name, replica: Some(id), count, delay: 0 };
+            self.visits.push(SiteVisit { situation, since, at_site, faults: self.faults });
+        }
+    }
+
+    /// A node reports only some entries of a function, so the visit stands for the first one since that time.
+    fn note_entry(&mut self, (since, id): (Time, ReplicaId), situation: Situation) {
+        let seen = self.counts.entry(situation).or_default();
+        *seen += 1;
+        if seen.is_power_of_two() && self.entries < ENTRIES_MAX {
+            self.entries += 1;
+            let at_site = AtSite { name: situation.site.name, replica: Some(id), count: 1, delay: 0 };
             self.visits.push(SiteVisit { situation, since, at_site, faults: self.faults });
         }
     }
@@ -175,6 +203,7 @@ impl Sites {
     pub fn branch(&mut self) {
         self.steps.visits.clear();
         self.steps.count_anew();
+        (self.entries, self.branches) = (0, self.branches + 1);
         self.visits.clear();
         self.counts.clear();
     }
@@ -215,5 +244,16 @@ mod tests {
         }
         let kept: Vec<_> = sites.visits.iter().map(|visit| (visit.since, visit.at_site.count)).collect();
         assert_eq!(kept, [(0, 1), (0, 2), (TIME_UNIT, 2)]);
+    }
+
+    #[test]
+    fn entries_of_functions_leave_room_for_the_other_visits() {
+        let (mut sites, site) = (Sites::default(), |name, deed| Site { name, deed, is_before: true, line: None });
+        for name in 1..=2 * ENTRIES_MAX as u32 {
+            sites.note((1, ONE), site(Label(name), Deed::Enter), Label(0));
+        }
+        sites.note((1, ONE), site(Label(0), Deed::Write), Label(0));
+        assert_eq!(sites.visits.len(), ENTRIES_MAX + 1);
+        assert_eq!(sites.visits[ENTRIES_MAX].situation.site.deed, Deed::Write);
     }
 }

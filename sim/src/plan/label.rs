@@ -26,15 +26,18 @@ fn texts() -> MutexGuard<'static, BTreeMap<Label, String>> {
 impl Label {
     /// The label of a text.
     pub fn of(text: &str) -> Label {
-        let symbols = || text.chars().take(TEXT_MAX);
-        // FNV-1a.
-        let label =
-            Label(symbols().fold(0x811C_9DC5, |hash: u32, it| (hash ^ u32::from(it)).wrapping_mul(0x0100_0193)));
-        let mut texts = texts();
+        let (label, mut texts) = (Label::without_text(text), texts());
         if texts.len() < TEXTS_MAX {
-            texts.entry(label).or_insert_with(|| symbols().collect());
+            texts.entry(label).or_insert_with(|| text.chars().take(TEXT_MAX).collect());
         }
         label
+    }
+
+    /// The same label, but the process does not remember the text.
+    pub fn without_text(text: &str) -> Label {
+        // FNV-1a.
+        let symbols = text.chars().take(TEXT_MAX);
+        Label(symbols.fold(0x811C_9DC5, |hash: u32, it| (hash ^ u32::from(it)).wrapping_mul(0x0100_0193)))
     }
 
     /// Its text, if this process has seen it. It may have any characters.

@@ -4,6 +4,7 @@ use crate::base::ids::ReplicaId;
 use crate::observers::sites::Site;
 use crate::observers::step_sites::StepVisit;
 use crate::observers::triggers::Fired;
+use crate::plan::ActionKind;
 use crate::plan::label::Label;
 use crate::world::core::Core;
 use crate::world::event::Event;
@@ -13,6 +14,17 @@ use crate::world::system::{Env, System};
 /// to wait for an action.
 pub fn stops<S: System>(env: &Env<'_, S>) -> Option<Vec<(Label, u8)>> {
     (!env.core.sites.holds(env.id)).then(|| env.core.sites.stops_of(env.id))
+}
+
+/// The sites of which this replica has to report each visit, each with the number of visits that an action still waits for.
+pub fn awaited<S: System>(env: &Env<'_, S>) -> Vec<(Label, u8)> {
+    env.core.sites.awaited_of(env.id)
+}
+
+/// Whether the set-up and the last branch of the plan lie behind. A search learns of no visit before that.
+pub fn is_in_last_part<S: System>(env: &Env<'_, S>) -> bool {
+    let branches = env.core.actions.iter().filter(|action| matches!(action.what, ActionKind::Branch { .. }));
+    env.core.now > 0 && env.core.sites.branches >= branches.count()
 }
 
 /// This replica has come to a site, in this role.
