@@ -5,11 +5,12 @@ use std::collections::BTreeSet;
 use std::fmt::Debug;
 use std::path::PathBuf;
 use std::rc::Rc;
+use std::sync::mpsc::Sender;
 
 use sim::history::Clients;
 use sim::{ActionKind, Case, ReplicaId, Runner};
 
-use crate::__private::{Facts, Roster};
+use crate::__private::{Entered, Facts, Roster};
 use crate::Layout;
 
 /// The content of the file that describes a system. It answers what the constants of [`System`](sim::System) answer for others.
@@ -39,6 +40,11 @@ pub trait Description: Debug + Send + Sync {
     #[doc(hidden)]
     fn facts(&'static self, _case: &Case, _broken: Option<(&str, &str)>) -> Facts {
         Facts::default()
+    }
+    /// A world for a search, whose runs also report the functions that its programs enter. This method is no API.
+    #[doc(hidden)]
+    fn world_of_search(&'static self, _news: Sender<Entered>) -> Box<dyn Runner> {
+        self.world(Inspection::default())
     }
     /// Its roles and operations. This method is no API.
     #[doc(hidden)]

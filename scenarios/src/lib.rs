@@ -27,6 +27,7 @@ mod draw;
 mod earlier;
 mod entry;
 mod file;
+mod functions;
 mod layout;
 mod lies;
 mod neutral;

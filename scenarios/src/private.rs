@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+pub use crate::functions::{Entered, Functions};
 pub use crate::roster::{Roster, admits, exact_fault, roster_of, with_roster};
 
 /// A `reachable` property whose message begins like this is a remark of vopr on a run, and no assertion of the system.

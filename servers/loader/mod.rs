@@ -123,6 +123,8 @@ fn obey() -> ! {
                     syscall(call::CLOSE, [file]);
                     result
                 }
+                order::GO_ON => switch::enter(threads::current()),
+                order::END_TURN => threads::end_turn(),
                 order::FORK => fork(),
                 order::EXECUTE => syscall(number, [first, second, third, fourth, fifth, sixth]),
                 _ => exit(failure::SET_UP),

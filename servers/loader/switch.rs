@@ -1,23 +1,27 @@
 //! Leaving a thread of the program by a signal, and entering one again.
 
 use core::arch::{asm, naked_asm};
-use core::sync::atomic::{AtomicBool, Ordering::SeqCst};
+use core::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
 
 use super::linux::{call, exit, must, return_from_signal, syscall};
-use super::protocol::register::{FS, GS, RAX, RCX, RDX, RIP};
+use super::protocol::register::{EXCEPTION, FS, GS, RAX, RCX, RDX, RIP};
 use super::protocol::{CONTEXTS, Context, EXTENDED_BYTES, failure, report};
-use super::{clocks, send, threads};
+use super::{clocks, obey, send, threads};
 
+const SIGTRAP: i32 = 5;
 const SIGSEGV: i32 = 11;
 const SIGPROF: i32 = 27;
 const SIGSYS: i32 = 31;
-/// SIGILL, SIGTRAP, SIGBUS and SIGFPE are the others.
-const CAUGHT: [i32; 6] = [4, 5, 7, 8, SIGSEGV, SIGSYS];
+/// SIGILL, SIGBUS and SIGFPE are the others.
+const CAUGHT: [i32; 6] = [4, SIGTRAP, 7, 8, SIGSEGV, SIGSYS];
 /// The code of a general protection fault.
 const SI_KERNEL: i32 = 0x80;
 
 /// Whether a thread of the program is running, as opposed to the loader.
 static IN_PROGRAM: AtomicBool = AtomicBool::new(false);
+/// The last processor exception that was no trap. Linux repeats the last one in each frame, where a signal handler of the program
+/// would find that of a breakpoint.
+static LAST_EXCEPTION: [AtomicU64; 2] = [AtomicU64::new(0), AtomicU64::new(0)];
 
 /// The start of a `siginfo_t`.
 #[repr(C)]
@@ -69,13 +73,22 @@ unsafe extern "C" fn trap(signal: i32, info: &Info, frame: &Frame) -> ! {
     if info.code <= 0 {
         exit(failure::SIGNAL);
     }
+    if signal != SIGSYS && signal != SIGTRAP {
+        LAST_EXCEPTION.iter().zip(EXCEPTION).for_each(|(last, place)| last.store(frame.registers[place], SeqCst));
+    }
     // The loader has followed a bad pointer in a call's arguments. vopr will answer with EFAULT.
     if !IN_PROGRAM.swap(false, SeqCst) {
         threads::ask_vopr();
     }
     // SAFETY: only the running thread's context is referenced, and Linux has written the frame.
     let registers = unsafe { save(frame, &mut *context(threads::current())) };
+    if signal == SIGTRAP {
+        // Only vopr knows whether it is one of its breakpoints.
+        send([report::TRAP, threads::current() as u64 | (info.code as u64) << 32, info.address], &[]);
+        obey();
+    }
     if signal == SIGSYS {
+        LAST_EXCEPTION.iter().zip(EXCEPTION).for_each(|(last, place)| registers[place] = last.load(SeqCst));
         // A call through the interface for 32 bits gets a number that no call has.
         threads::on_call(if info.architecture == 0xC000_003E { i64::from(info.call) as u64 } else { u64::MAX });
     }

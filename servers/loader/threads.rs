@@ -59,6 +59,10 @@ pub fn on_fault(signal: i32, code: i32, address: u64) -> ! {
     state.report()
 }
 
+pub fn end_turn() -> ! {
+    state().report()
+}
+
 pub fn ask_vopr() -> ! {
     let state = state();
     state.log(event::CALL, state.turn.slot, 0);

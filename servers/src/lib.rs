@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `process` | a real process under the loader (`loader/`); all unsafe code of this crate is in its `raw.rs` |
 //! | `model` | files, TCP and ports, without processes |
+//! | `functions` | the functions of executable files, whose entries are sites |
 //! | `kernel` | a machine: its threads, and their system calls |
 //! | `cluster` | machines as the replicas of a world; the file that describes a cluster; clients |
 //!
@@ -11,6 +12,7 @@
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 mod cluster;
+mod functions;
 mod kernel;
 mod model;
 mod process;

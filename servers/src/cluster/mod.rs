@@ -42,14 +42,18 @@ mod trial;
 mod visits;
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::mpsc::Sender;
 
 use file::Cluster;
 pub use replica::Servers;
-use scenarios::__private::{Facts, Roster};
+use scenarios::__private::{Entered, Facts, Roster};
 use scenarios::Layout;
 use scenarios::described::{Description, Inspection};
 use sim::history::Clients;
 use sim::{ActionKind, Case, Runner};
+
+use crate::functions::Survey;
 
 /// Reads the text of the cluster file at this absolute path, and checks its programs without running them.
 ///
@@ -69,6 +73,11 @@ impl Description for Cluster {
     fn world(&'static self, inspection: Inspection) -> Box<dyn Runner> {
         let mut site = deployment::Site::new(self);
         site.inspection = inspection;
+        Box::new(runner::ClusterRunner::new(site, |_| {}))
+    }
+    fn world_of_search(&'static self, news: Sender<Entered>) -> Box<dyn Runner> {
+        let mut site = deployment::Site::new(self);
+        site.shared.survey = (self.keys.functions != Some(false)).then(|| Arc::new(Survey::new(news)));
         Box::new(runner::ClusterRunner::new(site, |_| {}))
     }
     fn try_out(&'static self) -> Result<(), String> {

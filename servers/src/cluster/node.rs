@@ -181,7 +181,8 @@ impl Node {
         let (cluster, shared) = (shared.cluster, shared.clone());
         let endpoint =
             cluster.keys.maelstrom.then(|| Endpoint::new(place, cluster.has_topology(), shared.services.clone()));
-        let machine = Machine::new(place.id, machines, files, seed);
+        let mut machine = Machine::new(place.id, machines, files, seed);
+        machine.function_entries().survey.clone_from(&shared.survey);
         // Numbers from before a crash are not used again.
         let counter = seed >> 40 << 24;
         let (processes, offsets) = Default::default();
@@ -245,6 +246,7 @@ impl Node {
         for (position, command) in own.or(role.node.as_ref()).into_iter().chain(&role.sidecars.0).enumerate() {
             if self.server(position).is_none() {
                 let process = self.start(command, self.place, Job::Server(position))?;
+                self.machine.function_entries().commands.push(process);
                 if let Some(endpoint) = self.endpoint.as_mut().filter(|_| position == 0) {
                     self.machine.feed(process, &endpoint.greet());
                 }

@@ -57,7 +57,9 @@ impl Originals {
         let ready = match self.kept.iter().position(|(own, _)| *own == size) {
             Some(place) => {
                 self.kept[place..].rotate_left(1);
-                return self.kept.last().expect("it was just found").1.copy();
+                let (_, original) = self.kept.last_mut().expect("it was just found");
+                original.machines.values_mut().for_each(|(node, _)| node.machine.renew_breakpoints());
+                return original.copy();
             }
             None => Ready::set_up(shared, size, keeps_calls)?,
         };

@@ -40,6 +40,7 @@ fn entry(property: &'static Property, reached: bool) -> Met {
 
 impl Runner for ClusterRunner {
     fn run(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
+        self.site.shared.survey.iter().for_each(|survey| survey.begin_run());
         let outcome = self.world.run_branch(case, branch, record);
         self.properties = self.world.properties().to_vec();
         for &(property, reached) in &self.site.run().listed {

@@ -1,14 +1,17 @@
-//! What the machines of a cluster have in common: the start of their clocks, Maelstrom's services, and the spare clients.
+//! What the machines of a cluster have in common: the start of their clocks, Maelstrom's services, the spare clients,
+//! and the survey of their functions.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use sim::Time;
 use sim::base::time::SECOND;
 
 use super::file::{Cluster, Place};
 use super::services::Services;
+use crate::functions::Survey;
 use crate::kernel::{Id, Machine, Spare};
 use crate::process::Launch;
 
@@ -25,11 +28,13 @@ pub(super) struct Shared {
     /// Those of the run that is under way. Whoever keeps a copy of the machines keeps the content of this cell, too.
     pub services: Rc<RefCell<Services>>,
     spares: Rc<RefCell<Spares>>,
+    /// The functions that the runs of a search have entered.
+    pub survey: Option<Arc<Survey>>,
 }
 
 impl Shared {
     pub fn new(cluster: &'static Cluster) -> Shared {
-        Shared { cluster, services: Rc::default(), spares: Rc::default() }
+        Shared { cluster, services: Rc::default(), spares: Rc::default(), survey: None }
     }
 
     /// Starts a copy of the spare client of a place. Returns `None` if there is no spare.

@@ -11,6 +11,11 @@ impl Servers {
         let servers = self.node.servers();
         let sites = self.node.machine.sites();
         (sites.servers, sites.stops, sites.speaks_maelstrom) = (servers, stops, self.site.cluster.keys.maelstrom);
+        let entries = self.node.machine.function_entries();
+        entries.awaited = world::awaited(env);
+        if let Some(survey) = &entries.survey {
+            entries.round = survey.round(world::is_in_last_part(env));
+        }
         true
     }
 

@@ -68,7 +68,8 @@ impl Machine {
         let fault = self.exact.waiting.iter().position(fits).map(|place| self.exact.waiting.remove(place));
         match (fault, step) {
             (Some(Exact::Hold(span)), step) => {
-                let before = step.map(|step| format!(" before {}", step.words)).unwrap_or_default();
+                let site = step.map(|step| format!("before {}", step.words)).or_else(|| self.words_of_entry());
+                let before = site.map(|site| format!(" {site}")).unwrap_or_default();
                 self.exact.hits.push((format!("a thread is held{before}"), false));
                 self.exact.held.push(self.current);
                 self.thread().held_until = self.clocks[0] + span;

@@ -1,18 +1,22 @@
 //! `execve`: a process gets a new real process, into which its program is loaded.
 
+use std::ffi::OsStr;
 use std::fs::File;
-use std::os::unix::ffi::OsStringExt;
+use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::os::unix::fs::MetadataExt;
+use std::path::Path;
 
 use rustix::io::Errno;
 use sim::base::random::prf;
 
+use super::breakpoints::Breakpoints;
 use super::identity::USER;
 use super::mapping::WHOLE;
 use super::operands::Address;
 use super::paths::{Place, host_error};
 use super::signals::ThreadSignals;
 use super::{Answer, Image, Machine, Stop, Thread, refused};
+use crate::functions::Executable;
 use crate::process::{Elf, Format, Invocation, PAGE, Space, file_in_memory};
 
 /// The most bytes of one argument or variable, and of all together with their pointers.
@@ -106,7 +110,10 @@ impl Machine {
             stack_bytes: self.task().limit(libc::RLIMIT_STACK)[0].clamp(8 << 20, 512 << 20).next_multiple_of(PAGE),
         };
         let mut space = Space::new().or_else(|why| refused(format!(" ({why})")))?;
-        let context = elf.load(linker.as_ref(), &mut space, &invocation)?;
+        let (context, shift) = elf.load(linker.as_ref(), &mut space, &invocation)?;
+        let on_host = Some(Path::new(OsStr::from_bytes(&program))).filter(|path| self.host_files.contains(*path));
+        let breakpoints =
+            on_host.and_then(|path| Executable::of(path, elf.file())).map(|it| Breakpoints::new(it, shift));
 
         // The calling thread becomes the only one, and takes the id of the process.
         let signals = ThreadSignals::inherit(&self.thread().signals, true);
@@ -119,7 +126,7 @@ impl Machine {
         self.current = process;
         self.thread().set_name(path.rsplit(|byte| *byte == b'/').next().unwrap_or_default());
 
-        let image = self.add_image(Image::new(space));
+        let image = self.add_image(Image { breakpoints, ..Image::new(space) });
         let task = self.task();
         let old_image = std::mem::replace(&mut task.image, image);
         (task.program, task.arguments) = (program, arguments);

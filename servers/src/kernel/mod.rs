@@ -8,6 +8,7 @@
 mod aio;
 mod arguments;
 mod attributes;
+mod breakpoints;
 mod clocks;
 mod commands;
 mod control;
@@ -16,6 +17,7 @@ mod crashes;
 mod descriptors;
 mod dispatch;
 mod edges;
+mod entries;
 mod exact;
 mod exec;
 mod futex;
@@ -213,6 +215,8 @@ struct Thread {
     is_cut_short: bool,
     /// The site of its last log line, and how many more steps belong to that line.
     line: Option<(Label, u8)>,
+    /// The entry of a function at which it has stopped, until it goes on from there.
+    entry: Option<usize>,
     /// How often in a row it has asked not to wait, and found nothing to do.
     idle: u32,
     /// How often in that time the loader has reported that it keeps reading a clock.
@@ -273,11 +277,13 @@ struct Image {
     /// The thread in each slot of the loader.
     threads: Vec<Option<Id>>,
     edges: Vec<edges::Flags>,
+    /// `None` if the functions of its program are no sites.
+    breakpoints: Option<breakpoints::Breakpoints>,
 }
 
 impl Image {
     fn new(space: Space) -> Image {
-        Image { space, threads: Vec::new(), edges: Vec::new() }
+        Image { space, threads: Vec::new(), edges: Vec::new(), breakpoints: None }
     }
 }
 
@@ -366,6 +372,7 @@ pub struct Machine {
     effort: scheduler::Effort,
     holding: holding::Holding,
     sites: sites::Sites,
+    entries: entries::Entries,
     exact: exact::ExactFaults,
     locks: locks::LockTable,
     aio: aio::Contexts,
@@ -412,6 +419,7 @@ impl Machine {
             effort: scheduler::Effort::default(),
             holding: holding::Holding::default(),
             sites: sites::Sites::default(),
+            entries: entries::Entries::default(),
             exact: exact::ExactFaults::default(),
             locks: locks::LockTable::default(),
             aio: aio::Contexts::new(),

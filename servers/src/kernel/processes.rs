@@ -162,7 +162,8 @@ impl Machine {
         let mut image = self.task().image;
         if flags & CLONE_VM == 0 {
             let space = self.image().space.fork().or_else(|why| refused(format!(" ({why})")))?;
-            image = self.add_image(Image::new(space));
+            let breakpoints = self.image().breakpoints.clone();
+            image = self.add_image(Image { breakpoints, ..Image::new(space) });
         }
         for fd in self.task().descriptors.keys().copied().collect::<Vec<_>>() {
             self.share(fd)?;

@@ -97,7 +97,9 @@ impl Machine {
 
     fn can_go_on_from_site(&self, id: Id) -> bool {
         self.threads.get(&id).is_some_and(|thread| {
-            matches!(thread.wait, Wait::Turn | Wait::Return(_)) && !self.is_stopped(thread) && !self.is_held(thread)
+            matches!(thread.wait, Wait::Turn | Wait::Return(_) | Wait::Resume)
+                && !self.is_stopped(thread)
+                && !self.is_held(thread)
         })
     }
 
@@ -182,14 +184,26 @@ impl Machine {
             may_switch: is_alone && self.pending.iter().all(|signal| signal.process != process),
             quiet_epoll: if self.thread().idle < IDLE_MAX { self.quiet_epoll() } else { None },
         };
+        self.plant_breakpoints()?;
         self.image().space.process.begin_turn(&turn);
-        for _ in 0..COMPUTING_MAX / BUSY_MILLISECONDS {
-            let Report::Done { readings, events } = self.image().space.process.next_report()? else {
-                self.check_memory()?;
-                continue;
+        let (mut computed, mut last) = (0, None);
+        while computed < COMPUTING_MAX {
+            let (readings, events) = match self.image().space.process.next_report()? {
+                Report::Done { readings, events } => (readings, events),
+                Report::Busy => {
+                    computed += BUSY_MILLISECONDS;
+                    self.check_memory()?;
+                    continue;
+                }
+                Report::Trap(trap) => {
+                    last = self.on_trap(trap)?.map(|event| (trap.slot, event));
+                    self.memory().leave_trap(last.is_none());
+                    continue;
+                }
             };
             self.readings = readings;
-            for (slot, event) in events {
+            self.end_single_step()?;
+            for (slot, event) in events.into_iter().chain(last) {
                 let thread = self.images[&image].threads.get(slot).copied().flatten();
                 self.note(
                     thread.ok_or_else(|| "a program has overwritten the memory of vopr's loader".to_string())?,
@@ -234,6 +248,10 @@ impl Machine {
                 self.moment.1 += 1;
                 self.effort.calls += 1;
                 self.note_return(result);
+            }
+            Event::Entered(entry) => {
+                (thread.wait, thread.entry) = (Wait::Resume, Some(entry));
+                self.stop_at_site();
             }
             Event::Yielded => self.note_clock_poll(),
             Event::Fault { signal, code, address } => {

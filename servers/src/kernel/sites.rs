@@ -1,5 +1,5 @@
 //! The sites of servers: their log lines, their calls on files, and their sends. A machine names each, and ends its
-//! event at one that an action waits for.
+//! event at one that an action waits for. `entries.rs` adds the entries of their functions.
 //!
 //! Naming a site changes nothing in a run.
 
@@ -52,12 +52,24 @@ pub(crate) struct Sites {
     pub(super) stopped: Option<Id>,
 }
 
+impl Sites {
+    /// A thread comes to a site. Returns whether the machine has to stop there.
+    pub(super) fn arrive(&mut self, site: Site) -> bool {
+        self.visits.push(site);
+        let is_over = |(awaited, left): &mut (Label, u8)| {
+            *left -= u8::from(*awaited == site.name);
+            *left == 0
+        };
+        self.stops.extract_if(.., is_over).count() > 0
+    }
+}
+
 impl Machine {
     pub(crate) fn sites(&mut self) -> &mut Sites {
         &mut self.sites
     }
 
-    fn is_server(&mut self) -> bool {
+    pub(super) fn is_server(&mut self) -> bool {
         let command = self.task().command;
         self.sites.servers.contains(&command)
     }
@@ -101,16 +113,15 @@ impl Machine {
             unchanged => unchanged,
         };
         let line = last.filter(|_| deed != Deed::Line).map(|(line, _)| line);
-        self.sites.visits.push(Site { name, deed, is_before, line });
-        let is_over = |(awaited, left): &mut (Label, u8)| {
-            *left -= u8::from(*awaited == name);
-            *left == 0
-        };
-        let stops = self.sites.stops.extract_if(.., is_over).count() > 0;
+        let stops = self.sites.arrive(Site { name, deed, is_before, line });
         if stops {
-            (self.pace.is_midway, self.sites.stopped) = (true, Some(self.current));
+            self.stop_at_site();
         }
         stops
+    }
+
+    pub(super) fn stop_at_site(&mut self) {
+        (self.pace.is_midway, self.sites.stopped) = (true, Some(self.current));
     }
 
     fn step_of_call(&mut self) -> Option<Step> {

@@ -41,7 +41,8 @@ impl SharedMemory {
 
 impl Image {
     pub(super) fn fork(&self) -> Result<Image, String> {
-        Ok(Image { space: self.space.fork()?, threads: self.threads.clone(), edges: self.edges.clone() })
+        let (threads, edges, breakpoints) = (self.threads.clone(), self.edges.clone(), self.breakpoints.clone());
+        Ok(Image { space: self.space.fork()?, threads, edges, breakpoints })
     }
 }
 
@@ -91,6 +92,7 @@ impl Machine {
             effort: self.effort.clone(),
             holding: self.holding.clone(),
             sites: self.sites.clone(),
+            entries: self.entries.clone(),
             exact: self.exact.clone(),
             host_files: self.host_files.clone(),
             locks: self.locks.clone(),

@@ -33,6 +33,7 @@ impl Thread {
             step: None,
             is_cut_short: false,
             line: None,
+            entry: None,
             idle: 0,
             clock_polls: 0,
             clear: 0,

@@ -29,7 +29,7 @@ impl Context {
     }
 }
 
-fn address_of(slot: usize) -> u64 {
+pub(super) fn address_of(slot: usize) -> u64 {
     CONTEXTS + (slot * size_of::<Context>()) as u64
 }
 

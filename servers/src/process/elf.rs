@@ -143,8 +143,17 @@ impl Elf {
         Ok((shift, end.wrapping_add(shift)))
     }
 
-    /// Fills an empty address space. Returns the registers with which its first thread starts.
-    pub fn load(&self, linker: Option<&Elf>, space: &mut Space, invocation: &Invocation<'_>) -> Result<Context, Errno> {
+    pub fn file(&self) -> &File {
+        &self.file
+    }
+
+    /// Fills an empty address space. Returns the registers with which its first thread starts, and how far it was moved.
+    pub fn load(
+        &self,
+        linker: Option<&Elf>,
+        space: &mut Space,
+        invocation: &Invocation<'_>,
+    ) -> Result<(Context, u64), Errno> {
         let (shift, end) = self.map(space, PROGRAM_BASE)?;
         space.heap = end..end;
         let linker_shift = linker.map_or(Ok(0), |linker| linker.map(space, 0).map(|(shift, _)| shift))?;
@@ -192,6 +201,6 @@ impl Elf {
             .write(texts_start, &bytes)
             .and(space.process.write_words(stack, &table))
             .map_err(|_| Errno::TOOBIG)?;
-        Ok(Context::new(linker.map_or(entry, |linker| linker.entry.wrapping_add(linker_shift)), stack))
+        Ok((Context::new(linker.map_or(entry, |linker| linker.entry.wrapping_add(linker_shift)), stack), shift))
     }
 }

@@ -9,6 +9,7 @@ mod program;
 mod protocol;
 mod raw;
 mod space;
+mod traps;
 mod turn;
 
 use std::cell::{Cell, RefCell};
@@ -32,7 +33,8 @@ pub use program::Program;
 pub(crate) use protocol::{BUSY_MILLISECONDS, Context, EXTENDED_BYTES, SLOTS, TURN_CALLS, Turn, keeps_turn, register};
 use protocol::{Order, failure, order};
 pub(crate) use space::{Object, PAGE, Request, STACK_END, Source, Space};
-pub(crate) use turn::{Call, Event, Report};
+pub(crate) use traps::{BREAKPOINT, Patch};
+pub(crate) use turn::{Call, Event, Report, Trap};
 
 /// What to start.
 #[derive(Clone, Debug)]

@@ -52,6 +52,8 @@ pub mod register {
     pub const RSP: usize = 15;
     pub const RIP: usize = 16;
     pub const FLAGS: usize = 17;
+    /// The error code and the number of the last processor exception.
+    pub const EXCEPTION: [usize; 2] = [19, 20];
     pub const FS: usize = 23;
     pub const GS: usize = 24;
 }
@@ -81,6 +83,10 @@ pub mod order {
     pub const MAP_FILE: u64 = 2;
     /// Copies the process. The copy takes its two pipes from the socket.
     pub const FORK: u64 = 3;
+    /// After [`super::report::TRAP`]: the thread goes on with the registers of its context.
+    pub const GO_ON: u64 = 4;
+    /// After that report: the turn ends, and only vopr resumes the thread.
+    pub const END_TURN: u64 = 5;
 }
 
 /// The operands of [`order::RUN`].
@@ -139,6 +145,9 @@ pub mod report {
     pub const DONE: u64 = 0;
     /// The program is still computing.
     pub const BUSY: u64 = 1;
+    /// A thread has got `SIGTRAP`, and the turn waits for an order. The value has the thread's slot in its lower half and the
+    /// signal's code in the upper one. The signal's address takes the place of the number of events.
+    pub const TRAP: u64 = 2;
 }
 
 /// The kind of an event plus 256 times the slot of its thread, a value, and a system call's number and arguments.

@@ -27,11 +27,23 @@ pub(crate) enum Event {
     },
     /// It has read a clock so often that it may be waiting for a time.
     Yielded,
+    /// It has stopped at this entry of its program's functions. vopr adds this event itself.
+    Entered(usize),
+}
+
+/// A thread has got `SIGTRAP`, with this code and address.
+#[derive(Clone, Copy)]
+pub(crate) struct Trap {
+    pub slot: usize,
+    pub code: i32,
+    pub address: u64,
 }
 
 pub(crate) enum Report {
     /// The turn goes on.
     Busy,
+    /// The turn waits for [`Process::leave_trap`].
+    Trap(Trap),
     /// The turn is over. Each event comes with the slot of its thread.
     Done { readings: u64, events: Vec<(usize, Event)> },
 }
@@ -45,6 +57,9 @@ impl Process {
         let [kind, readings, count]: Header = self.receive()?;
         if kind == report::BUSY {
             return Ok(Report::Busy);
+        } else if kind == report::TRAP {
+            let (slot, code) = (readings as usize % SLOTS, (readings >> 32) as i32);
+            return Ok(Report::Trap(Trap { slot, code, address: count }));
         }
         let events = (0..count).map(|_| self.receive().map(decode)).collect::<Result<_, _>>()?;
         Ok(Report::Done { readings, events })

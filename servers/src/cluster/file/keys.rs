@@ -113,6 +113,8 @@ pub(crate) struct Keys {
     pub speed: Option<u8>,
 
     signals: Option<Vec<Source>>,
+    /// Whether a campaign watches which functions the servers enter.
+    pub functions: Option<bool>,
 }
 
 /// The number of the line at this offset of the text.

@@ -1,0 +1,74 @@
+//! The executable file of a process. Its functions are read only when a run needs them, and once in a process.
+
+use std::collections::BTreeMap;
+use std::fs::{File, Metadata};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use super::sections;
+use super::table::Table;
+
+/// Interpreters, shells, and the tools that a script runs before it starts a server. Their functions are not the server's.
+#[rustfmt::skip]
+const FOREIGN: &[&str] = &[
+    "bb", "beam.smp", "bun", "deno", "dotnet", "epmd", "erl_child_setup", "erlexec", "escript", "inet_gethost", "java",
+    "jspawnhelper", "lua", "luajit", "mono", "mono-sgen", "node", "nodejs", "perl", "php", "pypy", "python", "ruby", "tclsh",
+    "ash", "bash", "busybox", "dash", "fish", "ksh", "mksh", "sh", "zsh",
+    "awk", "basename", "cat", "chmod", "chown", "coreutils", "cp", "curl", "cut", "date", "dd", "dirname", "echo", "env", "expr",
+    "find", "flock", "gawk", "getconf", "getopt", "grep", "head", "hostname", "id", "ln", "ls", "mawk", "mkdir", "mktemp", "mv",
+    "nice", "nohup", "nproc", "printf", "readlink", "realpath", "rm", "rmdir", "sed", "seq", "setsid", "sleep", "sort", "stat",
+    "stdbuf", "sync", "tail", "tar", "tee", "test", "timeout", "touch", "tr", "true", "uname", "wc", "which", "xargs",
+];
+
+/// A file of the host, as it was when a process executed it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Executable {
+    path: PathBuf,
+    version: [u64; 5],
+}
+
+fn version_of(file: &Metadata) -> [u64; 5] {
+    [file.dev(), file.ino(), file.len(), file.mtime() as u64, file.mtime_nsec() as u64]
+}
+
+fn is_foreign(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    FOREIGN.contains(&name.trim_end_matches(|it: char| it.is_ascii_digit() || it == '.' || it == '-'))
+}
+
+impl Executable {
+    /// `None` if the functions of this program are no sites.
+    pub fn of(path: &Path, file: &File) -> Option<Executable> {
+        let version = version_of(&file.metadata().ok()?);
+        (!is_foreign(path)).then(|| Executable { path: path.into(), version })
+    }
+
+    /// Its functions. If it cannot be read, the table is empty and says why.
+    pub fn table(&self) -> Arc<Table> {
+        static TABLES: Mutex<BTreeMap<Executable, Arc<Table>>> = Mutex::new(BTreeMap::new());
+        let mut tables = TABLES.lock().unwrap_or_else(PoisonError::into_inner);
+        tables.entry(self.clone()).or_insert_with(|| Arc::new(Table::new(&self.path, self.read()))).clone()
+    }
+
+    fn read(&self) -> Result<sections::Code, String> {
+        let file = File::open(&self.path).map_err(|error| format!("it cannot be opened: {error}"))?;
+        // A breakpoint at an address of another build would corrupt an instruction.
+        if !file.metadata().is_ok_and(|now| version_of(&now) == self.version) {
+            return Err("it was replaced while it ran".into());
+        }
+        sections::read(file, &self.path.file_name().unwrap_or_default().to_string_lossy())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_interpreter_is_foreign_in_every_version() {
+        let foreign = |name: &str| is_foreign(&Path::new("/usr/bin").join(name));
+        assert!(["python3.11", "dash", "java", "perl5.36.0", "mkdir"].map(foreign) == [true; 5]);
+        assert!(["etcd", "redis-server", "node-store"].map(foreign) == [false; 3]);
+    }
+}
