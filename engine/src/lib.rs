@@ -34,6 +34,7 @@ pub mod __private {
     pub use crate::base::lock_file::check_one_copy_of_properties;
     pub use crate::base::verdict::{Asker, Check, Doubt};
     pub use crate::campaigns::evidence::Evidence;
+    pub use crate::campaigns::functions::{PackageReach, ProgramReach};
     pub use crate::campaigns::pairs::{Extent, Ledger, Row};
     pub use crate::measure::bench::canaries::{Canaries, CanaryReport};
     pub use crate::search::judgement::check_scenario;

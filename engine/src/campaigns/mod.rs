@@ -7,6 +7,7 @@ pub mod counts;
 pub mod data_dir;
 pub(crate) mod evidence;
 pub mod finding;
+pub(crate) mod functions;
 pub(crate) mod pairs;
 pub mod reached;
 pub mod unchecked;

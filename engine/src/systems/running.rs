@@ -1,7 +1,9 @@
 //! The engine: runs a case of any system. Every command goes through it.
 
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::mpsc::{Receiver, channel};
 
+use scenarios::__private::Entered;
 use scenarios::described::Inspection;
 use sim::__private::{Exercised, SiteVisit};
 use sim::observers::coverage::{Goal, Moment};
@@ -41,6 +43,8 @@ pub struct Engine {
     /// How many events the last run simulated.
     simulated: u64,
     has_passed: bool,
+    /// What the runs of a search report about the functions of servers.
+    entered: Option<Receiver<Entered>>,
     /// Held while the fields before it are dropped.
     #[cfg(vopr_edges)]
     pub(super) last_turn: Option<edges::Turn>,
@@ -54,14 +58,19 @@ impl Engine {
 
     /// The same; if a file describes the system, its nodes show their files or processes.
     pub fn inspected(system: &'static SystemEntry, inspection: Inspection) -> Self {
+        Engine::of(system, || system.description().map_or_else(system.create, |it| it.world(inspection)))
+    }
+
+    fn of(system: &'static SystemEntry, runner: impl FnOnce() -> Box<dyn Runner>) -> Self {
         // Here, since everything that could install a hook of its own (libFuzzer does) has done so by now.
         sim::base::panics::silence();
         sim::__private::listen_to_checks(checking::mark);
         Engine {
             system,
-            runner: system.description().map_or_else(system.create, |it| it.world(inspection)),
+            runner: runner(),
             simulated: 0,
             has_passed: false,
+            entered: None,
             #[cfg(vopr_edges)]
             last_turn: None,
         }
@@ -87,7 +96,11 @@ impl Engine {
     /// An engine for a search: if the system can be copied, a run continues from the state of an earlier one that is the same up
     /// to a branch of its plan.
     pub fn for_search(system: &'static SystemEntry) -> Self {
-        Engine::new(system).with_snapshots()
+        let (news, entered) = channel();
+        let mut engine =
+            Engine::of(system, || system.description().map_or_else(system.create, |it| it.world_of_search(news)));
+        engine.entered = Some(entered);
+        engine.with_snapshots()
     }
 
     /// An engine for many variants of one case, as `minimize` and `bisect` run them.
@@ -179,6 +192,11 @@ impl Engine {
     pub(crate) fn visits(&self) -> impl Iterator<Item = SiteVisit> {
         let trace = self.runner.trace();
         SiteVisit::of(trace).iter().copied().chain(SiteVisit::of_steps(trace))
+    }
+
+    /// The programs and the functions that runs have come to for the first time, since the last call.
+    pub(crate) fn take_entered(&mut self) -> Vec<Entered> {
+        self.entered.iter().flat_map(Receiver::try_iter).collect()
     }
 
     /// Whether the last run came to its end without a violation.

@@ -4,11 +4,12 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use sim::observers::coverage::REGIONS;
 
+use crate::reports::functions;
 use crate::reports::known::KnownReport;
 use crate::reports::results::{Own, Results};
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
 use crate::reports::unchecked::UncheckedReport;
-use engine::__private::Ledger;
+use engine::__private::{Ledger, ProgramReach};
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::rate;
@@ -94,7 +95,7 @@ fn fuzz(campaign: &Campaign, summary: &Summary) -> Value {
     });
     let again = summary.again.iter().map(|finding| WithStep { finding, step: summary.step(&finding.file) });
     let names: Vec<_> = campaign.targets.iter().map(|target| target.name.as_str()).collect();
-    json!({
+    let mut report = json!({
         "version": terminal::JSON_VERSION, "command": "fuzz", "campaign": campaign.name, "target": names.join(","),
         "targets": targets.collect::<Vec<_>>(), "system": campaign.system.name, "bugs": campaign.bugs,
         "seed": campaign.seed.to_string(), "runs": summary.runs(), "violated": summary.violated(),
@@ -103,7 +104,11 @@ fn fuzz(campaign: &Campaign, summary: &Summary) -> Value {
         "interrupted": summary.interrupted, "findings": with_steps(summary, &summary.findings), "groups": summary.groups(),
         "again": again.collect::<Vec<_>>(),
         "duplicates": with_steps(summary, &summary.duplicates), "deaths": summary.deaths,
-    })
+    });
+    if campaign.system.is_described() {
+        report["functions"] = ProgramReach::read(&campaign.output_directory).iter().map(functions::summary).collect();
+    }
+    report
 }
 
 fn with_steps<'a>(summary: &'a Summary, findings: &'a [Finding]) -> Vec<WithStep<'a, Finding>> {

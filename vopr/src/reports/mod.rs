@@ -20,6 +20,7 @@ use results::Results;
 
 mod campaign;
 mod compact;
+pub(crate) mod functions;
 mod human;
 mod json;
 mod junit;

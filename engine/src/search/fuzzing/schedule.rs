@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use crate::base::error::Error;
 use crate::base::{files, platform, terminal};
 use crate::campaigns::campaign_log::{Log, Record, Started};
+use crate::campaigns::functions;
 use crate::campaigns::pairs::Ledger;
 use crate::cases::crash;
 use crate::search::fuzzing::campaign::{Campaign, Running, Share, Summary};
@@ -92,7 +93,7 @@ impl Campaign {
         Ok(running.summary)
     }
 
-    /// Prepares the file in which the workers of each target count their tries of sites and faults.
+    /// Prepares the files in which the workers count their tries of sites and faults, and the functions that they reach.
     fn begin_ledgers(&self) -> Result<(), Error> {
         for target in &self.targets {
             let (tested, programs) = if self.system.is_described() {
@@ -101,6 +102,10 @@ impl Campaign {
                 ("program", Some(digest_of_build(self.system, &self.bugs)))
             };
             let Some(programs) = programs else { continue };
+            if self.system.is_described() {
+                let failed = |error| Error::io("write the reached functions in", &self.output_directory, &error, OTHER);
+                functions::begin(&self.output_directory, &programs).map_err(failed)?;
+            }
             let had_others = Ledger::begin(&self.output_directory, &target.name, &programs);
             if had_others
                 .map_err(|error| Error::io("write the tried pairs in", &self.output_directory, &error, OTHER))?

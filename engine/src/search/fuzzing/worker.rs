@@ -14,6 +14,7 @@ use crate::base::error::Error;
 use crate::base::terminal;
 use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::finding::Finding;
+use crate::campaigns::functions::Recorder;
 use crate::campaigns::pairs::Ledger;
 use crate::campaigns::reached::States;
 use crate::campaigns::unchecked::{Example, Unchecked};
@@ -99,6 +100,7 @@ struct Worker {
     engine_past_known: Engine,
     target: Target,
     mutator: Mutator,
+    functions: Recorder,
     bugs: Vec<String>,
     output_directory: PathBuf,
     last_input: LastInput,
@@ -161,6 +163,7 @@ pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, d
         engine,
         engine_past_known: Engine::without_coverage(system),
         mutator: Mutator::new(&target.choice).with_ledger(Ledger::open(&options.output_dir, &target.name)),
+        functions: Recorder::new(&options.output_dir),
         target,
         bugs,
         output_directory: options.output_dir.clone(),
@@ -312,7 +315,7 @@ impl Harness for Worker {
                 .iter()
                 .try_for_each(|runs| runs.save(&self.kmb(&case, input, &outcome), &self.output_directory).map(drop))
         });
-        if let Err(error) = saved {
+        if let Err(error) = saved.and_then(|()| self.functions.record(&self.engine.take_entered())) {
             let directory = self.output_directory.display();
             send(Message::NotSaved { error: format!("cannot write to {directory}: {error}") });
             return Next::Leave(i32::from(crate::base::exit::IO));

@@ -13,8 +13,8 @@ use crate::arguments::{Common, Format};
 use crate::commands::overview::compare;
 use crate::commands::overview::source::Source;
 use crate::reports::unchecked::UncheckedReport;
-use crate::reports::{notes, pairs};
-use engine::__private::Ledger;
+use crate::reports::{functions, notes, pairs};
+use engine::__private::{Ledger, ProgramReach};
 use engine::base::error::Error;
 use engine::base::table::Table;
 use engine::base::terminal;
@@ -41,6 +41,9 @@ pub(crate) struct Arguments {
     /// List the sites of servers, and how many faults were tried at each
     #[arg(long)]
     sites: bool,
+    /// List the functions of servers that no run has reached
+    #[arg(long)]
+    functions: bool,
     /// Compare the two campaigns with these names: their speed, and their states after the same number of runs
     #[arg(long, num_args = 2, value_names = ["CAMPAIGN", "OTHER"])]
     compare: Vec<String>,
@@ -62,10 +65,16 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     }
     let mut unchecked = UncheckedReport { without_data: data.without_data().to_vec(), ..UncheckedReport::default() };
     data.cut_off().for_each(|(target, runs)| unchecked.add(target, runs, Some(&directory), None));
-    let ledgers = Ledger::all(&directory, &data);
+    let (ledgers, programs) = (Ledger::all(&directory, &data), ProgramReach::read(&directory));
     match common.format {
-        Format::Human => terminal::print(&human(arguments, &data, (&unchecked, &ledgers), copy))?,
-        Format::Json => terminal::print_json(&unchecked.added_to(as_json(&data, &ledgers, copy)))?,
+        Format::Human => terminal::print(&human(arguments, &data, (&unchecked, &ledgers, &programs), copy))?,
+        Format::Json => {
+            let mut value = unchecked.added_to(as_json(&data, &ledgers, copy));
+            if !programs.is_empty() {
+                value["functions"] = programs.iter().map(|it| functions::json(it, arguments.functions)).collect();
+            }
+            terminal::print_json(&value)?;
+        }
         Format::Compact => terminal::print(&compact(&data))?,
     }
     Ok(engine::base::exit::CLEAN)
@@ -75,7 +84,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
 fn human(
     arguments: &Arguments,
     data: &Directory,
-    (unchecked, ledgers): (&UncheckedReport, &[(String, Ledger)]),
+    (unchecked, ledgers, programs): (&UncheckedReport, &[(String, Ledger)], &[ProgramReach]),
     copy: Option<&Path>,
 ) -> String {
     let mut text = String::new();
@@ -112,6 +121,13 @@ fn human(
         text.push_str(
             "there are no sites: only a campaign on servers finds them, and a shared store does not have them\n",
         );
+    }
+    for program in programs {
+        text.extend([functions::line(program), functions::table(program)]);
+        text.extend(arguments.functions.then(|| functions::unreached(program)));
+    }
+    if arguments.functions && programs.is_empty() {
+        text.push_str("there are no functions: only a campaign on compiled servers lists them, and a shared store does not have them\n");
     }
     if arguments.detailed {
         campaigns(data, &mut text);

@@ -2,9 +2,10 @@
 
 use std::fmt::Write;
 
+use crate::reports::functions;
 use crate::reports::results::Results;
 use crate::reports::{known, notes, pairs};
-use engine::__private::Ledger;
+use engine::__private::{Ledger, ProgramReach};
 use engine::base::table::Table;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, shown_rate, styled};
 use engine::base::{format, system_file};
@@ -32,6 +33,9 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
     for (target, share) in campaign.targets.iter().zip(&summary.shares) {
         text.push_str(&pairs::line(&target.name, &Ledger::read(&campaign.output_directory, &target.name)));
         text.push_str(&goal(target, share));
+    }
+    if campaign.system.is_described() {
+        text.extend(ProgramReach::read(&campaign.output_directory).iter().map(functions::line));
     }
     text.push_str(&notes::ignored(
         &ignored,
