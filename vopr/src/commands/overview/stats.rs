@@ -38,7 +38,7 @@ pub(crate) struct Arguments {
     /// Print how often each invariant was checked, and how often it was broken
     #[arg(long)]
     invariants: bool,
-    /// List the sites of servers, and how many faults were tried at each
+    /// List the sites of campaigns, and how many faults were tried at each
     #[arg(long)]
     sites: bool,
     /// List the functions of servers that no run has reached
