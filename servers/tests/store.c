@@ -29,18 +29,26 @@ static void load(const char *name) {
 
 static void empty_journal(void) { ftruncate(journal, 0); }
 static void publish_snapshot(void) { rename("new", "snapshot"); }
-static void take_step(void (*step)(void)) { step(); }
+
+static void take_step(void (*step)(void)) {
+    if (step != NULL) step();
+}
 
 // With `early`, a kill between the two steps loses the set.
 static void compact(void) {
     FILE *file = fopen("new", "w");
     for (long index = 0; index < added; index++) fprintf(file, "%ld ", elements[index]);
     fclose(file);
+    // No system call lies between this entry and the next.
+    take_step(NULL);
     take_step(is("early") ? empty_journal : publish_snapshot);
     take_step(is("early") ? publish_snapshot : empty_journal);
 }
 
-static void apply(void) { applied++; }
+static void apply(void) {
+    applied++;
+    for (int line = 0; is("nosy") && line < 4; line++) dprintf(2, "applying\n");
+}
 
 static void *applier(void *unused) {
     for (;;) sem_wait(&queued), apply(), sem_post(&done);
@@ -53,6 +61,8 @@ static void add(long element) {
     elements[added++] = element;
     if (added == 8) compact();
     sem_post(&queued);
+    // The order of these lines and those of `apply` shows the schedule.
+    for (int line = 0; is("nosy") && line < 8; line++) dprintf(2, "adding\n");
     if (!is("hasty")) sem_wait(&done);
 }
 

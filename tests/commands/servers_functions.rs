@@ -39,10 +39,10 @@ fn a_kill_comes_exactly_at_the_entry_that_it_waits_for() {
         ("early", "empty_journal", "", 0, "passed"),
         ("correct", "publish_snapshot", "", 0, "passed"),
         ("correct", "empty_journal", "", 0, "passed"),
-        ("early", "take_step", ", count = 1", 0, "passed"),
-        ("early", "take_step", ", count = 2", 1, "\nset: "),
-        ("early", "take_step", ", count = 2, delay = '1ms'", 0, "passed"),
-        ("early", "take_step", ", count = 3", 1, "it was never due"),
+        ("early", "take_step", ", count = 2", 0, "passed"),
+        ("early", "take_step", ", count = 3", 1, "\nset: "),
+        ("early", "take_step", ", count = 3, delay = '1ms'", 0, "passed"),
+        ("early", "take_step", ", count = 4", 1, "it was never due"),
         ("early", "publish_snapshoot", "", 1, "it was never due"),
     ] {
         cluster(here.path(), mode, "");
@@ -60,7 +60,7 @@ fn an_entry_at_which_a_thread_has_stood_counts_once_and_a_failure_file_names_it(
     compile(here.path(), &["-no-pie"]);
     cluster(here.path(), "early", "");
     let hold = "HoldThread = { target = 'Subject', duration = '1ms' }";
-    scenario(here.path(), &[(&site("take_step", ""), hold), (&site("take_step", ", count = 2"), RESTART)]);
+    scenario(here.path(), &[(&site("take_step", ", count = 2"), hold), (&site("take_step", ", count = 3"), RESTART)]);
     assert!(run(&format!("{RUN} --save-failures --no-minimize"), 1).contains("\nset: "));
     let file = kmb_files(&here.path().join("failures")).remove(0);
     let story = run(&format!("explain {} --system cluster.toml", file.display()), 0);
