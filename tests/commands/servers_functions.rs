@@ -19,11 +19,11 @@ fn compile(here: &Path, flags: &[&str]) {
     assert!(compiler.status().expect("cc runs").success());
 }
 
-/// `mode` is the argument of the store, and `more` has further keys.
-fn cluster(here: &Path, mode: &str, more: &str) {
+/// `mistake` is the argument of the store, and `more` has further keys.
+fn cluster(here: &Path, mistake: &str, more: &str) {
     let promises = "crashes = true\npower_loss = false\ndisk_errors = false\nconsistency = 'strong'";
     let text = format!("nodes = 1\nmaelstrom = true\nworkload = 'set'\n{promises}\ncalm = '100ms'\n{more}");
-    fs::write(here.join("cluster.toml"), format!("{text}\nnode = './store {mode}'")).expect("a file");
+    fs::write(here.join("cluster.toml"), format!("{text}\nnode = './store {mistake}'")).expect("a file");
 }
 
 fn site(function: &str, more: &str) -> String {
@@ -34,7 +34,7 @@ fn site(function: &str, more: &str) -> String {
 fn a_kill_comes_exactly_at_the_entry_that_it_waits_for() {
     let here = directory();
     compile(here.path(), &[]);
-    for (mode, function, more, code, words) in [
+    for (mistake, function, more, code, words) in [
         ("early", "publish_snapshot", "", 1, "\nset: "),
         ("early", "empty_journal", "", 0, "passed"),
         ("correct", "publish_snapshot", "", 0, "passed"),
@@ -45,11 +45,11 @@ fn a_kill_comes_exactly_at_the_entry_that_it_waits_for() {
         ("early", "take_step", ", count = 4", 1, "it was never due"),
         ("early", "publish_snapshoot", "", 1, "it was never due"),
     ] {
-        cluster(here.path(), mode, "");
+        cluster(here.path(), mistake, "");
         scenario(here.path(), &[(&site(function, more), RESTART)]);
         let run = format!("{} --check-determinism", RUN.replace("runs 1", "runs 4"));
         let text = stdout(&mut vopr(here.path(), &run), code);
-        assert!(text.contains(words), "{mode}, {function}{more}: {text}");
+        assert!(text.contains(words), "{mistake}, {function}{more}: {text}");
     }
 }
 
@@ -74,11 +74,11 @@ fn a_held_thread_stands_at_the_entry_while_the_others_go_on() {
     let here = directory();
     compile(here.path(), &[]);
     let hold = "HoldThread = { target = 'Subject', duration = '300ms' }";
-    for (mode, function, code) in [("hasty", "apply", 1), ("correct", "apply", 0), ("hasty", "add", 0)] {
-        cluster(here.path(), mode, "");
+    for (mistake, function, code) in [("hasty", "apply", 1), ("correct", "apply", 0), ("hasty", "add", 0)] {
+        cluster(here.path(), mistake, "");
         scenario(here.path(), &[(&site(function, ""), hold)]);
         let text = stdout(&mut vopr(here.path(), RUN), code);
-        assert_eq!(text.contains("\nset: "), code == 1, "{mode}, {function}: {text}");
+        assert_eq!(text.contains("\nset: "), code == 1, "{mistake}, {function}: {text}");
     }
 }
 
