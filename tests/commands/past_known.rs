@@ -135,6 +135,13 @@ fn what_follows_from_a_wrong_step_of_a_liar_is_a_known_bug() {
 }
 
 #[test]
+fn a_leader_that_commits_its_own_removal_is_judged_as_a_leader() {
+    let here = directory();
+    let file = root().join("systems/kimberlite/tests/leader-removes-itself.kmb");
+    vopr(here.path(), "repro --known built-in").arg(file).assert().code(0).stdout(contains("finding 37:"));
+}
+
+#[test]
 fn a_false_op_number_in_a_state_transfer_is_a_known_bug() {
     let here = directory();
     let file = root().join("results/findings/kimberlite-vsr-0.9.1/state-with-a-false-op-number.kmb");

@@ -328,6 +328,8 @@ impl Evidence {
         if after.commit <= before.commit {
             return None;
         }
+        // A leader may commit a change of the members that ends its lead, also when it takes a request.
+        let has_led = step.received.is_none() && before.members != after.members;
         if after.commit > self.told {
             if step.state.is_acting_leader() {
                 if !self.is_acknowledged(step) {
@@ -335,7 +337,7 @@ impl Evidence {
                     return Some(if changes { &rules::JOINT_QUORUM } else { &rules::FEW_ACKNOWLEDGEMENTS });
                 }
             // A replica might repair with committed entries only. `commit_quorum` sees whether they are.
-            } else if !matches!(step.payload(), Some(Payload::RepairResponse(_) | Payload::PrepareOk(_))) {
+            } else if !has_led && !matches!(step.payload(), Some(Payload::RepairResponse(_) | Payload::PrepareOk(_))) {
                 return Some(&rules::UNTOLD_COMMIT);
             }
         }

@@ -27,6 +27,7 @@ const FINDING_29: &str = "a DoViewChange or StartView that contradicts itself ha
 const FINDING_30: &str = "a Prepare that contradicts its entry has an effect";
 const FINDING_31: &str = "a state transfer makes a replica normal in a view";
 const FINDING_32: &str = "a leader stops committing before an op that has its quorum";
+const FINDING_37: &str = "a leader counts any replicas for the quorums of a change of the members";
 
 const UNANSWERED: &str = "liveness: requests are not answered";
 const LOGS_DIFFER: &str = "liveness: replicas differ in their logs";
@@ -179,6 +180,12 @@ static FINDINGS: &[Finding] = &[
         &[rules::ENTRY_OP.name, rules::ENTRY_VIEW.name, rules::COMMIT_PAST_OP.name],
         |it| gets!(it, Prepare) && it.broken.is_some(),
     ),
+    // It also commits the ops behind the change with the votes of the old members.
+    finding(FINDING_37, Lasts::Step, &[rules::JOINT_QUORUM.name, NO_QUORUM], |it| {
+        let Step { before, after, .. } = *it.step;
+        it.broken.is_some_and(|rule| rule.is(&rules::JOINT_QUORUM))
+            || before.members != after.members && after.commit > before.commit
+    }),
     finding(FINDING_16, Lasts::Standstill, &[UNANSWERED, LOGS_DIFFER], |it| {
         gets!(it, Prepare) && it.duties.is_repeated() && is_unanswered_in_its_view(it)
     })
