@@ -6,7 +6,7 @@ use predicates::str::contains;
 
 use crate::support::{directory, json, kmb_files, stdout, vopr};
 
-const SITE: &str = "after Prepare while normal (sends PrepareOk)";
+const SITE: &str = "after Prepare while normal (appends)";
 
 #[test]
 fn an_action_waits_for_a_step_and_a_step_that_no_replica_takes_is_no_pass() {

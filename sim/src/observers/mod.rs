@@ -11,6 +11,5 @@ pub mod marks;
 pub mod outcomes;
 pub mod service;
 pub(crate) mod sites;
-pub(crate) mod step_sites;
 pub mod trace;
 pub mod triggers;

@@ -11,7 +11,7 @@ use crate::history::Transcript;
 use crate::observers::cut_off::CutOff;
 use crate::observers::exercised::Exercised;
 use crate::observers::sites::SiteVisit;
-use crate::observers::step_sites::StepVisit;
+use crate::observers::sites::steps::StepVisit;
 use crate::protocol::observation::{Seen, Who};
 use crate::protocol::step::Step;
 

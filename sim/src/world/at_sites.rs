@@ -2,7 +2,7 @@
 
 use crate::base::ids::ReplicaId;
 use crate::observers::sites::Site;
-use crate::observers::step_sites::StepVisit;
+use crate::observers::sites::steps::StepVisit;
 use crate::observers::triggers::Fired;
 use crate::plan::ActionKind;
 use crate::plan::label::Label;

@@ -88,9 +88,7 @@ fn fuzz(campaign: &Campaign, summary: &Summary) -> Value {
             "collisions_estimated": reached.collisions(), "new_in_last_turn": share.last_turn.0,
             "saturated": share.saturated(), "ignored": share.ignored, "undecided": share.undecided, "properties": share.properties, "corpus": share.corpus, "corpus_directory": campaign.corpus(target).to_string_lossy(),
         });
-        if campaign.system.is_described() {
-            entry["pairs"] = json!(Ledger::read(&campaign.output_directory, &target.name).extent());
-        }
+        entry["pairs"] = json!(Ledger::read(&campaign.output_directory, &target.name).extent());
         entry
     });
     let again = summary.again.iter().map(|finding| WithStep { finding, step: summary.step(&finding.file) });

@@ -183,8 +183,8 @@ impl Pairs {
             let scenario = choice.pick(plan.scenario).drawn(plan.seed);
             let allowed = || tries.iter().filter(|(column, _)| self.columns[*column].is_allowed_in(&scenario));
             let fewest = allowed().map(|(_, tries)| *tries).min();
-            let least = allowed().filter(|(_, tries)| Some(*tries) == fewest);
-            let Some(column) = by_weight(least.map(|(column, _)| (*column, self.columns[*column].weight)), draw) else {
+            let due = allowed().filter(|(_, tries)| Some(*tries) == fewest);
+            let Some(column) = by_weight(due.map(|(column, _)| (*column, self.columns[*column].weight)), draw) else {
                 // By the next round, the row may have a visit in another scenario.
                 self.known.get_mut(&place.visit.situation)?.columns.values_mut().for_each(|tries| *tries += 1);
                 self.tries_at(&place.visit.situation);

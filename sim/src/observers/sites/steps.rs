@@ -6,10 +6,10 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
+use super::{Deed, Site, SiteVisit, Situation, VISITS_MAX, time_before};
 use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
 use crate::observers::coverage::Standing;
-use crate::observers::sites::{Deed, Site, SiteVisit, Situation, VISITS_MAX, time_before};
 use crate::observers::triggers::{bit, bit_of};
 use crate::plan::Trigger;
 use crate::plan::at_site::AtSite;

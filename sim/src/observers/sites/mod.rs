@@ -1,4 +1,4 @@
-//! Sites: steps of a server whose names are the same in every run, such as "after the rename of `snap/N.db`".
+//! Sites: steps of a node whose names are the same in every run, such as "after the rename of `snap/N.db`".
 //!
 //! An action can wait for a site, and a search wants to know where a run came to each. A visit is no observation, so it is not
 //! part of the digest.
@@ -7,15 +7,18 @@ use std::collections::BTreeMap;
 
 use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
-use crate::observers::step_sites::Steps;
 use crate::observers::triggers::Fired;
 use crate::plan::at_site::AtSite;
 use crate::plan::detail::TIME_UNIT;
 use crate::plan::label::Label;
 use crate::protocol::observation::Fault;
 
+use steps::Steps;
+
+pub(crate) mod steps;
+
 /// A run keeps no more visits.
-pub(super) const VISITS_MAX: usize = 4_096;
+const VISITS_MAX: usize = 4_096;
 /// Entries of functions have a bound of their own, since a server makes thousands of them at once.
 const ENTRIES_MAX: usize = 8_192;
 
@@ -107,7 +110,7 @@ pub(crate) struct Sites {
 }
 
 /// The last time before this one that an input can express. The set-up ends at time 0, and no branch comes before that.
-pub(super) fn time_before(at: Time) -> Option<Time> {
+fn time_before(at: Time) -> Option<Time> {
     at.checked_sub(1).map(|before| before - before % TIME_UNIT)
 }
 
