@@ -188,8 +188,8 @@ fn the_json_of_a_campaign_is_pinned() {
         keys(&text),
         "again file invariant rule target bugs campaign command corpus corpus_directory deaths count file input scenario \
          status target duplicates findings groups interrupted runs runs_per_second seconds seed states system target targets \
-         collisions_estimated corpus corpus_directory ignored new_in_last_turn properties regions runs runs_per_second \
-         saturated seconds states states_estimated target turns undecided violated version violated"
+         collisions_estimated corpus corpus_directory ignored new_in_last_turn pairs all tried properties regions runs \
+         runs_per_second saturated seconds states states_estimated target turns undecided violated version violated"
     );
     assert!(text.contains("\"regions\":[0,0,0,0,0,0,0,0,0,0,0,0]"), "{text}");
     assert_eq!(
