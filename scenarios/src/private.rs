@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 pub use crate::functions::{Entered, Functions};
-pub use crate::roster::{Roster, admits, exact_fault, roster_of, with_roster};
+pub use crate::roster::{Roster, admits, exact_fault, last_heal, roster_of, with_roster};
 
 /// A `reachable` property whose message begins like this is a remark of vopr on a run, and no assertion of the system.
 pub const REMARK: &str = "vopr: ";
@@ -23,4 +23,6 @@ pub struct Facts {
     pub read: BTreeSet<PathBuf>,
     /// Whether the broken rule is an assertion that the system also states when it holds.
     pub has_held: bool,
+    /// How many times as fast as the case's time the system's clocks run; 0 if that is not known.
+    pub speed: u8,
 }

@@ -2,9 +2,10 @@
 
 use std::ops::Range;
 
-use sim::__private::{AtSite, Label, Named};
+use sim::__private::{AtSite, Bounds, Label, Named};
+use sim::plan::detail::TIME_UNIT;
 use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, ReplicaId, ReplicaSet, Target};
+use sim::{Action, ActionKind, ReplicaId, ReplicaSet, Target, When};
 
 use crate::neutral::KILL;
 use crate::{Draw, Scenario};
@@ -27,6 +28,8 @@ pub struct Roster {
     pub has_leader: bool,
     /// Whether its nodes use sockets.
     pub has_connections: bool,
+    /// How far a campaign may go with the traffic and the time.
+    pub bounds: Bounds,
 }
 
 impl Roster {
@@ -85,9 +88,22 @@ pub fn admits(scenario: &Scenario, what: &ActionKind) -> bool {
     match Named::of(what) {
         Some(Named::Restart { .. } | Named::Terminate { .. }) if faults.contains(&Fault::Stranding) => true,
         Some(Named::ResetConnection { .. }) if !roster.has_connections => false,
+        Some(named) if is_ruled_out(named.within(&roster.bounds)) => false,
         None if only_kills && what.fault() == Fault::Crash => false,
         _ => faults.contains(&what.fault()),
     }
+}
+
+fn is_ruled_out(bounded: Named) -> bool {
+    matches!(bounded, Named::Load { count: 0 } | Named::LargeValues { bytes: 0 } | Named::Linger { seconds: 0 })
+}
+
+/// The action that ends the faults when they would end anyway, and lets the clients drop the rest of their requests. Those would
+/// take a third of a run. `None` if the user has chosen the requests.
+pub fn last_heal(scenario: &Scenario) -> Option<Action> {
+    let is_neutral = scenario.file.is_none() && Scenario::is_neutral(scenario.name);
+    let applies = is_neutral && scenario.layout.is_some_and(|layout| !layout.has_driver);
+    applies.then(|| Action { when: When::At(scenario.config.heal_at - TIME_UNIT), what: ActionKind::Heal })
 }
 
 /// An exact fault that the scenario admits, at a random moment.
@@ -129,6 +145,7 @@ impl Scenario {
         }
         // Faults at the same time are meant for different nodes, such as all of them.
         let times: Vec<_> = actions.iter().filter(|it| it.what.target().is_some()).map(|it| it.when).collect();
+        actions.extend(last_heal(self));
         for action in actions {
             action.what = self.as_written(action.what);
             if let Some(target) = action.what.target_mut()
@@ -148,6 +165,12 @@ impl Scenario {
             }
             what => what,
         }
+    }
+
+    /// An action of a plan, with its number within the bounds of the deployment.
+    pub(crate) fn bounded(&self, what: ActionKind) -> ActionKind {
+        let bounds = self.roster.map(|roster| roster.bounds).unwrap_or_default();
+        Named::of(&what).map_or(what, |named| named.within(&bounds).into())
     }
 
     /// The action under its name for the deployment, if it has one.

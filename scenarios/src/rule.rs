@@ -4,7 +4,7 @@
 //! a range (`{ between = ["60ms", "250ms"] }`), and any value can be a choice (`{ pick = ["Primary", "Subject"] }`).
 
 use serde::Deserialize;
-use sim::__private::AtSite;
+use sim::__private::{AtSite, Named};
 use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
 use sim::{Action, ActionKind, Target, Time, When};
 use toml::{Table, Value};
@@ -51,6 +51,7 @@ impl Rule {
         for choice in (0..choices.max(1)).chain([u64::MAX]) {
             let action = rule.action(&mut |choices| choice.min(choices - 1));
             let action = action.map_err(|error| error.message().trim().replace('\n', " "))?;
+            Named::check(&action.what)?;
             let named = match action.what {
                 ActionKind::Link { from, to, .. } => [Some(from), Some(to)],
                 what => [what.target(), None],

@@ -1,12 +1,14 @@
 //! What a process takes together with the nodes that it has started. Linux tells that in `/proc`.
 
+use std::collections::BTreeMap;
+use std::fs::DirEntry;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use crate::base::stopwatch::Stopwatch;
 use crate::base::{checking, system_file};
 
-/// Reading all of `/proc` takes milliseconds, so a reading is used for this long.
+/// A worker may have a hundred children, so a reading is used for this long.
 const FRESH: Duration = Duration::from_millis(200);
 const PAGE_BYTES: u64 = 4096;
 /// The name of the processes in a snapshot. Snapshots have a memory limit of their own.
@@ -45,14 +47,30 @@ impl Stat {
 /// The usage of a process with its descendants. Further processes of vopr are left out: they have limits of their own.
 /// Returns `None` unless a file describes the system, since no other system starts processes.
 pub(crate) fn usage(process: u32) -> Option<Usage> {
-    static LATEST: Mutex<Option<(Stopwatch, Vec<Stat>)>> = Mutex::new(None);
+    static LATEST: Mutex<BTreeMap<u32, (Stopwatch, Usage)>> = Mutex::new(BTreeMap::new());
     system_file::named()?;
     let mut latest = LATEST.lock().unwrap_or_else(PoisonError::into_inner);
-    if latest.as_mut().is_none_or(|(age, _)| age.elapsed() > FRESH) {
-        let ids = std::fs::read_dir("/proc").ok()?.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok());
-        *latest = Some((Stopwatch::start(), ids.filter_map(Stat::read).collect()));
-    }
-    Some(add_up(&latest.as_ref()?.1, process))
+    latest.retain(|_, (age, _)| age.elapsed() <= FRESH);
+    Some(latest.entry(process).or_insert_with(|| (Stopwatch::start(), add_up(&family(process), process))).1)
+}
+
+/// The process and its children. All processes of nodes are children of the process that simulates them.
+fn family(process: u32) -> Vec<Stat> {
+    let entries = |folder: &str| std::fs::read_dir(folder).into_iter().flatten().flatten();
+    let children = |thread: DirEntry| std::fs::read_to_string(thread.path().join("children")).ok();
+    let lists: Vec<String> = entries(&format!("/proc/{process}/task")).filter_map(children).collect();
+    // Only a Linux with CONFIG_PROC_CHILDREN has these lists.
+    let ids: Vec<u32> = if lists.is_empty() {
+        entries("/proc").filter_map(|entry| entry.file_name().to_str()?.parse().ok()).collect()
+    } else {
+        lists
+            .iter()
+            .flat_map(|list| list.split_whitespace())
+            .filter_map(|id| id.parse().ok())
+            .chain([process])
+            .collect()
+    };
+    ids.into_iter().filter_map(Stat::read).collect()
 }
 
 fn add_up(all: &[Stat], process: u32) -> Usage {
@@ -72,6 +90,16 @@ fn add_up(all: &[Stat], process: u32) -> Usage {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn the_family_of_a_process_has_its_child() {
+        let mut child = std::process::Command::new("sleep").arg("60").spawn().unwrap();
+        let ids: Vec<_> = family(std::process::id()).iter().map(|stat| stat.id).collect();
+        child.kill().unwrap();
+        child.wait().unwrap();
+        assert!(ids.contains(&child.id()) && ids.contains(&std::process::id()), "{ids:?}");
+    }
 
     #[test]
     fn a_copy_counts_with_its_time_but_not_its_memory_and_another_worker_not_at_all() {

@@ -1,7 +1,7 @@
 //! Formats the parts of a case as text: actions, observations, marks, violations. Text from files is made safe for
 //! terminals.
 
-use sim::__private::AtSite;
+use sim::__private::{AtSite, shown};
 use sim::base::time::{MICROSECOND, MILLISECOND};
 use sim::config::settings::Setting;
 use sim::config::spec::Workload;
@@ -17,6 +17,7 @@ pub use sim::base::words::{entry, replicas, spaced, time};
 /// Formats a point in virtual time. It is always in milliseconds, so that points can be compared and distinguished at
 /// any time of a run.
 pub fn moment(at: Time) -> String {
+    let at = shown(at);
     format!("{}.{:03} ms", at / MILLISECOND, at % MILLISECOND / MICROSECOND)
 }
 

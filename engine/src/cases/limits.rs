@@ -1,7 +1,7 @@
 //! Whether a case from an untrusted file stays within bounds: `Case::check` looks at the configuration and at the numbers
 //! of things, this module at the names and at the numbers inside the actions.
 
-use sim::__private::AtSite;
+use sim::__private::{AtSite, Named};
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::SECOND;
 use sim::plan::Detail;
@@ -89,7 +89,7 @@ fn check_action(action: &Action) -> Result<(), String> {
             replica.map_or(Ok(()), check_replica)?;
         }
     }
-    let (mut what, mut checked) = (action.what, Ok(()));
+    let (mut what, mut checked) = (action.what, Named::check(&action.what));
     what.details(|detail| {
         if checked.is_ok() {
             checked = check_detail(&detail);

@@ -5,7 +5,7 @@ use std::sync::mpsc::{Receiver, channel};
 
 use scenarios::__private::Entered;
 use scenarios::described::Inspection;
-use sim::__private::{Exercised, SiteVisit};
+use sim::__private::{Exercised, Named, SiteVisit, Timing, show_times_at};
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::cut_off::CutOff;
 use sim::observers::outcomes::Outcomes;
@@ -155,7 +155,17 @@ impl Engine {
         }
         #[cfg(vopr_edges)]
         let _turn = edges::turn();
+        // The time limit is for an ordinary run, and must not blame the system for the length that a plan has asked for.
+        let is_lengthy = case.actions.iter().any(|action| Named::is_lengthy(&action.what));
+        if is_lengthy {
+            checking::mark(true);
+        }
+        show_times_at(1);
         let outcome = revision::run_with_old_names(case, |case| self.runner.run(case, branch, record));
+        show_times_at(self.timing().speed);
+        if is_lengthy {
+            checking::mark(false);
+        }
         self.simulated = outcome.events.saturating_sub(self.runner.resumed());
         self.has_passed = !matches!(outcome.verdict, Verdict::Violated(_)) && self.cut_off().is_none();
         ENDED.fetch_add(1, Ordering::Relaxed);
@@ -192,6 +202,11 @@ impl Engine {
     pub(crate) fn visits(&self) -> impl Iterator<Item = SiteVisit> {
         let trace = self.runner.trace();
         SiteVisit::of(trace).iter().copied().chain(SiteVisit::of_steps(trace))
+    }
+
+    /// The clocks and the timers of the servers in the last run.
+    pub(crate) fn timing(&self) -> &Timing {
+        Timing::of(self.runner.trace())
     }
 
     /// The programs and the functions that runs have come to for the first time, since the last call.

@@ -298,6 +298,10 @@ impl File {
                 set(name.to_string(), value.span().start, value.get_ref())?;
             }
         }
+        // A file that asks for many requests need not know that the reference protocol's log has a size.
+        if config.cluster.checkpoint_interval == 0 && given.iter().all(|(name, _)| name != "cluster.log_slots") {
+            config.cluster.log_slots = config.cluster.log_slots.max(config.workload.requests.min(65_534) + 2);
+        }
         Ok((config, given))
     }
 }

@@ -1,6 +1,7 @@
 //! What a machine does besides serving: it restarts its servers, and runs the commands of the operator, the command that names
 //! the leader, the driver and the final check.
 
+use sim::__private::give_up_preempted;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::world::deployment::{Deployment, Period};
 use sim::{Observation, ReplicaSet, Time};
@@ -86,6 +87,7 @@ impl Servers {
             self.since[0] = Some(now);
             self.wind_driver_down(env);
             self.node.machine.end_exact_faults();
+            self.node.machine.end_preemption();
             self.agenda.remove(&Chore::AskForLeader);
             self.agenda.entry(Chore::Restart).and_modify(|due| *due = now);
             self.agenda.entry(Chore::Thaw).and_modify(|due| *due = now + SECOND);
@@ -175,6 +177,10 @@ impl Servers {
     /// The processes cannot go on. One that spins after a fault may be waiting for a peer, so its machine is held until the
     /// faults are over. It is a finding if the process still spins then.
     pub(super) fn stuck(&mut self, env: &mut World<'_>, halt: Halt) -> Result<(), String> {
+        if matches!(halt, Halt::Computing { .. }) && self.node.machine.has_preempted_thread() {
+            give_up_preempted(env, halt.observed());
+            return Ok(());
+        }
         let mut run = self.site.run();
         run.spins += 1;
         // A thread that makes no system call is never preempted. On Linux, another thread might have ended its loop.

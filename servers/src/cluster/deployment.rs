@@ -85,6 +85,8 @@ pub(super) struct Run {
     /// The requests that wait for a reply, by their tickets. Any node of Maelstrom's protocol may answer one.
     pub pending: BTreeMap<u64, Request>,
     pub tickets: u64,
+    /// The size to which clients are asked to pad values; 0 for none.
+    pub value_bytes: u32,
     /// The node that each client asked last.
     pub asked: BTreeMap<u16, ReplicaId>,
     /// The last trouble of a client, for the report of the trial run.
@@ -147,6 +149,14 @@ impl Site {
     ) -> Result<Option<Fault>, SkipReason> {
         match named {
             Named::HoldThreads { .. } | Named::DropMessage { .. } | Named::DelayMessage { .. } => return Ok(None),
+            Named::Clients { .. } | Named::Load { .. } | Named::Linger { .. } => return Ok(None),
+            // The world directs the clients, and the machine lets their requests pile up.
+            Named::Rush { .. } => {
+                run.orders.extend(is_up.then_some((id, named)));
+                return Ok(None);
+            }
+            Named::LargeValues { .. } if self.cluster.keys.maelstrom => return Err(SkipReason::NotAllowed),
+            Named::LargeValues { bytes } => run.value_bytes = bytes,
             Named::Admin { target, .. } | Named::Upgrade { target } => {
                 // The world does not know the node of a `Tune`.
                 let node = if let Target::Replica(own) = target { own.0 % run.nodes } else { id.0 };
@@ -166,7 +176,7 @@ impl Deployment for Site {
     fn begin(&self, case: &Case, config: &mut Config) -> Clients {
         let (cluster, machines) = (self.cluster, config.cluster.replicas);
         let (nodes, is_neutral) = (cluster.nodes_among(machines), Scenario::is_neutral(&case.scenario));
-        let speed = Time::from(cluster.keys.speed.or_else(|| is_neutral.then(|| pace::speed(cluster))).unwrap_or(1));
+        let speed = Time::from(pace::speed_of(cluster, case));
         let test = cluster.keys.is_test.then(|| PendingTest::plan(cluster, case, speed)).transpose();
         self.ready.replace(nodes.clone().and(test.clone()).err().map(Err));
         let test = test.unwrap_or_default();
@@ -222,7 +232,8 @@ impl Deployment for Site {
 
     fn enter(&self, period: Period) {
         let run = &mut *self.run();
-        run.period = period;
+        // A client that fails at the field `size` must not keep the cluster from serving again.
+        (run.period, run.value_bytes) = (period, 0);
         if period == Period::Healed {
             run.operator.heal((self.cluster, run.nodes), run.leader.node());
         }

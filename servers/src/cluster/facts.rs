@@ -9,7 +9,7 @@ use sim::protocol::observation::Fault;
 use sim::{ActionKind, Case};
 
 use super::file::{Cluster, PowerLoss};
-use super::trial;
+use super::{pace, trial};
 
 /// The facts for a case, whose run has `broken` this invariant and rule.
 pub(super) fn of(cluster: &'static Cluster, case: &Case, broken: Option<(&str, &str)>) -> Facts {
@@ -18,10 +18,10 @@ pub(super) fn of(cluster: &'static Cluster, case: &Case, broken: Option<(&str, &
         let _ = trial::try_out(cluster);
     }
     let (invariant, rule) = broken.unwrap_or_default();
-    let named = cluster.named_files();
+    let (named, speed) = (cluster.named_files(), broken.map_or(0, |_| pace::speed_of(cluster, case)));
     let used = cluster.used();
     let mut facts =
-        Facts { named, read: used.files.clone(), has_held: used.assertions.contains(rule), ..Facts::default() };
+        Facts { named, read: used.files.clone(), has_held: used.assertions.contains(rule), speed, ..Facts::default() };
     let mut require = |name: &str, value: String| facts.conditions.insert(name.into(), value);
     require("the workload", cluster.workload_in_words());
     let machines = case.config.cluster.replicas;

@@ -1,4 +1,4 @@
-//! The named actions that a machine carries out itself: kills, stops by `SIGTERM`, and the exact faults of calls.
+//! The named actions that a machine carries out itself: kills, stops by `SIGTERM`, held threads, and the exact faults of calls.
 
 use sim::__private::Named;
 use sim::base::random::below;
@@ -12,6 +12,8 @@ use crate::kernel::Exact;
 
 /// Servers that have not ended this long after `SIGTERM` are killed. It is in the world's time.
 const GRACE: Time = 500 * MILLISECOND;
+/// The first requests of a rush arrive within this span of the world's time.
+const PILE_UP: Time = MILLISECOND;
 
 impl Servers {
     pub(super) fn obey(&mut self, env: &mut World<'_>, order: Named) {
@@ -24,6 +26,14 @@ impl Servers {
                 let full_until = &mut self.site.run().full_until[self.id.index()];
                 *full_until = until.max(*full_until);
                 return;
+            }
+            Named::Preempt { duration, .. } => {
+                let until = self.now(env) + duration * speed;
+                return self.node.machine.preempt_threads(until);
+            }
+            Named::Rush { .. } => {
+                let (servers, until) = (self.node.servers(), self.now(env) + PILE_UP * speed);
+                return self.node.machine.hold_all_threads(&servers, until);
             }
             Named::NoSpace { .. } => Exact::NoSpace,
             Named::IoError { .. } => Exact::IoError,

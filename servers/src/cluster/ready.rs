@@ -54,15 +54,16 @@ impl Originals {
 
     /// A ready cluster for one run. The first run gets the processes of the set-up itself, as a replay does.
     pub fn next(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
-        let ready = match self.kept.iter().position(|(own, _)| *own == size) {
-            Some(place) => {
-                self.kept[place..].rotate_left(1);
-                let (_, original) = self.kept.last_mut().expect("it was just found");
-                original.machines.values_mut().for_each(|(node, _)| node.machine.renew_breakpoints());
-                return original.copy();
+        if let Some(place) = self.kept.iter().position(|(own, _)| *own == size) {
+            let (_, mut original) = self.kept.remove(place);
+            original.machines.values_mut().for_each(|(node, _)| node.machine.renew_breakpoints());
+            // Otherwise the host has killed one of its processes, as for lack of memory, and the cluster is set up anew.
+            if let Ok(copy) = original.copy() {
+                self.kept.push((size, original));
+                return Ok(copy);
             }
-            None => Ready::set_up(shared, size, keeps_calls)?,
-        };
+        }
+        let ready = Ready::set_up(shared, size, keeps_calls)?;
         self.kept.drain(..(self.kept.len() + 1).saturating_sub(Self::KEPT_MAX));
         self.kept.push((size, ready.copy()?));
         Ok(ready)

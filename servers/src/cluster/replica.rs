@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use serde_json::Value;
+use sim::__private::timing;
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
 use sim::devices::clock;
@@ -127,6 +128,7 @@ impl System for Servers {
         let site: Rc<Site> = env.deployment().expect("servers run in the world of a cluster");
         let ready = site.take_ready(id).map_err(|why| env.cut_off(why));
         let is_restart = matches!(ready, Ok(None));
+        timing(env).speed = site.run().speed.max(1);
         let (mut node, events) = ready.ok().flatten().unwrap_or_else(|| (reboot(env, &site, id, disk), Vec::new()));
         if !is_restart {
             node.machine.reseed(env.random());
@@ -222,9 +224,15 @@ impl System for Servers {
         if !self.accepts(&request) {
             return env.fail(&request);
         }
-        let (client, operation) = (request.client.0, request.operation::<Value>());
+        let (client, mut operation) = (request.client.0, request.operation::<Value>());
         let mut run = self.site.run();
         run.tickets += 1;
+        if let Some(fields) = operation.as_object_mut()
+            && run.value_bytes > 0
+            && prf(0, run.tickets, 0, 0).is_multiple_of(2)
+        {
+            fields.insert("size".into(), run.value_bytes.into());
+        }
         let ticket = run.tickets;
         run.pending.retain(|_, earlier| earlier.client != request.client);
         run.pending.insert(ticket, request);
@@ -336,6 +344,7 @@ impl Servers {
         let mut events = Vec::new();
         let has_more = self.node.run(&mut events);
         self.report_hits(env);
+        timing(env).timers.extend(self.node.machine.take_long_timers());
         // The world checks properties after the event. A process that exits at a broken one has to fail under that name.
         if events.iter().any(|event| matches!(event, Event::Stated(statement) if statement.is_broken())) {
             self.deferred

@@ -13,6 +13,7 @@ use sim::{Branch, Case, Outcome, Runner, World};
 
 use super::deployment::Site;
 use super::replica::Servers;
+use crate::process::Pinned;
 
 pub(super) struct ClusterRunner {
     world: World<Servers>,
@@ -40,6 +41,7 @@ fn entry(property: &'static Property, reached: bool) -> Met {
 
 impl Runner for ClusterRunner {
     fn run(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
+        let _pinned = Pinned::anywhere();
         self.site.shared.survey.iter().for_each(|survey| survey.begin_run());
         let outcome = self.world.run_branch(case, branch, record);
         self.properties = self.world.properties().to_vec();

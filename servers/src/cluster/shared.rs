@@ -42,11 +42,15 @@ impl Shared {
         &self,
         machine: &mut Machine,
         (place, machines): (Place, u8),
-        launch: impl FnOnce() -> Option<Launch>,
+        launch: impl Fn() -> Option<Launch>,
     ) -> Option<Result<Id, String>> {
         let mut spares = self.spares.borrow_mut();
         let start = || Spare::start(place.id, machines, [BOOTED, EPOCH], launch()?);
-        let spare = spares.entry((place.id, place.nodes, machines)).or_insert_with(start).as_ref()?;
-        Some(machine.start_copy(spare))
+        let spare = spares.entry((place.id, place.nodes, machines)).or_insert_with(start);
+        // The host may have killed the spare, as for lack of memory.
+        if spare.as_ref()?.is_dead() {
+            *spare = start();
+        }
+        Some(machine.start_copy(spare.as_ref()?))
     }
 }

@@ -82,7 +82,7 @@ impl Machine {
     }
 
     /// A thread of the current process has trapped. Returns the event with which the turn ends, if it does.
-    pub(super) fn on_trap(&mut self, Trap { slot, code, address }: Trap) -> Result<Option<Event>, String> {
+    pub(super) fn on_breakpoint(&mut self, Trap { slot, code, address }: Trap) -> Result<Option<Event>, String> {
         let (is_in_run, image) = (self.is_server(), self.task().image);
         let own = Event::Fault { signal: libc::SIGTRAP, code, address };
         let Some((breakpoints, process)) = self.images.get_mut(&image).and_then(Image::with_breakpoints) else {
@@ -109,9 +109,9 @@ impl Machine {
         breakpoints.pass(process, (slot, entry), entries.awaits(site)).map(|()| None)
     }
 
-    /// A turn has ended. If that was at a single step, its instruction has faulted.
-    pub(super) fn end_single_step(&mut self) -> Result<(), String> {
-        self.image().with_breakpoints().map_or(Ok(()), |(breakpoints, process)| breakpoints.end_step(process).map(drop))
+    /// Ends the single step over a breakpoint, and returns whether one was under way. At the end of a turn, its instruction has faulted.
+    pub(super) fn end_single_step(&mut self) -> Result<bool, String> {
+        self.image().with_breakpoints().map_or(Ok(false), |(breakpoints, process)| breakpoints.end_step(process))
     }
 
     /// The name of the site, if the current thread has stopped at an entry.

@@ -30,6 +30,18 @@ impl Machine {
         self.holding = Holding { commands, until };
     }
 
+    /// Holds all threads of these commands. What is sent to them meanwhile waits in their sockets and pipes.
+    pub(crate) fn hold_all_threads(&mut self, commands: &[Id], until: Time) {
+        for thread in self.threads.values_mut().filter(|it| commands.contains(&self.tasks[&it.process].command)) {
+            thread.held_until = thread.held_until.max(until);
+        }
+    }
+
+    /// A span of at most `most`. A window may be as short as a sync or as long as an election, so each order of magnitude is as likely.
+    pub(super) fn draw_span(&self, purpose: u64, most: Time) -> Time {
+        most >> self.draw(purpose, u64::from((most / MILLISECOND).max(1).ilog2()) + 1)
+    }
+
     pub(super) fn is_held(&self, thread: &Thread) -> bool {
         thread.held_until > self.clocks[0]
     }
@@ -44,9 +56,7 @@ impl Machine {
         if !self.holding.commands.contains(&command) {
             return false;
         }
-        // A window may be as short as a sync or as long as an election, so each order of magnitude is as likely.
-        let span = left >> self.draw(purpose + 1, u64::from((left / MILLISECOND).max(1).ilog2()) + 1);
-        self.thread().held_until = self.clocks[0] + span;
+        self.thread().held_until = self.clocks[0] + self.draw_span(purpose + 1, left);
         true
     }
 }

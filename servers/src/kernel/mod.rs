@@ -3,7 +3,7 @@
 //! Time stands still while threads run. A thread runs until it waits, or until a draw ends its turn at a system call. A call that
 //! has to wait is carried out anew once it can go on. A call that is not simulated is a refusal, and never a guess.
 //!
-//! Left out: switches of threads between two system calls.
+//! Between two system calls, only a fault switches threads (`preemption.rs`, `entries.rs`).
 
 mod aio;
 mod arguments;
@@ -40,6 +40,7 @@ mod operands;
 mod options;
 mod paths;
 mod polling;
+mod preemption;
 mod priorities;
 mod processes;
 mod procfs;
@@ -371,6 +372,9 @@ pub struct Machine {
     pace: crashes::Pace,
     effort: scheduler::Effort,
     holding: holding::Holding,
+    preemption: preemption::Preemption,
+    /// The seconds of the long timers that servers have set, until the world takes them.
+    long_timers: Vec<u32>,
     sites: sites::Sites,
     entries: entries::Entries,
     exact: exact::ExactFaults,
@@ -418,6 +422,8 @@ impl Machine {
             pace: crashes::Pace::default(),
             effort: scheduler::Effort::default(),
             holding: holding::Holding::default(),
+            preemption: preemption::Preemption::default(),
+            long_timers: Vec::new(),
             sites: sites::Sites::default(),
             entries: entries::Entries::default(),
             exact: exact::ExactFaults::default(),

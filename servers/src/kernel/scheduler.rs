@@ -181,10 +181,13 @@ impl Machine {
             ticks_offset: self.seed >> 32,
             seed: self.draw(6, u64::MAX),
             slots: self.image().threads.len(),
-            may_switch: is_alone && self.pending.iter().all(|signal| signal.process != process),
+            may_switch: is_alone
+                && !self.is_preempting()
+                && self.pending.iter().all(|signal| signal.process != process),
             quiet_epoll: if self.thread().idle < IDLE_MAX { self.quiet_epoll() } else { None },
         };
         self.plant_breakpoints()?;
+        self.begin_stepping()?;
         self.image().space.process.begin_turn(&turn);
         let (mut computed, mut last) = (0, None);
         while computed < COMPUTING_MAX {
@@ -203,6 +206,7 @@ impl Machine {
             };
             self.readings = readings;
             self.end_single_step()?;
+            self.end_stepping()?;
             for (slot, event) in events.into_iter().chain(last) {
                 let thread = self.images[&image].threads.get(slot).copied().flatten();
                 self.note(
@@ -243,6 +247,7 @@ impl Machine {
                 (thread.call, thread.deadline, thread.line) = (call, deadline, None);
                 thread.end_polling();
                 self.thread().wait = self.parked_in(&call);
+                deadline.inspect(|deadline| self.note_timer(deadline.saturating_sub(self.clocks[0])));
             }
             Event::Returned(result) => {
                 self.moment.1 += 1;
@@ -253,6 +258,7 @@ impl Machine {
                 (thread.wait, thread.entry) = (Wait::Resume, Some(entry));
                 self.stop_at_site();
             }
+            Event::Preempted => thread.wait = Wait::Resume,
             Event::Yielded => self.note_clock_poll(),
             Event::Fault { signal, code, address } => {
                 thread.wait = Wait::Resume;

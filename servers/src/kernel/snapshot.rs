@@ -91,6 +91,8 @@ impl Machine {
             pace: self.pace.clone(),
             effort: self.effort.clone(),
             holding: self.holding.clone(),
+            preemption: self.preemption.clone(),
+            long_timers: self.long_timers.clone(),
             sites: self.sites.clone(),
             entries: self.entries.clone(),
             exact: self.exact.clone(),

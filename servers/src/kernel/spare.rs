@@ -7,7 +7,7 @@ use sim::Time;
 use syscalls::Sysno as S;
 
 use super::{Effect, Id, Kind, Machine, Task, Thread, Wait, prepare};
-use crate::process::Launch;
+use crate::process::{LOADER, Launch};
 
 /// The calls that a program may make before it is copied.
 #[rustfmt::skip]
@@ -46,6 +46,10 @@ impl Spare {
         };
         let has_only_started = machine.run().ok()?.iter().all(is_harmless) && machine.has_only_started(id);
         has_only_started.then_some(Spare { machine, id })
+    }
+
+    pub fn is_dead(&self) -> bool {
+        self.machine.images.values().any(|image| image.space.process.integer(LOADER.start).is_err())
     }
 }
 

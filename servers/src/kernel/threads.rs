@@ -15,6 +15,7 @@ use crate::process::{Call, Context, SLOTS, register};
 
 /// A thread that finds nothing to do so often in a row is polling. Time has to pass for it, ever more of it.
 pub(super) const IDLE_MAX: u32 = 32;
+const LONG_TIMERS: std::ops::Range<Time> = 3 * SECOND..3_600 * SECOND;
 
 fn pause_after(polls: u32) -> Option<Time> {
     polls.checked_sub(IDLE_MAX).map(|more| (10 * MICROSECOND) << more.min(10))
@@ -141,6 +142,9 @@ impl Machine {
     /// Makes the call wait for at most `span`, counted from its first attempt. Returns once that has passed.
     pub(super) fn wait(&mut self, wait: Wait, span: Option<Time>) -> Answer<()> {
         let now = self.clocks[0];
+        if let Some(span) = span.filter(|_| self.thread().deadline.is_none()) {
+            self.note_timer(span);
+        }
         let thread = self.thread();
         if thread.deadline.is_none() {
             let span = if span == Some(0) {
@@ -152,6 +156,17 @@ impl Machine {
             thread.deadline = span.map(|span| now.saturating_add(span));
         }
         if thread.deadline.is_some_and(|deadline| deadline <= now) { Ok(()) } else { Err(Stop::Wait(wait)) }
+    }
+
+    /// The current thread has set a timer. A search lets some faults outlast the long ones.
+    pub(super) fn note_timer(&mut self, span: Time) {
+        if LONG_TIMERS.contains(&span) && self.is_server() {
+            self.long_timers.push(span.div_ceil(SECOND) as u32);
+        }
+    }
+
+    pub(crate) fn take_long_timers(&mut self) -> impl Iterator<Item = u32> {
+        self.long_timers.drain(..)
     }
 
     /// What is left of the time for which the current call waits.

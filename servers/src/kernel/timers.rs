@@ -99,6 +99,8 @@ impl Machine {
             clocks[0],
             if flags.has(TFD_TIMER_ABSTIME) { clocks[usize::from(timer.is_wall)] } else { 0 },
         );
+        let span = timer.due.and_then(|due| Time::try_from(due - i128::from(clocks[0])).ok());
+        self.note_timer(span.unwrap_or(0));
         Ok(0)
     }
 

@@ -4,6 +4,7 @@
 mod context;
 mod elf;
 mod maps;
+mod pinning;
 mod program;
 #[allow(dead_code, reason = "some of it is for the loader")]
 mod protocol;
@@ -29,8 +30,11 @@ use rustix::net::{SendAncillaryBuffer, SendAncillaryMessage, SendFlags, sendmsg}
 use rustix::process::{Pid, Resource, Rlimit, Signal, WaitOptions, getrlimit, kill_process, setrlimit, waitpid};
 
 pub(crate) use elf::{Elf, Format, Invocation};
+pub(crate) use pinning::Pinned;
 pub use program::Program;
-pub(crate) use protocol::{BUSY_MILLISECONDS, Context, EXTENDED_BYTES, SLOTS, TURN_CALLS, Turn, keeps_turn, register};
+pub(crate) use protocol::{
+    BUSY_MILLISECONDS, Context, EXTENDED_BYTES, LOADER, SLOTS, TURN_CALLS, Turn, keeps_turn, register,
+};
 use protocol::{Order, failure, order};
 pub(crate) use space::{Object, PAGE, Request, STACK_END, Source, Space};
 pub(crate) use traps::{BREAKPOINT, Patch};
@@ -56,6 +60,7 @@ pub(crate) struct Process {
     /// Carries descriptors to this process, and to its copies.
     socket: Arc<UnixStream>,
     is_reaped: Cell<bool>,
+    core: Cell<Option<usize>>,
 }
 
 impl Drop for Process {
@@ -76,7 +81,8 @@ impl Process {
             // A group of its own keeps the terminal's signals away.
             let child = command.arg0("vopr-node").env_clear().process_group(0).spawn()?;
             let (id, reports, socket) = (Pid::from_child(&child), BufReader::new(reports).into(), Arc::new(socket));
-            Ok(Process { id, orders, _orders_reader: orders_reader, reports, socket, is_reaped: Cell::new(false) })
+            let (is_reaped, core) = Default::default();
+            Ok(Process { id, orders, _orders_reader: orders_reader, reports, socket, is_reaped, core })
         };
         let process = spawn().map_err(|error| format!("vopr's loader does not start: {error}"))?;
         process.result()?;
@@ -104,7 +110,8 @@ impl Process {
         let result = self.result()? as i32;
         let id = Pid::from_raw(result.max(0)).ok_or_else(|| cannot(io::Error::from_raw_os_error(-result)))?;
         let (reports, socket) = (BufReader::new(reports).into(), self.socket.clone());
-        let copy = Process { id, orders, _orders_reader: orders_reader, reports, socket, is_reaped: Cell::new(false) };
+        let (is_reaped, core) = (Cell::new(false), self.core.clone());
+        let copy = Process { id, orders, _orders_reader: orders_reader, reports, socket, is_reaped, core };
         copy.result().map(|_| copy)
     }
 
@@ -131,6 +138,7 @@ impl Process {
     }
 
     fn order(&self, words: &[u64]) {
+        pinning::follow(self.id, &self.core);
         let mut bytes = [[0; 8]; size_of::<Order>() / 8];
         bytes.iter_mut().zip(words).for_each(|(bytes, word)| *bytes = word.to_le_bytes());
         // The pipe has a reader and room. If the process has died, reading its report fails.

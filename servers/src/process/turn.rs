@@ -29,6 +29,8 @@ pub(crate) enum Event {
     Yielded,
     /// It has stopped at this entry of its program's functions. vopr adds this event itself.
     Entered(usize),
+    /// vopr has stopped it between two instructions.
+    Preempted,
 }
 
 /// A thread has got `SIGTRAP`, with this code and address.

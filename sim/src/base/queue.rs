@@ -80,6 +80,15 @@ impl<T> Queue<T> {
         self.sequence += 1;
     }
 
+    /// Makes some of the waiting events due later by `span`.
+    pub(crate) fn postpone(&mut self, span: Time, is_postponed: impl Fn(&T) -> bool) {
+        let keys: Vec<u128> = self.next.drain(..).chain(self.later.drain().map(|Reverse(key)| key)).collect();
+        for key in keys {
+            let is_postponed = self.peek(key as u32 & ((1 << SLOT_BITS) - 1)).is_some_and(&is_postponed);
+            self.insert(key + if is_postponed { u128::from(span) << 64 } else { 0 });
+        }
+    }
+
     fn insert(&mut self, key: u128) {
         if self.later.peek().is_some_and(|Reverse(lowest)| key > *lowest) {
             self.later.push(Reverse(key));

@@ -360,7 +360,7 @@ impl Config {
         within("clock offset_max", self.clock.offset_max, 0, 1000 * SECOND)?;
         within("clock drift_max", self.clock.drift_max.into(), 0, 100_000)?;
         within("clients", self.workload.clients.into(), 1, CLIENTS_MAX as u64)?;
-        within("requests", self.workload.requests.into(), 1, 10_000)?;
+        within("requests", self.workload.requests.into(), 1, 60_000)?;
         within(
             "request_bytes",
             self.workload.request_bytes.into(),

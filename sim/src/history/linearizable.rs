@@ -1,9 +1,10 @@
 //! Searches for an order of calls that respects real time and that a model allows.
 //!
 //! The search goes depth first through the ends of the calls, and lets a call take effect as late as possible (Lowe, "Testing
-//! for Linearizability", 2017, section 4). Three things keep it small:
+//! for Linearizability", 2017, section 4). Four things keep it small:
 //!
 //! - A read takes effect as soon as the state fits its output.
+//! - A write that nobody has seen takes effect as soon as another write hides it, if the caller marks such writes.
 //! - Calls with an unknown outcome stay open for ever. Equal ones are interchangeable, so only their number counts.
 //! - A configuration is skipped if an otherwise equal one has used only some of the same unknown calls.
 
@@ -36,6 +37,16 @@ pub(crate) struct Item<'a, M: Model> {
     /// Whether a call without an end may take effect any number of times. That allows more orders, and spares the
     /// search from counting. So it can refute a history with many such calls, but never confirm one.
     pub repeats: bool,
+    pub overwrite: Overwrite,
+}
+
+/// Whether a call replaces the whole state, whatever that was.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Overwrite {
+    No,
+    Yes,
+    /// Yes, and no call depends on the state that it leaves. So it takes effect just before the next overwrite.
+    Unseen,
 }
 
 #[allow(clippy::expl_impl_clone_on_copy, reason = "a derived one would need a model that is `Copy`")]
@@ -58,6 +69,7 @@ impl<'a, M: Model> Item<'a, M> {
             invoked,
             ended: call.succeeded_at(),
             repeats: false,
+            overwrite: Overwrite::No,
         })
     }
 }
@@ -256,9 +268,12 @@ impl<'a, M: Model> Search<'a, M> {
 
     /// Lets an open call take effect in each way that fits its output.
     fn take(&mut self, from: &Configuration<M>, item: usize, slot: u8, refused: &mut dyn FnMut(M::Output)) {
-        let Item { operation, output, .. } = self.items[item];
+        let Item { operation, output, overwrite, .. } = self.items[item];
+        let open = slots_of(if overwrite == Overwrite::No { 0 } else { self.open });
+        let unseen = open.filter(|slot| self.items[self.slots[usize::from(*slot)]].overwrite == Overwrite::Unseen);
+        let done = unseen.fold(from.done | 1 << slot, |done, slot| done | 1 << slot);
         let next = |state| {
-            let (position, done, spent) = (from.position, from.done | 1 << slot, from.spent.clone());
+            let (position, spent) = (from.position, from.spent.clone());
             Work::Advance(Configuration { position, done, state, spent })
         };
         for (allowed, state) in from.state.step(operation) {

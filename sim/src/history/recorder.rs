@@ -24,6 +24,8 @@ pub(crate) trait Record {
     fn is_about_each_node(&self) -> bool;
     fn state_machine(&self) -> Option<StateMachine>;
     fn final_requests(&self) -> Vec<Value>;
+    /// The kinds of its final reads.
+    fn kinds_of_reads(&self) -> Vec<u64>;
 
     /// Generates an operation. Returns it with its kind.
     fn generate(&mut self, turn: &mut Turn<'_>) -> (Chosen, u64);
@@ -91,6 +93,10 @@ impl<W: Workload> Record for Recorder<W> {
 
     fn final_requests(&self) -> Vec<Value> {
         self.workload.final_reads().iter().map(|read| self.workload.request(read)).collect()
+    }
+
+    fn kinds_of_reads(&self) -> Vec<u64> {
+        self.workload.final_reads().iter().map(|read| self.workload.footprint(read, None).kind).collect()
     }
 
     fn generate(&mut self, turn: &mut Turn<'_>) -> (Chosen, u64) {

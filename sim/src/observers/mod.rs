@@ -11,5 +11,6 @@ pub mod marks;
 pub mod outcomes;
 pub mod service;
 pub(crate) mod sites;
+pub(crate) mod timing;
 pub mod trace;
 pub mod triggers;

@@ -110,6 +110,11 @@ impl ServiceMeter {
         (self.since, self.outage, self.service) = (0, 0, Service::default());
     }
 
+    /// There are now so many clients.
+    pub(crate) fn grow(&mut self, clients: u16) {
+        self.asked.resize(clients.into(), None);
+    }
+
     /// A client sends a new request.
     pub fn asked(&mut self, client: ClientId, now: Time) {
         if self.asked.iter().all(Option::is_none) {

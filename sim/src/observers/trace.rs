@@ -12,6 +12,7 @@ use crate::observers::cut_off::CutOff;
 use crate::observers::exercised::Exercised;
 use crate::observers::sites::SiteVisit;
 use crate::observers::sites::steps::StepVisit;
+use crate::observers::timing::Timing;
 use crate::protocol::observation::{Seen, Who};
 use crate::protocol::step::Step;
 
@@ -50,6 +51,7 @@ pub struct Trace {
     pub(crate) exercised: Exercised,
     pub(crate) visits: Vec<SiteVisit>,
     pub(crate) steps: Vec<StepVisit>,
+    pub(crate) timing: Timing,
 }
 
 impl SiteVisit {
@@ -61,6 +63,13 @@ impl SiteVisit {
     /// The same for the protocol steps of a library.
     pub fn of_steps(trace: &Trace) -> impl Iterator<Item = SiteVisit> {
         trace.steps.iter().filter_map(StepVisit::named)
+    }
+}
+
+impl Timing {
+    /// That of the run with this trace.
+    pub fn of(trace: &Trace) -> &Timing {
+        &trace.timing
     }
 }
 
@@ -88,6 +97,7 @@ impl Default for Trace {
             exercised: Exercised::default(),
             visits: Vec::new(),
             steps: Vec::new(),
+            timing: Timing::default(),
         }
     }
 }

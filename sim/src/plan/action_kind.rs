@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::ids::{ClientId, ReplicaSet};
 use crate::base::time::{MICROSECOND, Time};
-use crate::base::words::{replicas, time};
+use crate::base::words::{replicas, time, unscaled};
 use crate::plan::Target;
 use crate::plan::detail::{Detail, Record, decode};
 use crate::plan::label::Label;
@@ -121,7 +121,7 @@ macro_rules! action_kinds {
             pub fn details<'a>(&'a mut self, mut each: impl FnMut(Detail<'a>)) {
                 if let Some(named) = Named::of(self) {
                     let ActionKind::Throttle { target, duration, .. } = self else { return };
-                    each(Detail::Target(target));
+                    named.has("target").then_some(Detail::Target(target)).into_iter().for_each(&mut each);
                     return named.has("duration").then_some(Detail::Duration(duration)).into_iter().for_each(each);
                 }
                 match self {
@@ -574,7 +574,7 @@ fn side_of(micros: i32, negative: &'static str, other: &'static str) -> &'static
 }
 
 fn microseconds(micros: i32) -> String {
-    time(u64::from(micros.unsigned_abs()) * MICROSECOND)
+    unscaled(u64::from(micros.unsigned_abs()) * MICROSECOND)
 }
 
 fn anew(draws: u16) -> String {

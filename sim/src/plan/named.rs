@@ -6,6 +6,7 @@
 
 use std::fmt;
 
+use crate::base::ids::CLIENTS_MAX;
 use crate::base::time::Time;
 use crate::base::words::time;
 use crate::plan::label::Label;
@@ -52,6 +53,19 @@ macro_rules! with_named_actions {
                 => Delay, "delay the next message of {target} by {}", time(duration);
             /// Resets the TCP connection to another machine on which the target sends next.
             12 ResetConnection { target: Target } => Cut, "reset the connection on which {target} sends next";
+            /// Stops threads of the target between two instructions, and holds them while the others go on.
+            13 Preempt { target: Target, duration: Time }
+                => Starvation, "preempt threads of {target} between two instructions, for {}", time(duration);
+            /// Each client sends `count` more requests to the target, whose servers get the first ones at the same instant.
+            14 Rush { target: Target, count: u32 } => Burst, "let all clients send to {target} at once, {count} times";
+            /// Raises the number of clients to `count`.
+            15 Clients { count: u32 } => Burst, "raise the number of clients to {count}";
+            /// The clients send `count` more requests without a pause, mostly writes. This ends an earlier load.
+            16 Load { count: u32 } => Burst, "send {count} requests without a pause, mostly writes";
+            /// From now on, half of the requests ask their client to pad the value to this size.
+            17 LargeValues { bytes: u32 } => Burst, "pad values to {bytes} bytes";
+            /// So many seconds pass on the machines' clocks. Faults last that much longer, clients are silent, and the plan waits.
+            18 Linger { seconds: u32 } => Pause, "let {seconds} s pass, in which the faults go on and no request is sent";
         }
     };
 }
@@ -62,7 +76,48 @@ pub(super) use with_named_actions;
 pub(super) struct Parts {
     pub target: Target,
     pub duration: Time,
+    /// The last four share their bits, so an action has at most one of them.
     pub name: Label,
+    pub count: u32,
+    pub bytes: u32,
+    pub seconds: u32,
+}
+
+impl Parts {
+    pub fn new(target: Target, duration: Time, name: Label) -> Parts {
+        Parts { target, duration, name, count: name.0, bytes: name.0, seconds: name.0 }
+    }
+
+    /// The bits that the name and the numbers share.
+    pub fn label(&self) -> Label {
+        Label(self.name.0 | self.count | self.bytes | self.seconds)
+    }
+}
+
+/// The largest numbers in the actions that change the traffic and the time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Bounds {
+    /// Of `Clients`.
+    pub clients: u32,
+    /// Of `Load` and `Rush`.
+    pub requests: u32,
+    /// Of `LargeValues`.
+    pub bytes: u32,
+    /// Of `Linger`.
+    pub seconds: u32,
+}
+
+impl Bounds {
+    /// No case has larger numbers.
+    pub const WIDEST: Bounds =
+        Bounds { clients: CLIENTS_MAX as u32, requests: 100_000, bytes: 1 << 20, seconds: 3_600 };
+}
+
+impl Default for Bounds {
+    /// Those of a campaign.
+    fn default() -> Self {
+        Bounds { clients: 32, requests: 30_000, bytes: 128 << 10, seconds: 180 }
+    }
 }
 
 macro_rules! declare {
@@ -95,7 +150,7 @@ macro_rules! declare {
 
             /// The slot and the fields. Those that it lacks are 0.
             pub(super) fn split(self) -> (u8, Parts) {
-                let mut parts = Parts { target: Target::Primary, duration: 0, name: Label(0) };
+                let mut parts = Parts::new(Target::Primary, 0, Label(0));
                 match self {
                     $(Named::$name { $($field),* } => {
                         $(parts.$field = $field;)*
@@ -123,10 +178,48 @@ impl Named {
     pub fn of(what: &ActionKind) -> Option<Named> {
         match *what {
             ActionKind::Throttle { target, bandwidth, duration } if bandwidth >> 40 == TAG => {
-                Named::join((bandwidth >> 32) as u8, Parts { target, duration, name: Label(bandwidth as u32) })
+                Named::join((bandwidth >> 32) as u8, Parts::new(target, duration, Label(bandwidth as u32)))
             }
             _ => None,
         }
+    }
+
+    /// The same action with its number lowered to these bounds.
+    #[must_use]
+    pub fn within(self, bounds: &Bounds) -> Named {
+        match self {
+            Named::Rush { target, count } => Named::Rush { target, count: count.min(bounds.requests) },
+            Named::Clients { count } => Named::Clients { count: count.min(bounds.clients) },
+            Named::Load { count } => Named::Load { count: count.min(bounds.requests) },
+            Named::LargeValues { bytes } => Named::LargeValues { bytes: bytes.min(bounds.bytes) },
+            Named::Linger { seconds } => Named::Linger { seconds: seconds.min(bounds.seconds) },
+            other => other,
+        }
+    }
+
+    /// Checks the number of an action from a file.
+    ///
+    /// # Errors
+    /// The number is too large.
+    pub fn check(what: &ActionKind) -> Result<(), String> {
+        let Some(named) = Named::of(what).filter(|named| named.within(&Bounds::WIDEST) != *named) else {
+            return Ok(());
+        };
+        let ((slot, parts), (_, most)) = (named.split(), named.within(&Bounds::WIDEST).split());
+        let name = Named::TABLE[usize::from(slot)].0;
+        Err(format!("the number of `{name}` is {}; it must be at most {}", parts.label().0, most.label().0))
+    }
+
+    /// The same action with half of its number, if it has one.
+    #[must_use]
+    pub fn halved(self) -> Named {
+        let half = self.split().1.label().0.div_ceil(2);
+        self.within(&Bounds { clients: half, requests: half, bytes: half, seconds: half })
+    }
+
+    /// Whether it makes a run many times as long.
+    pub fn is_lengthy(what: &ActionKind) -> bool {
+        matches!(Named::of(what), Some(Named::Load { count: 1.. } | Named::Linger { .. }))
     }
 
     pub(super) fn has(self, field: &str) -> bool {
@@ -136,8 +229,9 @@ impl Named {
 
 impl From<Named> for ActionKind {
     fn from(named: Named) -> Self {
-        let (slot, Parts { target, duration, name }) = named.split();
-        ActionKind::Throttle { target, bandwidth: TAG << 40 | u64::from(slot) << 32 | u64::from(name.0), duration }
+        let (slot, parts) = named.split();
+        let bandwidth = TAG << 40 | u64::from(slot) << 32 | u64::from(parts.label().0);
+        ActionKind::Throttle { target: parts.target, bandwidth, duration: parts.duration }
     }
 }
 
@@ -149,7 +243,7 @@ mod tests {
     use crate::plan::{Action, When};
 
     fn all() -> impl Iterator<Item = Named> {
-        let parts = Parts { target: Target::Subject, duration: 7 * TIME_UNIT, name: Label::of("compact") };
+        let parts = Parts::new(Target::Subject, 7 * TIME_UNIT, Label::of("compact"));
         (0..).map_while(move |slot| Named::join(slot, parts))
     }
 
@@ -158,7 +252,7 @@ mod tests {
     fn the_slots_are_fixed() {
         let names: Vec<_> = Named::TABLE.iter().map(|row| row.0).collect();
         expect_test::expect![
-            "Restart HoldThreads Admin Upgrade Terminate NoSpace IoError ShortWrite FillDisk HoldThread DropMessage DelayMessage ResetConnection"
+            "Restart HoldThreads Admin Upgrade Terminate NoSpace IoError ShortWrite FillDisk HoldThread DropMessage DelayMessage ResetConnection Preempt Rush Clients Load LargeValues Linger"
         ]
         .assert_eq(&names.join(" "));
         assert!(all().map(|named| format!("{named:?}")).zip(&names).all(|(named, name)| named.starts_with(name)));
@@ -171,11 +265,20 @@ mod tests {
             let action = Action { when: When::At(0), what: named.into() };
             assert_eq!(Named::of(&decode_action(&encode_action(&action)).what), Some(named));
             let json = serde_json::to_value(action.what).unwrap();
-            assert_eq!(json[name]["target"], "Subject", "{json}");
+            assert_eq!(json[name]["target"] == "Subject", named.has("target"), "{json}");
+            assert_eq!(action.what.target().is_some(), named.has("target"));
             assert_eq!(serde_json::from_value::<ActionKind>(json).unwrap(), action.what);
             assert_eq!((action.what.fault(), action.what.to_string()), (named.class(), named.to_string()));
             assert_eq!(action.what.duration().is_some(), named.has("duration"));
         }
+    }
+
+    #[test]
+    fn a_number_beyond_its_bound_is_an_error_that_names_both() {
+        assert_eq!(Named::check(&Named::Clients { count: 64 }.into()), Ok(()));
+        let error = Named::check(&Named::Clients { count: 65 }.into()).unwrap_err();
+        assert_eq!(error, "the number of `Clients` is 65; it must be at most 64");
+        assert_eq!(Named::Load { count: 1_001 }.halved(), Named::Load { count: 501 });
     }
 
     #[test]

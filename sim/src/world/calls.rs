@@ -1,7 +1,7 @@
 //! The calls of a system that names a workload: their messages, the calm period, and the check of the history at the end.
 //!
 //! A call is observed as `Invoked`, and then as `Answered` or as one of the custom observations here. The history itself is in
-//! `devices/callers.rs`.
+//! `devices/callers`.
 
 use std::rc::Rc;
 
@@ -142,7 +142,9 @@ impl<S: System> Core<S> {
             (End::Ok(()), Some(((_, Reply { client, session, number, mut answer, .. }), output))) => {
                 if answer.position == 0 {
                     // So the digest of the run covers the output.
-                    answer.value = hash(output.to_string().as_bytes());
+                    let text = output.to_string();
+                    answer.value = hash(text.as_bytes());
+                    callers.count_reply(text.len());
                 }
                 self.service.answered(id, self.now);
                 (Ending::Ok, Observation::Answered { client, session, number, answer })

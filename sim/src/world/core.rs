@@ -143,6 +143,8 @@ pub struct Core<S: System> {
     pub(crate) begun: usize,
     /// The number of actions up to the first branch. Those with a fixed time are in `planned`, later ones in the queue.
     pub(crate) first_part: usize,
+    /// By how much the action `Linger` has put off the times of the plan.
+    pub(crate) lingered: Time,
     pub(crate) faults: Faults,
     /// Per replica, the last reported conditions: the replicas whose messages reach it, whether it is sound, and the
     /// additional delay of its links.
@@ -271,6 +273,7 @@ impl<S: System> Core<S> {
             triggered: 0,
             begun: 0,
             first_part: 0,
+            lingered: 0,
             faults: Faults::default(),
             conditions: [(ReplicaSet::default(), true, 0); REPLICAS_MAX],
             triggers: Triggers::default(),
@@ -535,7 +538,7 @@ impl<S: System> Core<S> {
     }
 
     pub(crate) fn clients(&self) -> ClientId {
-        ClientId(self.clients.len())
+        ClientId(self.callers.as_ref().map_or(self.clients.len(), |callers| callers.count()))
     }
 
     pub(crate) fn random(&mut self, id: ReplicaId) -> u64 {

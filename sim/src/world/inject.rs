@@ -62,7 +62,7 @@ impl<S: System> Core<S> {
         self.actions.clone_from(&case.actions);
         self.triggers.clear();
         self.sites = Sites::default();
-        self.begun = 0;
+        (self.begun, self.lingered) = (0, 0);
         self.planned = self.next_part();
         self.planned.sort_unstable_by_key(|planned| std::cmp::Reverse(*planned));
         self.first_part = self.begun;
@@ -74,7 +74,7 @@ impl<S: System> Core<S> {
         let mut timed = Vec::new();
         for (index, action) in (0_u16..).zip(&self.actions).skip(self.begun) {
             match action.when {
-                When::At(at) if at < self.config.heal_at => timed.push((at, index)),
+                When::At(at) if at < self.config.heal_at - self.lingered => timed.push((at + self.lingered, index)),
                 When::At(_) => {}
                 When::After { watch, replica, count, delay } => {
                     let replica = replica.map(|id| ReplicaId(id.0 % self.config.cluster.replicas));
@@ -253,6 +253,9 @@ impl<S: System> Core<S> {
             _ if self.deployment().is_none() => return not_allowed,
             Named::HoldThreads { target, duration } => {
                 return Ok(self.starve(action, ActionKind::Starve { target, duration }, id));
+            }
+            Named::Rush { .. } | Named::Clients { .. } | Named::Load { .. } | Named::Linger { .. } => {
+                return self.change_traffic(named, id);
             }
             Named::DropMessage { .. } => Mishap::Lost,
             Named::DelayMessage { duration, .. } => Mishap::Late(duration),
@@ -560,7 +563,7 @@ impl<S: System> Core<S> {
             && self.cluster_view.asked.is_empty()
             && self.planned.is_empty()
             && self.triggered == 0
-            && (self.callers.is_none() || self.faults.is_empty())
+            && self.callers.as_ref().is_none_or(|callers| self.faults.is_empty() && callers.silent_until <= self.now)
     }
 }
 

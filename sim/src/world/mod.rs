@@ -35,6 +35,7 @@ mod inject;
 mod ntp;
 mod requests;
 pub mod system;
+pub(crate) mod traffic;
 mod transcribe;
 mod transport;
 mod twins;
@@ -280,7 +281,8 @@ impl<S: System> World<S> {
     }
 
     fn live(&mut self, branch: Option<Branch>) -> Ending {
-        let events_max = events_max(&self.core.config);
+        let more = self.core.deployment().map_or(0, |_| traffic::events_of(&self.core.actions));
+        let events_max = events_max(&self.core.config) + more;
         // The next event at which something besides the event loop is due. One comparison per event covers all
         // reasons. A run has a branch or a pause, never both.
         let mut stop = events_max + 1;

@@ -1,7 +1,7 @@
 //! Reductions of a case: actions with smaller parameters, smaller configurations, and similar cases with fewer actions.
 
 use scenarios::Draw;
-use sim::__private::AtSite;
+use sim::__private::{AtSite, Named};
 use sim::base::time::MILLISECOND;
 use sim::plan::Detail;
 use sim::{Action, ActionKind, Case, Lie, Seen, Target, Time, Trigger, When};
@@ -86,7 +86,7 @@ pub fn simpler(action: &Action) -> Vec<Action> {
 const SHORT: Time = MILLISECOND;
 
 fn simpler_what(what: ActionKind) -> Vec<ActionKind> {
-    let mut all = Vec::new();
+    let mut all = Vec::from_iter(Named::of(&what).map(|named| named.halved().into()).filter(|half| *half != what));
     let mut with = |change: fn(Detail<'_>)| {
         let mut simpler = what;
         simpler.details(change);

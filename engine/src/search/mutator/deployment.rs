@@ -1,23 +1,44 @@
 //! The search of servers. Their runs take a thousand times as long as those of a library, and nearly each reaches a new state, so
 //! states are a poor guide. Most plans come from the table of sites and faults, and most others are random.
+//! A part of the time goes to costly plans (`traffic.rs`).
 
+use scenarios::__private::last_heal;
 use scenarios::{Draw, Scenario};
-use sim::Plan;
+use sim::{ActionKind, Plan};
 
 use super::stage::Stage;
-use super::{Change, Mutator, any_seed, bare_majority, fresh, open_ended};
+use super::{Change, Mutator, any_seed, bare_majority, fresh, open_ended, traffic};
 
 /// The most actions that one continuation adds to a plan. Each restart costs as much as many requests.
 pub const FURTHER_MAX: usize = 4;
 /// The percentage of plans that come from the table.
 const AT_SITES: u64 = 75;
+/// The percentage of costly plans that try faults at a site which only a load has reached.
+const IN_LOADS: u64 = 40;
 
 impl Mutator {
     /// The next plan for servers.
     pub(super) fn of_deployment(&mut self, seed: u32, draw: &mut Draw) -> Plan {
-        if let Some(plan) = self.next_classic(seed).or_else(|| self.next_pair(AT_SITES, draw)) {
-            return plan;
+        let plan = self.next_classic(seed).or_else(|| self.costly(draw)).or_else(|| self.next_pair(AT_SITES, draw));
+        let mut plan = plan.unwrap_or_else(|| self.random(draw));
+        if plan.actions.iter().all(|action| action.what != ActionKind::Heal) {
+            plan.actions.extend(last_heal(self.choice.pick(plan.scenario)));
         }
+        plan
+    }
+
+    /// A plan that takes many times as long as the others, if such plans have had less than their share of the campaign.
+    fn costly(&mut self, draw: &mut Draw) -> Option<Plan> {
+        let in_load = self.pairs.as_ref().is_some_and(|pairs| pairs.stays_in_load());
+        if !self.makes(Change::Fresh) || !in_load && !self.traffic.is_due() {
+            return None;
+        }
+        let pairs = self.pairs.as_mut().filter(|_| in_load || draw.chance(IN_LOADS));
+        let at_site = pairs.and_then(|pairs| pairs.plan_in_load(&self.choice, draw));
+        at_site.or_else(|| self.traffic.is_due().then(|| self.traffic.costly(&self.choice, draw))?)
+    }
+
+    fn random(&mut self, draw: &mut Draw) -> Plan {
         let special = match draw.below(3) {
             0 if self.makes(Change::Continue) => self.resumed(draw),
             1 if self.makes(Change::Fresh) => bare_majority::plan(&self.choice, draw),
@@ -25,7 +46,8 @@ impl Mutator {
         };
         special.unwrap_or_else(|| {
             let scenario = self.any_scenario(draw);
-            let plan = fresh::scripted(&Stage::whole(self.choice.pick(scenario)), usize::MAX, draw);
+            let mut plan = fresh::scripted(&Stage::whole(self.choice.pick(scenario)), usize::MAX, draw);
+            plan.actions.extend(traffic::varied(self.choice.pick(scenario), draw));
             Plan { scenario, seed: any_seed(draw), ..plan }
         })
     }

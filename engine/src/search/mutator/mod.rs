@@ -34,6 +34,7 @@ use focus::Focus;
 use frontier::{Frontier, Place};
 use pairs::Pairs;
 use stage::Stage;
+use traffic::Traffic;
 use ways::{Way, Ways};
 
 mod aimed;
@@ -45,6 +46,7 @@ mod frontier;
 mod lying;
 mod pairs;
 mod stage;
+mod traffic;
 mod ways;
 
 /// libFuzzer's own mutation. Takes a buffer, the number of bytes in use and the maximum length, and returns the new
@@ -210,6 +212,7 @@ pub struct Mutator {
     runs: u64,
     /// The plans with which a search of a deployment begins, the first one last; `None` until they are drawn.
     classics: Option<Vec<Plan>>,
+    traffic: Traffic,
 }
 
 impl Mutator {
@@ -229,6 +232,7 @@ impl Mutator {
             was_new: false,
             runs: 0,
             classics: None,
+            traffic: Traffic::default(),
         }
     }
 
@@ -256,6 +260,9 @@ impl Mutator {
     pub(crate) fn saw_run(&mut self, input: &[u8], engine: &Engine, is_known: bool) {
         let saw = if is_known { Mutator::saw_known } else { Mutator::saw };
         saw(self, input, engine.reached(), engine.moments(), engine.simulated());
+        if self.has_layout {
+            self.traffic.saw(&codec::decode(input), engine.simulated(), engine.timing());
+        }
         if let Some(pairs) = &mut self.pairs {
             // A run that was cut off has not shown what its fault does, so it is no try.
             let outcomes = if engine.cut_off().is_some() { &[] } else { engine.outcomes().actions() };

@@ -13,7 +13,7 @@ use std::ops::{Deref, DerefMut};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use sim::__private::{AtSite, Label, Named};
+use sim::__private::{AtSite, Label, Named, show_times_at};
 use sim::plan::ACTIONS_MAX;
 use sim::{Action, Case, Outcome, Verdict};
 
@@ -318,6 +318,8 @@ impl KmbFile {
         if case.is_none_or(|case| header[18..] != *case.as_bytes()) {
             return Err(KmbError::WrongCase);
         }
+        // What is printed next is about this file.
+        show_times_at(Provenance::in_notes(&notes).ok().flatten().map_or(1, |it| it.speed.into()));
         Ok((kmb, notes))
     }
 

@@ -45,6 +45,8 @@ pub(crate) struct Provenance {
     pub(crate) ruled_out: BTreeSet<usize>,
     /// Whether the broken assertion is also stated when it holds.
     pub(crate) has_held: bool,
+    /// How many times as fast as the case's time the machines' clocks ran; 0 if that is not known.
+    pub(super) speed: u8,
 }
 
 impl Provenance {
@@ -77,6 +79,7 @@ impl Provenance {
             conditions: bounded(facts.conditions.into_iter()),
             ruled_out: (0..kmb.case.actions.len()).filter(is_ruled_out).collect(),
             has_held: facts.has_held,
+            speed: facts.speed,
         })
     }
 

@@ -112,6 +112,12 @@ pub(crate) struct Keys {
     pub warm_up: Option<Span>,
     pub speed: Option<u8>,
 
+    /// How far a campaign may go with the traffic and the time.
+    pub clients_max: Option<u32>,
+    pub requests_max: Option<u32>,
+    pub value_bytes_max: Option<u32>,
+    pub fault_max: Option<Span>,
+
     signals: Option<Vec<Source>>,
     /// Whether a campaign watches which functions the servers enter.
     pub functions: Option<bool>,
@@ -251,6 +257,10 @@ impl Keys {
             (within(self.slack, 0, 100 * MILLISECOND), "`slack` must be at most 100ms"),
             (within(self.warm_up, 0, 60 * SECOND), "`warm_up` must be at most 60s"),
             (self.speed.is_none_or(|speed| (1..=100).contains(&speed)), "`speed` must be between 1 and 100"),
+            (self.clients_max.is_none_or(|count| (4..=64).contains(&count)), "`clients_max` must be between 4 and 64"),
+            (self.requests_max.is_none_or(|count| count <= 100_000), "`requests_max` must be at most 100000"),
+            (self.value_bytes_max.is_none_or(|bytes| bytes <= 1 << 20), "`value_bytes_max` must be at most 1048576"),
+            (within(self.fault_max, 0, 3_600 * SECOND), "`fault_max` must be at most 60m"),
         ])
     }
 }

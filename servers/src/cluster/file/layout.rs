@@ -2,7 +2,8 @@
 
 use scenarios::__private::Roster;
 use scenarios::Layout;
-use sim::__private::Label;
+use sim::__private::{Bounds, Label};
+use sim::base::time::SECOND;
 use sim::protocol::observation::Fault;
 use sim::{ActionKind, ReplicaSet};
 
@@ -90,6 +91,19 @@ impl Cluster {
             exempt: ReplicaSet(of_roles(false).flatten().map(|id| 1 << id).sum()),
             has_leader: keys.leader.is_some() || keys.observations.leads.is_some(),
             has_connections: !keys.maelstrom,
+            bounds: self.bounds(),
+        }
+    }
+
+    fn bounds(&self) -> Bounds {
+        let (keys, usual) = (&self.keys, Bounds::default());
+        // A test has timeouts of its own, and the messages of Maelstrom's protocol have no field for a size.
+        let seconds = if keys.is_test { 0 } else { usual.seconds };
+        Bounds {
+            clients: keys.clients_max.unwrap_or(usual.clients),
+            requests: keys.requests_max.unwrap_or(usual.requests),
+            bytes: if keys.maelstrom { 0 } else { keys.value_bytes_max.unwrap_or(usual.bytes) },
+            seconds: keys.fault_max.map_or(seconds, |span| (span.0 / SECOND) as u32),
         }
     }
 

@@ -40,7 +40,7 @@
 //!
 //! Stored inputs have every value in byte 1. So a slot from 40 on counts only in a record with a mark in bytes 10, 11 and 15.
 //!
-//! A record with a second mark in these bytes is a named action (`plan/named.rs`), whose slot is in byte 1 and whose label is in
+//! A record with a second mark in these bytes is a named action (`plan/named.rs`), whose slot is in byte 1 and whose label or number is in
 //! bytes 8, 9, 12 and 13. With the slot 255 it is no action, but the site that the trigger of the next record waits for.
 
 use arbitrary::{Arbitrary, Unstructured};
@@ -169,7 +169,7 @@ pub fn decode_action(record: &[u8; RECORD_BYTES]) -> Action {
             delay: Time::from(word(5)) * DELAY_UNIT,
         }
     };
-    let parts = || Parts { target: decode::Target(record), duration: decode::Duration(record), name: label_in(record) };
+    let parts = || Parts::new(decode::Target(record), decode::Duration(record), label_in(record));
     if let Some(named) = has_mark(record, NAMED_MARK).then(|| Named::join(record[1], parts())).flatten() {
         return Action { when, what: named.into() };
     }
@@ -199,7 +199,7 @@ pub fn encode_action(action: &Action) -> [u8; RECORD_BYTES] {
     }
     record[1] = action.what.slot();
     if let Some((slot, parts)) = Named::of(&action.what).map(Named::split) {
-        put_named(&mut record, slot, parts.name);
+        put_named(&mut record, slot, parts.label());
     } else if usize::from(record[1]) >= frozen::UNMARKED {
         put_bytes(&mut record, MARK);
     }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Calls, Cell, Operation, Output, Register, origin, source};
 use crate::history::budget::Budget;
-use crate::history::linearizable::{Found, Item, STEPS_PER_CALL, search};
+use crate::history::linearizable::{Found, Item, Overwrite, STEPS_PER_CALL, search};
 use crate::history::sequential::Finds;
 use crate::history::{Call, Model, Verdict, Workload, essential};
 
@@ -64,6 +64,7 @@ impl Key<'_> {
                 invoked: call.invoked.order,
                 ended: *ended,
                 repeats,
+                overwrite: Overwrite::No,
             }
         });
         items.collect()
@@ -77,6 +78,14 @@ impl Key<'_> {
         if matches!(found, Found::GaveUp { .. }) {
             if let Some((newer, culprit)) = stale_read(&items, self.workload.initial) {
                 return self.witness(newer.into_iter().collect(), culprit, &[]);
+            }
+            // A mismatch may need an unseen write at a later place, so then only an order that is found counts.
+            let marked = with_overwrites(&items);
+            let has_mismatch = items.iter().any(|item| item.output == Some(&Output::CasMismatch));
+            match search(&marked, &self.initial, patience / 4, budget) {
+                Found::Order => return Verdict::Valid,
+                Found::Refuted { index, .. } if !has_mismatch => return self.explain(&marked, index, &[]),
+                _ => {}
             }
             let repeating = self.items(true);
             if let Found::Refuted { index, .. } = search(&repeating, &self.initial, patience / 4, budget) {
@@ -135,6 +144,23 @@ impl Key<'_> {
         witness.reasons.splice(..0, readers().filter_map(|reader| origin(history, workload.initial, reader)));
         witness.into()
     }
+}
+
+/// Marks the writes that have succeeded. Otherwise, the search tries all orders of the writes that many clients make at once.
+fn with_overwrites<'a>(items: &[Item<'a, Cell>]) -> Vec<Item<'a, Cell>> {
+    let named = |item: &Item<'_, Cell>| match (item.operation, item.output) {
+        (Operation::Cas { from, .. }, _) => Some(*from),
+        (_, Some(Output::ReadOk { value })) => *value,
+        _ => None,
+    };
+    let seen: BTreeSet<u64> = items.iter().filter_map(named).collect();
+    let marked = |item: &Item<'a, Cell>| match (item.operation, item.output) {
+        (Operation::Write { value, .. }, Some(_)) => {
+            Item { overwrite: if seen.contains(value) { Overwrite::Yes } else { Overwrite::Unseen }, ..*item }
+        }
+        _ => *item,
+    };
+    items.iter().map(marked).collect()
 }
 
 /// Finds without a search a call whose value was never written, or was replaced after each of its writes had ended.

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use serde_json::json;
+use sim::__private::shown;
 use sim::Time;
 use sim::base::time::MILLISECOND;
 
@@ -100,9 +101,10 @@ fn select(Drawings { timeline, history, .. }: &mut Drawings, arguments: &Argumen
         history.nodes.retain(|node| arguments.nodes.contains(&node.node));
     }
     if let Some(&[from, to]) = arguments.time_range.as_deref() {
-        let end = timeline.to;
+        let speed = shown(1);
+        let (from, to, end) = (from / speed, to.div_ceil(speed), timeline.to);
         if from >= to || from >= end {
-            let last = end as f64 / MILLISECOND as f64;
+            let last = shown(end) as f64 / MILLISECOND as f64;
             return Err(Error::usage(format!(
                 "--time-range: A has to be before B and before {last} ms, the run's end"
             )));
@@ -120,7 +122,7 @@ fn compact(timeline: &Timeline) -> String {
         "{name} {scenario} {finding} {} replicas {} messages {} ms\n",
         lanes.len(),
         messages.len(),
-        to / MILLISECOND
+        shown(*to) / MILLISECOND
     )
 }
 

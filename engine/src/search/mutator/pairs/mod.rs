@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
-use sim::__private::{Deed, Site, SiteVisit, Situation};
+use sim::__private::{Deed, Named, Site, SiteVisit, Situation};
 use sim::base::time::MILLISECOND;
 use sim::observers::outcomes::ActionOutcome;
 use sim::plan::codec;
@@ -20,10 +20,12 @@ use menu::Column;
 
 /// A server may put anything into its log lines and file names, so the table is bounded. Functions get as many rows again.
 const ROWS_MAX: usize = 4_000;
-/// A branch, two actions of a fault and the heal phase.
-const ADDED_MAX: usize = 4;
+/// A branch, two actions of a fault, the end of a load and the heal phase.
+const ADDED_MAX: usize = 5;
 /// So many faults in a row are tried at one visit, since they continue from one snapshot.
 const STAY: u32 = 4;
+/// The same for a visit in a load or after it, where the snapshot has cost much more.
+const STAY_IN_LOAD: u32 = 24;
 /// The heal phase begins between one and four times this long after the fault has ended.
 const AFTERMATH: Time = 100 * MILLISECOND;
 /// A run that has not passed counts as so many faults more, since most of its continuations would end as it did.
@@ -36,13 +38,15 @@ const MEMORY: u64 = 8;
 struct Place {
     input: Rc<[u8]>,
     visit: SiteVisit,
+    /// Whether a load has begun before the visit.
+    is_in_load: bool,
 }
 
 impl Place {
     /// An early visit after few faults is preferred: its run is short, and a failure there is easy to read.
     fn weight(&self) -> u64 {
         let cost = (self.visit.since + FAILOVER * (1 + Time::from(self.visit.faults))) / MILLISECOND;
-        1 + (1 << 40) / cost / cost
+        if self.is_in_load { 1 } else { 1 + (1 << 40) / cost / cost }
     }
 }
 
@@ -105,15 +109,21 @@ impl Pairs {
         let plan = open_ended(input);
         // A further branch would wait for one whose time is not known.
         let is_triggered = |action: &Action| is_branch(action) && !matches!(action.when, When::At(_));
-        if plan.actions.len() + ADDED_MAX > BRANCHED_MAX || plan.actions.iter().any(is_triggered) {
+        // After `Linger`, the times of visits are not those of the plan. Preemptions would make each later try costly.
+        let is_costly = |it: &Action| matches!(Named::of(&it.what), Some(Named::Linger { .. } | Named::Preempt { .. }));
+        if plan.actions.len() + ADDED_MAX > BRANCHED_MAX
+            || plan.actions.iter().any(|it| is_triggered(it) || is_costly(it))
+        {
             return;
         }
+        let loads = plan.actions.iter().filter(|action| Named::is_lengthy(&action.what));
+        let load_at = loads.map(|load| if let When::At(at) = load.when { at } else { 0 }).min();
         let heal_at = choice.pick(plan.scenario).drawn(plan.seed).config.heal_at;
         let mut draw = Draw::new(crc32fast::hash(input).into(), "places");
         let input = Rc::<[u8]>::from(input);
         for visit in visits.filter(|visit| visit.since + AFTERMATH < heal_at) {
             let visit = SiteVisit { faults: visit.faults.saturating_add(if has_passed { 0 } else { DOOMED }), ..visit };
-            let place = Place { input: input.clone(), visit };
+            let place = Place { input: input.clone(), visit, is_in_load: load_at.is_some_and(|at| at <= visit.since) };
             if let Some(known) = self.known.get_mut(&visit.situation) {
                 known.weights = known.weights.min(MEMORY * known.place.weight()) + place.weight();
                 if draw.below(known.weights) < place.weight() {
@@ -167,16 +177,36 @@ impl Pairs {
 
     /// The plan for a pair that was tried least; `None` if no site is known.
     pub fn plan(&mut self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
+        self.plan_among(false, choice, draw)
+    }
+
+    /// The same among the rows that only runs with a load have come to.
+    pub fn plan_in_load(&mut self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
+        self.plan_among(true, choice, draw)
+    }
+
+    /// Whether further faults are to be tried from the snapshot of a load.
+    pub fn stays_in_load(&self) -> bool {
+        self.last.as_ref().is_some_and(|last| last.place.is_in_load && last.stay < STAY_IN_LOAD)
+    }
+
+    fn plan_among(&mut self, in_load: bool, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
         self.ledger.refresh();
-        let mut last = self.last.take().filter(|last| last.stay < STAY).map(|last| (last.place, last.stay, last.round));
+        let stay = if in_load { STAY_IN_LOAD } else { STAY };
+        let last = self.last.take_if(|last| last.place.is_in_load == in_load).filter(|last| last.stay < stay);
+        let mut last = last.map(|last| (last.place, last.stay, last.round));
         loop {
             let (place, stay, round) = match last.take() {
                 Some(last) => last,
-                None => self.next_row(draw).map(|known| (known.place.clone(), 0, known.round()))?,
+                None => self.next_row(in_load, draw).map(|known| (known.place.clone(), 0, known.round()))?,
             };
             let tries = self.tries_at(&place.visit.situation);
             // The round is over at this row, maybe by the tries of another worker.
             if self.known[&place.visit.situation].round() > round {
+                // Another row would need another snapshot.
+                if in_load && stay > 0 {
+                    return None;
+                }
                 continue;
             }
             let mut plan = open_ended(&place.input);
@@ -190,7 +220,7 @@ impl Pairs {
                 self.tries_at(&place.visit.situation);
                 return None;
             };
-            let behind = add_fault(&mut plan, &scenario, &place.visit, &self.columns[column], draw);
+            let behind = add_fault(&mut plan, &scenario, &place, &self.columns[column], draw);
             self.last = Some(Attempt { input: codec::encode(&plan), place, column, behind, stay: stay + 1, round });
             return Some(plan);
         }
@@ -198,9 +228,10 @@ impl Pairs {
 
     /// One of the rows with the fewest tries. Each kind of site gets as many turns, since a server has hundreds of log lines and
     /// functions for each rename.
-    fn next_row(&self, draw: &mut Draw) -> Option<&Known> {
-        let round = self.known.values().map(Known::round).min()?;
-        let open = || self.known.iter().filter(|(_, known)| known.round() == round);
+    fn next_row(&self, in_load: bool, draw: &mut Draw) -> Option<&Known> {
+        let all = || self.known.iter().filter(|(_, known)| known.place.is_in_load == in_load);
+        let round = all().map(|(_, known)| known.round()).min()?;
+        let open = || all().filter(|(_, known)| known.round() == round);
         let kinds: BTreeSet<_> = open().map(|(situation, _)| kind_of(&situation.site)).collect();
         let kind = *kinds.iter().nth(draw.below(kinds.len() as u64) as usize)?;
         let rows = open().filter(|(situation, _)| kind_of(&situation.site) == kind);
@@ -213,7 +244,8 @@ fn kind_of(site: &Site) -> (Deed, bool) {
 }
 
 /// Adds this fault at a visit of the plan's run. Returns the number of actions behind the fault's first one.
-fn add_fault(plan: &mut Plan, scenario: &Scenario, visit: &SiteVisit, column: &Column, draw: &mut Draw) -> usize {
+fn add_fault(plan: &mut Plan, scenario: &Scenario, place: &Place, column: &Column, draw: &mut Draw) -> usize {
+    let visit = &place.visit;
     // The run has not come to these branches.
     let is_later = |action: &Action| is_branch(action) && matches!(action.when, When::At(at) if at > visit.since);
     plan.actions.truncate(plan.actions.iter().position(is_later).unwrap_or(usize::MAX));
@@ -225,6 +257,9 @@ fn add_fault(plan: &mut Plan, scenario: &Scenario, visit: &SiteVisit, column: &C
         plan.actions
             .push(Action { when: if node.is_some() { When::At(visit.since) } else { visit.at_site.into() }, what });
     }
+    // What is left of the load would cost as much as the way to the site.
+    let no_load = Action { when: visit.at_site.into(), what: Named::Load { count: 0 }.into() };
+    plan.actions.extend(place.is_in_load.then_some(no_load));
     let lasts = faults.iter().filter_map(ActionKind::duration).max().unwrap_or(FAILOVER);
     let heal = visit.since + lasts + draw.magnitude(AFTERMATH, 2);
     let is_early = heal < scenario.config.heal_at;
@@ -236,7 +271,7 @@ fn add_fault(plan: &mut Plan, scenario: &Scenario, visit: &SiteVisit, column: &C
 mod tests {
     use scenarios::__private::{Roster, with_roster};
     use scenarios::Layout;
-    use sim::__private::{AtSite, Label, Named};
+    use sim::__private::{AtSite, Label};
     use sim::protocol::observation::Fault;
 
     use super::*;
@@ -284,7 +319,7 @@ mod tests {
         let mut pairs = Pairs::new(&choice).unwrap();
         pairs.meet(&choice, &[], (1..=500).map(|name| visit(name, false)).chain([visit(0, true)]), true);
         let is_rare =
-            |seed: &u64| pairs.next_row(&mut Draw::new(*seed, "")).unwrap().place.visit.situation.site.is_before;
+            |seed: &u64| pairs.next_row(false, &mut Draw::new(*seed, "")).unwrap().place.visit.situation.site.is_before;
         assert!((30..70).contains(&(0..100).filter(is_rare).count()));
     }
 

@@ -7,6 +7,8 @@
 //!
 //! `client.rs` has the clients of Viewstamped Replication, which all other systems get.
 
+mod traffic;
+
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
@@ -75,6 +77,8 @@ struct Client {
     /// How many calls of its share have not succeeded or begun.
     unasked: u32,
     burst: u32,
+    /// How many calls of a load it has not begun. They come before its share.
+    load: u32,
     /// How many of its last calls did not succeed.
     failures: u64,
     /// How many operations and unique values it has taken from the generator.
@@ -104,6 +108,9 @@ pub(crate) struct Callers {
     pub succeeded: u64,
     /// When the calm period began and ended.
     pub calm: Option<(Time, Time)>,
+    load: traffic::Load,
+    /// No client schedules a call before this time.
+    pub silent_until: Time,
 }
 
 impl Callers {
@@ -123,7 +130,23 @@ impl Callers {
         };
         let (all, (served, owed, reads)) = ((0..processes).map(client).collect(), Default::default());
         let (phase, is_stopped, succeeded, calm) = (Phase::Faults, false, 0, None);
-        Callers { settings, timing, all, run_key, processes, phase, is_stopped, served, owed, reads, succeeded, calm }
+        let (load, silent_until) = Default::default();
+        Callers {
+            settings,
+            timing,
+            all,
+            run_key,
+            processes,
+            phase,
+            is_stopped,
+            served,
+            owed,
+            reads,
+            succeeded,
+            calm,
+            load,
+            silent_until,
+        }
     }
 
     pub fn recorder(&self) -> Option<&dyn Record> {
@@ -136,7 +159,7 @@ impl Callers {
     }
 
     fn has_work(&self, client: &Client) -> bool {
-        client.unasked > 0 || !self.owed.is_empty() || !self.reads.is_empty()
+        client.unasked > 0 || client.load > 0 || !self.owed.is_empty() || !self.reads.is_empty()
     }
 
     /// Schedules the next call of a client, if it is idle and has work. Returns the time of that call.
@@ -147,9 +170,9 @@ impl Callers {
         }
         let spec::Workload { think_min, think_max, timeout, .. } = self.timing;
         let what = (id.0.into(), client.session.into(), client.number.into());
-        let hurries = client.burst > 0 || self.phase == Phase::FinalReads;
+        let hurries = client.burst > 0 || client.load > 0 || self.phase == Phase::FinalReads;
         let pause = if hurries { 0 } else { keys.uniform(Domain::Think, what, think_min, think_max) };
-        let at = now + pause + client.failures.min(8) * timeout.div_ceil(16);
+        let at = now.max(self.silent_until) + pause + client.failures.min(8) * timeout.div_ceil(16);
         self.all[id.index()].wake_at = Some(at);
         Some(at)
     }
@@ -177,16 +200,18 @@ impl Callers {
 
     fn generate(&mut self, keys: &Keys, id: ClientId) -> Option<Chosen> {
         let (client, recorder) = (&mut self.all[id.index()], self.settings.recorder.as_mut()?);
-        let is_own_share = client.unasked > 0;
-        if !is_own_share && self.owed.is_empty() {
+        let (is_load, is_own_share) = (client.load > 0, client.unasked > 0);
+        if !is_load && !is_own_share && self.owed.is_empty() {
             return None;
         }
-        client.unasked -= u32::from(is_own_share);
-        for _ in 0..DRAWS_MAX {
+        *if is_load { &mut client.load } else { &mut client.unasked } -= u32::from(is_load || is_own_share);
+        let avoided = if is_load { self.load.avoided(keys) } else { &[] };
+        for left in (0..DRAWS_MAX).rev() {
             client.turns += 1;
             let keys = [keys.draw(Domain::Operation, id.0.into(), client.turns, 0), self.run_key];
             let (chosen, kind) = recorder.generate(&mut Turn::new(id, self.timing.clients, keys, &mut client.values));
-            if is_own_share || self.owed.contains_key(&kind) {
+            let fits = if is_load { left == 0 || !avoided.contains(&kind) } else { is_own_share };
+            if fits || self.owed.contains_key(&kind) {
                 return Some(chosen);
             }
         }
@@ -300,7 +325,8 @@ impl Callers {
         let client = &mut self.all[id.index()];
         (client.failures, client.node) = (0, node);
         let draw = keys.draw(Domain::Think, id.0.into(), u64::MAX, call as u64);
-        if self.settings.give_up() && !self.settings.seek_a_leader && below(draw, MOVES) == 0 {
+        // A load would spend its time on the timeouts of a node that is cut off.
+        if client.load == 0 && self.settings.give_up() && !self.settings.seek_a_leader && below(draw, MOVES) == 0 {
             self.move_to(id, nth(self.settings.nodes, hash(&draw.to_le_bytes())));
         }
     }
@@ -338,12 +364,14 @@ impl Callers {
     /// The clients drop what is left of their shares.
     pub fn stop(&mut self) {
         self.is_stopped = true;
+        self.load(0);
         self.all.iter_mut().for_each(|client| client.unasked = 0);
     }
 
     /// The faults have ended.
     pub fn heal(&mut self) {
-        self.phase = Phase::Healed;
+        (self.phase, self.silent_until) = (Phase::Healed, 0);
+        self.load(0);
         let least = u32::from(self.settings.recorder.is_some());
         self.all.iter_mut().for_each(|client| client.unasked = client.unasked.max(least));
     }

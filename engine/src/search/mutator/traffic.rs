@@ -1,0 +1,258 @@
+//! The traffic and the time of runs of servers: more clients, rushes, large values, loads, long faults and preempted threads.
+//!
+//! The last three make a run many times as costly. So they share a part of the campaign's events, and grow with the campaign.
+
+use std::collections::BTreeSet;
+
+use scenarios::__private::{admits, roster_of};
+use scenarios::{Choice, Draw, FAILOVER, Scenario};
+use sim::__private::{Named, Timing};
+use sim::base::time::MILLISECOND;
+use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time, When};
+
+use super::pairs::menu::{long, short};
+
+/// The other plans get so many times the events of the costly ones.
+const OTHERS: u64 = 4;
+/// The single steps of a `Preempt` take about as long as so many events.
+const EVENTS_OF_PREEMPTING: u64 = 2_000;
+/// The requests of the first load. Most servers compact or rotate something within a few thousand.
+const LOAD_MIN: u32 = 1_500;
+/// The seconds of the first long fault. Leases and sessions of ten seconds are common.
+const SECONDS_MIN: u32 = 15;
+/// The most bytes that the values of a load have together.
+const LOAD_BYTES_MAX: u32 = 8 << 20;
+/// A request of a load takes about this long, so a load of the most requests and clients ends before the faults have to.
+const REQUEST_TIME: Time = 2 * MILLISECOND;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Costly {
+    Linger,
+    Preempt,
+    Load,
+}
+
+const KINDS: [Costly; 3] = [Costly::Linger, Costly::Preempt, Costly::Load];
+
+impl Costly {
+    fn of(action: &Action) -> Option<Costly> {
+        match Named::of(&action.what)? {
+            Named::Linger { .. } => Some(Costly::Linger),
+            Named::Preempt { .. } => Some(Costly::Preempt),
+            Named::Load { .. } => Some(Costly::Load),
+            _ => None,
+        }
+    }
+}
+
+/// What a campaign has spent, and what it has learned about time.
+#[derive(Default)]
+pub(super) struct Traffic {
+    /// The events of the plans that are not costly, and of each costly kind.
+    others: u64,
+    spent: [u64; KINDS.len()],
+    /// How many plans of each kind were made.
+    made: [u32; KINDS.len()],
+    timers: BTreeSet<u32>,
+}
+
+impl Traffic {
+    /// Takes in a run that has simulated so many events.
+    pub fn saw(&mut self, plan: &Plan, events: u64, timing: &Timing) {
+        self.timers.extend(&timing.timers);
+        match plan.actions.iter().find_map(Costly::of) {
+            Some(Costly::Preempt) => self.spent[Costly::Preempt as usize] += events + EVENTS_OF_PREEMPTING,
+            Some(kind) => self.spent[kind as usize] += events,
+            None => self.others += events,
+        }
+    }
+
+    /// Whether the costly plans have had less than their share.
+    pub fn is_due(&self) -> bool {
+        OTHERS * self.spent.iter().sum::<u64>() < self.others
+    }
+
+    /// A plan of the costly kind that has had the fewest events; `None` if the target admits none.
+    pub fn costly(&mut self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
+        let mut kinds = KINDS;
+        kinds.sort_by_key(|kind| self.spent[*kind as usize]);
+        kinds.into_iter().find_map(|kind| {
+            let made = self.made[kind as usize];
+            let nodes = choice.scenarios()[0].config.cluster.replicas;
+            let node = Target::Replica(ReplicaId(draw.below(nodes.into()) as u8));
+            let target = if draw.chance(50) { Target::Primary } else { node };
+            let actions = match kind {
+                Costly::Linger => long_fault(target, self.seconds(made, draw), made, draw),
+                Costly::Preempt => preemptions(target, draw),
+                Costly::Load => load(node, grown(LOAD_MIN, made, draw), made, draw),
+            };
+            let plan = fitted(choice, kind, actions, draw)?;
+            self.made[kind as usize] += 1;
+            Some(plan)
+        })
+    }
+
+    /// Often a little more than a timer that a server has set.
+    fn seconds(&self, made: u32, draw: &mut Draw) -> u32 {
+        let timers: Vec<u32> = self.timers.range(..=SECONDS_MIN << made.min(8)).copied().collect();
+        if made == 0 || timers.is_empty() || draw.chance(50) {
+            return grown(SECONDS_MIN, made, draw);
+        }
+        let timer = draw.pick(&timers);
+        timer + timer / 4 + 1
+    }
+}
+
+/// A size for the plan after so many of its kind. The second, fourth, eighth and so on reach twice as far as any before them.
+fn grown(least: u32, made: u32, draw: &mut Draw) -> u32 {
+    let doublings = (made + 1).ilog2().min(8);
+    let doublings = if (made + 1).is_power_of_two() { doublings } else { draw.below(u64::from(doublings) + 1) as u32 };
+    (least << doublings) + draw.below(u64::from(least << doublings) / 2) as u32
+}
+
+fn at(time: Time, what: impl Into<ActionKind>) -> Action {
+    Action { when: When::At(time), what: what.into() }
+}
+
+/// The plan in the scenario that admits the most of these actions, if that admits the costly one.
+fn fitted(choice: &Choice, kind: Costly, mut actions: Vec<Action>, draw: &mut Draw) -> Option<Plan> {
+    let is_admitted = |it: &Scenario, action: &Action| action.what == ActionKind::Heal || admits(it, &action.what);
+    let neutral = choice.scenarios().iter().enumerate().filter(|(_, scenario)| scenario.file.is_none());
+    let has_costly = |it: &Scenario| actions.iter().any(|at| Costly::of(at) == Some(kind) && is_admitted(it, at));
+    let admitted = |it: &Scenario| actions.iter().filter(|action| is_admitted(it, action)).count();
+    // The clients of `idle` are too slow for these plans.
+    let rank = |(_, it): &(usize, &Scenario)| (admitted(it), it.config.workload.requests);
+    let (index, scenario) = neutral.filter(|(_, scenario)| has_costly(scenario)).max_by_key(rank)?;
+    let is_in_time = |action: &Action| matches!(action.when, When::At(at) if at < scenario.config.heal_at);
+    actions.retain(|action| is_admitted(scenario, action) && is_in_time(action));
+    Some(Plan { scenario: choice.byte(index), seed: super::any_seed(draw), bare: true, actions, ..Plan::default() })
+}
+
+/// A fault, or a calm period, that outlasts ordinary timeouts. Clients ask before its long part, and after it.
+fn long_fault(target: Target, seconds: u32, made: u32, draw: &mut Draw) -> Vec<Action> {
+    let (begin, duration) = (draw.between(FAILOVER / 2, 2 * FAILOVER), FAILOVER + long(draw));
+    let fault = match if made < 2 { made.into() } else { draw.below(6) } {
+        0 | 2 => Some(ActionKind::Pause { target, duration }),
+        1 => Some(ActionKind::Isolate { target, duration }),
+        3 => Some(ActionKind::Crash { target, down: duration }),
+        4 => Some(ActionKind::Cut { target, outgoing: draw.chance(50), duration }),
+        _ => None,
+    };
+    let mut actions = Vec::from_iter(fault.map(|fault| at(begin, fault)));
+    actions.push(at(begin + draw.between(1, FAILOVER), Named::Linger { seconds }));
+    actions.push(at(begin + duration + FAILOVER, ActionKind::Heal));
+    actions
+}
+
+/// Threads of one node are preempted while its requests overlap.
+fn preemptions(target: Target, draw: &mut Draw) -> Vec<Action> {
+    let (begin, duration) = (draw.between(FAILOVER / 8, FAILOVER), draw.between(FAILOVER / 8, FAILOVER));
+    let mut actions = vec![at(begin, Named::Clients { count: draw.pick(&[4, 8]) })];
+    actions.push(at(begin, Named::Preempt { target, duration }));
+    actions.push(at(begin, Named::Rush { target, count: draw.between(2, 8) as u32 }));
+    actions.push(at(begin + duration + FAILOVER / 2, ActionKind::Heal));
+    actions
+}
+
+/// Many requests, while a node may fall behind by all of them. A fault may follow.
+fn load(node: Target, count: u32, made: u32, draw: &mut Draw) -> Vec<Action> {
+    let clients = (count / 400).clamp(8, 32);
+    let begin = draw.between(FAILOVER / 8, FAILOVER / 2);
+    let lasts = (FAILOVER / 2 + Time::from(count / clients) * REQUEST_TIME).min(5 * FAILOVER);
+    let mut actions = vec![at(begin, Named::Clients { count: clients }), at(begin, Named::Load { count })];
+    if made > 0 && draw.chance(25) {
+        actions.insert(0, at(begin, Named::LargeValues { bytes: LOAD_BYTES_MAX / count }));
+    }
+    let (end, down) = (begin + lasts, short(draw));
+    match draw.below(4) {
+        // The node has to catch up by a snapshot.
+        0 => actions.push(at(begin, ActionKind::Isolate { target: node, duration: lasts })),
+        1 => actions.push(at(begin, ActionKind::Crash { target: node, down: lasts })),
+        2 => actions.push(at(draw.between(begin + lasts / 2, end), ActionKind::PowerLoss { down })),
+        _ => actions.push(at(draw.between(begin + lasts / 2, end), ActionKind::Crash { target: node, down })),
+    }
+    actions.push(at(end + FAILOVER * 3 / 2, ActionKind::Heal));
+    actions
+}
+
+/// Other traffic for a random plan, which costs little more than the usual one. Often there is none.
+pub fn varied(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+    if scenario.file.is_some() || roster_of(scenario).is_none() {
+        return Vec::new();
+    }
+    let mut actions = Vec::new();
+    if draw.chance(25) {
+        actions.push(at(0, Named::Clients { count: draw.between(5, 12) as u32 }));
+    }
+    if draw.chance(30) {
+        actions.push(at(0, Named::LargeValues { bytes: draw.magnitude(1 << 10, 7) as u32 }));
+    }
+    while actions.len() < 4 && draw.chance(30) {
+        let target = Target::Replica(ReplicaId(draw.below(scenario.config.cluster.replicas.into()) as u8));
+        let rush = Named::Rush { target, count: draw.between(1, 4) as u32 };
+        actions.push(at(draw.below(scenario.config.heal_at), rush));
+    }
+    actions.retain(|action| admits(scenario, &action.what));
+    actions
+}
+
+#[cfg(test)]
+mod tests {
+    use scenarios::__private::{Roster, with_roster};
+    use scenarios::Layout;
+    use sim::__private::Bounds;
+
+    use super::*;
+
+    /// The actions of the cases of a campaign's costly plans. Each run takes as many events as its number says.
+    fn costly_actions(bounds: Bounds, timers: &[u32]) -> Vec<Named> {
+        let layout = &*Box::leak(Box::new(Layout { nodes: Some(3), ..Layout::default() }));
+        let roster = &*Box::leak(Box::new(Roster { bounds, ..Roster::default() }));
+        let choice = Choice::of_neutral(|it| Some(with_roster(it.in_layout(layout), Some(roster)))).unwrap();
+        let (mut traffic, timing) = (Traffic::default(), Timing { speed: 1, timers: timers.iter().copied().collect() });
+        let mut all = Vec::new();
+        for seed in 0..300 {
+            let plan = traffic.costly(&choice, &mut Draw::new(seed, "")).unwrap();
+            traffic.saw(&plan, 2_000, &timing);
+            let case = choice.pick(plan.scenario).planned_case("servers", &[], &plan);
+            all.extend(case.actions.iter().filter_map(|action| Named::of(&action.what)));
+        }
+        all
+    }
+
+    #[test]
+    fn loads_and_long_faults_grow_up_to_their_bounds() {
+        let all = costly_actions(Bounds::default(), &[]);
+        let loads: Vec<_> =
+            all.iter().filter_map(|it| if let Named::Load { count } = it { Some(*count) } else { None }).collect();
+        assert!(loads[0] < 2_500 && loads.iter().max() == Some(&30_000), "{loads:?}");
+        assert!(all.contains(&Named::Linger { seconds: 180 }) && all.contains(&Named::Clients { count: 32 }));
+    }
+
+    #[test]
+    fn a_bound_of_zero_rules_a_kind_out() {
+        for named in costly_actions(Bounds { clients: 6, requests: 0, bytes: 0, seconds: 20 }, &[]) {
+            assert!(!matches!(named, Named::Load { .. } | Named::LargeValues { .. }), "{named}");
+            assert!(!matches!(named, Named::Clients { count: 7.. } | Named::Linger { seconds: 21.. }), "{named}");
+        }
+    }
+
+    #[test]
+    fn a_long_fault_often_just_outlasts_a_timer_of_the_servers() {
+        let outlasting = |timers| {
+            costly_actions(Bounds::default(), timers).into_iter().filter(|it| *it == Named::Linger { seconds: 6 })
+        };
+        assert!(outlasting(&[4]).count() > 20 && outlasting(&[]).count() == 0);
+    }
+
+    #[test]
+    fn costly_plans_wait_for_their_share() {
+        let (mut traffic, timing) = (Traffic::default(), Timing::default());
+        let load = Plan { actions: vec![at(0, Named::Load { count: 1 })], ..Plan::default() };
+        traffic.saw(&load, 1_000, &timing);
+        traffic.saw(&Plan::default(), 4_000, &timing);
+        assert!(!traffic.is_due());
+        traffic.saw(&Plan::default(), 1, &timing);
+        assert!(traffic.is_due());
+    }
+}

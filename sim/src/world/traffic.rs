@@ -1,0 +1,75 @@
+//! The named actions that change the traffic of a deployment, or let much time pass.
+
+use crate::base::ids::{ClientId, ReplicaId};
+use crate::base::time::{SECOND, Time};
+use crate::observers::cut_off::{CutOff, CutOffKind};
+use crate::observers::timing::Timing;
+use crate::plan::Action;
+use crate::plan::named::Named;
+use crate::protocol::observation::{Observation, SkipReason, Who};
+use crate::world::core::Core;
+use crate::world::event::Event;
+use crate::world::inject::Effect;
+use crate::world::system::{Env, System};
+
+/// The events that a correct cluster may need for one request, and for one second of its clocks.
+const EVENTS_PER_REQUEST: u64 = 1_000;
+const EVENTS_PER_SECOND: u64 = 50_000;
+
+/// Where a machine tells the speed of its clocks, and its timers.
+pub fn timing<'a, S: System>(env: &'a mut Env<'_, S>) -> &'a mut Timing {
+    &mut env.core.trace.timing
+}
+
+/// Ends the run after this event, since a thread spins for one that was preempted. That is a limit of the method.
+pub fn give_up_preempted<S: System>(env: &mut Env<'_, S>, details: String) {
+    let why = format!("{details}, while another thread is preempted");
+    env.core.trace.cut_off.get_or_insert(CutOff::new(CutOffKind::Unchecked, why));
+}
+
+/// How many events these actions may add to a run.
+pub(super) fn events_of(actions: &[Action]) -> u64 {
+    let events = |action: &Action| match Named::of(&action.what) {
+        Some(Named::Load { count } | Named::Rush { count, .. }) => u64::from(count) * EVENTS_PER_REQUEST,
+        Some(Named::Linger { seconds }) => u64::from(seconds) * EVENTS_PER_SECOND,
+        _ => 0,
+    };
+    actions.iter().map(events).sum()
+}
+
+impl<S: System> Core<S> {
+    pub(super) fn change_traffic(&mut self, named: Named, target: ReplicaId) -> Result<Effect, (Who, SkipReason)> {
+        let Some(callers) = &mut self.callers else { return Err((Who::World, SkipReason::NotAllowed)) };
+        let before = callers.count();
+        match named {
+            Named::Linger { seconds } => self.linger(Time::from(seconds) * SECOND / self.trace.timing.speed),
+            Named::Load { count } => callers.load(count),
+            Named::Rush { count, .. } if callers.settings.nodes.has(target) => callers.rush(target, count),
+            Named::Clients { count } => {
+                callers.grow(count as u16);
+                let count = callers.count();
+                self.nodes.iter_mut().for_each(|node| node.replies.resize(count.into(), 0));
+                self.service.grow(count);
+            }
+            _ => return Err((Who::Replica(target), SkipReason::NoTarget)),
+        }
+        self.observe(Who::World, Observation::Injected { fault: named.class() });
+        let first = if matches!(named, Named::Clients { .. }) { before } else { 0 };
+        (first..self.clients().0).for_each(|id| self.think(ClientId(id)));
+        Ok(Effect::Done)
+    }
+
+    /// All that the plan has scheduled comes later by this span.
+    fn linger(&mut self, span: Time) {
+        let is_planned = |event: &Event<S::Message>| {
+            matches!(event, Event::Act { .. } | Event::ActEnd(_) | Event::Boot(_) | Event::Heal)
+        };
+        self.queue.postpone(span, is_planned);
+        self.planned.iter_mut().for_each(|(at, _)| *at += span);
+        self.lingered += span;
+        self.config.heal_at += span;
+        // Whoever doubles the pause between retries may by now wait as long again.
+        self.config.heal_max += span;
+        self.callers.iter_mut().for_each(|callers| callers.silent_until = self.now + span);
+    }
+}
