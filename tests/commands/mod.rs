@@ -43,6 +43,8 @@ mod servers_functions;
 mod servers_search;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_sites;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod servers_traffic;
 mod sharing;
 mod stored;
 mod timeline;

@@ -220,6 +220,8 @@ struct Thread {
     entry: Option<usize>,
     /// How often in a row it has asked not to wait, and found nothing to do.
     idle: u32,
+    /// How often it has done so for milliseconds.
+    spells: u32,
     /// How often in that time the loader has reported that it keeps reading a clock.
     clock_polls: u32,
     /// The word that is cleared and woken when it ends.

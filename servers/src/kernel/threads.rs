@@ -15,6 +15,8 @@ use crate::process::{Call, Context, SLOTS, register};
 
 /// A thread that finds nothing to do so often in a row is polling. Time has to pass for it, ever more of it.
 pub(super) const IDLE_MAX: u32 = 32;
+/// A thread that has polled for milliseconds so often never waits. It gets few polls after each message.
+const SPELLS_MAX: u32 = 64;
 const LONG_TIMERS: std::ops::Range<Time> = 3 * SECOND..3_600 * SECOND;
 
 fn pause_after(polls: u32) -> Option<Time> {
@@ -36,6 +38,7 @@ impl Thread {
             line: None,
             entry: None,
             idle: 0,
+            spells: 0,
             clock_polls: 0,
             clear: 0,
             robust_list: 0,
@@ -57,13 +60,14 @@ impl Thread {
 
     /// Counts a call that has found nothing to do. Returns how long the thread has to pause.
     fn count_idle(&mut self) -> Time {
-        self.idle = self.idle.saturating_add(1);
+        self.idle = self.idle.saturating_add(if self.spells < SPELLS_MAX { 1 } else { 2 });
         pause_after(self.idle).unwrap_or(0)
     }
 
     /// It has waited or has moved bytes, so it is not polling.
     pub fn end_polling(&mut self) {
-        (self.idle, self.clock_polls) = (0, 0);
+        self.spells = self.spells.saturating_add((self.idle >= IDLE_MAX + 10).into());
+        (self.idle, self.clock_polls) = (if self.spells < SPELLS_MAX { 0 } else { IDLE_MAX - 4 }, 0);
     }
 }
 

@@ -278,3 +278,60 @@ fn overwriter(history: &Calls, indices: &[usize], reader: usize) -> Option<usize
     let mut sources = writers().filter(|index| history[*index].operation.writes() == found);
     sources.all(|source| history[source].precedes(&history[last]) || call.precedes(&history[source])).then_some(last)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::random::{below, prf};
+    use crate::history::End;
+
+    /// So many clients use one register at once. One in `stale` reads returns the value before the last.
+    fn crowded(seed: u64, clients: u64, length: usize, stale: u64) -> Calls {
+        let mut draws = 0;
+        let mut draw = |bound| {
+            draws += 1;
+            below(prf(seed, draws, 0, 0), bound)
+        };
+        let (mut history, mut values, mut open) = (Calls::default(), [None; 2], BTreeMap::new());
+        while history.len() < length || !open.is_empty() {
+            let client = draw(clients) as u32;
+            match open.remove(&client) {
+                None if history.len() < length => {
+                    let write = Operation::Write { key: 0, value: history.len() as u64 + 1 };
+                    let operation = if draw(4) == 0 { Operation::Read { key: 0 } } else { write };
+                    open.insert(client, (history.invoke(client, operation), None));
+                }
+                None => {}
+                Some((index, None)) => {
+                    let written = history[index].operation.writes();
+                    let read = Output::ReadOk { value: values[usize::from(draw(stale) == 0)] };
+                    values = if written.is_some() { [written, values[0]] } else { values };
+                    open.insert(client, (index, Some(written.map_or(read, |_| Output::WriteOk))));
+                }
+                Some((index, Some(output))) => history.end(index, End::Ok(output)),
+            }
+        }
+        history
+    }
+
+    #[test]
+    fn marking_the_writes_changes_no_verdict() {
+        let mut orders = 0;
+        for seed in 0..2_000 {
+            let (workload, history) = (Register::linearizable(), crowded(seed, 4, 24, 2));
+            let key = keys(&workload, &history).next().unwrap();
+            let has_order = |items: &[Item<'_, Cell>]| {
+                matches!(search(items, &key.initial, 1 << 20, &mut Budget::of(1 << 20)), Found::Order)
+            };
+            let plain = has_order(&key.items(false));
+            assert_eq!(has_order(&with_overwrites(&key.items(false))), plain, "seed {seed}");
+            orders += u32::from(plain);
+        }
+        assert!((200..1_800).contains(&orders), "{orders}");
+    }
+
+    #[test]
+    fn thousands_of_writes_of_32_clients_are_decided() {
+        assert_eq!(check(&Register::linearizable(), &crowded(1, 32, 5_000, u64::MAX)), Verdict::Valid);
+    }
+}
