@@ -14,7 +14,7 @@
 
 // Maelstrom's codes: the request has certainly failed, its outcome is unknown, the key has another value.
 enum { UNAVAILABLE = 11, UNKNOWN = 13, OTHER_VALUE = 22 };
-// The servers refuse values of about twice this size.
+// A larger size is cut to this one. etcd refuses requests of more than 1.5 MiB.
 enum { PADDED_MAX = 1 << 19 };
 // What a read returns for bytes that no client has written. No workload writes this value, so vopr reports the read.
 static const long DAMAGED = 999999999;
