@@ -23,7 +23,8 @@ pub fn plan(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
     let at = |time, what| Action { when: When::At(time), what };
     let mut actions = vec![
         at(begin, ActionKind::Partition { side: side(behind), duration: lag }),
-        at(begin + lag, damage(target, draw)),
+        // A server cuts off a damaged end of its log and fetches it again, so the older writes count as much.
+        at(begin + lag, damage(target, draw.below(64), draw)),
         at(begin + lag, ActionKind::Crash { target, down: short(draw) }),
         at(begin + lag, ActionKind::Partition { side: side(rest), duration: away }),
     ];

@@ -39,11 +39,9 @@ impl Mutator {
     }
 
     fn random(&mut self, draw: &mut Draw) -> Plan {
-        let special = match draw.below(3) {
-            0 if self.makes(Change::Continue) => self.resumed(draw),
-            1 if self.makes(Change::Fresh) => bare_majority::plan(&self.choice, draw),
-            _ => None,
-        };
+        let resumed = (self.makes(Change::Continue) && draw.chance(33)).then(|| self.resumed(draw)).flatten();
+        let is_bare = self.makes(Change::Fresh) && draw.chance(50);
+        let special = resumed.or_else(|| is_bare.then(|| bare_majority::plan(&self.choice, draw))?);
         special.unwrap_or_else(|| {
             let scenario = self.any_scenario(draw);
             let mut plan = fresh::scripted(&Stage::whole(self.choice.pick(scenario)), usize::MAX, draw);

@@ -66,7 +66,8 @@ impl Column {
             Spot::Before(deeds) => site.is_before && deeds.contains(&site.deed),
             Spot::After => !site.is_before,
             Spot::Anywhere => !site.is_before || site.deed == Deed::Enter,
-            Spot::AfterFollower => !site.is_before && ["follower", "backup"].iter().any(|it| role.starts_with(it)),
+            Spot::AfterFollower if matches!(site.deed, Deed::Step { .. }) => role.starts_with("backup"),
+            Spot::AfterFollower => !site.is_before && role == "follower",
         }
     }
 }
@@ -81,9 +82,9 @@ pub fn short(draw: &mut Draw) -> Time {
     draw.between(10, 60) * MILLISECOND
 }
 
-/// Damage to one of the last 64 writes of a node.
-pub fn damage(target: Target, draw: &mut Draw) -> ActionKind {
-    let (zone, record, offset) = (0, draw.magnitude(1, 6) as u16 - 1, draw.below(1 << 12) as u16);
+/// Damage to a write of a node, which is counted back from its last one.
+pub fn damage(target: Target, record: u64, draw: &mut Draw) -> ActionKind {
+    let (zone, record, offset) = (0, record as u16, draw.below(1 << 12) as u16);
     match draw.below(3) {
         0 => ActionKind::BitFlip { target, zone, record, bit: offset },
         1 => ActionKind::TruncatedRecord { target, zone, record, keep: offset },
@@ -218,8 +219,9 @@ fn of_nodes() -> [Column; 12] {
 fn of_several_actions() -> [Column; 3] {
     let column = |name: &str, make: Make| Column::new(name, 2, Spot::After, make);
     // A server reads its files only when it starts.
-    let damage =
-        |draw: &mut Draw, _: &Scenario| vec![damage(NODE, draw), ActionKind::Crash { target: NODE, down: short(draw) }];
+    let damage = |draw: &mut Draw, _: &Scenario| {
+        vec![damage(NODE, draw.magnitude(1, 6) - 1, draw), ActionKind::Crash { target: NODE, down: short(draw) }]
+    };
     let removal = |draw: &mut Draw, scenario: &Scenario| {
         let nodes = scenario.config.cluster.replicas;
         let members = ReplicaSet::first(nodes).without(ReplicaSet(1 << draw.below(nodes.into())));
