@@ -14,7 +14,7 @@ const PATIENCE: u64 = 3_000_000;
 const DESCRIBED_MAX: usize = 2_000;
 /// Numbers from here on stand for other values. They all have 19 digits.
 const FIRST_NAME: u64 = 9_100_000_000_000_000_000;
-pub(crate) const NO_INITIAL_VALUE: &str = "only registers and counters have an initial value";
+pub(crate) const NO_INITIAL_VALUE: &str = "only registers, counters and banks have an initial value";
 
 /// The `:type` of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,7 +5,7 @@ use std::cell::Cell;
 use serde_json::json;
 
 use super::transactions::{self, Level, Step};
-use super::{Counter, Modelled, Register, Transactions, counter, named, names, register};
+use super::{Counter, Modelled, Register, Transactions, bank, counter, lock, named, names, queue, register, watch};
 use crate::base::ids::{ClientId, ReplicaId};
 use crate::base::random::{below, prf};
 use crate::history::recorder::{Caller, Record, Recorder};
@@ -27,17 +27,20 @@ fn verdict_on(store: Store, mut recorder: Box<dyn Record>, seed: u64) -> Verdict
     let mut machine = recorder.state_machine().expect("a state machine");
     let mut values = 0;
     let mut writes = 0;
-    for turn in 0.. {
+    // A client that never gets a lock never writes.
+    for turn in 0..200 {
         let (first, _) =
             recorder.generate(&mut Turn::new(CALLER.client, 1, [prf(seed, turn, 0, 0), seed], &mut values));
         let mut calls = vec![(first, false)];
         while let Some((chosen, is_final)) = calls.pop() {
             let (call, request) = recorder.invoke(chosen, CALLER, is_final, (0, 0));
             let text = request.to_string();
-            let kinds = ["write", "add", "broadcast", "send", "append", "\"w\"", "generate"];
+            let kinds =
+                ["write", "add", "broadcast", "send", "append", "\"w\"", "generate", "put", "transfer", "enqueue"];
             let is_write = !is_final && kinds.iter().any(|kind| text.contains(kind));
             let mut next = machine.clone();
             let reply = next.execute(text.as_bytes()).expect("a request");
+            let is_write = is_write && reply["type"] != "refused";
             if store != Store::StoresNothing && !(is_write && store == Store::Loses(writes)) {
                 machine = next;
             }
@@ -60,7 +63,9 @@ fn verdict_on(store: Store, mut recorder: Box<dyn Record>, seed: u64) -> Verdict
 
 #[test]
 fn no_broken_store_is_valid() {
-    for (name, seed) in names().filter(|name| *name != "echo").flat_map(|name| (0..10).map(move |seed| (name, seed))) {
+    // These have no data that a final read could miss.
+    let stores = names().filter(|name| !["echo", "mutex"].contains(name));
+    for (name, seed) in stores.flat_map(|name| (0..10).map(move |seed| (name, seed))) {
         for store in [Store::Correct, Store::StoresNothing, Store::OnlyFails, Store::Loses(0), Store::Loses(3)] {
             let recorder = named(name, None).expect("a workload").clients().recorder.expect("a recorder");
             let verdict = verdict_on(store, recorder, seed);
@@ -86,6 +91,7 @@ fn a_maelstrom_node_has_to_reply_with_the_type_of_its_request() {
         let mut reply = json!({
             "type": format!("{kind}_ok"), "in_reply_to": 1, "value": name.contains("counter").then_some(0),
             "messages": [], "offset": 0, "msgs": {}, "offsets": {}, "txn": request["txn"], "id": 0,
+            "revision": 1, "events": [], "balances": {}, "token": 1, "element": null,
         });
         assert_eq!(recorder.fits(call, &reply), Ok(()), "{request}");
         reply["type"] = kind.into();
@@ -115,10 +121,62 @@ fn history_of<W: Workload>(
             None => {}
             Some(_) if draw(2, 40) == 0 => *process += 5,
             Some((index, None)) => *open = Some((index, Some(execute(&history[index].operation, draw(3, u64::MAX))))),
-            Some((index, Some(output))) => history.end(index, output.map_or(End::Fail, End::Ok)),
+            Some((index, Some(output))) => {
+                if let Some(output) = &output {
+                    workload.succeeded(client, &history[index].operation, output);
+                }
+                history.end(index, output.map_or(End::Fail, End::Ok));
+            }
         }
     }
     history
+}
+
+/// Whether the histories of a correct store with timeouts are valid, up to a long one that ends with the final reads.
+fn stays_valid<M: Model + Default>(
+    workload: &impl Workload<Operation = M::Operation, Output = M::Output>,
+    most: usize,
+) {
+    for size in (0..100).map(|seed| (seed, 150)).chain([(1, most)]) {
+        let mut state = M::default();
+        let mut history = history_of(workload.clone(), size, |operation, _| Some(state.apply(operation)));
+        let mut reads = workload.final_reads();
+        while let Some(read) = reads.pop() {
+            let (output, index) = (state.apply(&read), history.invoke(0, read.clone()));
+            reads.extend(workload.next_final_read(&read, &output));
+            history.make_final(index);
+            history.end(index, End::Ok(output));
+        }
+        assert_eq!(workload.check(&history), Verdict::Valid, "{}, {size:?}", workload.invariant());
+        assert!(size.1 < most || workload.examined(&history).0 > 0, "{}", workload.invariant());
+    }
+}
+
+#[test]
+fn watches_banks_locks_and_queues_with_timeouts_are_valid() {
+    stays_valid::<watch::State>(&watch::Watch::default(), 5_000);
+    stays_valid::<bank::State>(&bank::Bank::new(false), 5_000);
+    stays_valid::<lock::State<true>>(&lock::Lock::new(true), 5_000);
+    stays_valid::<lock::State<false>>(&lock::Lock::new(false), 5_000);
+    stays_valid::<queue::State>(&queue::Queue::new(queue::Delivery::Fifo), 5_000);
+}
+
+#[test]
+fn a_lease_breaks_a_mutex_and_needs_its_fence() {
+    let is_caught = |has_fencing: bool, seed| {
+        let (workload, mut state) = (lock::Lock::new(has_fencing), lock::State::<true>::default());
+        let history = history_of(workload.clone(), (seed, 150), |operation, _| {
+            Some(match *operation {
+                lock::Operation::Write { value, .. } => state.apply(&lock::Operation::Write { token: 0, value }),
+                _ => state.apply(operation),
+            })
+        });
+        let rule = if has_fencing { "a write with a stale token is accepted" } else { "the lock has two holders" };
+        matches!(workload.check(&history), Verdict::Invalid(witness) if witness.rule == rule)
+    };
+    for has_fencing in [false, true] {
+        assert!((0..20).filter(|seed| is_caught(has_fencing, *seed)).count() >= 15, "{has_fencing}");
+    }
 }
 
 /// A database at this level, whose snapshots lag by up to 20 commits where the level allows that.

@@ -1,6 +1,10 @@
 //! The built-in workloads under the names that cluster files and `vopr check` use. A new workload is one line here.
 
+use super::bank::Bank;
+use super::lock::Lock;
+use super::queue::{Delivery, Queue};
 use super::transactions::Level;
+use super::watch::Watch;
 use super::{Counter, Echo, Log, Register, Set, Transactions, UniqueIds};
 use crate::history::Clients;
 use crate::history::import::{Import, Importable, Importer};
@@ -41,9 +45,25 @@ const ALL: &[Entry] = &[
     }),
     entry(&["ids", "unique-ids"], &[], |_| made(UniqueIds)),
     entry(&["echo"], &[], |_| made(Echo)),
+    entry(&["watch"], &[], |_| made(Watch::default())),
+    entry(&["bank"], &["no-overdraft", "overdraft"], |level| {
+        let bank = Bank::new(level == "overdraft");
+        (Clients::of(bank.clone()), Box::new(Importer::new(bank.of_a_file())))
+    }),
+    entry(&["lock", "mutex"], &["fencing", "mutex"], |level| made(Lock::new(level == "fencing"))),
+    entry(&["queue", "total-queue"], &["exactly-once", "at-least-once", "fifo"], |level| {
+        made(Queue::new(match level {
+            "at-least-once" => Delivery::AtLeastOnce,
+            "fifo" => Delivery::Fifo,
+            _ => Delivery::ExactlyOnce,
+        }))
+    }),
 ];
 
-/// The invariants of the built-in workloads besides `linearizability`, each with its sentence.
+/// The names of Jepsen's checkers that stand for another level than the first.
+const IMPLIED_LEVELS: [(&str, &str); 2] = [("mutex", "mutex"), ("total-queue", "at-least-once")];
+
+/// Invariants of the built-in workloads besides `linearizability`, each with its sentence.
 pub const INVARIANTS: [(&str, &str); 7] = [
     (
         "sequential_consistency",
@@ -55,6 +75,14 @@ pub const INVARIANTS: [(&str, &str); 7] = [
     ("isolation", "Isolation: the transactions show no anomaly that the declared isolation level forbids."),
     ("unique_ids", "Unique ids: no id is handed out twice."),
     ("echo", "Echo: each reply repeats its request."),
+];
+
+/// The other invariants of the built-in workloads. The length of [`INVARIANTS`] is part of its released type.
+pub(crate) const LATER_INVARIANTS: [(&str, &str); 4] = [
+    ("watch", "Watch: a stream delivers every event after its position once, in order, and with its whole revision."),
+    ("bank", "Bank: every read finds the same total, and the final balances match the transfers."),
+    ("lock", "Lock: it has one holder at a time, or its tokens grow and a write with a stale token is refused."),
+    ("queue", "Queue: every acknowledged element comes out, and nothing else does."),
 ];
 
 fn made<W: Importable>(workload: W) -> Made {
@@ -114,7 +142,10 @@ pub fn named(name: &str, consistency: Option<&str>) -> Result<Named, String> {
     let Some(entry) = ALL.iter().find(|entry| entry.names.contains(&plain(name).as_str())) else {
         return Err(format!("there is no workload `{name}`; there are {}", names().collect::<Vec<_>>().join(", ")));
     };
-    let Some(wanted) = consistency else { return Ok(Named { entry, level: entry.levels.first().copied() }) };
+    let implied = IMPLIED_LEVELS.into_iter().find(|(alias, _)| *alias == plain(name)).map(|(_, level)| level);
+    let Some(wanted) = consistency.or(implied) else {
+        return Ok(Named { entry, level: entry.levels.first().copied() });
+    };
     match entry.levels.iter().find(|level| **level == plain(wanted)) {
         Some(level) => Ok(Named { entry, level: Some(level) }),
         None if entry.levels.is_empty() => Err(format!("the workload `{name}` has no consistency levels")),

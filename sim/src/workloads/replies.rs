@@ -1,7 +1,7 @@
 //! What the workloads share: reading a reply, and short words for lists.
 
 use serde::de::DeserializeOwned;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::history::FromJson;
 use crate::history::import::Entry;
@@ -45,4 +45,14 @@ pub(super) fn list(elements: &[u64]) -> String {
 /// The error for an entry of a file whose `:f` the workload does not have.
 pub(super) fn no_such(entry: &Entry, workload: &str, functions: &str) -> String {
     format!("the workload `{workload}` has no operation `{}`, only {functions}", entry.function)
+}
+
+/// The reply that Maelstrom's error 22 stands for: the state of the data does not allow the operation.
+pub(super) fn refusal(code: u64) -> Option<Value> {
+    (code == 22).then(|| json!({ "type": "refused" }))
+}
+
+/// Whether the reply is a [`refusal`].
+pub(super) fn is_refusal(reply: &Value) -> bool {
+    reply["type"] == "refused" && reply.get("in_reply_to").is_none()
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::transactions::{Step, Transaction};
 use super::{Counter, Isolation, Log, Modelled, Register, Set, Transactions, UniqueIds};
-use super::{counter, ids, log, register, set, transactions};
+use super::{bank, counter, ids, lock, log, queue, register, set, transactions, watch};
 use crate::base::ids::ClientId;
 use crate::base::random::{below, prf};
 use crate::history::{Call, End, History, Model, Turn, Verdict, Workload};
@@ -354,6 +354,56 @@ fn unique_ids_agree_with_comparing_all_pairs() {
         let ids: Vec<_> = history.succeeded().map(|(.., id)| id).collect();
         Some((0..ids.len()).all(|place| !ids[..place].contains(&ids[place])))
     });
+}
+
+/// Knossos's model: any client may release the lock, and a refusal says nothing.
+#[test]
+fn a_mutex_agrees_with_trying_every_order() {
+    use lock::{Lock, Operation, Output};
+    type State = lock::State<false>;
+    let alternates = |order: &[(&One<State>, State)]| {
+        let effective = order.iter().filter(|(call, _)| call.output() != Some(&Output::Refused));
+        effective.enumerate().all(|(place, it)| matches!(it.0.operation, Operation::Acquire { .. }) == (place % 2 == 0))
+    };
+    let without_owners = Modelled::new(State::default(), |turn| {
+        if turn.below(2) == 0 { Operation::Acquire { owner: 0 } } else { Operation::Release { owner: 0 } }
+    });
+    let mut counts = [0; 2];
+    for history in (0..HISTORIES).map(|seed| random_history::<State>(without_owners.clone(), (seed, 8))) {
+        let is_valid = any_order::<State>(&history, &Call::precedes, &alternates);
+        assert_eq!(Lock::new(false).check(&history) == Verdict::Valid, is_valid, "{history:?}");
+        counts[usize::from(is_valid)] += 1;
+    }
+    assert!(counts.iter().all(|count| *count > HISTORIES / 50), "{counts:?}");
+}
+
+/// These checkers allow more than a linearizable store does, so only their violations can be compared.
+fn raises_no_false_alarm<M: Model + Default>(
+    workload: &impl Workload<Operation = M::Operation, Output = M::Output>,
+    length: usize,
+) {
+    let mut alarms = 0;
+    for seed in 0..HISTORIES {
+        let mut history = random_history::<M>(workload.clone(), (seed, length));
+        if history.len() > length {
+            history.make_final(length);
+        }
+        if let Verdict::Invalid(witness) = workload.check(&history) {
+            assert!(!any_order::<M>(&history, &Call::precedes, &is_serial), "{witness:?}\n{history:?}");
+            assert!(!witness.calls.is_empty() && witness.calls.iter().all(|call| *call < history.len()), "{witness:?}");
+            alarms += 1;
+        }
+    }
+    assert!(alarms > HISTORIES / 50, "{}: {alarms}", workload.invariant());
+}
+
+#[test]
+fn no_order_explains_a_violation_of_a_watch_a_bank_a_lock_or_a_queue() {
+    raises_no_false_alarm::<watch::State>(&watch::Watch::default(), 8);
+    raises_no_false_alarm::<bank::State>(&bank::Bank::new(false), 7);
+    raises_no_false_alarm::<lock::State<true>>(&lock::Lock::new(true), 9);
+    raises_no_false_alarm::<lock::State<false>>(&lock::Lock::new(false), 8);
+    raises_no_false_alarm::<queue::State>(&queue::Queue::new(queue::Delivery::Fifo), 8);
 }
 
 #[test]
