@@ -1,4 +1,4 @@
-"""A node for each of Maelstrom's ten workloads: workloads.py WORKLOAD [--bug].
+"""A node for each of Maelstrom's ten workloads, and for watch, bank, lock and queue: workloads.py WORKLOAD [--bug].
 
 The sets and counters gossip. The other workloads rely on Maelstrom's services. Each comment on `BUG` describes a planted bug.
 """
@@ -15,6 +15,8 @@ from typing import Any
 Body = dict[str, Any]
 WORKLOAD, BUG = sys.argv[1], "--bug" in sys.argv
 GOSSIP_SECONDS = 0.3
+LEASE_SECONDS = 0.02
+REFUSED = {"type": "error", "code": 22}
 
 
 class Node:
@@ -49,7 +51,8 @@ class Node:
             old = self.call("lin-kv", type="read", key="state").get("value", "{}")
             state = json.loads(old)
             reply, new = change(state), json.dumps(state)
-            swap = {"type": "write" if BUG else "cas", "value": new, "from": old, "to": new, "create_if_not_exists": True}
+            kind = "write" if BUG and WORKLOAD != "lock" else "cas"
+            swap = {"type": kind, "value": new, "from": old, "to": new, "create_if_not_exists": True}
             if new == old or self.call("lin-kv", key="state", **swap)["type"] != "error":
                 return reply
 
@@ -71,6 +74,8 @@ class Node:
                 self.name, self.neighbours = name, [node for node in nodes if node != name]
             case {"type": "topology", "topology": topology}:
                 self.neighbours = topology[self.name]
+            case _ if WORKLOAD in SERVICES:
+                return self.update(lambda state: SERVICES[WORKLOAD](state, request))
             case {"type": "echo", "echo": text}:
                 # BUG: a buffer is too short.
                 return {"echo": text[:7] if BUG else text}
@@ -129,6 +134,63 @@ def kafka(state: Body, request: Body) -> Body:
             return {}
     return {"offsets": {key: committed[key] for key in request["keys"] if key in committed}}
 
+
+def watch(state: Body, request: Body) -> Body:
+    events, compacted = state.get("events", []), state.get("compacted", 0)
+    revision = events[-1][0] + 1 if events else 1
+    match request:
+        case {"type": "put", "keys": keys, "value": value}:
+            state["events"] = events + [[revision, key, value] for key in keys]
+            return {"revision": revision}
+        case {"type": "delete", "key": key}:
+            if {at: value for _, at, value in events}.get(key) is None:
+                return {"revision": None}
+            state["events"] = [*events, [revision, key, None]]
+            return {"revision": revision}
+        case {"type": "compact", "revision": at}:
+            state["compacted"] = max(compacted, at)
+            return {}
+    if request["after"] + 1 < compacted:
+        return {"events": [], "compacted": compacted}
+    return {"events": [event for event in events if event[0] > request["after"]], "progress": revision - 1}
+
+
+def bank(state: Body, request: Body) -> Body:
+    balances = {str(account): 10 for account in range(5)} | state
+    if request["type"] == "read":
+        return {"balances": balances}
+    source, target, amount = str(request["from"]), str(request["to"]), request["amount"]
+    if balances[source] < amount:
+        return REFUSED
+    state.update({source: balances[source] - amount, target: balances[target] + amount})
+    return {}
+
+
+def lock(state: Body, request: Body) -> Body:
+    match request:
+        case {"type": "acquire", "owner": owner} if time.time() >= state.get("expires", 0):
+            state.update(owner=owner, expires=time.time() + LEASE_SECONDS, token=state.get("token", 0) + 1)
+            return {"token": state["token"]}
+        case {"type": "release", "owner": owner} if owner == state.get("owner"):
+            state.update(owner=None, expires=0)
+            return {}
+        # BUG: the resource trusts the lease, and ignores the token.
+        case {"type": "write", "token": token, "value": value} if BUG or token >= state.get("fence", 0):
+            state.update(fence=token, values=[*state.get("values", []), value])
+            return {}
+        case {"type": "read"}:
+            return {"values": state.get("values", [])}
+    return REFUSED
+
+
+def queue(state: Body, request: Body) -> Body:
+    if request["type"] == "enqueue":
+        state.setdefault("elements", []).append(request["element"])
+        return {}
+    return {"element": state["elements"].pop(0) if state.get("elements") else None}
+
+
+SERVICES = {"watch": watch, "bank": bank, "lock": lock, "queue": queue}
 
 if __name__ == "__main__":
     Node().serve()
