@@ -29,7 +29,7 @@ pub(crate) struct Arguments {
     /// What the system promises, such as sequential or snapshot-isolation [default: depends on the workload]
     #[arg(long, value_name = "LEVEL")]
     consistency: Option<String>,
-    /// The value of each register or counter before its first write, such as 0 [default: no value, or 0 for a counter]
+    /// The value of each register or counter before its first write, such as 0, or the total of a bank [default: no value, or 0 for a counter]
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
     initial_value: Option<String>,
     #[command(flatten)]

@@ -18,8 +18,8 @@ pub(super) fn history(transcript: &Transcript, faults: &[Fault]) -> String {
         let completed = if is_numbers(call) && call.outcome != "ok" { &words } else { completed };
         let kind = match call.outcome {
             "unknown" => "info",
-            // Jepsen has no output for a compare-and-set: one that found another value has failed.
-            _ if call.output["type"] == "cas_mismatch" => "fail",
+            // Jepsen has no output for a refusal, such as that of a compare-and-set that found another value.
+            _ if call.fails_in_jepsen || call.output["type"] == "cas_mismatch" => "fail",
             outcome => outcome,
         };
         let node = call.node.map_or_else(String::new, |node| format!(", :node \"n{node}\""));
