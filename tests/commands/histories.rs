@@ -132,7 +132,8 @@ fn failure(workload: Option<&str>) -> tempfile::TempDir {
 
 #[test]
 fn an_exported_history_gets_the_verdict_of_its_run() {
-    for workload in ["register", "set", "counter", "log", "txn-list-append", "txn-rw-register", "ids"] {
+    let of_maelstrom = ["register", "set", "counter", "log", "txn-list-append", "txn-rw-register", "ids"];
+    for workload in of_maelstrom.into_iter().chain(["watch", "lock"]) {
         let here = failure(Some(workload));
         let run = |arguments: &str| unreplicated(here.path(), Some(workload), arguments);
         let explained = json(&mut run("explain a.kmb --json"), 0);

@@ -8,11 +8,37 @@ use crate::support::{directory, vopr};
 /// One node for all workloads, which keeps a log of its requests: `node.py maelstrom|server WORKLOAD DEFECT`.
 const NODE: &str = "import _socket, marshal, posix, sys
 # The import of `json` would take most of this test's time.
-def loads(text): return eval(text, {'null': None})
+def loads(text): return eval(text, {'null': None, 'true': True, 'false': False})
 def dumps(value): return repr(value).translate({39: 34, 40: '[', 41: ']'}).replace('None', 'null')
 way, workload, defect = sys.argv[1:]
+REFUSED = {'type': 'error', 'code': 22}
+def watch(state, op, kind):
+    events, compacted = state.get('events', []), state.get('compacted', 0)
+    next = events[-1][0] + 1 if events else 1
+    if kind == 'compact': state['compacted'] = max(compacted, op['revision']); return {}
+    if kind == 'watch' and op['after'] + 1 < compacted: return {'events': [], 'compacted': compacted}
+    if kind == 'watch': return {'events': [event for event in events if event[0] > op['after']]}
+    if kind == 'delete' and not {k: value for _, k, value in events}.get(op['key']): return {'revision': None}
+    state['events'] = events + [[next, k, op.get('value')] for k in op.get('keys') or [op['key']]]
+    return {'revision': next}
+def bank(state, op, kind):
+    if kind == 'read': return {'balances': {str(k): state.get(k, 10) for k in range(5)}}
+    if state.get(op['from'], 10) < op['amount']: return REFUSED
+    for k, sign in (op['from'], -1), (op['to'], 1): state[k] = state.get(k, 10) + sign * op['amount']
+    return {}
+def lock(state, op, kind):
+    # Each lease ends at once.
+    if kind == 'acquire': state['token'] = state.get('token', 0) + 1; return {'token': state['token']}
+    if kind == 'read': return {'values': state.get('all', [])}
+    if kind == 'release' or op['token'] < state.get('fence', 0): return REFUSED
+    state.update(fence=op['token'], all=state.get('all', []) + [op['value']])
+    return {}
+def queue(state, op, kind):
+    if kind == 'enqueue': state.setdefault('all', []).append(op['element']); return {}
+    return {'element': state['all'].pop(0) if state.get('all') else None}
 def apply(state, op):
     kind, key = op['type'], op.get('key')
+    if workload in ('watch', 'bank', 'lock', 'queue'): return globals()[workload](state, op, kind)
     if kind == 'echo': return {'echo': '' if defect == 'stores-nothing' else op['echo']}
     if kind == 'generate': state['id'] = state.get('id', 0) + 1; return {'id': state['id']}
     if kind == 'read' and key is not None: return {'value': state.get(key)}
@@ -104,7 +130,9 @@ fn misjudged(way: &str, workload: &str, keys: &str) -> Vec<String> {
         let common = "nodes = 1\ncrashes = true\nduplicates = false\nstartup = '2s'\nrecovery = '4s'\ntimeout = '1s'";
         fs::write(here.path().join("cluster.toml"), [common, &node, &keys].join("\n")).expect("a file");
         // A lost write to a register shows only if a read comes before the next write.
-        let runs = if defect == "loses-first" && workload.ends_with("register") { 6 } else { 1 };
+        // In a bank or a queue, a call with an unknown outcome may explain the loss.
+        let may_hide = workload.ends_with("register") || ["bank", "queue"].contains(&workload);
+        let runs = if defect == "loses-first" && may_hide { 6 } else { 1 };
         for list in lists {
             let run = format!("run --system cluster.toml --scenario-file own.toml -n {runs} --seed 1 --jobs 1 {list}");
             let output = vopr(here.path(), &run).output().expect("it runs");

@@ -29,6 +29,8 @@ pub enum Mode {
     Denies,
     /// Node 0 answers with its previous output.
     Lags,
+    /// Node 0 accepts a guarded write with any token.
+    Unfenced,
 }
 
 thread_local! {
@@ -68,7 +70,11 @@ impl Data {
     fn execute(&mut self, request: &Request) -> Value {
         self.version += 1;
         let echo = || request.operation::<Value>()["echo"].clone();
-        self.machine.as_mut().map_or_else(echo, |machine| machine.execute(request.json()).unwrap())
+        let mut operation: Value = request.operation();
+        if let Some(token) = operation.get_mut("token").filter(|_| TRIAL.get().unwrap().1 == Mode::Unfenced) {
+            *token = 0.into();
+        }
+        self.machine.as_mut().map_or_else(echo, |machine| machine.execute(operation.to_string().as_bytes()).unwrap())
     }
 }
 
@@ -80,7 +86,7 @@ fn written_keys(request: &Request) -> Vec<u64> {
 
 fn only_reads(request: &Request) -> bool {
     let kind = request.operation::<Value>()["type"].clone();
-    kind == "read" || kind == "poll" || kind == "txn" && written_keys(request).is_empty()
+    kind == "read" || kind == "poll" || kind == "watch" || kind == "txn" && written_keys(request).is_empty()
 }
 
 fn end(env: &mut Env<'_, Central>, request: &Request, output: Option<Value>) {

@@ -128,6 +128,34 @@ fn ids_and_echoes() {
 }
 
 #[test]
+fn watches() {
+    passes("watch", Mode::StaleReads);
+    catches("watch", "watch", &[Mode::Alone, Mode::Forgets, Mode::Twice, Mode::Denies]);
+}
+
+#[test]
+fn banks() {
+    passes("bank", Mode::StaleReads);
+    catches("bank", "bank", &[Mode::Alone, Mode::Forgets, Mode::Twice, Mode::Denies]);
+}
+
+#[test]
+fn locks() {
+    passes("lock fencing", Mode::StaleReads);
+    catches("lock fencing", "lock", &[Mode::Unfenced, Mode::Alone, Mode::Forgets, Mode::Denies]);
+    passes("lock mutex", Mode::Exact);
+    catches("lock mutex", "lock", &[Mode::Alone, Mode::Forgets]);
+}
+
+#[test]
+fn queues() {
+    passes("queue fifo", Mode::Exact);
+    catches("queue exactly-once", "queue", &[Mode::Forgets, Mode::Twice, Mode::Denies]);
+    catches("queue at-least-once", "queue", &[Mode::Forgets]);
+    catches("queue fifo", "queue", &[Mode::Alone]);
+}
+
+#[test]
 fn an_own_invariant_checks_the_end_of_a_run_without_clients() {
     assert_passes(runs::<Member>(&[]), "membership");
     assert_eq!(first_broken(runs::<Member>(&["never-updates"])), Some(("same_members", "the nodes stay split")));

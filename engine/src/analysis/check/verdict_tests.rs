@@ -113,6 +113,16 @@ fn samples(trial: &str) -> (Vec<&'static str>, &'static str) {
         ),
         "ids" => (vec!["0 generate 1; 1 generate 1"], "9 generate N"),
         "echo" => (vec!["0 echo 1 > 2"], "9 echo N"),
+        "watch" => (
+            vec!["0 put {:keys [0], :value 1} > 1; 1 watch {:after 0} > {:events [], :progress 1}"],
+            "9 compact {:revision N}; 1N put {:keys [1], :value N} > info",
+        ),
+        "bank" => (
+            vec!["0 read nil > [5 5]; 1 read nil > [5 4]"],
+            "9 transfer {:from 0, :to 1, :amount N}; 8 read nil > fail",
+        ),
+        "lock" => (vec!["0 acquire 1; 1 acquire 1"], "9 release nil > fail; 1N acquire nil > info"),
+        "queue" => (vec!["0 enqueue 1; 1 drain nil > []", "0 dequeue 1"], "9 enqueue N; 8 dequeue N"),
         other => panic!("add samples for {other}"),
     }
 }
