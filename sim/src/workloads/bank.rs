@@ -291,7 +291,7 @@ fn check_final_reads(history: &Calls, opening: &BTreeMap<u64, i64>) -> Option<Wi
             let latest = transfers.clone().rev().filter(|it| it.1.contains(account) && it.0 < index).take(3);
             let witness = Witness::new("a final balance does not match the transfers", expected, seen);
             Some(witness.calls(latest.map(|it| it.0)).calls([index]).because(format!(
-                "Account {account} began with {opened}, and all its transfers leave {range}, but #{index} finds {found}."
+                "Account {account} began with {opened}, and its transfers leave {range}, but #{index} finds {found}."
             )))
         })
     })
