@@ -96,7 +96,7 @@ fn measure(cluster: &'static Cluster, longest: &mut Time) -> Result<(), String> 
     }
     let mut setup = Setup::run(&Shared::new(cluster), nodes, nodes + u8::from(cluster.keys.driver.is_some()), false)?;
     let is_write =
-        |request: &Value| !["read", "poll", "list_committed_offsets"].iter().any(|it| request["type"] == *it);
+        |request: &Value| !["read", "poll", "watch", "list_committed_offsets"].iter().any(|it| request["type"] == *it);
     let writes: Vec<Value> = cluster.clients().sample(32).into_iter().filter(is_write).collect();
     if writes.is_empty() {
         // A driver sends no requests that could be timed. The set-up includes the first election.

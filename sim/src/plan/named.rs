@@ -57,7 +57,7 @@ macro_rules! with_named_actions {
             13 Preempt { target: Target, duration: Time }
                 => Starvation, "preempt threads of {target} between two instructions, for {}", time(duration);
             /// Each client sends `count` more requests to the target, whose servers get the first ones at the same instant.
-            14 Rush { target: Target, count: u32 } => Burst, "let all clients send to {target} at once, {count} times";
+            14 Rush { target: Target, count: u32 } => Burst, "let all clients send to {target} at once, {count} each";
             /// Raises the number of clients to `count`.
             15 Clients { count: u32 } => Burst, "raise the number of clients to {count}";
             /// The clients send `count` more requests without a pause, mostly writes. This ends an earlier load.

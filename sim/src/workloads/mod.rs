@@ -33,7 +33,8 @@ pub use log::Log;
 pub use modelled::Modelled;
 pub(crate) use named::LATER_INVARIANTS;
 #[doc(hidden)]
-pub use named::{INVARIANTS, Named, named, names};
+pub use named::{INVARIANTS, names};
+pub use named::{Named, named};
 pub use register::Register;
 pub use set::Set;
 pub use transactions::{Isolation, Transactions};

@@ -1,7 +1,7 @@
 //! The named actions that change the traffic of a deployment, or let much time pass.
 
 use crate::base::ids::{ClientId, ReplicaId};
-use crate::base::time::{SECOND, Time};
+use crate::base::time::{MILLISECOND, SECOND, Time};
 use crate::observers::cut_off::{CutOff, CutOffKind};
 use crate::observers::timing::Timing;
 use crate::plan::Action;
@@ -15,6 +15,8 @@ use crate::world::system::{Env, System};
 /// The events that a correct cluster may need for one request, and for one second of its clocks.
 const EVENTS_PER_REQUEST: u64 = 1_000;
 const EVENTS_PER_SECOND: u64 = 50_000;
+/// A load adds this to the time for recovery: a node may have to catch up, and final reads may return one element each.
+const TIME_PER_REQUEST: Time = 10 * MILLISECOND;
 
 /// Where a machine tells the speed of its clocks, and its timers.
 pub fn timing<'a, S: System>(env: &'a mut Env<'_, S>) -> &'a mut Timing {
@@ -43,7 +45,10 @@ impl<S: System> Core<S> {
         let before = callers.count();
         match named {
             Named::Linger { seconds } => self.linger(Time::from(seconds) * SECOND / self.trace.timing.speed),
-            Named::Load { count } => callers.load(count),
+            Named::Load { count } => {
+                callers.load(count);
+                self.config.heal_max += Time::from(count) * TIME_PER_REQUEST;
+            }
             Named::Rush { count, .. } if callers.settings.nodes.has(target) => callers.rush(target, count),
             Named::Clients { count } => {
                 callers.grow(count as u16);

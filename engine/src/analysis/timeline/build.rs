@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use sim::__private::{Named, shown};
+use sim::base::time::SECOND;
 use sim::history::{Described, Transcript};
 use sim::observers::outcomes::{ActionOutcome, Outcomes};
 use sim::observers::trace::Note;
@@ -96,6 +98,19 @@ fn finding(violation: &Violation, owed: bool) -> Finding {
 /// The outcomes of the actions of the plan. The heal phase ends all lasting effects. If the system reports no primary, an action
 /// that aims at the primary names only the replica that it hit.
 fn faults(case: &Case, outcomes: &Outcomes, healed: Time, has_primary: bool) -> Vec<Fault> {
+    let gap = |(action, fate): (&sim::Action, &ActionOutcome)| match (Named::of(&action.what), *fate) {
+        (Some(Named::Linger { seconds }), ActionOutcome::Done { at, .. }) => {
+            Some((at, Time::from(seconds) * SECOND / shown(1)))
+        }
+        _ => None,
+    };
+    let mut gaps: Vec<_> = case.actions.iter().zip(outcomes.actions()).filter_map(gap).collect();
+    gaps.sort_unstable();
+    // `Linger` prolongs the faults that are active.
+    let end = |at: Time, lasts: Time| {
+        gaps.iter()
+            .fold(at.saturating_add(lasts), |end, (from, span)| if (at..end).contains(from) { end + span } else { end })
+    };
     let fault = |(number, (action, fate)): (usize, (&sim::Action, &ActionOutcome))| {
         let what = action.resolved(&case.config).what;
         let (at, target, skipped) = match *fate {
@@ -104,7 +119,7 @@ fn faults(case: &Case, outcomes: &Outcomes, healed: Time, has_primary: bool) -> 
             ActionOutcome::Skipped { at, target, why, .. } => (Some(at), target, Some(why)),
         };
         let lasts = if matches!(what, ActionKind::Lie(_)) { None } else { what.duration() };
-        let until = at.filter(|_| skipped.is_none()).zip(lasts).map(|(at, lasts)| at.saturating_add(lasts).min(healed));
+        let until = at.filter(|_| skipped.is_none()).zip(lasts).map(|(at, lasts)| end(at, lasts).min(healed));
         let target = target.map(|target| target.0);
         let wording = wording(&case.system);
         let mut named = what;

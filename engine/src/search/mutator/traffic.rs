@@ -18,6 +18,8 @@ const OTHERS: u64 = 4;
 const EVENTS_OF_PREEMPTING: u64 = 2_000;
 /// The requests of the first load. Most servers compact or rotate something within a few thousand.
 const LOAD_MIN: u32 = 1_500;
+/// So many loads are plain. They are the first of each size.
+const GROWING: u32 = 4;
 /// The seconds of the first long fault. Leases and sessions of ten seconds are common.
 const SECONDS_MIN: u32 = 15;
 /// The most bytes that the values of a load have together.
@@ -74,17 +76,20 @@ impl Traffic {
 
     /// A plan of the costly kind that has had the fewest events; `None` if the target admits none.
     pub fn costly(&mut self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
-        let mut kinds = KINDS;
+        let (mut kinds, first) = (KINDS, &choice.scenarios()[0]);
+        let (nodes, bounds) = (first.config.cluster.replicas, roster_of(first)?.bounds);
         kinds.sort_by_key(|kind| self.spent[*kind as usize]);
         kinds.into_iter().find_map(|kind| {
             let made = self.made[kind as usize];
-            let nodes = choice.scenarios()[0].config.cluster.replicas;
             let node = Target::Replica(ReplicaId(draw.below(nodes.into()) as u8));
             let target = if draw.chance(50) { Target::Primary } else { node };
             let actions = match kind {
-                Costly::Linger => long_fault(target, self.seconds(made, draw), made, draw),
+                Costly::Linger => long_fault(target, self.seconds(bounds.seconds, made, draw), made, draw),
                 Costly::Preempt => preemptions(target, draw),
-                Costly::Load => load(node, grown(LOAD_MIN, made, draw), made, draw),
+                Costly::Load => {
+                    let count = grown((LOAD_MIN, bounds.requests), made, draw);
+                    load((node, nodes), count, made < GROWING, draw)
+                }
             };
             let plan = fitted(choice, kind, actions, draw)?;
             self.made[kind as usize] += 1;
@@ -93,21 +98,21 @@ impl Traffic {
     }
 
     /// Often a little more than a timer that a server has set.
-    fn seconds(&self, made: u32, draw: &mut Draw) -> u32 {
-        let timers: Vec<u32> = self.timers.range(..=SECONDS_MIN << made.min(8)).copied().collect();
-        if made == 0 || timers.is_empty() || draw.chance(50) {
-            return grown(SECONDS_MIN, made, draw);
+    fn seconds(&self, most: u32, made: u32, draw: &mut Draw) -> u32 {
+        let timers: Vec<u32> = self.timers.range(..most.min(SECONDS_MIN << made.min(8))).copied().collect();
+        if made < 2 || timers.is_empty() || draw.chance(50) {
+            return grown((SECONDS_MIN, most), made, draw);
         }
         let timer = draw.pick(&timers);
         timer + timer / 4 + 1
     }
 }
 
-/// A size for the plan after so many of its kind. The second, fourth, eighth and so on reach twice as far as any before them.
-fn grown(least: u32, made: u32, draw: &mut Draw) -> u32 {
-    let doublings = (made + 1).ilog2().min(8);
-    let doublings = if (made + 1).is_power_of_two() { doublings } else { draw.below(u64::from(doublings) + 1) as u32 };
-    (least << doublings) + draw.below(u64::from(least << doublings) / 2) as u32
+/// A size for the plan after so many of its kind. Sizes double until they reach `most`, and then small ones are drawn more often.
+fn grown((least, most): (u32, u32), made: u32, draw: &mut Draw) -> u32 {
+    let steps = most.div_ceil(least).next_power_of_two().ilog2() + 1;
+    let step = if made < steps { made } else { draw.below(steps.into()).min(draw.below(steps.into())) as u32 };
+    ((least << step) + draw.below(u64::from(least << step) / 2) as u32).min(most)
 }
 
 fn at(time: Time, what: impl Into<ActionKind>) -> Action {
@@ -154,18 +159,19 @@ fn preemptions(target: Target, draw: &mut Draw) -> Vec<Action> {
     actions
 }
 
-/// Many requests, while a node may fall behind by all of them. A fault may follow.
-fn load(node: Target, count: u32, made: u32, draw: &mut Draw) -> Vec<Action> {
+/// Many requests, while a node may fall behind by all of them. A plain load has no other fault, and no large values.
+fn load((node, nodes): (Target, u8), count: u32, is_plain: bool, draw: &mut Draw) -> Vec<Action> {
     let clients = (count / 400).clamp(8, 32);
     let begin = draw.between(FAILOVER / 8, FAILOVER / 2);
     let lasts = (FAILOVER / 2 + Time::from(count / clients) * REQUEST_TIME).min(5 * FAILOVER);
     let mut actions = vec![at(begin, Named::Clients { count: clients }), at(begin, Named::Load { count })];
-    if made > 0 && draw.chance(25) {
-        actions.insert(0, at(begin, Named::LargeValues { bytes: LOAD_BYTES_MAX / count }));
+    if !is_plain && draw.chance(25) {
+        actions.insert(0, at(begin, Named::LargeValues { bytes: LOAD_BYTES_MAX / count.max(1) }));
     }
     let (end, down) = (begin + lasts, short(draw));
-    match draw.below(4) {
-        // The node has to catch up by a snapshot.
+    match if is_plain { 0 } else { draw.below(4) } {
+        // The others have to be a majority. The node then has to catch up by a snapshot.
+        0 | 1 if nodes < 3 => {}
         0 => actions.push(at(begin, ActionKind::Isolate { target: node, duration: lasts })),
         1 => actions.push(at(begin, ActionKind::Crash { target: node, down: lasts })),
         2 => actions.push(at(draw.between(begin + lasts / 2, end), ActionKind::PowerLoss { down })),

@@ -10,7 +10,7 @@ mod protocol;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use sim::__private::AtSite;
+use sim::__private::{AtSite, Named};
 use sim::invariants::RequestId;
 use sim::observers::cluster_view::ClusterView;
 use sim::{
@@ -310,7 +310,9 @@ impl<'a> Facts<'a> {
                 if let (Some(target), Some(id)) = (what.target_mut(), seen.who.replica()) {
                     *target = Target::Replica(id);
                 }
+                let lingers = |later: &Begun| matches!(Named::of(&what_of(later)), Some(Named::Linger { .. }));
                 let until = match what {
+                    _ if self.begun.iter().any(lingers) => None,
                     ActionKind::Crash { .. } | ActionKind::PowerLoss { .. } => None,
                     _ => what.duration().map(|duration| format::moment(seen.at.saturating_add(duration))),
                 };
