@@ -178,7 +178,7 @@ impl Servers {
     /// faults are over. It is a finding if the process still spins then.
     pub(super) fn stuck(&mut self, env: &mut World<'_>, halt: Halt) -> Result<(), String> {
         if matches!(halt, Halt::Computing { .. }) && self.node.machine.has_preempted_thread() {
-            give_up_preempted(env, halt.observed());
+            give_up_preempted(env, &halt.observed());
             return Ok(());
         }
         let mut run = self.site.run();

@@ -148,8 +148,12 @@ impl Site {
         (id, is_up): (ReplicaId, bool),
     ) -> Result<Option<Fault>, SkipReason> {
         match named {
-            Named::HoldThreads { .. } | Named::DropMessage { .. } | Named::DelayMessage { .. } => return Ok(None),
-            Named::Clients { .. } | Named::Load { .. } | Named::Linger { .. } => return Ok(None),
+            Named::HoldThreads { .. }
+            | Named::DropMessage { .. }
+            | Named::DelayMessage { .. }
+            | Named::Clients { .. }
+            | Named::Load { .. }
+            | Named::Linger { .. } => return Ok(None),
             // The world directs the clients, and the machine lets their requests pile up.
             Named::Rush { .. } => {
                 run.orders.extend(is_up.then_some((id, named)));

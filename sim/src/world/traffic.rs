@@ -24,7 +24,7 @@ pub fn timing<'a, S: System>(env: &'a mut Env<'_, S>) -> &'a mut Timing {
 }
 
 /// Ends the run after this event, since a thread spins for one that was preempted. That is a limit of the method.
-pub fn give_up_preempted<S: System>(env: &mut Env<'_, S>, details: String) {
+pub fn give_up_preempted<S: System>(env: &mut Env<'_, S>, details: &str) {
     let why = format!("{details}, while another thread is preempted");
     env.core.trace.cut_off.get_or_insert(CutOff::new(CutOffKind::Unchecked, why));
 }
@@ -42,7 +42,6 @@ pub(super) fn events_of(actions: &[Action]) -> u64 {
 impl<S: System> Core<S> {
     pub(super) fn change_traffic(&mut self, named: Named, target: ReplicaId) -> Result<Effect, (Who, SkipReason)> {
         let Some(callers) = &mut self.callers else { return Err((Who::World, SkipReason::NotAllowed)) };
-        let before = callers.count();
         match named {
             Named::Linger { seconds } => self.linger(Time::from(seconds) * SECOND / self.trace.timing.speed),
             Named::Load { count } => {
@@ -59,8 +58,7 @@ impl<S: System> Core<S> {
             _ => return Err((Who::Replica(target), SkipReason::NoTarget)),
         }
         self.observe(Who::World, Observation::Injected { fault: named.class() });
-        let first = if matches!(named, Named::Clients { .. }) { before } else { 0 };
-        (first..self.clients().0).for_each(|id| self.think(ClientId(id)));
+        (0..self.clients().0).for_each(|id| self.think(ClientId(id)));
         Ok(Effect::Done)
     }
 

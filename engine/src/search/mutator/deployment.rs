@@ -6,6 +6,7 @@ use scenarios::__private::last_heal;
 use scenarios::{Draw, Scenario};
 use sim::{ActionKind, Plan};
 
+use super::pairs::Pairs;
 use super::stage::Stage;
 use super::{Change, Mutator, any_seed, bare_majority, fresh, open_ended, traffic};
 
@@ -29,7 +30,7 @@ impl Mutator {
 
     /// A plan that takes many times as long as the others, if such plans have had less than their share of the campaign.
     fn costly(&mut self, draw: &mut Draw) -> Option<Plan> {
-        let in_load = self.pairs.as_ref().is_some_and(|pairs| pairs.stays_in_load());
+        let in_load = self.pairs.as_ref().is_some_and(Pairs::stays_in_load);
         if !self.makes(Change::Fresh) || !in_load && !self.traffic.is_due() {
             return None;
         }
