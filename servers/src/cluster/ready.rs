@@ -69,3 +69,25 @@ impl Originals {
         Ok(ready)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use rustix::process::{Pid, Signal, kill_process};
+
+    use super::super::file::Cluster;
+    use super::*;
+
+    #[test]
+    fn a_cluster_is_set_up_anew_if_the_host_has_killed_its_copy() {
+        let text = "nodes = 1\nnode = 'sleep infinity'\ndriver = 'sleep infinity'";
+        let shared = Shared::new(Box::leak(Box::new(Cluster::parse(text, "/cluster.toml".as_ref()).unwrap())));
+        let mut originals = Originals::default();
+        originals.next(&shared, (1, 2), false).unwrap();
+        let (node, _) = &originals.kept[0].1.machines[&0];
+        let (_, process) = node.machine.real_processes(&node.servers()).into_iter().next().unwrap();
+        kill_process(Pid::from_raw(process.id()).unwrap(), Signal::KILL).unwrap();
+        for _ in 0..2 {
+            assert!(originals.next(&shared, (1, 2), false).unwrap().machines[&0].0.server(0).is_some());
+        }
+    }
+}

@@ -233,3 +233,20 @@ impl Machine {
         Time::try_from(count).ok().map(|count| count * MILLISECOND)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_thread_that_never_waits_gets_fewer_polls_after_each_message() {
+        let mut thread = Thread::new(1);
+        let mut polls_until_slow = || {
+            let polls = std::iter::repeat_with(|| thread.count_idle()).position(|pause| pause > 10 * MILLISECOND);
+            thread.end_polling();
+            polls.unwrap()
+        };
+        let all: Vec<_> = (0..100).map(|_| polls_until_slow()).collect();
+        assert_eq!((all[0], all[99]), (41, 6));
+    }
+}
