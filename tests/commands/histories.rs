@@ -64,7 +64,7 @@ fn a_check_that_cannot_be_made_has_one_line_of_error() {
         ("cut.edn --workload register", 2, "cut.edn: line 2: "),
         ("huge.edn --workload register", 2, "larger than the limit"),
         ("write-skew.edn --workload register", 2, "line 2: the workload `register` has no operation `txn`"),
-        ("stale-read.edn --workload queue", 2, "there are register, "),
+        ("stale-read.edn --workload stack", 2, "there are register, "),
         ("stale-read.edn --workload register --consistency causal", 2, "linearizable, sequential"),
         ("stale-read.edn --workload register --output a.png", 2, ".svg"),
         ("missing.edn --workload register", 3, "cannot read missing.edn"),

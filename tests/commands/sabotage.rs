@@ -43,8 +43,12 @@ fn only_the_correct_system_passes(here: &Path, program: &Path, system: &str, wor
     for workload in workloads {
         let losses = LOSSES.into_iter().filter(|_| *workload != "echo");
         for sabotage in [""].into_iter().chain(STALLS).chain(losses) {
-            // A lost write may be overwritten before any client reads it.
-            let runs = if sabotage.starts_with("loses") { 12 } else { 3 };
+            // A lost write may be overwritten before any client reads it. Most requests for a lock are refused.
+            let runs = match (sabotage.starts_with("loses"), *workload) {
+                (true, "lock") => 48,
+                (true, _) => 12,
+                (false, _) => 3,
+            };
             for search in ["run", "fuzz --stop-on-first --no-minimize"] {
                 let line = format!(
                     "{search} --runs {runs} --system {system} --scenario-file scenario.toml --known unrelated.toml \

@@ -132,7 +132,7 @@ fn all_commands_show_the_clock_of_the_machines() {
     };
     assert_eq!(moment(&found[found.find("\nproperty: ").expect("a violation")..]), Some(20_000.0), "{found}");
     let file = failure(here.path());
-    for command in ["show", "explain --system cluster.toml", "timeline --system cluster.toml"] {
+    for command in ["show", "explain --system cluster.toml", "timeline --system cluster.toml --show-faults"] {
         let text = run(here.path(), &format!("{command} {file}"), 0);
         assert!(text.contains("for 18 s") && !text.contains("900 ms"), "{command}: {text}");
     }

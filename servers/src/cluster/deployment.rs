@@ -57,6 +57,8 @@ pub(super) struct Run {
     /// How many times as fast as the world's time the machines' clocks run.
     pub speed: Time,
     is_neutral: bool,
+    /// The longest way of a request on a sound network, in the world's time.
+    pub delay_max: Time,
     pub period: Period,
     /// Whether any fault was injected.
     pub has_faults: bool,
@@ -186,7 +188,7 @@ impl Deployment for Site {
         let test = test.unwrap_or_default();
         let nodes = nodes.unwrap_or(1);
         let mut run = Run { seed: case.seed, machines, nodes, speed, is_neutral, test, ..Run::default() };
-        run.operator.insists = self.is_trial;
+        (run.operator.insists, run.delay_max) = (self.is_trial, config.network.delay_max);
         *self.run() = run;
 
         config.workload.timeout = (cluster.reply_timeout() / speed).max(TIMEOUT_MIN);

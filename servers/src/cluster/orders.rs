@@ -12,8 +12,6 @@ use crate::kernel::Exact;
 
 /// Servers that have not ended this long after `SIGTERM` are killed. It is in the world's time.
 const GRACE: Time = 500 * MILLISECOND;
-/// The first requests of a rush arrive within this span of the world's time.
-const PILE_UP: Time = MILLISECOND;
 
 impl Servers {
     pub(super) fn obey(&mut self, env: &mut World<'_>, order: Named) {
@@ -32,7 +30,7 @@ impl Servers {
                 return self.node.machine.preempt_threads(until);
             }
             Named::Rush { .. } => {
-                let (servers, until) = (self.node.servers(), self.now(env) + PILE_UP * speed);
+                let (servers, until) = (self.node.servers(), self.now(env) + self.site.run().delay_max * speed + 1);
                 return self.node.machine.hold_all_threads(&servers, until);
             }
             Named::NoSpace { .. } => Exact::NoSpace,

@@ -16,6 +16,8 @@ use super::shared::Shared;
 const SPEEDS: [u8; 12] = [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64];
 /// A cluster that does not serve without a node for this long has no failover.
 const OUTAGE_MAX: Time = 30 * SECOND;
+/// A node that spins ends the measurement after so many calls. The limit of a run takes a minute for a node in Python.
+const CALLS_MAX: u64 = 15_000;
 /// About how long the faults of a neutral scenario last.
 const FAULTS: Time = 3 * SECOND;
 /// Messages take longer at a higher speed, and a test has timeouts of its own.
@@ -103,6 +105,7 @@ fn measure(cluster: &'static Cluster, longest: &mut Time) -> Result<(), String> 
         *longest = setup.stage.now;
         return Ok(());
     }
+    setup.stage.nodes.iter_mut().for_each(|node| node.machine.limit_calls(CALLS_MAX));
     let first = setup.leader.node().unwrap_or(0);
     // Maelstrom's nodes are ready before their first election, so the first round isolates nobody.
     for isolated in [None].into_iter().chain((0..nodes).map(|step| Some((first + step) % nodes))) {

@@ -9,7 +9,7 @@ use super::{Effect, Halt, Id, Machine, Returned, Stop, Thread, Wait, name_of};
 use crate::process::{BUSY_MILLISECONDS, Event, Report, TURN_CALLS, Turn, keeps_turn};
 
 /// Threads that make more calls than this, without all of them waiting in between, never will.
-const CALLS_MAX: u64 = 200_000;
+pub(super) const CALLS_MAX: u64 = 200_000;
 /// After so many such calls, time passes up to a deadline that they would have reached on a real processor.
 const CALLS_PER_BREAK: u64 = 10_000;
 /// A thread that computes for so many milliseconds without a system call waits for something that cannot happen.
@@ -31,6 +31,11 @@ impl Machine {
         Ok(self.run_threads()?)
     }
 
+    /// From now on, threads spin if they make more calls than this without all of them waiting.
+    pub(crate) fn limit_calls(&mut self, calls: u64) {
+        self.calls_max = calls;
+    }
+
     pub(super) fn run_threads(&mut self) -> Result<Vec<Effect>, Halt> {
         if !std::mem::take(&mut self.pace.is_midway) {
             self.moment = (self.moment.0 + 1, 0);
@@ -46,7 +51,7 @@ impl Machine {
             self.current = id;
             self.moment.1 += 1;
             self.effort.calls += 1;
-            if self.effort.calls > CALLS_MAX {
+            if self.effort.calls > self.calls_max {
                 self.effort = Effort::default();
                 return Err(Halt::Polling(self.spinning()));
             } else if self.takes_break() {

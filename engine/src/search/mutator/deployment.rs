@@ -55,8 +55,9 @@ impl Mutator {
     fn resumed(&mut self, draw: &mut Draw) -> Option<Plan> {
         let place = self.frontier.pick(|count| draw.below(count))?;
         // A branch, the new faults and an early heal phase have to fit behind the place.
-        let has_room = open_ended(&place.input).actions.len() + FURTHER_MAX + 2 <= super::BRANCHED_MAX;
-        has_room.then(|| self.continued(&place, super::BRANCHED_MAX, draw))
+        let actions = open_ended(&place.input).actions;
+        let has_room = actions.len() + FURTHER_MAX + 2 <= super::BRANCHED_MAX;
+        (has_room && !actions.iter().any(traffic::is_costly)).then(|| self.continued(&place, super::BRANCHED_MAX, draw))
     }
 
     /// The next of the [classic](Scenario::classics) plans, if the target has their scenarios. The faults that most often find

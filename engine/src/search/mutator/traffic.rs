@@ -47,6 +47,10 @@ impl Costly {
     }
 }
 
+pub fn is_costly(action: &Action) -> bool {
+    Costly::of(action).is_some()
+}
+
 /// What a campaign has spent, and what it has learned about time.
 #[derive(Default)]
 pub(super) struct Traffic {

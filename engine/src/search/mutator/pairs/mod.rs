@@ -20,8 +20,8 @@ use menu::Column;
 
 /// A server may put anything into its log lines and file names, so the table is bounded. Functions get as many rows again.
 const ROWS_MAX: usize = 4_000;
-/// A branch, two actions of a fault, the end of a load and the heal phase.
-const ADDED_MAX: usize = 5;
+/// A branch, two actions of a fault and the heal phase.
+const ADDED_MAX: usize = 4;
 /// So many faults in a row are tried at one visit, since they continue from one snapshot.
 const STAY: u32 = 4;
 /// The same for a visit in a load or after it, where the snapshot has cost much more.
