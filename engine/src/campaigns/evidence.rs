@@ -12,7 +12,7 @@ use crate::systems::Engine;
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Evidence {
     runs: u64,
-    /// The actions that were carried out.
+    /// The faults that were injected.
     faults: u64,
     /// How many things of each kind were checked, such as commits or reads.
     examined: Counts,
@@ -25,7 +25,7 @@ impl Evidence {
             return;
         }
         self.runs += 1;
-        self.faults += u64::from(outcome.actions_done);
+        self.faults += engine.faults();
         for (number, things) in &engine.exercised().examined {
             *self.examined.entry((*things).to_string()).or_default() += number;
         }

@@ -8,10 +8,10 @@ use scenarios::described::Inspection;
 use sim::__private::{Exercised, Named, SiteVisit, Timing, show_times_at};
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::cut_off::CutOff;
-use sim::observers::outcomes::Outcomes;
+use sim::observers::outcomes::{ActionOutcome, Outcomes};
 use sim::observers::trace::Note;
 use sim::protocol::property::Met;
-use sim::{Branch, Case, Observation, Outcome, Runner, Seen, Verdict};
+use sim::{Action, ActionKind, Branch, Case, Observation, Outcome, Runner, Seen, Verdict};
 
 #[cfg(vopr_edges)]
 use super::edges;
@@ -42,6 +42,8 @@ pub struct Engine {
     pub(super) runner: Box<dyn Runner>,
     /// How many events the last run simulated.
     simulated: u64,
+    /// How many faults it injected. Branches and the end of the faults are actions, but no faults.
+    faults: u64,
     has_passed: bool,
     /// What the runs of a search report about the functions of servers.
     entered: Option<Receiver<Entered>>,
@@ -69,6 +71,7 @@ impl Engine {
             system,
             runner: runner(),
             simulated: 0,
+            faults: 0,
             has_passed: false,
             entered: None,
             #[cfg(vopr_edges)]
@@ -167,6 +170,10 @@ impl Engine {
             checking::mark(false);
         }
         self.simulated = outcome.events.saturating_sub(self.runner.resumed());
+        let done = case.actions.iter().zip(self.runner.outcomes().actions());
+        let is_fault = |action: &Action| !matches!(action.what, ActionKind::Branch { .. } | ActionKind::Heal);
+        self.faults =
+            done.filter(|(action, fate)| is_fault(action) && matches!(fate, ActionOutcome::Done { .. })).count() as u64;
         self.has_passed = !matches!(outcome.verdict, Verdict::Violated(_)) && self.cut_off().is_none();
         ENDED.fetch_add(1, Ordering::Relaxed);
         outcome
@@ -217,6 +224,10 @@ impl Engine {
     /// Whether the last run came to its end without a violation.
     pub(crate) fn has_passed(&self) -> bool {
         self.has_passed
+    }
+
+    pub(crate) fn faults(&self) -> u64 {
+        self.faults
     }
 
     /// How many events the last run simulated: all but those before the snapshot that it continued from.

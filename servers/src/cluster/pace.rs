@@ -16,8 +16,9 @@ use super::shared::Shared;
 const SPEEDS: [u8; 12] = [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64];
 /// A cluster that does not serve without a node for this long has no failover.
 const OUTAGE_MAX: Time = 30 * SECOND;
-/// A node that spins ends the measurement after so many calls. The limit of a run takes a minute for a node in Python.
-const CALLS_MAX: u64 = 15_000;
+/// A node that prints or sends this often in one instant ends the measurement. To reach the limit of a run, a node in Python
+/// takes a minute.
+const OUTPUT_MAX: usize = 5_000;
 /// About how long the faults of a neutral scenario last.
 const FAULTS: Time = 3 * SECOND;
 /// Messages take longer at a higher speed, and a test has timeouts of its own.
@@ -105,7 +106,7 @@ fn measure(cluster: &'static Cluster, longest: &mut Time) -> Result<(), String> 
         *longest = setup.stage.now;
         return Ok(());
     }
-    setup.stage.nodes.iter_mut().for_each(|node| node.machine.limit_calls(CALLS_MAX));
+    setup.stage.nodes.iter_mut().for_each(|node| node.machine.limit_output(OUTPUT_MAX));
     let first = setup.leader.node().unwrap_or(0);
     // Maelstrom's nodes are ready before their first election, so the first round isolates nobody.
     for isolated in [None].into_iter().chain((0..nodes).map(|step| Some((first + step) % nodes))) {

@@ -373,7 +373,7 @@ pub struct Machine {
     stored: usize,
     pace: crashes::Pace,
     effort: scheduler::Effort,
-    calls_max: u64,
+    output_max: Option<usize>,
     holding: holding::Holding,
     preemption: preemption::Preemption,
     /// The seconds of the long timers that servers have set, until the world takes them.
@@ -424,7 +424,7 @@ impl Machine {
             stored: 0,
             pace: crashes::Pace::default(),
             effort: scheduler::Effort::default(),
-            calls_max: scheduler::CALLS_MAX,
+            output_max: None,
             holding: holding::Holding::default(),
             preemption: preemption::Preemption::default(),
             long_timers: Vec::new(),

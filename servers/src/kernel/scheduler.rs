@@ -9,7 +9,7 @@ use super::{Effect, Halt, Id, Machine, Returned, Stop, Thread, Wait, name_of};
 use crate::process::{BUSY_MILLISECONDS, Event, Report, TURN_CALLS, Turn, keeps_turn};
 
 /// Threads that make more calls than this, without all of them waiting in between, never will.
-pub(super) const CALLS_MAX: u64 = 200_000;
+const CALLS_MAX: u64 = 200_000;
 /// After so many such calls, time passes up to a deadline that they would have reached on a real processor.
 const CALLS_PER_BREAK: u64 = 10_000;
 /// A thread that computes for so many milliseconds without a system call waits for something that cannot happen.
@@ -31,9 +31,14 @@ impl Machine {
         Ok(self.run_threads()?)
     }
 
-    /// From now on, threads spin if they make more calls than this without all of them waiting.
-    pub(crate) fn limit_calls(&mut self, calls: u64) {
-        self.calls_max = calls;
+    /// From now on, threads also spin if they print or send this often without all of them waiting.
+    pub(crate) fn limit_output(&mut self, most: usize) {
+        self.output_max = Some(most);
+    }
+
+    fn floods(&self) -> bool {
+        let output = || self.effects.iter().filter(|effect| matches!(effect, Effect::Line(..) | Effect::Send(..)));
+        self.output_max.is_some_and(|most| self.effort.calls.is_multiple_of(most as u64) && output().count() > most)
     }
 
     pub(super) fn run_threads(&mut self) -> Result<Vec<Effect>, Halt> {
@@ -51,7 +56,7 @@ impl Machine {
             self.current = id;
             self.moment.1 += 1;
             self.effort.calls += 1;
-            if self.effort.calls > self.calls_max {
+            if self.effort.calls > CALLS_MAX || self.floods() {
                 self.effort = Effort::default();
                 return Err(Halt::Polling(self.spinning()));
             } else if self.takes_break() {
