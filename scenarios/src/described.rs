@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::fmt::Debug;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::mpsc::Sender;
 
@@ -45,6 +45,12 @@ pub trait Description: Debug + Send + Sync {
     #[doc(hidden)]
     fn world_of_search(&'static self, _news: Sender<Entered>) -> Box<dyn Runner> {
         self.world(Inspection::default())
+    }
+    /// Writes the files that the runs of this process have used into a folder. Returns the names in that folder, beginning
+    /// with that of a file which describes the system with only those files. This method is no API.
+    #[doc(hidden)]
+    fn pack(&'static self, _folder: &Path) -> std::io::Result<Vec<String>> {
+        Err(std::io::ErrorKind::Unsupported.into())
     }
     /// Its roles and operations. This method is no API.
     #[doc(hidden)]

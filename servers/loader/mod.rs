@@ -14,6 +14,7 @@ mod linux;
 #[allow(dead_code, reason = "some of it is for vopr")]
 #[path = "../src/process/protocol.rs"]
 mod protocol;
+mod processor;
 mod switch;
 mod threads;
 
@@ -65,7 +66,8 @@ unsafe extern "C" fn start(arguments: *const u64) -> ! {
     switch::catch_signals(&raw mut STACK as u64, STACK_BYTES as u64);
     // SAFETY: PR_SET_TSC with PR_TSC_SIGSEGV has no pointers.
     must(unsafe { syscall(call::PRCTL, [26, 2]) }, failure::TICKS);
-    linux::install_filter();
+    processor::hide();
+linux::install_filter();
     attach();
     done(0, &[]);
     obey()
@@ -125,7 +127,8 @@ fn obey() -> ! {
                 }
                 order::GO_ON => switch::enter(threads::current()),
                 order::END_TURN => threads::end_turn(),
-                order::FORK => fork(),
+                order::STEP => switch::step(),
+order::FORK => fork(),
                 order::EXECUTE => syscall(number, [first, second, third, fourth, fifth, sixth]),
                 _ => exit(failure::SET_UP),
             }

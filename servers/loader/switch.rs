@@ -4,9 +4,9 @@ use core::arch::{asm, naked_asm};
 use core::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
 
 use super::linux::{call, exit, must, return_from_signal, syscall};
-use super::protocol::register::{EXCEPTION, FS, GS, RAX, RCX, RDX, RIP};
-use super::protocol::{CONTEXTS, Context, EXTENDED_BYTES, failure, report};
-use super::{clocks, obey, send, threads};
+use super::protocol::register::{EXCEPTION, FLAGS, FS, GS, RAX, RCX, RDX, RIP};
+use super::protocol::{CONTEXTS, Context, EXTENDED_BYTES, LOADER, TRAP_FLAG, failure, report};
+use super::{clocks, obey, processor, send, threads};
 
 const SIGTRAP: i32 = 5;
 const SIGSEGV: i32 = 11;
@@ -19,9 +19,11 @@ const SI_KERNEL: i32 = 0x80;
 
 /// Whether a thread of the program is running, as opposed to the loader.
 static IN_PROGRAM: AtomicBool = AtomicBool::new(false);
+/// Whether that thread runs only one instruction.
+static IS_STEPPING: AtomicBool = AtomicBool::new(false);
 /// The last processor exception that was no trap. Linux repeats the last one in each frame, where a signal handler of the program
 /// would find that of a breakpoint.
-static LAST_EXCEPTION: [AtomicU64; 2] = [AtomicU64::new(0), AtomicU64::new(0)];
+static LAST_EXCEPTION: [AtomicU64; 3] = [const { AtomicU64::new(0) }; 3];
 
 /// The start of a `siginfo_t`.
 #[repr(C)]
@@ -48,13 +50,13 @@ pub fn context(slot: usize) -> *mut Context {
 
 pub fn catch_signals(stack: u64, bytes: u64) {
     // SA_SIGINFO, SA_RESTORER, SA_ONSTACK, SA_RESTART and SA_NODEFER. No signal is ever blocked, so `trap` need not return.
-    const FLAGS: u64 = 0x5C00_0004;
+    const OPTIONS: u64 = 0x5C00_0004;
     let traps = CAUGHT.into_iter().map(|signal| (signal, trap as *const ()));
     // SAFETY: all pointers are to live locals, and the stack is a static.
     unsafe {
         must(syscall(call::SIGALTSTACK, [[stack, 0, bytes].as_ptr() as u64]), failure::SET_UP);
         for (signal, handler) in traps.chain([(SIGPROF, tick as *const ())]) {
-            let action = [handler as u64, FLAGS, return_from_signal as *const () as u64, 0];
+            let action = [handler as u64, OPTIONS, return_from_signal as *const () as u64, 0];
             must(syscall(call::SIGACTION, [signal as u64, action.as_ptr() as u64, 0, 8]), failure::SET_UP);
         }
         // SIG_SETMASK.
@@ -62,10 +64,23 @@ pub fn catch_signals(stack: u64, bytes: u64) {
     }
 }
 
-extern "C" fn tick() {
-    if IN_PROGRAM.load(SeqCst) {
-        send([report::BUSY, 0, 0], &[]);
-    }
+unsafe extern "C" fn tick(_: i32, _: &Info, frame: &Frame) {
+if LOADER.contains(&frame.registers[RIP]) || IS_STEPPING.load(SeqCst) {
+return;
+}
+IN_PROGRAM.store(false, SeqCst);
+// SAFETY: only the running thread's context is referenced, and Linux has written the frame.
+unsafe { save(frame, &mut *context(threads::current())) };
+send([report::BUSY, threads::current() as u64, 0], &[]);
+obey();
+}
+
+/// Runs one instruction of the current thread.
+pub fn step() -> ! {
+IS_STEPPING.store(true, SeqCst);
+// SAFETY: the slot is in the table.
+unsafe { (*context(threads::current())).registers[FLAGS] |= TRAP_FLAG };
+enter(threads::current())
 }
 
 unsafe extern "C" fn trap(signal: i32, info: &Info, frame: &Frame) -> ! {
@@ -73,7 +88,8 @@ unsafe extern "C" fn trap(signal: i32, info: &Info, frame: &Frame) -> ! {
     if info.code <= 0 {
         exit(failure::SIGNAL);
     }
-    if signal != SIGSYS && signal != SIGTRAP {
+    let has_stepped = IS_STEPPING.swap(false, SeqCst);
+if signal != SIGSYS && signal != SIGTRAP && !has_stepped {
         LAST_EXCEPTION.iter().zip(EXCEPTION).for_each(|(last, place)| last.store(frame.registers[place], SeqCst));
     }
     // The loader has followed a bad pointer in a call's arguments. vopr will answer with EFAULT.
@@ -82,20 +98,29 @@ unsafe extern "C" fn trap(signal: i32, info: &Info, frame: &Frame) -> ! {
     }
     // SAFETY: only the running thread's context is referenced, and Linux has written the frame.
     let registers = unsafe { save(frame, &mut *context(threads::current())) };
-    if signal == SIGTRAP {
+    if has_stepped {
+registers[FLAGS] &= !TRAP_FLAG;
+send([report::DONE, signal as u64, info.address], &[]);
+obey();
+}
+if signal == SIGTRAP {
         // Only vopr knows whether it is one of its breakpoints.
         send([report::TRAP, threads::current() as u64 | (info.code as u64) << 32, info.address], &[]);
         obey();
     }
     if signal == SIGSYS {
-        LAST_EXCEPTION.iter().zip(EXCEPTION).for_each(|(last, place)| registers[place] = last.load(SeqCst));
+        
         // A call through the interface for 32 bits gets a number that no call has.
         threads::on_call(if info.architecture == 0xC000_003E { i64::from(info.call) as u64 } else { u64::MAX });
     }
     // SAFETY: the processor has just fetched this instruction, and a byte is read only if those before it continue.
     let byte = |index: usize| unsafe { (registers[RIP] as *const u8).add(index).read_volatile() };
     let is_fetched = signal == SIGSEGV && info.code == SI_KERNEL && registers[RIP] >> 47 == 0;
-    if is_fetched && byte(0) == 0x0F && (byte(1) == 0x31 || byte(1) == 0x01 && byte(2) == 0xF9) {
+    if is_fetched && byte(0) == 0x0F && byte(1) == 0xA2 {
+processor::answer(registers);
+enter(threads::current());
+}
+if is_fetched && byte(0) == 0x0F && (byte(1) == 0x31 || byte(1) == 0x01 && byte(2) == 0xF9) {
         // `rdtsc`, or `rdtscp`, which also returns the number of the processor.
         if byte(1) == 0x01 {
             (registers[RCX], registers[RIP]) = (0, registers[RIP] + 1);
@@ -112,6 +137,7 @@ unsafe extern "C" fn trap(signal: i32, info: &Info, frame: &Frame) -> ! {
 
 unsafe fn save<'a>(frame: &Frame, context: &'a mut Context) -> &'a mut [u64; 32] {
     context.registers[..23].copy_from_slice(&frame.registers);
+LAST_EXCEPTION.iter().zip(EXCEPTION).for_each(|(last, place)| context.registers[place] = last.load(SeqCst));
     // SAFETY: Linux describes its `xsave` area in bytes 464 to 511 of it: a magic number, and 16 bytes later the size.
     unsafe {
         let word = |offset: usize| frame.extended.add(offset).cast::<[u8; 4]>().read();

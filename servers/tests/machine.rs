@@ -329,17 +329,15 @@ fn no_real_file_is_changed_and_no_real_socket_is_reached() {
         "import os, socket
 os.chdir({:?})
 print(open('old').read())
-for call in [lambda: open('new', 'w'), lambda: open('old', 'a'), lambda: os.unlink('old'), lambda: os.mkdir('new'),
+for call in [lambda: open('new', 'w'), lambda: open('old', 'a').write('!'), lambda: print(open('old').read()),
+             lambda: os.unlink('old'), lambda: os.mkdir('new'), lambda: print(os.listdir()),
              lambda: socket.create_connection(('127.0.0.1', {}))]:
     try: call()
     except OSError as error: print(error.errno)",
         folder.path().to_str().unwrap(),
         listener.local_addr().unwrap().port()
     );
-    let (remarks, lines): (Vec<_>, Vec<_>) =
-        script(&text).unwrap().into_iter().partition(|it| it.starts_with("vopr: "));
-    assert_eq!(lines, ["text", "30", "30", "30", "30", "111", "exit code 0"]);
-    assert!(remarks.len() == 4 && remarks[0].contains("/new cannot be changed"), "{remarks:?}");
+    assert_eq!(script(&text).unwrap(), ["text", "text!", "17", "['new']", "111", "exit code 0"]);
     listener.set_nonblocking(true).unwrap();
     assert!(listener.accept().is_err());
     assert_eq!(folder.path().read_dir().unwrap().count(), 1);
@@ -432,4 +430,104 @@ fn a_program_in_rust_reports_its_edges_and_its_properties() {
     assert_eq!(reports[0], ("vopr always 1 no b".into(), true));
     assert_eq!(reports[2], (String::new(), false));
     assert_eq!(reports[3], ("vopr always 0 no b\tline = \"b\"".into(), true));
+}
+
+/// What a program in C prints, for each of the seeds.
+fn in_c<const N: usize>(source: &str, seeds: [u64; N]) -> [Vec<String>; N] {
+    let folder = tempfile::tempdir().unwrap();
+    let headers =
+        ["fcntl", "pthread", "stdio", "sys/syscall", "sys/time", "unistd"].map(|it| format!("#include <{it}.h>\n"));
+    std::fs::write(folder.path().join("main.c"), headers.concat() + source).unwrap();
+    assert!(Command::new("cc").args(["-pthread", "main.c"]).current_dir(&folder).status().unwrap().success());
+    seeds.map(|seed| to_its_end(&folder.path().join("a.out"), Vec::new(), seed).unwrap())
+}
+
+#[test]
+fn a_spinning_thread_is_preempted_in_the_same_state_each_time() {
+    let source = r#"volatile int is_done, phase;
+        void *work(void *none) { while (!is_done) for (phase = 0; phase < 9; phase++) __builtin_ia32_pause(); return none; }
+        int main() {
+            pthread_t other; pthread_create(&other, 0, work, 0);
+            for (int look = 0; look < 3; look++) usleep(20), printf("%d", phase);
+            is_done = 1;
+            return pthread_join(other, 0);
+        }"#;
+    let runs = in_c(source, [1; 4]);
+    assert!(runs[0][1..] == ["exit code 0"] && runs.iter().all(|run| *run == runs[0]), "{runs:?}");
+}
+
+#[test]
+fn a_long_loop_that_changes_only_memory_is_not_preempted() {
+    let source = r#"volatile long count;
+        void *work(void *none) { asm("1: addq $256, %0; btq $35, %0; jnc 1b" : "+m"(count)); return none; }
+        int main() { pthread_t other; pthread_create(&other, 0, work, 0); usleep(1); printf("%lx", count); }"#;
+    assert_eq!(in_c(source, [1]), [["800000000", "exit code 0"]]);
+}
+
+#[test]
+fn a_thread_that_counts_while_it_spins_is_preempted_with_a_remark() {
+    let source = "volatile long is_done, count;
+        void *work(void *none) { while (!is_done) count++; return none; }
+        int main() { pthread_t other; pthread_create(&other, 0, work, 0); usleep(99); is_done = 1; return pthread_join(other, 0); }";
+    let [lines] = in_c(source, [1]);
+    assert!(lines[0].starts_with("vopr: a thread spins at a.out+0x") && lines[1..] == ["exit code 0"], "{lines:?}");
+}
+
+#[test]
+fn a_busy_start_a_measurement_of_the_clock_and_a_wait_for_a_destroyed_context_all_end() {
+    let source = r#"long context, event[4];
+        long now() { struct timeval time; gettimeofday(&time, 0); return time.tv_usec; }
+        void *wait(void *none) { syscall(SYS_io_getevents, context, 1, 1, event, 0); return none; }
+        int main() {
+            int file = open("records", O_RDWR | O_CREAT, 0600);
+            for (ftruncate(file, 230000); read(file, event, 1) > 0;) {}
+            for (int round = 0; round < 4; round++, now()) while (now() == now()) {}
+            pthread_t other; syscall(SYS_io_setup, 8, &context); pthread_create(&other, 0, wait, 0);
+            usleep(1); syscall(SYS_io_destroy, context);
+            return pthread_join(other, 0);
+        }"#;
+    assert_eq!(in_c(source, [1]), [["exit code 0"]]);
+}
+
+#[test]
+fn further_calls_at_the_start_change_no_later_switch_of_threads() {
+    let source = r#"void *work(void *name) { for (int n = 0; n < 60; n++) write(1, name, 1); return 0; }
+        int main() { START; pthread_t other; pthread_create(&other, 0, work, "a"); work("b"); return pthread_join(other, 0); }"#;
+    let plain = in_c(&source.replace("START", ""), [1, 2, 3]);
+    assert!(plain[0] != plain[1] && plain[0][0].contains("ab") && plain[0][0].contains("ba"), "{plain:?}");
+    assert_eq!(in_c(&source.replace("START", "getppid(); write(9, 0, 0)"), [1, 2, 3]), plain);
+}
+
+#[test]
+fn changes_of_files_of_the_root_agree_with_linux() {
+    let folder = tempfile::tempdir().unwrap();
+    let shell = |text: &str| {
+        Command::new("/bin/sh").args(["-c", text]).env_clear().current_dir(&folder).output().unwrap().stdout
+    };
+    shell("mkdir -p a/b c/d e; echo 1 > a/b/f; echo 2 > c/d/g; echo 3 > h; echo 4 > i; ln -s h link");
+    let text = format!(
+        "cd {}; exec 2>&1 3< h; number=$(stat -c %i h); echo more >> link; cat <&3; [ $number = $(stat -c %i h) ]; echo $?
+        rmdir a; mv -T e c; mv a z; cat z/b/f a/b/f; rm -r c; mkdir c; ls c/d; chmod 600 z/b/f; ln i j; truncate -s 1 j
+        mv link e; find . -type f -printf '%p %m %s %n\\n' -o -print | sort",
+        folder.path().display()
+    );
+    let model = to_its_end("/bin/sh".as_ref(), vec!["-c".into(), text.clone()], 1).unwrap();
+    assert_eq!(model.join("\n"), String::from_utf8(shell(&text)).unwrap() + "exit code 0");
+}
+
+#[test]
+fn a_program_learns_the_truth_about_its_machine() {
+    let text = "import ctypes, os, socket
+libc, room = ctypes.CDLL(None), (ctypes.c_long * 15)()
+print(*[libc.statfs(path, room) or hex(room[0]) for path in (b'.', b'/tmp', b'/dev/shm', b'/proc')])
+print(os.stat('.').st_dev == os.stat('/dev/shm').st_dev, os.minor(os.stat('/dev/null').st_rdev))
+file = os.open('sparse', os.O_RDWR | os.O_CREAT)
+print(os.pwrite(file, b'end', 1 << 40), os.pread(file, 9, (1 << 40) - 1), libc.prctl(41, 1, 0, 0, 0), libc.prctl(42, 0, 0, 0, 0))
+socket.socket().setsockopt(socket.SOL_IP, 15, 1)
+for call in [lambda: os.rename('sparse', '/dev/shm/a')] + 2 * [lambda: socket.socket().setsockopt(6, socket.TCP_LINGER2, 1)]:
+    try: call()
+    except OSError as error: print(error.errno)";
+    let remark = "vopr: the system call `setsockopt` with TCP_LINGER2 is not simulated, and fails with ENOPROTOOPT";
+    let kinds = "0xef53 0xef53 0x1021994 0x9fa0";
+    assert_eq!(script(text).unwrap(), [remark, kinds, "False 3", "3 b'\\x00end' 0 1", "18", "92", "92", "exit code 0"]);
 }

@@ -228,6 +228,7 @@ fn parse(mut command: clap::Command, line: Vec<OsString>) -> Result<Arguments, c
 }
 
 fn run(arguments: Arguments) -> Result<u8, Error> {
+    arguments.common.trace_calls.as_deref().map(crate::system_option::trace_calls).transpose()?;
     #[cfg(vopr_edges)]
     systems::edges::check()?;
     let common = &arguments.common;

@@ -1,8 +1,11 @@
 //! `--system cluster.toml`, for every command: it stands for the system that this file describes.
 
 use std::ffi::OsString;
+use std::path::Path;
 
+use engine::base::error::Error;
 use engine::base::{project, system_file};
+use scenarios::__private::call_trace;
 
 /// Records the file that the option or `VOPR_SYSTEM` names, if it names one. Returns the command line without that option.
 pub(crate) fn take_file(mut line: Vec<OsString>) -> Vec<OsString> {
@@ -18,4 +21,16 @@ pub(crate) fn take_file(mut line: Vec<OsString>) -> Vec<OsString> {
         line.drain(words);
     }
     line
+}
+
+/// Creates the file of `--trace-calls`, unless a parent process has.
+pub(crate) fn trace_calls(file: &Path) -> Result<(), Error> {
+    if system_file::named().is_none() {
+        return Err(Error::usage("--trace-calls is for servers; name their cluster file with --system"));
+    } else if call_trace::file().is_none() {
+        let created = std::fs::File::create(file).and_then(|_| std::path::absolute(file));
+        let path = created.map_err(|error| Error::io("write", file, &error, "choose another file"))?;
+        call_trace::OF_COMMAND_LINE.get_or_init(|| path);
+    }
+    Ok(())
 }

@@ -6,6 +6,8 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
+use scenarios::__private::call_trace;
+
 /// The name of the system that such a file describes.
 pub const SYSTEM: &str = "servers";
 /// The variable that names the file. `VOPR_SYSTEM` can, too.
@@ -36,5 +38,10 @@ pub fn named() -> Option<PathBuf> {
 
 /// The variables that tell another process of vopr what the command line has named.
 pub fn variables() -> impl Iterator<Item = (&'static str, &'static OsStr)> {
-    OF_COMMAND_LINE.get().into_iter().flat_map(|file| [("VOPR_SYSTEM", SYSTEM.as_ref()), (VARIABLE, file.as_ref())])
+    let trace = call_trace::OF_COMMAND_LINE.get().map(|file| (call_trace::VARIABLE, file.as_os_str()));
+    OF_COMMAND_LINE
+        .get()
+        .into_iter()
+        .flat_map(|file| [("VOPR_SYSTEM", SYSTEM.as_ref()), (VARIABLE, file.as_ref())])
+        .chain(trace)
 }

@@ -3,6 +3,7 @@
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use libc::{S_IFDIR, S_IFREG};
 use scenarios::described::{Inspection, NodeProcess};
@@ -13,6 +14,7 @@ use super::shared::{BOOTED, EPOCH};
 use crate::kernel::{Effect, Ending, Machine, prepare};
 use crate::model::files::{Files, ROOT};
 use crate::process::Launch;
+use crate::root::Root;
 
 /// The maximum size of all copies together.
 const BYTES_MAX: usize = 256 << 20;
@@ -24,16 +26,18 @@ const VERSION_TIME: sim::Time = 5 * SECOND;
 pub(super) fn copy_files(inspection: &Inspection, files: &Files, node: ReplicaId, moment: &str) {
     let Some(all) = &inspection.files else { return };
     let all = &mut *all.borrow_mut();
-    let mut directories = vec![(ROOT, PathBuf::from(format!("node-{}/{moment}", node.0)))];
+    let top = PathBuf::from(format!("node-{}/{moment}", node.0));
+    let mut directories = vec![(ROOT, top.join("root"))];
     while let Some((directory, path)) = directories.pop() {
         for (name, inode) in files.list(directory) {
             let (path, content) = (path.join(OsStr::from_bytes(name)), files.content(inode));
             match files.type_of(inode) {
+                S_IFDIR if directory == ROOT && name == b"vopr" => directories.push((inode, top.clone())),
                 S_IFDIR => directories.push((inode, path)),
-                S_IFREG if content.head().len() > BYTES_MAX - all.bytes => all.left_out += 1,
+                S_IFREG if content.end_of_data() > BYTES_MAX - all.bytes => all.left_out += 1,
                 S_IFREG => {
-                    all.bytes += content.head().len();
-                    all.copies.push((path, content.head().into(), content.len() as u64));
+                    all.bytes += content.end_of_data();
+                    all.copies.push((path, content.read(0, content.end_of_data()), content.len() as u64));
                 }
                 _ => {}
             }
@@ -44,7 +48,7 @@ pub(super) fn copy_files(inspection: &Inspection, files: &Files, node: ReplicaId
 /// The same for a machine that runs. Also notes which files of the host it has read.
 pub(super) fn copy_machine(inspection: &Inspection, machine: &mut Machine, node: ReplicaId, moment: &str) {
     let Some(all) = &inspection.files else { return };
-    all.borrow_mut().read.extend(machine.host_files().iter().cloned());
+    all.borrow_mut().read.extend(machine.host_files());
     copy_files(inspection, machine.files(), node, moment);
 }
 
@@ -58,8 +62,8 @@ pub(super) fn show_processes(inspection: &Inspection, machine: &Machine, node: R
 
 /// The first line that a program prints for `--version`, if it then ends without an error. It runs on a simulated machine, since
 /// a server that ignores the option would start.
-pub(super) fn version(launch: Launch) -> Option<String> {
-    let mut machine = Machine::new(0, 1, prepare(&[]), 0);
+pub(super) fn version((launch, root): (Launch, Arc<Root>)) -> Option<String> {
+    let mut machine = Machine::new(0, 1, prepare(&[]), 0).with(root, Vec::new());
     machine.set_clocks(BOOTED, EPOCH);
     let id = machine.start(&Launch { arguments: vec!["--version".into()], ..launch }).ok()?;
     machine.close_input(id);

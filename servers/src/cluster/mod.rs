@@ -98,6 +98,12 @@ impl Description for Cluster {
     fn facts(&'static self, case: &Case, broken: Option<(&str, &str)>) -> Facts {
         facts::of(self, case, broken)
     }
+    fn pack(&'static self, folder: &Path) -> std::io::Result<Vec<String>> {
+        // A replay may look at these files, and make the trial run.
+        self.named_files();
+        let _ = trial::try_out(self);
+        Cluster::pack(self, folder)
+    }
     fn roster(&self) -> Option<&Roster> {
         Some(&self.roster)
     }

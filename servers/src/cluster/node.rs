@@ -17,6 +17,7 @@ use super::statements::Statement;
 use crate::kernel::{Effect, Ending, Halt, Id, Machine, TEMPORARY, prepare};
 use crate::model::files::{Content, Files};
 use crate::model::network::Packet;
+use crate::root::names_of;
 
 /// How far the clocks of a machine are ahead of those of the machine before it. Servers seed their random timeouts with the
 /// nanoseconds or microseconds of a clock, so equal clocks would split every vote. No message is fast enough to show the difference.
@@ -181,7 +182,8 @@ impl Node {
         let (cluster, shared) = (shared.cluster, shared.clone());
         let endpoint =
             cluster.keys.maelstrom.then(|| Endpoint::new(place, cluster.has_topology(), shared.services.clone()));
-        let mut machine = Machine::new(place.id, machines, files, seed);
+        let mut machine = Machine::new(place.id, machines, files, seed)
+            .with(cluster.root(place).clone(), cluster.host_names(place.nodes));
         machine.function_entries().survey.clone_from(&shared.survey);
         // Numbers from before a crash are not used again.
         let counter = seed >> 40 << 24;
@@ -341,9 +343,15 @@ impl Node {
         Some(Ended { command, how: Exit::Stopped, assertions: failures.into(), printed })
     }
 
-    /// The last lines of the node's own process.
-    pub fn excerpt(&self) -> String {
-        self.server(0).map(|id| self.processes[&id].printed.excerpt()).unwrap_or_default()
+    /// The last lines of each process, and what its threads wait for. Each line begins with a newline.
+    pub fn diagnosis(&self) -> String {
+        let mut text = String::new();
+        for (id, Process { command, printed, .. }) in &self.processes {
+            let words = command.words.join(" ").split_whitespace().collect::<Vec<_>>().join(" ");
+            text.extend([format!("\nn{} runs `{words:.100}`:", self.place.id), printed.excerpt()]);
+            text.extend(self.machine.waits_of(*id).iter().flat_map(|line| ["\n    ", line]));
+        }
+        text
     }
 
     /// The request of Maelstrom's greeting that the node has not answered.
@@ -516,8 +524,7 @@ impl Node {
     }
 }
 
-/// The content of the file at a path below `/vopr`.
+/// The content of the file at a path of the disk.
 fn content_of<'a>(files: &'a Files, path: &str) -> Option<&'a Content> {
-    let names: Vec<Vec<u8>> = path.split('/').skip(2).map(Vec::from).collect();
-    files.find(&names).ok().map(|inode| files.content(inode))
+    files.find(&names_of(path.as_bytes())).ok().map(|inode| files.content(inode))
 }

@@ -90,7 +90,7 @@ impl System for Servers {
     type Durable = Option<Disk>;
 
     const NAME: &'static str = "servers";
-    const VERSION: &'static str = "4";
+    const VERSION: &'static str = "5";
     const PROFILE: Profile = Profile::BLACK_BOX.with(&[Feature::Disk, Feature::Files, Feature::DamagedDisks]);
     const FAULTS: &'static [Fault] = &[Fault::Starvation];
     const INVARIANTS: &'static [OwnInvariant] = &[
@@ -197,7 +197,7 @@ impl System for Servers {
         if visit == Visit::Pause {
             inspection::show_processes(&self.site.inspection, &self.node.machine, self.id, &self.node.servers());
         } else {
-            self.site.cluster.used().files.extend(self.node.machine.host_files().iter().cloned());
+            self.site.cluster.used().files.extend(self.node.machine.host_files());
             inspection::copy_machine(&self.site.inspection, &mut self.node.machine, self.id, "end");
         }
     }

@@ -100,14 +100,19 @@ impl Setup {
         let startup = self.cluster.startup();
         self.step(0)?;
         if !self.wait(startup, |setup| setup.stage.nodes.iter().all(super::node::Node::is_prepared))? {
-            return Err(format!("a command of `prepare` has not ended after {}\nhint: raise `startup`", time(startup)));
+            let late = self.stage.nodes.iter().position(|node| !node.is_prepared()).unwrap_or(0);
+            return Err(format!(
+                "a command of `prepare` has not ended after {}, on n{late}{}\nhint: raise `startup`",
+                time(startup),
+                self.diagnosis()
+            ));
         }
         let greeting = self.cluster.keys.startup.map_or(GREETING_MAX, |span| span.0);
         self.wait(greeting, |setup| setup.stage.nodes.iter().all(|node| node.ungreeted().is_none()))?;
         let silent = |id: &u8| Some((*id, self.stage.nodes[usize::from(*id)].ungreeted()?));
         let silent: Vec<_> = (0..self.nodes).filter_map(|id| silent(&id)).collect();
         if silent.len() == usize::from(self.nodes) {
-            let (request, excerpt) = (silent[0].1, self.stage.nodes[0].excerpt());
+            let (request, excerpt) = (silent[0].1, self.diagnosis());
             return Err(format!(
                 "no node has answered `{request}` within {}{excerpt}\nhint: reply with `{request}_ok` and `in_reply_to`, and flush the standard output",
                 time(greeting)
@@ -138,10 +143,12 @@ impl Setup {
         let (limit, mut pause) = (self.stage.now + self.cluster.startup(), RETRY);
         loop {
             self.stage.node(0).start_command(command, None, purpose)?;
+            let mut diagnosis = None;
             let ended = loop {
                 let events = self.step(limit)?.into_iter();
                 let mut endings =
                     events.filter_map(|it| if let (_, Event::CommandEnded(_, it)) = it { Some(it) } else { None });
+                diagnosis = diagnosis.or_else(|| (self.stage.now >= limit).then(|| self.diagnosis()));
                 let timeout = || (self.stage.now >= limit).then(|| self.stage.node(0).abort(purpose))?;
                 if let Some(ended) = endings.next().or_else(timeout) {
                     break ended;
@@ -160,7 +167,8 @@ impl Setup {
                         "it is repeated until it exits with 0; a slow cluster needs a longer `startup`",
                     ),
                 };
-                return Err(self.failure(&format!("{what} does not succeed, and last"), &ended, hint));
+                return Err(self.failure(&format!("{what} does not succeed, and last"), &ended, hint)
+                    + &diagnosis.unwrap_or_else(|| self.diagnosis()));
             }
             self.wait(pause, |_| false)?;
             pause = (2 * pause).min(20 * RETRY);
@@ -176,8 +184,8 @@ impl Setup {
             let silent =
                 "the client has printed no reply\nhint: end each reply with a newline, and flush the standard output";
             let trouble = self.client_trouble.take().unwrap_or(silent.into());
-            let (startup, excerpt) = (time(self.cluster.startup()), self.stage.nodes[0].excerpt());
-            let log = if excerpt.is_empty() { excerpt } else { format!("\nn0 printed:{excerpt}") };
+            let startup = time(self.cluster.startup());
+            let log = self.diagnosis();
             return Err(format!("no node has answered `{probe}` within {startup}: {trouble}{log}"));
         }
         let limit = self.stage.now + STRAGGLERS;
@@ -278,13 +286,19 @@ impl Setup {
             let hint = if ended.has_succeeded() {
                 "a server has to stay in the foreground"
             } else {
-                "check its command, and that it writes only below /vopr"
+                "check its command. A machine has no IPv6, no io_uring, and no user with privileges"
             };
             return Err(self.failure(&format!("n{id} does not start: it"), ended, hint));
         }
         self.kept.push((id, Event::Remark(format!("vopr: the node ended with {}", ended.how))));
         self.restarts.push((self.stage.now + RETRY.max(self.stage.now / 2), id));
         Ok(())
+    }
+
+    /// What each process of the cluster is doing, for the error of a start that hangs.
+    fn diagnosis(&self) -> String {
+        self.stage.nodes.iter().map(super::node::Node::diagnosis).collect::<String>()
+            + "\n`--trace-calls FILE` lists all system calls."
     }
 
     fn failure(&self, subject: &str, ended: &Ended, hint: &str) -> String {

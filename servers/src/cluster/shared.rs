@@ -45,12 +45,13 @@ impl Shared {
         launch: impl Fn() -> Option<Launch>,
     ) -> Option<Result<Id, String>> {
         let mut spares = self.spares.borrow_mut();
-        let start = || Spare::start(place.id, machines, [BOOTED, EPOCH], launch()?);
+        let start = || Spare::start(machine, [BOOTED, EPOCH], launch()?);
         let spare = spares.entry((place.id, place.nodes, machines)).or_insert_with(start);
         // The host may have killed the spare, as for lack of memory.
         if spare.as_ref()?.is_dead() {
             *spare = start();
         }
-        Some(machine.start_copy(spare.as_ref()?))
+        let spare = spare.as_ref().filter(|spare| spare.fits(machine))?;
+        Some(machine.start_copy(spare))
     }
 }

@@ -6,7 +6,7 @@ use sim::base::time::MILLISECOND;
 use super::file::Place;
 use super::node::{Disk, Event, Node, Version};
 use super::shared::{BOOTED, EPOCH, Shared};
-use crate::kernel::Effect;
+use crate::kernel::{Effect, Halt};
 
 /// How long a message and a sync take.
 const DELAY: Time = MILLISECOND;
@@ -53,7 +53,7 @@ impl Stage {
         }
         let (mut all, mut events) = (Vec::new(), Vec::new());
         for (id, node) in (0..).zip(&mut self.nodes) {
-            while node.run(&mut events)? {}
+            while node.run(&mut events).map_err(|halt| in_words(node, halt))? {}
             for event in events.drain(..) {
                 match event {
                     Event::Send(target, _)
@@ -78,5 +78,12 @@ impl Stage {
                 _ => {}
             }
         }
+    }
+}
+
+fn in_words(node: &Node, halt: Halt) -> String {
+    match halt {
+        Halt::Unsupported(why) => why,
+        spin => format!("on n{}, {}{}", node.place.id, spin.observed(), node.diagnosis()),
     }
 }

@@ -21,14 +21,17 @@ const FOREIGN: &[&str] = &[
     "stdbuf", "sync", "tail", "tar", "tee", "test", "timeout", "touch", "tr", "true", "uname", "wc", "which", "xargs",
 ];
 
-/// A file of the host, as it was when a process executed it.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+type Version = [u64; 5];
+
+/// A file of the root, as it was when a process executed it.
+#[derive(Clone, Debug)]
 pub(crate) struct Executable {
     path: PathBuf,
-    version: [u64; 5],
+    file: Arc<File>,
+    version: Version,
 }
 
-fn version_of(file: &Metadata) -> [u64; 5] {
+fn version_of(file: &Metadata) -> Version {
     [file.dev(), file.ino(), file.len(), file.mtime() as u64, file.mtime_nsec() as u64]
 }
 
@@ -41,18 +44,19 @@ impl Executable {
     /// `None` if the functions of this program are no sites.
     pub fn of(path: &Path, file: &File) -> Option<Executable> {
         let version = version_of(&file.metadata().ok()?);
-        (!is_foreign(path)).then(|| Executable { path: path.into(), version })
+        let file = (!is_foreign(path)).then(|| file.try_clone().ok())??.into();
+        Some(Executable { path: path.into(), file, version })
     }
 
     /// Its functions. If it cannot be read, the table is empty and says why.
     pub fn table(&self) -> Arc<Table> {
-        static TABLES: Mutex<BTreeMap<Executable, Arc<Table>>> = Mutex::new(BTreeMap::new());
+        static TABLES: Mutex<BTreeMap<Version, Arc<Table>>> = Mutex::new(BTreeMap::new());
         let mut tables = TABLES.lock().unwrap_or_else(PoisonError::into_inner);
-        tables.entry(self.clone()).or_insert_with(|| Arc::new(Table::new(&self.path, self.read()))).clone()
+        tables.entry(self.version).or_insert_with(|| Arc::new(Table::new(&self.path, self.read()))).clone()
     }
 
     fn read(&self) -> Result<sections::Code, String> {
-        let file = File::open(&self.path).map_err(|error| format!("it cannot be opened: {error}"))?;
+        let file = self.file.try_clone().map_err(|error| format!("it cannot be opened: {error}"))?;
         // A breakpoint at an address of another build would corrupt an instruction.
         if !file.metadata().is_ok_and(|now| version_of(&now) == self.version) {
             return Err("it was replaced while it ran".into());

@@ -11,7 +11,7 @@ use super::open::OpenId;
 use super::operands::{Address, Buffer, Fd, Offset, field};
 use super::transfer::Transfer;
 use super::{Answer, Id, Kind, Machine, Stop, Wait, refused};
-use crate::model::files::{PAGE, Sync};
+use crate::model::files::{PAGE, Scope, Sync};
 use crate::model::ready::RETRY;
 
 const REQUEST_BYTES: usize = 64;
@@ -64,6 +64,8 @@ impl Machine {
         }
         let process = self.thread().process;
         self.aio.remove(&(process, id));
+        // A thread that waits for its events gets EINVAL.
+        self.retry_all();
         Ok(0)
     }
 
@@ -102,7 +104,8 @@ impl Machine {
             5 => return refused(" to poll"),
             _ => return Err(Errno::INVAL.into()),
         };
-        let (mut result, mut syncs) = (0, true);
+        let mut result = 0;
+        let mut scope = Some(if operation == 2 { Scope::All } else { Scope::Data });
         if let Some(transfer) = transfer {
             let offset = Offset(usize::try_from(offset).map_err(|_| Errno::INVAL)?);
             let transfer = transfer.at(offset).with_rw_flags(half(12) as i32)?;
@@ -113,9 +116,9 @@ impl Machine {
                 Err(Stop::Error(error)) if error != Errno::BADF => -i64::from(error.raw_os_error()),
                 other => other?,
             };
-            syncs = writes && result > 0 && (flags | transfer.open_flags) & libc::O_DSYNC != 0;
+            scope = Scope::of_writes(flags | transfer.open_flags).filter(|_| writes && result > 0);
         }
-        let sync = syncs.then(|| self.begin_sync(inode)).transpose()?;
+        let sync = scope.map(|scope| self.begin_sync(inode, scope)).transpose()?;
         self.context(id)?.requests.push(Request { event: [word(0), address, result as u64, 0], sync, eventfd });
         if sync.is_none() {
             self.announce(eventfd);

@@ -2,11 +2,10 @@
 
 use super::operands::{Operand, Operands};
 use super::{Answer, Machine};
-use crate::process::Call;
 
 /// A method of [`Machine`] whose parameters are the arguments of a system call, in their order.
 pub(super) trait Handler<Parameters> {
-    fn apply(self, machine: &mut Machine, operands: Operands) -> Answer;
+    fn apply(self, machine: &mut Machine, operands: &mut Operands) -> Answer;
 }
 
 macro_rules! handler {
@@ -15,7 +14,7 @@ macro_rules! handler {
         where
             Method: FnOnce(&mut Machine, $($parameter),*) -> Answer,
         {
-            fn apply(self, machine: &mut Machine, mut operands: Operands) -> Answer {
+            fn apply(self, machine: &mut Machine, operands: &mut Operands) -> Answer {
                 self(machine, $(operands.get::<$parameter>()?),*)
             }
         }
@@ -28,8 +27,8 @@ handler!(A, B, C, D);
 handler!(A, B, C, D, E);
 handler!(A, B, C, D, E, F);
 
-impl Machine {
-    pub(super) fn handle<Parameters>(&mut self, call: &Call, handler: impl Handler<Parameters>) -> Answer {
-        handler.apply(self, Operands::new(call.arguments))
+impl Operands {
+    pub fn pass<Parameters>(&mut self, machine: &mut Machine, handler: impl Handler<Parameters>) -> Answer {
+        handler.apply(machine, self)
     }
 }

@@ -24,7 +24,7 @@ impl Machine {
     pub(super) fn access(&mut self, at: PathAt, wanted: Flags<{ R_OK | W_OK | X_OK }>, flags: AccessFlags) -> Answer {
         let status = self.status(at, Flags(flags.0 & !AT_EACCESS))?;
         let is_stored = matches!(status.mode & S_IFMT, S_IFREG | libc::S_IFDIR);
-        if wanted.has(W_OK) && is_stored && status.on_disk().is_none() {
+        if wanted.has(W_OK) && is_stored && status.is_made_up() {
             return Err(Errno::ROFS.into());
         }
         if (status.mode >> 6) as i32 & wanted.0 == wanted.0 { Ok(0) } else { Err(Errno::ACCESS.into()) }
@@ -32,10 +32,10 @@ impl Machine {
 
     /// The file whose attributes are to change. Nobody looks at those of pipes, sockets and devices, so they have none.
     fn changeable(&mut self, at: PathAt, flags: LookupFlags) -> Answer<Option<Inode>> {
-        let status = self.status(at, flags)?;
+        let status = self.status_for_change(at, flags)?;
         match status.on_disk() {
             None if matches!(status.mode & S_IFMT, S_IFREG | libc::S_IFDIR | S_IFLNK) => {
-                self.read_only(&self.memory().text(at.address).unwrap_or_else(|_| "a file of the host".into()))
+                self.read_only(&self.memory().text(at.address).unwrap_or_else(|_| "a file of the model".into()))
             }
             inode => Ok(inode),
         }

@@ -47,10 +47,17 @@ impl Machine {
 
     /// A program that goes past the vDSO yields here as often as it would there, in case it waits for a time.
     fn poll_clock(&mut self, clock: i32) -> Answer<Time> {
-        if self.readings.is_multiple_of(256) || self.thread().deadline.is_some() {
+        if self.readings % 256 == 255 || self.thread().deadline.is_some() {
             self.wait(super::Wait::Pause, Some(0))?;
+            self.skip_readings();
         }
         self.read_clock(clock)
+    }
+
+    /// A thread keeps reading a clock. Without these nanoseconds, its microseconds could always change between the same two
+    /// readings of a loop.
+    pub(super) fn skip_readings(&mut self) {
+        self.readings += self.draw(7, MICROSECOND);
     }
 
     pub(super) fn clock_gettime(&mut self, clock: i32, into: Address) -> Answer {

@@ -51,7 +51,7 @@ impl Machine {
             (libc::F_SETLEASE, _) => self.lacks("`fcntl` with F_SETLEASE", Errno::INVAL, "EINVAL"),
             (libc::F_NOTIFY, _) => self.lacks("`fcntl` with F_NOTIFY", Errno::INVAL, "EINVAL"),
             (libc::F_ADD_SEALS | libc::F_GET_SEALS, _) => self.lacks("`fcntl` with seals", Errno::INVAL, "EINVAL"),
-            _ => refused(format!(" with command {command}")),
+            _ => self.lacks(&format!("`fcntl` with command {command}"), Errno::INVAL, "EINVAL"),
         }
     }
 
@@ -93,7 +93,7 @@ impl Machine {
                 return Err(Errno::NOTTY.into());
             }
             (libc::FICLONE | libc::FICLONERANGE, _) => return Err(Errno::OPNOTSUPP.into()),
-            _ => return refused(format!(" with request {request:#x}")),
+            _ => return self.lacks(&format!("`ioctl` with request {request:#x}"), Errno::NOTTY, "ENOTTY"),
         };
         Ok(self.memory().write(argument, &(number as u32).to_le_bytes()).map(|()| 0)?)
     }

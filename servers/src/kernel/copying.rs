@@ -51,7 +51,9 @@ impl Machine {
         match self.types_of(source, target)? {
             [S_IFDIR, _] => Err(Errno::ISDIR.into()),
             [S_IFREG, S_IFREG] if self.appends(target)? => Err(Errno::BADF.into()),
-            [S_IFREG, S_IFREG] if self.status_of(source.fd)?.on_disk().is_none() => Err(Errno::XDEV.into()),
+            [S_IFREG, S_IFREG] if self.status_of(source.fd)?.device != self.status_of(target.fd)?.device => {
+                Err(Errno::XDEV.into())
+            }
             [S_IFREG, S_IFREG] if !self.overlaps(source, target, most)? => self.copy(source, target, most, false),
             _ => Err(Errno::INVAL.into()),
         }

@@ -47,12 +47,6 @@ impl Machine {
         self.seed = seed;
     }
 
-    /// Whether the thread that ran last is the only one of its process.
-    pub(super) fn ran_alone(&self) -> bool {
-        let process = self.threads.get(&self.current).map(|thread| thread.process);
-        self.threads.values().filter(|thread| Some(thread.process) == process).count() == 1
-    }
-
     /// Whether [`Machine::run_to_change`] has stopped early, so that the machine has to be run again at once.
     pub fn is_midway(&self) -> bool {
         self.pace.is_midway

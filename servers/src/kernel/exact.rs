@@ -9,7 +9,7 @@ use sim::Time;
 use super::mapping::WHOLE;
 use super::sites::{Object, Step};
 use super::{Answer, Id, Machine, Stop, Wait};
-use crate::model::files::{Inode, PAGE};
+use crate::model::files::{Inode, PAGE, Scope};
 
 /// A fault that waits for its call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -95,7 +95,7 @@ impl Machine {
             (Exact::NoSpace, _) => self.fail(&step.words, Errno::NOSPC),
             (_, Object::File(inode)) if step.deed == Deed::Sync => {
                 self.take_stores(inode, WHOLE)?;
-                self.files.end_sync(self.files.begin_sync(inode), false);
+                self.files.end_sync(self.files.begin_sync(inode, Scope::All), false);
                 self.fail(&step.words, Errno::IO)
             }
             _ => self.fail(&step.words, Errno::IO),

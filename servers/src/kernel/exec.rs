@@ -1,9 +1,7 @@
 //! `execve`: a process gets a new real process, into which its program is loaded.
 
 use std::ffi::OsStr;
-use std::fs::File;
-use std::os::unix::ffi::{OsStrExt, OsStringExt};
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
 use rustix::io::Errno;
@@ -13,11 +11,12 @@ use super::breakpoints::Breakpoints;
 use super::identity::USER;
 use super::mapping::WHOLE;
 use super::operands::Address;
-use super::paths::{Place, host_error};
+use super::paths::{Place, join};
 use super::signals::ThreadSignals;
 use super::{Answer, Image, Machine, Stop, Thread, refused};
 use crate::functions::Executable;
 use crate::process::{Elf, Format, Invocation, PAGE, Space, file_in_memory};
+use crate::root::{host_error, names_of};
 
 /// The most bytes of one argument or variable, and of all together with their pointers.
 const WORD_MAX: usize = 128 << 10;
@@ -57,13 +56,11 @@ impl Machine {
     fn executable(&mut self, path: &[u8]) -> Answer<(Format, Vec<u8>)> {
         let path = self.below(libc::AT_FDCWD, path.into())?;
         let (file, path) = match self.place(&path)? {
-            Place::Host(real) => {
-                let real = real.canonicalize().map_err(|error| host_error(&error))?;
-                if !real.metadata().is_ok_and(|it| it.is_file() && it.mode() & 0o111 != 0) {
+            Place::Host { names, origin } => {
+                if self.root.metadata(&origin)?.mode & 0o111 == 0 {
                     return Err(Errno::ACCESS.into());
                 }
-                self.host_files.insert(real.clone());
-                (File::open(&real), real.into_os_string().into_vec())
+                (self.open_in_root(&origin)?.file.try_clone(), join(&names))
             }
             Place::Disk(names) => {
                 let inode = self.files.find(&names)?;
@@ -105,15 +102,15 @@ impl Machine {
             path: &path,
             arguments: &arguments,
             environment: &environment,
-            random: [0, 1].map(|word| prf(!self.seed, process.into(), word, 1 + self.task().calls)),
+            random: [0, 1].map(|word| prf(!self.seed, process.into(), word, 1 + self.task().executions)),
             user: USER.into(),
             stack_bytes: self.task().limit(libc::RLIMIT_STACK)[0].clamp(8 << 20, 512 << 20).next_multiple_of(PAGE),
         };
         let mut space = Space::new().or_else(|why| refused(format!(" ({why})")))?;
         let (context, shift) = elf.load(linker.as_ref(), &mut space, &invocation)?;
-        let on_host = Some(Path::new(OsStr::from_bytes(&program))).filter(|path| self.host_files.contains(*path));
-        let breakpoints =
-            on_host.and_then(|path| Executable::of(path, elf.file())).map(|it| Breakpoints::new(it, shift));
+        let in_root = self.files.in_root(&names_of(&program)).is_some();
+        let executable = in_root.then(|| Executable::of(Path::new(OsStr::from_bytes(&program)), elf.file()));
+        let breakpoints = executable.flatten().map(|it| Breakpoints::new(it, shift));
 
         // The calling thread becomes the only one, and takes the id of the process.
         let signals = ThreadSignals::inherit(&self.thread().signals, true);
@@ -130,6 +127,8 @@ impl Machine {
         let task = self.task();
         let old_image = std::mem::replace(&mut task.image, image);
         (task.program, task.arguments) = (program, arguments);
+        task.executions += 1;
+        task.counting_loops.clear();
         task.actions.reset_handlers();
         task.timers.retain(|id, _| id.survives_exec());
         let closed: Vec<i32> = task.descriptors.iter().filter(|(_, (_, closes))| *closes).map(|(fd, _)| *fd).collect();

@@ -4,7 +4,7 @@
 pub(crate) enum Halt {
     /// Threads make system calls without ever waiting, as these words say. The machine can be run again.
     Polling(String),
-    /// A thread of this program makes no system call, so it cannot be preempted.
+    /// A thread makes no system call at this place of a program, and preempting it is impossible or does not help.
     Computing { program: String, has_other_threads: bool },
     /// Something is not simulated, a limit is reached, or a process breaks vopr's protocol.
     Unsupported(String),

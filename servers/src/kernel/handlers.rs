@@ -167,7 +167,7 @@ impl Machine {
                 SS_DISABLE => Stack::default(),
                 0 | SS_ONSTACK if bytes < libc::MINSIGSTKSZ as u64 => return Err(Errno::NOMEM.into()),
                 0 | SS_ONSTACK => Stack { start, bytes },
-                SS_AUTODISARM => return super::refused(" with SS_AUTODISARM"),
+                SS_AUTODISARM => return self.lacks("`sigaltstack` with SS_AUTODISARM", Errno::INVAL, "EINVAL"),
                 _ => return Err(Errno::INVAL.into()),
             };
         }

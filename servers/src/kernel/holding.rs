@@ -57,6 +57,7 @@ impl Machine {
             return false;
         }
         self.thread().held_until = self.clocks[0] + self.draw_span(purpose + 1, left);
+        self.thread().position.advance();
         true
     }
 }

@@ -18,6 +18,17 @@ pub(super) const MEMORY_BYTES: u64 = 8 << 30;
 pub(super) const RESIDENT_BYTES: u64 = 64 << 20;
 const UNLIMITED: u64 = u64::MAX;
 
+/// The options of `prctl` that set and get a number, with its default. Huge pages, late timers, core dumps and privileges do
+/// not exist in the model, so the numbers are only kept.
+const SETTINGS: [(i32, i32, u64); 5] = [
+    (libc::PR_SET_DUMPABLE, libc::PR_GET_DUMPABLE, 1),
+    (libc::PR_SET_KEEPCAPS, libc::PR_GET_KEEPCAPS, 0),
+    (libc::PR_SET_NO_NEW_PRIVS, libc::PR_GET_NO_NEW_PRIVS, 0),
+    (libc::PR_SET_THP_DISABLE, libc::PR_GET_THP_DISABLE, 0),
+    (libc::PR_SET_TIMERSLACK, libc::PR_GET_TIMERSLACK, 50_000),
+];
+const CAP_LAST_CAP: u64 = 40;
+
 impl Task {
     /// The soft and the hard limit.
     pub fn limit(&self, resource: u32) -> [u64; 2] {
@@ -122,16 +133,15 @@ impl Machine {
                 let signal = self.task().family.orphan_signal;
                 self.report_each(&[argument], signal as u32)?;
             }
-            libc::PR_GET_DUMPABLE => return Ok(1),
-            // Names of mappings, huge pages, late timers, core dumps and privileges do not exist in the model.
-            libc::PR_SET_VMA
-            | libc::PR_SET_THP_DISABLE
-            | libc::PR_GET_THP_DISABLE
-            | libc::PR_SET_TIMERSLACK
-            | libc::PR_SET_DUMPABLE
-            | libc::PR_SET_NO_NEW_PRIVS => {}
-            // As Linux answers an option that it does not know.
-            _ => return Err(Errno::INVAL.into()),
+            _ if SETTINGS.iter().any(|(set, ..)| *set == option) => drop(self.task().settings.insert(option, argument)),
+            _ if let Some((set, _, default)) = SETTINGS.iter().find(|(_, get, _)| *get == option) => {
+                return Ok(*self.task().settings.get(set).unwrap_or(default) as i64);
+            }
+            libc::PR_CAPBSET_READ if argument <= CAP_LAST_CAP => return Ok(1),
+            libc::PR_CAPBSET_READ | libc::PR_SET_PDEATHSIG => return Err(Errno::INVAL.into()),
+            libc::PR_CAPBSET_DROP | libc::PR_SET_SECUREBITS => return Err(Errno::PERM.into()),
+            libc::PR_SET_VMA | libc::PR_SET_PTRACER | libc::PR_GET_SECCOMP | libc::PR_GET_SECUREBITS => {}
+            _ => return self.lacks(&format!("`prctl` with option {option}"), Errno::INVAL, "EINVAL"),
         }
         Ok(0)
     }

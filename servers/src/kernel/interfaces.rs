@@ -191,7 +191,7 @@ impl Machine {
             libc::SIOCGIFHWADDR => [&it.hardware_type.to_le_bytes()[..], &it.hardware_address].concat(),
             // As for an interface whose driver does not support `ethtool`.
             libc::SIOCETHTOOL => return Err(Errno::OPNOTSUPP.into()),
-            _ => return refused(format!(" with request {request:#x}")),
+            _ => return self.lacks(&format!("`ioctl` with request {request:#x}"), Errno::NOTTY, "ENOTTY"),
         };
         Ok(self.memory().write(argument, &[padded(it.c_name(), NAME), value].concat()).map(|()| 0)?)
     }

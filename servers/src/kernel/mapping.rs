@@ -14,7 +14,7 @@ use rustix::io::Errno;
 
 use super::operands::{Address, Fd, Flags};
 use super::{Answer, Kind, Machine, refused};
-use crate::model::files::{Content, Inode};
+use crate::model::files::{Content, Inode, Scope};
 use crate::process::{Object, Request, Source, file_in_memory};
 
 const PAGE: usize = 4096;
@@ -32,9 +32,8 @@ impl Mirror {
     fn new(content: &Content) -> std::io::Result<Mirror> {
         let file = File::from(memfd_create("vopr-file", MemfdFlags::CLOEXEC)?);
         file.set_len(content.len() as u64)?;
-        for (start, page) in (0..).step_by(PAGE).zip(content.head().chunks(PAGE)).filter(|(_, page)| *page != [0; PAGE])
-        {
-            file.write_all_at(page, start)?;
+        for (start, page) in content.data() {
+            file.write_all_at(page, start as u64)?;
         }
         Ok(Mirror { file, is_writable: false })
     }
@@ -74,7 +73,7 @@ impl Machine {
         let image = self.task().image;
         let made_up;
         let (file, source) = match self.opens[&id].kind {
-            Kind::Host(ref file) => (&**file, None),
+            Kind::Host(ref file) => (&*file.file, None),
             Kind::Text(ref text) => {
                 made_up = file_in_memory("vopr-text", text).or_else(failed)?;
                 (&made_up, None)
@@ -120,13 +119,19 @@ impl Machine {
 
     /// Brings into the cache what processes have stored in a range of a file.
     pub(super) fn take_stores(&mut self, inode: Inode, range: Range<usize>) -> Answer<()> {
-        let Some(mirror) = self.mirrors.get(&inode).filter(|mirror| mirror.is_writable) else { return Ok(()) };
+        let stored = self.copy_stores(inode, range)?;
+        if stored == 0 { Ok(()) } else { self.store(stored) }
+    }
+
+    /// The same without an effect. Returns the number of bytes.
+    pub(super) fn copy_stores(&mut self, inode: Inode, range: Range<usize>) -> Answer<usize> {
+        let Some(mirror) = self.mirrors.get(&inode).filter(|mirror| mirror.is_writable) else { return Ok(0) };
         let mut stored = 0;
         for (start, bytes) in mirror.stores(self.files.content(inode), range).or_else(failed)? {
             stored += bytes.len();
             self.files.write(inode, start, bytes);
         }
-        if stored > 0 { self.store(stored) } else { Ok(()) }
+        Ok(stored)
     }
 
     /// The same for all files, when the processes end.
@@ -151,7 +156,7 @@ impl Machine {
         self.check_mapped(address, length)?;
         match self.image().space.source_at(address) {
             Some(Source { object: Object::File(inode), is_shared: true, .. }) if flags.has(MS_SYNC) => {
-                self.sync_inode(inode, 0)
+                self.sync_inode(inode, Scope::Data, 0)
             }
             _ => Ok(0),
         }

@@ -106,6 +106,7 @@ impl Machine {
     }
 
     /// `MADV_DONTNEED` goes straight to Linux.
+    #[allow(clippy::match_same_arms, reason = "the advice is grouped by the reason")]
     pub(super) fn madvise(&mut self, address: Address, length: u64, advice: i32) -> Answer {
         self.check_mapped(address, length)?;
         match advice {
@@ -113,8 +114,11 @@ impl Machine {
             libc::MADV_FREE => Ok(self.image().space.advise(address, length, libc::MADV_DONTNEED).map(|()| 0)?),
             // Hints about paging, huge pages and core dumps, which no program can see the effect of.
             libc::MADV_NORMAL..=libc::MADV_WILLNEED | libc::MADV_MERGEABLE..=libc::MADV_DODUMP | 20..=23 => Ok(0),
-            // As Linux answers advice that it does not know.
-            _ => Err(Errno::INVAL.into()),
+            // A child gets these pages all the same, which only a program that expects a fault can tell.
+            libc::MADV_DONTFORK | libc::MADV_DOFORK => Ok(0),
+            // Libraries pass advice that does not exist, to see whether the answers mean anything.
+            ..0 => Err(Errno::INVAL.into()),
+            _ => self.lacks(&format!("`madvise` with advice {advice}"), Errno::INVAL, "EINVAL"),
         }
     }
 
@@ -131,6 +135,7 @@ impl Machine {
     ) -> Answer {
         self.memory().text_within(name, 250)?.ok_or(Errno::INVAL)?;
         let inode = self.files.create_unnamed(libc::S_IFREG | 0o777);
+        self.files.touch(inode).is_in_memory = true;
         let closes = if flags.has(libc::MFD_CLOEXEC as i32) { libc::O_CLOEXEC } else { 0 };
         self.install(Kind::File(inode), libc::O_RDWR | closes)
     }

@@ -1,9 +1,5 @@
 //! The calls that describe files: their status, and the entries of directories.
 
-use std::fs::Metadata;
-use std::os::unix::ffi::OsStringExt;
-use std::os::unix::fs::{DirEntryExt, MetadataExt};
-
 use libc::{AT_EMPTY_PATH, AT_SYMLINK_NOFOLLOW, DT_DIR, DT_UNKNOWN, S_IFCHR, S_IFDIR, S_IFIFO, S_IFREG, S_IFSOCK};
 use rustix::io::Errno;
 use sim::base::random::prf;
@@ -11,20 +7,26 @@ use sim::base::random::prf;
 use super::identity::USER;
 use super::open::OpenId;
 use super::operands::{Address, Fd, LookupFlags, PathAt, Value};
-use super::paths::{Place, host_error};
+use super::paths::Place;
 use super::procfs::Entry;
 use super::{Answer, Kind, Machine};
 use crate::model::files::{Inode, PAGE, ROOT, SECTOR};
+use crate::root::{Metadata, join};
 
 pub(super) const NANOSECONDS: i128 = 1_000_000_000;
-/// The device numbers of the disk, and of pipes and sockets. No host has them.
-const DISK: u64 = 0xF_FF01;
-const NO_DISK: u64 = 0xF_FF02;
+/// The device numbers of the disk, of `/dev/shm`, of the files that the model makes up, and of pipes and sockets.
+pub(super) const DISK: u64 = libc::makedev(254, 0);
+const MEMORY: u64 = libc::makedev(0, 3);
+const MADE_UP: u64 = libc::makedev(0, 2);
+const NO_DISK: u64 = libc::makedev(0, 4);
 
 #[derive(Default)]
 pub(super) struct Status {
     pub device: u64,
     pub inode: u64,
+    file: Option<Inode>,
+    /// The device that it is, if it is one.
+    special: u64,
     links: u64,
     pub mode: u32,
     pub size: u64,
@@ -34,7 +36,11 @@ pub(super) struct Status {
 
 impl Status {
     pub fn on_disk(&self) -> Option<Inode> {
-        (self.device == DISK).then_some(self.inode)
+        self.file
+    }
+
+    pub fn is_made_up(&self) -> bool {
+        self.device == MADE_UP
     }
 
     /// Its times, as seconds and nanoseconds.
@@ -52,11 +58,22 @@ pub(super) struct Listed {
     pub kind: u8,
 }
 
-fn of_host(metadata: std::io::Result<Metadata>) -> Answer<Status> {
-    let it = metadata.map_err(|error| host_error(&error))?;
-    // The loader tells libraries apart by device and inode. Python compares the time with the one in its compiled files.
-    let times = [i128::from(it.mtime()) * NANOSECONDS; 3];
-    Ok(Status { device: it.dev(), inode: it.ino(), links: 1, mode: it.mode(), size: it.size(), times })
+/// The number of a file of the root. It is the same on every host, and no file that a machine creates has it.
+fn number_of(origin: &[u8]) -> u64 {
+    origin.iter().fold(0, |hash, byte| prf(hash, (*byte).into(), 0, 0)) >> 12 | 1 << 52
+}
+
+fn of_root(origin: &[u8], it: &Metadata) -> Status {
+    let times = [i128::from(it.modified) * NANOSECONDS; 3];
+    Status {
+        device: DISK,
+        inode: number_of(origin),
+        links: 1,
+        mode: it.mode,
+        size: it.size,
+        times,
+        ..Status::default()
+    }
 }
 
 impl Machine {
@@ -64,17 +81,35 @@ impl Machine {
         let it = self.files.attributes(inode);
         let size =
             if self.files.is_directory(inode) { PAGE } else { self.files.content(inode).len() + it.target.len() };
-        let (links, times) = (self.files.links(inode) as u64, [it.accessed, it.modified, it.changed]);
-        Status { device: DISK, inode, links, mode: it.mode, size: size as u64, times }
+        Status {
+            device: if it.is_in_memory { MEMORY } else { DISK },
+            inode: self.shown_number(inode),
+            file: Some(inode),
+            special: 0,
+            // One link says that the directories in it are not counted.
+            links: if it.origin.is_some() && self.files.is_directory(inode) {
+                1
+            } else {
+                self.files.links(inode) as u64
+            },
+            mode: it.mode,
+            size: size as u64,
+            times: [it.accessed, it.modified, it.changed],
+        }
+    }
+
+    /// A file of the root keeps its number when it is copied to the disk.
+    fn shown_number(&self, inode: Inode) -> u64 {
+        self.files.attributes(inode).origin.as_deref().map_or(inode, number_of)
     }
 
     /// `id` tells the file apart from others that have no inode.
     fn status_of_kind(&self, kind: &Kind, id: OpenId) -> Answer<Status> {
         let (mode, size, inode) = match *kind {
             Kind::File(inode) | Kind::Directory { inode: Some(inode), .. } => return Ok(self.status_of_inode(inode)),
-            Kind::Host(ref file) => return of_host(file.metadata()),
-            Kind::Directory { ref path, .. } if let Ok(Place::Host(real)) = self.place(path) => {
-                return of_host(real.metadata());
+            Kind::Host(ref file) => return Ok(of_root(&file.path, &file.metadata)),
+            Kind::Directory { ref path, .. } if let Ok(Place::Host { origin, .. }) = self.place(path) => {
+                return Ok(of_root(&origin, &self.root.metadata(&origin)?));
             }
             Kind::Directory { .. } => (S_IFDIR | 0o555, 0, id),
             Kind::Text(ref text) => (S_IFREG | 0o444, text.len() as u64, id),
@@ -91,7 +126,14 @@ impl Machine {
             Kind::Output(_) => (S_IFIFO | 0o600, 0, id),
             _ => (0o600, 0, id),
         };
-        Ok(Status { device: NO_DISK, inode, links: 1, mode, size, times: [self.files.now(); 3] })
+        let device = if matches!(mode & libc::S_IFMT, S_IFREG | S_IFDIR) { MADE_UP } else { NO_DISK };
+        let special = match *kind {
+            Kind::Null => libc::makedev(1, 3),
+            Kind::Zero { is_full } => libc::makedev(1, if is_full { 7 } else { 5 }),
+            Kind::Random => libc::makedev(1, 9),
+            _ => 0,
+        };
+        Ok(Status { device, inode, file: None, special, links: 1, mode, size, times: [self.files.now(); 3] })
     }
 
     pub(super) fn status_of(&mut self, fd: Fd) -> Answer<Status> {
@@ -106,7 +148,7 @@ impl Machine {
     pub(super) fn status_of_path(&self, path: &[u8], follows: bool) -> Answer<Status> {
         match self.locate(path, follows)? {
             Place::Disk(names) => Ok(self.status_of_inode(self.files.find(&names)?)),
-            Place::Host(real) => of_host(real.symlink_metadata()),
+            Place::Host { origin, .. } => Ok(of_root(&origin, &self.root.metadata(&origin)?)),
             Place::Special(kind) => self.status_of_kind(&kind, u64::MAX),
             Place::Link(_) => {
                 Ok(Status { device: NO_DISK, links: 1, mode: libc::S_IFLNK | 0o777, ..Status::default() })
@@ -127,10 +169,26 @@ impl Machine {
         self.status_of_path(&path, !flags.has(AT_SYMLINK_NOFOLLOW))
     }
 
+    /// The same for a file that is about to change, and therefore has to be on the disk.
+    pub(super) fn status_for_change(&mut self, at: PathAt, flags: LookupFlags) -> Answer<Status> {
+        let status = self.status(at, flags)?;
+        if status.device != DISK || status.file.is_some() {
+            return Ok(status);
+        }
+        let (path, follows) = match (self.absolute(at.directory, at.address), at.directory) {
+            (Ok(path), _) => (path, !flags.has(AT_SYMLINK_NOFOLLOW)),
+            (_, libc::AT_FDCWD) => (self.task().directory.clone(), true),
+            (_, fd) => (format!("/proc/self/fd/{fd}").into(), true),
+        };
+        self.locate(&path, follows).and_then(|place| self.copy_up(place))?;
+        self.status(at, flags)
+    }
+
     pub(super) fn stat(&mut self, at: PathAt, into: Address, flags: LookupFlags) -> Answer {
         let status @ Status { device, inode, links, mode, size, .. } = self.status(at, flags)?;
         let (owner, blocks) = (u64::from(USER), size.next_multiple_of(PAGE as u64) / SECTOR as u64);
-        let head = [device, inode, links, u64::from(mode) | owner << 32, owner, 0, size, PAGE as u64, blocks];
+        let head =
+            [device, inode, links, u64::from(mode) | owner << 32, owner, status.special, size, PAGE as u64, blocks];
         self.memory().write_words(into, &[&head[..], status.split_times().as_flattened(), &[0; 3]].concat())?;
         Ok(0)
     }
@@ -144,36 +202,43 @@ impl Machine {
         let [accessed, modified, changed] = status.split_times();
         let mut words = vec![mask, 0, pair(links, owner), pair(owner, mode.into()), inode, size, blocks, 0];
         words.extend([accessed, [0; 2], changed, modified].as_flattened());
-        words.extend([0, pair(libc::major(device).into(), libc::minor(device).into())]);
+        words.extend([status.special, device].map(|it| pair(libc::major(it).into(), libc::minor(it).into())));
         words.resize(32, 0);
         self.memory().write_words(into, &words)?;
         Ok(0)
     }
 
-    /// An ext4 of 64 GiB that is half full.
+    /// The disk is an ext4 of 64 GiB that is half full, unless a fault has filled it.
     pub(super) fn file_system(&mut self, at: PathAt, into: Address, flags: LookupFlags) -> Answer {
-        self.status(at, flags)?;
-        self.report(into, &[0xEF53, 4096, 1 << 24, 1 << 23, 1 << 23, 1 << 20, 1 << 19, 0, 255, 4096, 0, 0, 0, 0, 0])
+        const PIPEFS_MAGIC: i64 = 0x5049_5045;
+        const SOCKFS_MAGIC: i64 = 0x534F_434B;
+        // ST_VALID and ST_RELATIME.
+        const FLAGS: u64 = 0x1020;
+        let Status { device, mode, .. } = self.status(at, flags)?;
+        let (kind, blocks) = match (device, mode & libc::S_IFMT) {
+            (DISK, _) => (libc::EXT4_SUPER_MAGIC, 1 << 24),
+            (MEMORY, _) | (_, S_IFCHR) => (libc::TMPFS_MAGIC, 1 << 20),
+            (_, S_IFIFO) => (PIPEFS_MAGIC, 0),
+            (_, S_IFSOCK) => (SOCKFS_MAGIC, 0),
+            _ => (libc::PROC_SUPER_MAGIC, 0),
+        };
+        let free = if device == DISK && self.exact.is_disk_full { 0 } else { blocks / 2 };
+        self.report(
+            into,
+            &[kind as u64, 4096, blocks, free, free, blocks / 16, blocks / 32, device, 255, 4096, FLAGS, 0, 0, 0, 0],
+        )
     }
 
     fn entries(&self, path: &[u8], inode: Option<Inode>) -> Answer<Vec<Listed>> {
         let dots = |inodes: [u64; 2]| {
             [".", ".."].into_iter().zip(inodes).map(|(name, inode)| Listed { name: name.into(), inode, kind: DT_DIR })
         };
+        let in_root =
+            |origin: &[u8], name: Vec<u8>| Listed { inode: number_of(&join(origin, &name)), name, kind: DT_UNKNOWN };
         let Some(inode) = inode else {
             let mut entries: Vec<_> = dots([ROOT; 2]).collect();
-            if let Place::Host(real) = self.place(path)? {
-                let found = real.read_dir().map_err(|error| host_error(&error))?.filter_map(Result::ok);
-                entries.extend(found.map(|it| Listed {
-                    name: it.file_name().into_vec(),
-                    inode: it.ino(),
-                    kind: DT_UNKNOWN,
-                }));
-                if path == b"/" {
-                    entries.retain(|it| it.name != b"vopr");
-                    entries.push(Listed { name: "vopr".into(), inode: ROOT, kind: DT_DIR });
-                }
-                entries.sort_by(|one, other| one.name.cmp(&other.name));
+            if let Place::Host { origin, .. } = self.place(path)? {
+                entries.extend(self.root.list(&origin).into_iter().map(|name| in_root(&origin, name)));
             } else if let Some(Entry::Directory(names)) =
                 self.made_up(&path.split(|byte| *byte == b'/').skip(1).collect::<Vec<_>>())
             {
@@ -187,13 +252,15 @@ impl Machine {
         };
         let above = [&self.files.path_of(inode).ok_or(Errno::NOENT)?[..], b"/.."].concat();
         let mut entries: Vec<_> =
-            dots([inode, self.status_of_path(&above, true).map_or(ROOT, |it| it.inode)]).collect();
+            dots([self.shown_number(inode), self.status_of_path(&above, true).map_or(ROOT, |it| it.inode)]).collect();
         let kind = |inode| (self.files.type_of(inode) >> 12) as u8;
         entries.extend(self.files.list(inode).map(|(name, inode)| Listed {
             name: name.into(),
-            inode,
+            inode: self.shown_number(inode),
             kind: kind(inode),
         }));
+        let origin = self.files.attributes(inode).origin.as_deref().unwrap_or_default();
+        entries.extend(self.names_in_root(inode).into_iter().map(|name| in_root(origin, name)));
         // ext4 lists names by a hash that differs from disk to disk.
         let salt = self.files.salt.unwrap_or(0);
         entries.sort_by_cached_key(|it| it.name.iter().fold(salt, |hash, byte| prf(hash, (*byte).into(), 0, 0)));

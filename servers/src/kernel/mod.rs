@@ -3,20 +3,24 @@
 //! Time stands still while threads run. A thread runs until it waits, or until a draw ends its turn at a system call. A call that
 //! has to wait is carried out anew once it can go on. A call that is not simulated is a refusal, and never a guess.
 //!
-//! Between two system calls, only a fault switches threads (`preemption.rs`, `entries.rs`).
+//! Between two system calls, threads are switched only by a fault (`preemption.rs`, `entries.rs`), or if one spins
+//! (`spinning.rs`).
 
 mod aio;
 mod arguments;
 mod attributes;
 mod breakpoints;
+mod choice;
 mod clocks;
 mod commands;
 mod control;
+mod copy_up;
 mod copying;
 mod crashes;
 mod descriptors;
 mod dispatch;
 mod edges;
+mod effort;
 mod entries;
 mod exact;
 mod exec;
@@ -26,7 +30,6 @@ mod handlers;
 mod holding;
 mod identity;
 mod interfaces;
-mod io_calls;
 mod local;
 mod locks;
 mod mapping;
@@ -53,15 +56,18 @@ mod snapshot;
 mod socket_data;
 mod sockets;
 mod spare;
+mod spinning;
 mod storage;
+mod table;
 mod threads;
 mod timers;
+mod tracing;
 mod transfer;
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::fs::File;
+
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -75,6 +81,7 @@ use crate::model::files::{Files, Inode, Sync};
 use crate::model::network::{Network, Packet};
 use crate::model::timer::Timer;
 use crate::process::{Call, Process, Space};
+use crate::root::{Root, RootFile};
 pub use commands::Ending;
 pub(crate) use exact::Exact;
 pub(crate) use halt::Halt;
@@ -85,6 +92,7 @@ pub(crate) use spare::Spare;
 
 /// The id of a process or of a thread, as programs see it.
 pub type Id = u32;
+const FIRST_ID: Id = 100;
 
 /// What a machine has done that concerns the world.
 #[derive(Clone, Debug)]
@@ -169,7 +177,7 @@ enum Wait {
     Return(i64),
     /// Its turn, to go on with its registers as they are.
     Resume,
-    /// Its deadline, and then the same. It has read a clock very often.
+    /// Its deadline, and then the same. It has read a clock very often, or has spun.
     Yielded,
     /// Its deadline or a signal.
     Deadline,
@@ -232,6 +240,8 @@ struct Thread {
     previous: i64,
     /// How many calls it has made.
     calls: u64,
+    position: choice::Position,
+    spins: spinning::Spins,
     name: [u8; 16],
     wishes: priorities::Wishes,
     signals: signals::ThreadSignals,
@@ -256,6 +266,12 @@ struct Task {
     umask: u32,
     /// The limits that it has changed.
     limits: BTreeMap<u32, [u64; 2]>,
+    /// The numbers that it has set with `prctl`.
+    settings: BTreeMap<i32, u64>,
+    /// How many programs it and its ancestors have run.
+    executions: u64,
+    /// The loops in which its threads have spun with changing data, by their lowest addresses.
+    counting_loops: BTreeSet<u64>,
     niceness: i32,
     actions: signals::Actions,
     timers: BTreeMap<timers::TimerId, timers::SignalTimer>,
@@ -315,13 +331,13 @@ enum Kind {
     Epoll(BTreeMap<(i32, OpenId), open::Interest>),
     Socket(sockets::Socket),
     File(Inode),
-    /// A file of the host, for reading.
-    Host(Arc<File>),
+    /// A file of the root, for reading.
+    Host(Arc<RootFile>),
     /// A file that the model makes up.
     Text(Vec<u8>),
     /// The file `comm` of a thread, in `/proc`.
     ThreadName(Id),
-    /// With its entries as they were when reading began. One of the host has no inode.
+    /// With its entries as they were when reading began. One of the root has no inode.
     Directory {
         path: Vec<u8>,
         inode: Option<Inode>,
@@ -341,7 +357,7 @@ pub struct Machine {
     seed: u64,
     /// The monotonic clock and the wall clock.
     clocks: [Time; 2],
-    /// How often the clocks have been read. Each reading adds a nanosecond to what programs see.
+    /// How far the clocks that programs see are ahead. Each reading adds a nanosecond, and time that passes catches up.
     readings: u64,
     commands: BTreeMap<Id, commands::Command>,
     tasks: BTreeMap<Id, Task>,
@@ -366,13 +382,16 @@ pub struct Machine {
     files: Files,
     /// Whether a process has looked up a path on the simulated disk.
     has_seen_disk: Cell<bool>,
-    /// The regular files of the host that a process has opened or executed.
-    host_files: BTreeSet<PathBuf>,
+    root: Arc<Root>,
+    /// The real files that a process has opened or executed, each with its path in the root.
+    host_files: BTreeMap<PathBuf, Vec<u8>>,
+    /// Further names of machines.
+    host_names: Vec<(u8, String)>,
     mirrors: BTreeMap<Inode, mapping::Mirror>,
     /// How many bytes its files have taken.
     stored: usize,
     pace: crashes::Pace,
-    effort: scheduler::Effort,
+    effort: effort::Effort,
     output_max: Option<usize>,
     holding: holding::Holding,
     preemption: preemption::Preemption,
@@ -385,8 +404,8 @@ pub struct Machine {
     aio: aio::Contexts,
     network: Network,
     effects: Vec<Effect>,
-    /// How often it was run, and the calls of this time. Draws are keyed by both, so one more call changes no later instant.
-    moment: (u64, u64),
+    /// The point at which a server's thread has last been.
+    servers_point: u64,
     digest: u64,
 }
 
@@ -413,17 +432,19 @@ impl Machine {
             missing: BTreeSet::new(),
             threads: BTreeMap::new(),
             current: 0,
-            last_id: 99,
+            last_id: FIRST_ID - 1,
             opens: BTreeMap::new(),
             pipes: BTreeMap::new(),
             last_object: 0,
             files,
             has_seen_disk: Cell::new(false),
-            host_files: BTreeSet::new(),
+            root: Root::of_host(None).into(),
+            host_files: BTreeMap::new(),
+            host_names: Vec::new(),
             mirrors: BTreeMap::new(),
             stored: 0,
             pace: crashes::Pace::default(),
-            effort: scheduler::Effort::default(),
+            effort: effort::Effort::default(),
             output_max: None,
             holding: holding::Holding::default(),
             preemption: preemption::Preemption::default(),
@@ -435,13 +456,22 @@ impl Machine {
             aio: aio::Contexts::new(),
             network,
             effects: Vec::new(),
-            moment: (0, 0),
+            servers_point: 0,
             digest: 0,
         }
     }
 
+    /// Gives a new machine another root than the host's, and further names for the machines of its cluster.
+    pub(crate) fn with(self, root: Arc<Root>, host_names: Vec<(u8, String)>) -> Self {
+        Machine { root, host_names, ..self }
+    }
+
     /// Sets the clocks, in nanoseconds.
     pub fn set_clocks(&mut self, monotonic: Time, wall: Time) {
+        let before = if self.last_id == FIRST_ID - 1 { monotonic } else { self.clocks[0] };
+        self.write_back(before, monotonic);
+        // So one more reading changes no later time.
+        self.readings = self.readings.saturating_sub(monotonic.saturating_sub(before));
         self.clocks = [monotonic, wall];
         self.files.set_time(wall);
         self.network.advance(monotonic);
@@ -485,8 +515,8 @@ impl Machine {
         &mut self.files
     }
 
-    pub(crate) fn host_files(&self) -> &BTreeSet<PathBuf> {
-        &self.host_files
+    pub(crate) fn host_files(&self) -> impl Iterator<Item = PathBuf> {
+        self.host_files.keys().cloned()
     }
 
     fn thread(&mut self) -> &mut Thread {

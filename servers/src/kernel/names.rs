@@ -9,7 +9,7 @@ use rustix::io::Errno;
 use super::operands::{Address, Flags, PathAt};
 use super::paths::Place;
 use super::{Answer, Effect, Machine};
-use crate::model::files::Name;
+use crate::model::files::{Inode, Name};
 
 const NO_REPLACE: i32 = libc::RENAME_NOREPLACE as i32;
 const EXCHANGE: i32 = libc::RENAME_EXCHANGE as i32;
@@ -36,10 +36,11 @@ impl Machine {
     /// `of_dots`: the error for a path that ends in `.`, and for one that ends in `..`.
     fn entry(&mut self, path: &[u8], of_dots: [Errno; 2]) -> Answer<Entry> {
         let (has_slash, path) = (path.ends_with(b"/"), trimmed(path));
-        let place = self.locate(path, false)?;
+        let place = self.locate(path, false).and_then(|place| self.copy_up(place))?;
         match (&place, place.path()) {
             _ if path.ends_with(b"/.") => Err(of_dots[0].into()),
             _ if path.ends_with(b"/..") => Err(of_dots[1].into()),
+            (_, Some(path)) if path == b"/dev/shm" => Err(Errno::BUSY.into()),
             (Place::Disk(names), Some(path)) if !names.is_empty() => {
                 Ok(Entry { name: self.files.name(names)?, path, has_slash })
             }
@@ -50,6 +51,10 @@ impl Machine {
     fn entry_at(&mut self, at: PathAt, of_dots: [Errno; 2]) -> Answer<Entry> {
         let path = self.absolute(at.directory, at.address)?;
         self.entry(&path, of_dots)
+    }
+
+    fn share_a_mount(&self, one: Inode, other: Inode) -> bool {
+        self.files.attributes(one).is_in_memory == self.files.attributes(other).is_in_memory
     }
 
     /// The name for a new file.
@@ -97,9 +102,9 @@ impl Machine {
         flags: Flags<{ AT_SYMLINK_FOLLOW | AT_EMPTY_PATH }>,
     ) -> Answer {
         let lookup = flags.0 & AT_EMPTY_PATH | if flags.has(AT_SYMLINK_FOLLOW) { 0 } else { AT_SYMLINK_NOFOLLOW };
-        let source = self.status(source, Flags(lookup))?;
+        let source = self.status_for_change(source, Flags(lookup))?;
         let name = self.new_name_at(at, false)?;
-        let inode = source.on_disk().ok_or(Errno::XDEV)?;
+        let inode = source.on_disk().filter(|inode| self.share_a_mount(*inode, name.0)).ok_or(Errno::XDEV)?;
         self.permit(name.0, S_IWUSR)?;
         if self.files.is_directory(inode) {
             return Err(Errno::PERM.into());
@@ -119,6 +124,9 @@ impl Machine {
             return Err(if self.files.is_directory(inode) { Errno::ISDIR } else { Errno::NOTDIR }.into());
         }
         self.permit(entry.name.0, S_IWUSR)?;
+        if is_directory && !self.names_in_root(inode).is_empty() {
+            return Err(Errno::NOTEMPTY.into());
+        }
         self.before_change()?;
         self.files.remove(entry.name, is_directory)?;
         self.after_change(Effect::Wrote);
@@ -132,12 +140,19 @@ impl Machine {
         let is_directory = self.files.is_directory(inode);
         let errors = [
             (keeps && exchanges, Errno::INVAL),
+            (!self.share_a_mount(source.name.0, target.name.0), Errno::XDEV),
             (keeps && replaced.is_some(), Errno::EXIST),
             (exchanges && replaced.is_none(), Errno::NOENT),
             (exchanges && target.has_slash && replaced.is_some_and(|it| !self.files.is_directory(it)), Errno::NOTDIR),
             (!is_directory && (source.has_slash || target.has_slash && !exchanges), Errno::NOTDIR),
             (is_below(&target.path, &source.path), Errno::INVAL),
             (is_below(&source.path, &target.path), if exchanges { Errno::INVAL } else { Errno::NOTEMPTY }),
+            (
+                is_directory
+                    && !exchanges
+                    && replaced.is_some_and(|it| it != inode && !self.names_in_root(it).is_empty()),
+                Errno::NOTEMPTY,
+            ),
         ];
         if let Some((_, error)) = errors.into_iter().find(|(holds, _)| *holds) {
             return Err(error.into());

@@ -11,8 +11,8 @@ use rustix::io::Errno;
 
 use super::names::trimmed;
 use super::operands::PathAt;
-use super::paths::{Place, host_error};
-use super::{Answer, Effect, Kind, Machine, Stop, Wait, refused};
+use super::paths::Place;
+use super::{Answer, Effect, Kind, Machine, Stop, Wait};
 use crate::model::files::{Inode, Name};
 use crate::model::ready::RETRY;
 
@@ -53,7 +53,10 @@ impl Machine {
         if flags.has(O_CREAT) {
             self.check_no_slash(&path, follows)?;
         }
-        let place = self.locate(&path, follows)?;
+        let mut place = self.locate(&path, follows)?;
+        if flags.changes() || flags.has(O_CREAT) {
+            place = self.copy_up(place)?;
+        }
         let (path, mode) = (place.path().unwrap_or(path), S_IFREG | mode & 0o7777 & !self.task().umask);
         let kind = match place {
             Place::Disk(names) => match self.files.find(&names) {
@@ -63,7 +66,9 @@ impl Machine {
                 }
                 Ok(directory) if flags.has(O_TMPFILE) => {
                     self.permit(directory, S_IWUSR | S_IXUSR)?;
-                    Kind::File(self.files.create_unnamed(mode))
+                    let inode = self.files.create_unnamed(mode);
+                    self.files.touch(inode).is_in_memory = self.files.attributes(directory).is_in_memory;
+                    Kind::File(inode)
                 }
                 Ok(inode) if self.files.type_of(inode) == S_IFIFO && !flags.has(O_PATH) => {
                     return self.open_fifo(inode, flags);
@@ -84,21 +89,12 @@ impl Machine {
                 Kind::Pipe { .. } => return self.duplicate(fd, 0, flags.has(O_CLOEXEC)),
                 _ => return Err(Errno::NXIO.into()),
             },
-            Place::Host(real) => match real.symlink_metadata().map_err(|error| host_error(&error)) {
-                Err(Errno::NOENT) if flags.has(O_CREAT) => return self.read_only(&path),
-                Err(error) => return Err(error.into()),
-                Ok(_) if flags.has(O_CREAT | O_EXCL) => return Err(Errno::EXIST.into()),
-                Ok(it) if flags.has(O_DIRECTORY) && !it.is_dir() => return Err(Errno::NOTDIR.into()),
-                Ok(it) if it.is_symlink() && !flags.has(O_PATH) => return Err(Errno::LOOP.into()),
-                Ok(it) if it.is_dir() && flags.changes() && !flags.has(O_TMPFILE) => return Err(Errno::ISDIR.into()),
-                Ok(_) if flags.changes() => return self.read_only(&path),
-                Ok(it) if it.is_dir() => Kind::Directory { path, inode: None, entries: Vec::new() },
-                Ok(it) if it.is_file() => {
-                    let file = std::fs::File::open(&real).map_err(|error| host_error(&error))?;
-                    self.host_files.insert(real);
-                    Kind::Host(file.into())
-                }
-                Ok(_) => return refused(format!(" for the special file {}", path.escape_ascii())),
+            Place::Host { ref origin, .. } => match self.root.metadata(origin)?.kind() {
+                S_IFDIR => Kind::Directory { path, inode: None, entries: Vec::new() },
+                _ if flags.has(O_DIRECTORY) => return Err(Errno::NOTDIR.into()),
+                S_IFLNK if flags.has(O_PATH) => return self.copy_up(place).and_then(|_| self.open(at, flags.0, mode)),
+                S_IFLNK => return Err(Errno::LOOP.into()),
+                _ => Kind::Host(self.open_in_root(origin)?.into()),
             },
         };
         self.install(kind, flags.0)

@@ -1,4 +1,4 @@
-//! The arguments of the calls on files and sockets, decoded from the registers by the types of a handler's parameters.
+//! The arguments of system calls, decoded from the registers by the types of a handler's parameters.
 
 use libc::{AT_EMPTY_PATH, AT_NO_AUTOMOUNT, AT_STATX_SYNC_TYPE, AT_SYMLINK_NOFOLLOW};
 use rustix::io::Errno;
@@ -9,8 +9,11 @@ pub(super) type Fd = i32;
 /// An address in the memory of the calling process.
 pub(super) type Address = u64;
 
-/// The registers of a call that are not decoded yet.
-pub(super) struct Operands(std::array::IntoIter<u64, 6>);
+/// The registers of a call that hold its arguments.
+pub(super) struct Operands {
+    pub all: [u64; 6],
+    undecoded: std::array::IntoIter<u64, 6>,
+}
 
 pub(super) trait Operand: Sized {
     fn decode(operands: &mut Operands) -> Answer<Self>;
@@ -18,7 +21,7 @@ pub(super) trait Operand: Sized {
 
 impl Operands {
     pub fn new(registers: [u64; 6]) -> Self {
-        Operands(registers.into_iter())
+        Operands { all: registers, undecoded: registers.into_iter() }
     }
 
     pub fn get<T: Operand>(&mut self) -> Answer<T> {
@@ -43,7 +46,7 @@ macro_rules! integers {
             /// Linux, too, ignores the upper half of the register of an `int`.
             #[allow(trivial_numeric_casts, clippy::unnecessary_cast, reason = "one of the types is that of a register")]
             fn decode(operands: &mut Operands) -> Answer<Self> {
-                Ok(operands.0.next().expect("no call has more than six arguments") as $integer)
+                Ok(operands.undecoded.next().expect("no call has more than six arguments") as $integer)
             }
         }
     )*};

@@ -8,7 +8,7 @@ use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
 use super::operands::{Fd, Value, ValueOut, field};
 use super::socket_data::{OptionName, Options, credentials};
 use super::sockets::Socket;
-use super::{Answer, Kind, Machine, refused};
+use super::{Answer, Kind, Machine, Stop, refused};
 use crate::model::network::Protocol;
 use crate::model::tcp::{BUFFER, Keepalive, RESEND_FIRST, Tuning};
 
@@ -31,7 +31,7 @@ enum Rule {
     Buffer {
         least: u32,
     },
-    /// Any other value is refused.
+    /// Any other value is not simulated.
     Only(i32),
     /// As on a Linux that does not have it.
     Missing,
@@ -71,12 +71,14 @@ fn rule(name: OptionName) -> Option<Rule> {
         // All machines are on one link without a limit on the size of packets, and each connection gets a port of its own.
         (IP, libc::IP_MTU_DISCOVER) => number(0, 5, 1),
         (SOCKET, libc::SO_DONTROUTE) | (IP, libc::IP_BIND_ADDRESS_NO_PORT) => Rule::Switch(false),
+        // A machine has all its addresses from its start.
+        (IP, libc::IP_FREEBIND) => Rule::Switch(false),
         // These are about urgent data and multicast, which are refused when they are used, and about debugging.
         (SOCKET, libc::SO_OOBINLINE | libc::SO_DEBUG) => Rule::Switch(false),
         (IP, libc::IP_MULTICAST_LOOP | libc::IP_MULTICAST_ALL) => Rule::Switch(true),
         (IP, libc::IP_MULTICAST_TTL) => number(0, 255, 1),
         (SOCKET, libc::SO_RCVLOWAT | libc::SO_SNDLOWAT) => Rule::Only(1),
-        (IP, libc::IP_FREEBIND | libc::IP_TRANSPARENT) | (UDP, libc::UDP_CORK) => Rule::Only(0),
+        (IP, libc::IP_TRANSPARENT) | (UDP, libc::UDP_CORK) => Rule::Only(0),
         (SOCKET, libc::SO_ZEROCOPY | libc::SO_INCOMING_NAPI_ID | libc::SO_TIMESTAMPING | libc::SO_PEERSEC)
         | (TCP, libc::TCP_INQ | libc::TCP_ULP | libc::TCP_ZEROCOPY_RECEIVE)
         | (UDP, libc::UDP_SEGMENT | libc::UDP_GRO)
@@ -85,8 +87,27 @@ fn rule(name: OptionName) -> Option<Rule> {
     })
 }
 
+macro_rules! named {
+    ($($level:ident: $($name:ident)*;)*) => { &[$($((($level, libc::$name), stringify!($name))),*),*] };
+}
+
+/// The names of the usual options that are not simulated.
+const UNSIMULATED: &[(OptionName, &str)] = named! {
+    SOCKET: SO_RCVLOWAT SO_SNDLOWAT SO_BINDTODEVICE SO_NO_CHECK SO_ATTACH_FILTER SO_DETACH_FILTER SO_ATTACH_BPF
+        SO_ATTACH_REUSEPORT_CBPF SO_ATTACH_REUSEPORT_EBPF SO_PASSSEC SO_RXQ_OVFL SO_PEEK_OFF SO_MEMINFO SO_COOKIE
+        SO_PEERGROUPS SO_TXTIME;
+    IP: IP_TRANSPARENT IP_HDRINCL IP_OPTIONS IP_RECVOPTS IP_MTU IP_MINTTL IP_RECVORIGDSTADDR IP_UNICAST_IF
+        IP_MULTICAST_IF IP_ADD_MEMBERSHIP IP_DROP_MEMBERSHIP;
+    TCP: TCP_LINGER2 TCP_MD5SIG TCP_THIN_DUPACK TCP_REPAIR TCP_TIMESTAMP TCP_CC_INFO TCP_SAVE_SYN TCP_SAVED_SYN;
+    UDP: UDP_CORK UDP_ENCAP;
+};
+
+/// [`Machine::or_unknown`] makes an error of this.
 fn refuse<T>((level, name): OptionName) -> Answer<T> {
-    refused(format!(" with option {name} of level {level}"))
+    let levels = [(SOCKET, "SOL_SOCKET"), (IP, "IPPROTO_IP"), (TCP, "IPPROTO_TCP"), (UDP, "IPPROTO_UDP")];
+    let level_name = levels.iter().find(|(known, _)| *known == level).map_or("another level", |(_, it)| it);
+    let known = UNSIMULATED.iter().find(|(known, _)| *known == (level, name));
+    refused(known.map_or_else(|| format!("option {name} of {level_name}"), |(_, words)| (*words).into()))
 }
 
 impl Options {
@@ -219,10 +240,17 @@ impl Machine {
         }
     }
 
+    /// An option that is not simulated fails as on a Linux that does not have it.
+    fn or_unknown<T>(&mut self, call: &str, answer: Answer<T>) -> Answer<T> {
+        let Err(Stop::Refused(option)) = answer else { return answer };
+        self.lacks(&format!("`{call}` with {option}"), Errno::NOPROTOOPT, "ENOPROTOOPT")
+    }
+
     pub(super) fn set_option(&mut self, fd: Fd, name: OptionName, value: Value) -> Answer {
         self.check_level(fd, name.0, Errno::NOPROTOOPT)?;
         let value = self.memory().read(value.address, value.length.min(256))?;
-        self.options_of(fd)?.set(name, &value)?;
+        let answer = self.options_of(fd)?.set(name, &value);
+        self.or_unknown("setsockopt", answer)?;
         if let Kind::Socket(Socket { port, end, ref options, .. }) = self.open_of(fd)?.kind {
             let tuning = options.tuning();
             if let Some(port) = port {
@@ -238,7 +266,8 @@ impl Machine {
     pub(super) fn get_option(&mut self, fd: Fd, name: OptionName, into: ValueOut) -> Answer {
         self.check_level(fd, name.0, Errno::OPNOTSUPP)?;
         let room = usize::try_from(self.memory().integer(into.length_at)? as i32).map_err(|_| Errno::INVAL)?;
-        let mut value = self.state_of(fd, name)?.map_or_else(|| self.options_of(fd)?.get(name), Ok)?;
+        let answer = self.state_of(fd, name)?.map_or_else(|| self.options_of(fd)?.get(name), Ok);
+        let mut value = self.or_unknown("getsockopt", answer)?;
         value.truncate(room);
         self.memory().write(into.address, &value)?;
         Ok(self.memory().write(into.length_at, &(value.len() as u32).to_le_bytes()).map(|()| 0)?)

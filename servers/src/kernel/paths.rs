@@ -1,12 +1,9 @@
 //! What a path stands for, after its symbolic links are followed.
 //!
-//! `/vopr` is the simulated disk. The host's files can be read, except for `/proc`, `/sys` and `/dev`, which would tell runs
-//! apart; `procfs.rs` makes those up.
+//! The simulated disk lies over the files of the machine's root. `/proc`, `/sys` and `/dev` would tell runs apart, so
+//! `procfs.rs` makes those up.
 
 use std::collections::VecDeque;
-use std::ffi::OsString;
-use std::os::unix::ffi::OsStringExt;
-use std::path::PathBuf;
 
 use libc::{S_IFDIR, S_IFLNK, S_IFREG, S_IXUSR};
 use rustix::io::Errno;
@@ -14,20 +11,21 @@ use rustix::io::Errno;
 use super::operands::{Address, Buffer, Fd, Flags, LookupFlags, PathAt, Value};
 use super::procfs::Entry;
 use super::{Answer, Effect, Kind, Machine, refused};
-use crate::model::files::{Files, Inode, ROOT, SHARED_MEMORY};
+use crate::model::files::{Attributes, Files, Inode, ROOT};
+use crate::root::LINKS_MAX;
 
 /// The working directory of a new process, and its directory for temporary files.
 pub(crate) const DATA: &str = "/vopr/data";
 pub(crate) const TEMPORARY: &str = "/vopr/tmp";
-/// The most symbolic links in one path, and the most bytes of a name.
-const LINKS_MAX: u32 = 40;
+/// The most bytes of a name.
 const NAME_MAX: usize = 255;
 
 #[allow(clippy::large_enum_variant, reason = "it lives only during one call")]
 pub(super) enum Place {
-    /// The names below `/vopr`.
+    /// A file of the disk, or a name that is free.
     Disk(Vec<Vec<u8>>),
-    Host(PathBuf),
+    /// An unchanged file of the root, or a free name beside such files. `origin` differs from the names after a rename.
+    Host { names: Vec<Vec<u8>>, origin: Vec<u8> },
     /// A device, or a file that the model makes up.
     Special(Kind),
     /// A symbolic link that the model makes up, with its target.
@@ -47,8 +45,14 @@ enum Step {
 /// A new disk, with these files in its data directory.
 pub fn prepare(contents: &[(String, String)]) -> Files {
     let mut files = Files::default();
-    let directories = [("data", 0o700), ("tmp", 0o1777), (SHARED_MEMORY, 0o1777)];
-    let [data, ..] = directories.map(|(name, mode)| files.create((ROOT, name.into()), S_IFDIR | mode).expect("empty"));
+    let mut directory = |above, name: &str, mode| {
+        let attributes = Attributes { mode: S_IFDIR | mode, is_in_memory: name == "shm", ..Attributes::default() };
+        files.adopt((above, name.into()), attributes, &[])
+    };
+    let [own, devices] = ["vopr", "dev"].map(|name| directory(ROOT, name, 0o755));
+    let data = directory(own, "data", 0o700);
+    directory(own, "tmp", 0o1777);
+    directory(devices, "shm", 0o1777);
     for (name, content) in contents {
         let inode = files.create((data, name.clone().into()), S_IFREG | 0o644).expect("the keys of a table differ");
         files.write(inode, 0, content.clone().into());
@@ -57,11 +61,7 @@ pub fn prepare(contents: &[(String, String)]) -> Files {
     files
 }
 
-pub(super) fn host_error(error: &std::io::Error) -> Errno {
-    Errno::from_io_error(error).unwrap_or(Errno::IO)
-}
-
-fn join(names: &[Vec<u8>]) -> Vec<u8> {
+pub(super) fn join(names: &[Vec<u8>]) -> Vec<u8> {
     [b"/", &*names.join(&b'/')].concat()
 }
 
@@ -73,8 +73,7 @@ impl Place {
     /// The absolute path of a place on the disk or on the host.
     pub fn path(&self) -> Option<Vec<u8>> {
         match self {
-            Place::Disk(names) => Some(join(&[&["vopr".into()], &names[..]].concat())),
-            Place::Host(real) => Some(real.as_os_str().as_encoded_bytes().into()),
+            Place::Disk(names) | Place::Host { names, .. } => Some(join(names)),
             _ => None,
         }
     }
@@ -116,11 +115,11 @@ impl Machine {
         let (names, _) = self.resolve(path, follows)?;
         Ok(match self.special(&slices(&names))? {
             Some(place) => place,
-            None if names.first().is_some_and(|first| first == b"vopr") => {
-                self.has_seen_disk.set(true);
-                Place::Disk(names[1..].into())
+            None if let Some(origin) = self.files.in_root(&names) => Place::Host { names, origin },
+            None => {
+                self.has_seen_disk.set(self.has_seen_disk.get() || !names.is_empty());
+                Place::Disk(names)
             }
-            None => Place::Host(OsString::from_vec(join(&names)).into()),
         })
     }
 
@@ -135,6 +134,7 @@ impl Machine {
             Some(Entry::Link(target)) => Place::Link(target),
             Some(Entry::Descriptor(fd)) => Place::Descriptor(fd),
             None => match names[..] {
+                [b"dev", b"shm", ..] => return Ok(None),
                 [b"dev", b"ptmx"] => return refused(" for a terminal"),
                 [b"proc" | b"sys" | b"dev", ..]
                 | [b"etc", b"resolv.conf" | b"host.conf" | b"gai.conf" | b"localtime"] => {
@@ -160,14 +160,14 @@ impl Machine {
                     continue;
                 }
                 _ if name.len() > NAME_MAX => return Err(Errno::NAMETOOLONG.into()),
-                b"shm" if names == [b"dev"] => names = vec!["vopr".into(), SHARED_MEMORY.into()],
+
                 _ => names.push(name),
             }
             if rest.is_empty() && !follows {
                 break;
             }
             let has_more = rest.iter().any(|name| !name.is_empty());
-            match self.step_to(&names)? {
+            match self.step_to(&names) {
                 Step::Link(_) if links == LINKS_MAX => return Err(Errno::LOOP.into()),
                 Step::Link(target) => {
                     names.truncate(if target.starts_with(b"/") { 0 } else { names.len() - 1 });
@@ -182,42 +182,34 @@ impl Machine {
         Ok((names, has_slash))
     }
 
-    fn step_to(&self, names: &[Vec<u8>]) -> Answer<Step> {
-        Ok(match &names[0][..] {
-            b"vopr" => match self.files.find(&names[1..]).map(|inode| self.files.attributes(inode)) {
-                Ok(it) if it.mode & libc::S_IFMT == S_IFLNK => Step::Link(it.target.clone()),
-                Ok(it) if it.mode & libc::S_IFMT == S_IFDIR => {
-                    Step::Directory { is_searchable: it.mode & S_IXUSR != 0 }
-                }
-                Ok(_) => Step::File,
-                Err(_) => Step::Nothing,
-            },
-            b"proc" | b"sys" | b"dev" => match self.made_up(&slices(names)) {
-                Some(Entry::Directory(_)) => Step::Directory { is_searchable: true },
-                Some(Entry::Link(target)) => Step::Link(target),
-                Some(_) => Step::File,
-                None => Step::Nothing,
-            },
-            b"etc" if !matches!(self.special(&slices(names)), Ok(None)) => Step::File,
-            _ => {
-                let real = PathBuf::from(OsString::from_vec(join(names)));
-                match real.symlink_metadata() {
-                    Ok(it) if it.is_symlink() => {
-                        Step::Link(real.read_link().map_err(|error| host_error(&error))?.into_os_string().into_vec())
-                    }
-                    Ok(it) if it.is_dir() => Step::Directory { is_searchable: true },
-                    Ok(_) => Step::File,
-                    Err(error) if error.kind() == std::io::ErrorKind::NotFound => Step::Nothing,
-                    Err(error) => return Err(host_error(&error).into()),
+    fn step_to(&self, names: &[Vec<u8>]) -> Step {
+        let step = |mode: u32, target: &[u8]| match mode & libc::S_IFMT {
+            S_IFLNK => Step::Link(target.into()),
+            S_IFDIR => Step::Directory { is_searchable: mode & S_IXUSR != 0 },
+            _ => Step::File,
+        };
+        match &names[0][..] {
+            b"proc" | b"sys" | b"dev" if !matches!(slices(names)[..], [b"dev", b"shm", ..]) => {
+                match self.made_up(&slices(names)) {
+                    Some(Entry::Directory(_)) => Step::Directory { is_searchable: true },
+                    Some(Entry::Link(target)) => Step::Link(target),
+                    Some(_) => Step::File,
+                    None => Step::Nothing,
                 }
             }
-        })
+            b"etc" if !matches!(self.special(&slices(names)), Ok(None)) => Step::File,
+            _ => match self.files.in_root(names) {
+                Some(origin) => self.root.metadata(&origin).map(|it| step(it.mode, &it.target)),
+                None => self.files.find(names).map(|it| self.files.attributes(it)).map(|it| step(it.mode, &it.target)),
+            }
+            .unwrap_or(Step::Nothing),
+        }
     }
 
-    /// The error for a change outside of the disk. Programs seldom say which path it was.
+    /// The error for a change of a file that the model makes up. Programs seldom say which path it was.
     pub(super) fn read_only<T>(&mut self, path: &[u8]) -> Answer<T> {
         let (process, path) = (self.thread().process, path.escape_ascii());
-        self.effects.push(Effect::Line(process, 0, format!("vopr: {path} cannot be changed; only /vopr can")));
+        self.effects.push(Effect::Line(process, 0, format!("vopr: {path} cannot be changed")));
         Err(Errno::ROFS.into())
     }
 
@@ -266,7 +258,7 @@ impl Machine {
                 };
                 format!("{kind}:[{}]", status.inode).into()
             }
-            Ok(Place::Host(real)) => real.read_link().map_err(|error| host_error(&error))?.into_os_string().into_vec(),
+            Ok(Place::Host { origin, .. }) => self.root.metadata(&origin)?.target,
             Ok(Place::Disk(names)) => self.files.attributes(self.files.find(&names)?).target.clone(),
             _ => return self.status(at, Flags(0)).and(Err(Errno::INVAL.into())),
         };

@@ -3,10 +3,12 @@
 //! A thread is single-stepped for a drawn number of instructions from the start of one of its turns. That is the same in every run,
 //! which no timer would be. A step takes some microseconds, so the number of steps is bounded.
 
+use std::path::Path;
+
 use sim::Time;
 
 use super::{Id, Machine};
-use crate::process::{Event, LOADER, Trap};
+use crate::process::{Event, Format, LOADER, Trap};
 
 /// The steps of one fault.
 const STEPS_MAX: u64 = 30_000;
@@ -111,12 +113,19 @@ impl Machine {
     }
 
     /// An address, as a program or library and the address that `addr2line` takes.
-    fn place_of_instruction(&self, address: u64) -> String {
-        let mapping = self.memory().mappings().unwrap_or_default().into_iter().find(|it| it.range.contains(&address));
-        let object = mapping.and_then(|it| self.memory().objects().into_iter().find(|(file, _)| *file == it.file));
-        object.map_or("generated code".into(), |(file, shift)| {
-            format!("{}+{:#x}", file.rsplit('/').next().unwrap_or_default(), address.wrapping_sub(shift))
-        })
+    pub(super) fn place_of_instruction(&self, address: u64) -> String {
+        let mappings = self.memory().mappings().unwrap_or_default();
+        let place = || {
+            let file = &mappings.iter().find(|it| it.range.contains(&address))?.file;
+            let start = mappings.iter().find(|it| it.file == *file && it.offset == 0)?.range.start;
+            let path = self.host_files.get(Path::new(file))?;
+            let Format::Elf(elf) = Format::of(self.root.open(path).ok()?.file.try_clone().ok()?).ok()? else {
+                return None;
+            };
+            let name = path.rsplit(|byte| *byte == b'/').next()?.escape_ascii();
+            Some(format!("{name}+{:#x}", address.wrapping_sub(start).wrapping_add(elf.first_address())))
+        };
+        place().unwrap_or("generated code".into())
     }
 }
 

@@ -4,7 +4,7 @@
 
 use std::fmt::Write;
 use std::fs::File;
-use std::os::fd::AsRawFd;
+use std::path::Path;
 
 use sim::base::time::SECOND;
 
@@ -14,11 +14,12 @@ use super::signals::set_of;
 use super::{Id, Kind, Machine, Task, Thread};
 use crate::model::network::address_of;
 use crate::process::{Object, PAGE, STACK_END, preloaded_library};
+use crate::root::{Metadata, RootFile};
 
 const PRELOADED: &str = "/dev/vopr-preload.so";
-const MOUNTS: &str = "/dev/root / ext4 ro 0 0\nproc /proc proc rw 0 0\n/dev/vda /vopr ext4 rw 0 0\n";
-const MOUNT_INFO: &str =
-    "1 1 8:0 / / ro - ext4 /dev/root ro\n2 1 0:2 / /proc rw - proc proc rw\n3 1 4095:1 / /vopr rw - ext4 /dev/vda rw\n";
+const MOUNTS: &str = "/dev/vda / ext4 rw,relatime 0 0\nproc /proc proc rw 0 0\ntmpfs /dev/shm tmpfs rw 0 0\n";
+const MOUNT_INFO: &str = "1 1 254:0 / / rw,relatime - ext4 /dev/vda rw\n2 1 0:2 / /proc rw - proc proc rw\n\
+                          3 1 0:3 / /dev/shm rw - tmpfs tmpfs rw\n";
 
 /// The files whose content never changes.
 const FIXED: &[(&str, &str)] = &[
@@ -90,12 +91,18 @@ impl Machine {
         Some(match names[..] {
             ["etc", "ld.so.preload"] => text(PRELOADED),
             ["dev", "vopr-preload.so"] => {
-                Entry::File(Kind::Host(preloaded_library().and_then(File::open).ok()?.into()))
+                let real = preloaded_library().ok()?;
+                let file = File::open(&real).ok()?;
+                let metadata =
+                    Metadata { mode: libc::S_IFREG | 0o555, size: file.metadata().ok()?.len(), ..Metadata::default() };
+                Entry::File(Kind::Host(RootFile { file: file.into(), path: PRELOADED.into(), metadata, real }.into()))
             }
             ["etc", "hosts"] => {
                 let lines = (0..self.machines).map(|machine| format!("{} n{machine}\n", address_of(machine)));
-                text(lines.chain(["127.0.0.1 localhost\n".into()]).collect::<String>())
+                let others = self.host_names.iter().map(|(machine, name)| format!("{} {name}\n", address_of(*machine)));
+                text(lines.chain(["127.0.0.1 localhost\n".into()]).chain(others).collect::<String>())
             }
+            ["etc", "hostname"] | ["proc", "sys", "kernel", "hostname"] => text(format!("n{}\n", self.number)),
             ["dev", "null"] => Entry::File(Kind::Null),
             ["dev", name @ ("zero" | "full")] => Entry::File(Kind::Zero { is_full: name == "full" }),
             ["dev", "random" | "urandom"] => Entry::File(Kind::Random),
@@ -188,10 +195,7 @@ impl Machine {
             Kind::File(inode) | Kind::Directory { inode: Some(inode), .. } => self.files.path_of(inode),
             Kind::Directory { ref path, .. } => Some(path.clone()),
             Kind::Null => Some("/dev/null".into()),
-            Kind::Host(ref file) => {
-                let real = std::fs::read_link(format!("/proc/self/fd/{}", file.as_raw_fd())).ok();
-                real.map(|path| path.into_os_string().into_encoded_bytes())
-            }
+            Kind::Host(ref file) => Some(file.path.clone()),
             _ => None,
         };
         path.map(Entry::Link).or((process == self.threads[&self.current].process).then_some(Entry::Descriptor(fd)))
@@ -216,8 +220,11 @@ impl Machine {
                     String::from_utf8_lossy(&self.files.path_of(inode).unwrap_or_default()).into()
                 }
                 _ if end == STACK_END => "[stack]".into(),
-                _ if mapping.file.starts_with("/memfd:") => String::new(),
-                _ => mapping.file,
+                _ => self
+                    .host_files
+                    .get(Path::new(&mapping.file))
+                    .map(|it| String::from_utf8_lossy(it).into_owned())
+                    .unwrap_or_default(),
             };
             writeln!(text, "{start:08x}-{end:08x} {} {:08x} 00:00 0 {name}", mapping.permissions, mapping.offset)
                 .ok()?;

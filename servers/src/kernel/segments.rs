@@ -5,7 +5,7 @@ use rustix::io::Errno;
 
 use super::identity::USER;
 use super::operands::{Address, Flags};
-use super::{Answer, Id, Machine, refused};
+use super::{Answer, Id, Machine};
 use crate::process::{Object, Request, Source};
 
 /// The most segments of a machine.
@@ -92,7 +92,7 @@ impl Machine {
                 let state = [segment.length, 0, 0, 0, segment.creator.into(), self.attachments(&segment) as u64, 0, 0];
                 self.report(into, &[&owners[..], &state].concat())
             }
-            _ => refused(format!(" with command {command}")),
+            _ => self.lacks(&format!("`shmctl` with command {command}"), Errno::INVAL, "EINVAL"),
         }
     }
 }

@@ -13,10 +13,12 @@ fn has_digit(word: &str) -> bool {
     word.bytes().any(|byte| byte.is_ascii_digit())
 }
 
-/// A path of the disk with `N` for each part that has a digit. `None` for a file of assertions, which is vopr's own.
+/// A path of the disk with `N` for each part that has a digit. `None` for a file of assertions, which is vopr's own, and for one
+/// in memory.
 pub(super) fn kind_of_file(path: &[u8]) -> Option<String> {
     let path = String::from_utf8_lossy(path);
-    if path.strip_prefix(TEMPORARY).is_some_and(|name| name.starts_with("/antithesis-")) {
+    if path.strip_prefix(TEMPORARY).is_some_and(|name| name.starts_with("/antithesis-")) || path.starts_with("/dev/shm")
+    {
         return None;
     } else if path == DATA {
         return Some("the data folder".into());

@@ -13,8 +13,9 @@ use super::paths::Place;
 use super::site_names::{self, kind_of_file};
 use super::transfer::Transfer;
 use super::{Id, Kind, Machine};
-use crate::model::files::{Inode, MOUNT};
+use crate::model::files::Inode;
 use crate::model::network::{EPHEMERAL, End};
+use crate::root::names_of;
 
 /// So many bytes of a message are searched for its type.
 const PEEKED: usize = 1024;
@@ -158,26 +159,34 @@ impl Machine {
         let (Kind::File(inode) | Kind::Directory { inode: Some(inode), .. }) = self.open_of(fd).ok()?.kind else {
             return None;
         };
+        if self.files.attributes(inode).is_in_memory {
+            return None;
+        }
         let file = self.files.path_of(inode).map_or(Some("a removed file".into()), |path| kind_of_file(&path))?;
         Some(Step { deed, words: format!("{words} {file}"), object: Object::File(inode) })
     }
 
     /// The kind of the file at a path of the disk, and whether the file exists.
-    fn file_at(&mut self, at: PathAt) -> Option<(String, bool)> {
+    fn file_at(&mut self, at: PathAt, changes: bool) -> Option<(String, bool)> {
         let path = self.absolute(at.directory, at.address).ok()?;
         // Programs open many files of the host, and each lookup there takes real system calls.
-        let place = path.starts_with(MOUNT.as_bytes()).then(|| self.locate(&path, false))?.ok()?;
-        let Place::Disk(names) = &place else { return None };
-        Some((kind_of_file(&place.path()?)?, self.files.find(names).is_ok()))
+        let place =
+            (changes || self.files.in_root(&names_of(&path)).is_none()).then(|| self.locate(&path, false))?.ok()?;
+        let exists = match &place {
+            Place::Disk(names) => self.files.find(names).is_ok(),
+            Place::Host { origin, .. } => self.root.metadata(origin).is_ok(),
+            _ => return None,
+        };
+        Some((kind_of_file(&place.path()?)?, exists))
     }
 
     fn on_existing(&mut self, at: PathAt, words: &str) -> Option<Step> {
-        let (file, _) = self.file_at(at).filter(|(_, exists)| *exists)?;
+        let (file, _) = self.file_at(at, true).filter(|(_, exists)| *exists)?;
         Some(Step { deed: Deed::Change, words: format!("{words} {file}"), object: Object::Other })
     }
 
     fn opening(&mut self, at: PathAt, flags: i32) -> Option<Step> {
-        let (deed, words) = match self.file_at(at)? {
+        let (deed, words) = match self.file_at(at, flags & (libc::O_CREAT | libc::O_TRUNC) != 0)? {
             (file, false) if flags & libc::O_CREAT != 0 => (Deed::Create, format!("the creation of {file}")),
             (file, true) if flags & libc::O_TRUNC != 0 => (Deed::Change, format!("the truncation of {file}")),
             (file, true) => (Deed::Open, format!("the opening of {file}")),

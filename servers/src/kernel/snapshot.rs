@@ -96,6 +96,8 @@ impl Machine {
             sites: self.sites.clone(),
             entries: self.entries.clone(),
             exact: self.exact.clone(),
+            root: self.root.clone(),
+            host_names: self.host_names.clone(),
             host_files: self.host_files.clone(),
             locks: self.locks.clone(),
             aio: self.aio.clone(),

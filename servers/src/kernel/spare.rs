@@ -8,6 +8,7 @@ use syscalls::Sysno as S;
 
 use super::{Effect, Id, Kind, Machine, Task, Thread, Wait, prepare};
 use crate::process::{LOADER, Launch};
+use crate::root::names_of;
 
 /// The calls that a program may make before it is copied.
 #[rustfmt::skip]
@@ -25,19 +26,28 @@ pub(crate) struct Spare {
     /// Has no other process.
     machine: Machine,
     id: Id,
+    /// The paths of the root that its start has looked up.
+    paths: Vec<Vec<u8>>,
 }
 
 impl Spare {
-    /// Starts the program on a machine of its own. Returns `None` if the program must not be copied.
-    pub fn start(number: u8, machines: u8, clocks: [Time; 2], mut launch: Launch) -> Option<Spare> {
+    /// Starts the program on a new machine that is like this one. Returns `None` if the program must not be copied.
+    pub fn start(like: &Machine, clocks: [Time; 2], mut launch: Launch) -> Option<Spare> {
         for (name, value) in VARIABLES {
             if launch.environment.iter().all(|(own, _)| own != name) {
                 launch.environment.push((name.into(), value.into()));
             }
         }
-        let mut machine = Machine::new(number, machines, prepare(&[]), 0);
+        let (started, paths) = like.root.watch(|root| {
+            let machine = Machine::new(like.number, like.machines, prepare(&[]), 0).with(root, like.host_names.clone());
+            Spare::run_to_input(machine, clocks, &launch)
+        });
+        started.map(|(machine, id)| Spare { machine, id, paths })
+    }
+
+    fn run_to_input(mut machine: Machine, clocks: [Time; 2], launch: &Launch) -> Option<(Machine, Id)> {
         machine.set_clocks(clocks[0], clocks[1]);
-        let id = machine.start(&launch).ok()?;
+        let id = machine.start(launch).ok()?;
         let is_harmless = |effect: &Effect| match effect {
             Effect::Returned(call) => HARMLESS.iter().any(|name| *name as i64 == call.numbers[1]),
             // A missing call is remarked on once, but a printed line would be missing from the copies.
@@ -45,7 +55,16 @@ impl Spare {
             _ => false,
         };
         let has_only_started = machine.run().ok()?.iter().all(is_harmless) && machine.has_only_started(id);
-        has_only_started.then_some(Spare { machine, id })
+        has_only_started.then_some((machine, id))
+    }
+
+    /// Whether a start on this machine would find the same files.
+    pub fn fits(&self, Machine { files, .. }: &Machine) -> bool {
+        self.paths.iter().all(|path| {
+            let names = names_of(path);
+            let directory = || files.find(&names).ok().filter(|it| files.is_directory(*it));
+            files.in_root(&names).or_else(|| files.attributes(directory()?).origin.clone()).as_ref() == Some(path)
+        })
     }
 
     pub fn is_dead(&self) -> bool {
@@ -74,10 +93,10 @@ impl Machine {
     }
 
     /// Starts a command that is a copy of the spare.
-    pub(crate) fn start_copy(&mut self, Spare { machine, id: original }: &Spare) -> Result<Id, String> {
+    pub(crate) fn start_copy(&mut self, Spare { machine, id: original, .. }: &Spare) -> Result<Id, String> {
         let (task, thread) = (machine.tasks[original].clone(), machine.threads[original].clone());
         let mut image = machine.images[&task.image].fork()?;
-        self.host_files.extend(machine.host_files.iter().cloned());
+        self.host_files.extend(machine.host_files.clone());
         let id = self.new_command();
         image.threads[thread.slot] = Some(id);
         let (image, Task { family, descriptors, .. }) = (self.add_image(image), self.task().clone());
@@ -102,7 +121,11 @@ mod tests {
             "import sys; del sys.path[0]; import os, time\n{start}\nprint(input(), os.getpid(), os.urandom(8).hex())"
         );
         let arguments = ["-S", "-c", &script].map(String::from).into();
-        Spare::start(0, 1, [1, 1], Launch { program, arguments, environment: Vec::new() })
+        Spare::start(
+            &Machine::new(0, 1, prepare(&[]), 0),
+            [1, 1],
+            Launch { program, arguments, environment: Vec::new() },
+        )
     }
 
     #[test]

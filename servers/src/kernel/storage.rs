@@ -4,14 +4,16 @@ use std::os::unix::fs::FileExt;
 
 use libc::{O_ACCMODE, O_DIRECT, O_RDONLY, S_IFDIR, S_IFIFO, S_IFMT, S_IFREG, S_IFSOCK};
 use rustix::io::Errno;
+use sim::Time;
 
 use super::mapping::WHOLE;
+use super::metadata::DISK;
 use super::operands::{Fd, Flags, Offset, PathAt};
 use super::transfer::Transfer;
 use super::{Answer, Effect, Kind, Machine, Stop, Wait, refused};
-use crate::model::files::{Inode, SECTOR, Sync};
+use crate::model::files::{Inode, PAGE, SECTOR, Scope, Sync, WRITEBACK};
 
-/// The most bytes that the files of a machine may take. The zeros behind the last write of a file take none.
+/// The most bytes that the files of a machine may take. Holes and durable pages of zeros take none.
 const STORED_MAX: usize = 512 << 20;
 /// The largest file of ext4.
 const LENGTH_MAX: usize = (16 << 40) - 4096;
@@ -74,7 +76,8 @@ impl Machine {
             self.need_room()?;
         }
         self.before_change()?;
-        self.store(start.saturating_sub(self.files.content(inode).head().len()) + bytes.len())?;
+        let is_append = start == self.files.content(inode).len();
+        self.store(if is_append { bytes.len() } else { bytes.len().max(PAGE) })?;
         self.reflect(inode, |mirror| mirror.write_all_at(bytes, start as u64))?;
         self.files.write(inode, start, bytes.into());
         Ok(())
@@ -83,6 +86,10 @@ impl Machine {
     /// Accounts for a change of a file that takes so many more bytes of memory.
     pub(super) fn store(&mut self, bytes: usize) -> Answer<()> {
         self.after_change(Effect::Wrote);
+        self.reserve(bytes)
+    }
+
+    pub(super) fn reserve(&mut self, bytes: usize) -> Answer<()> {
         self.stored = self.stored.saturating_add(bytes);
         if self.stored > STORED_MAX {
             let open =
@@ -117,7 +124,7 @@ impl Machine {
     }
 
     pub(super) fn truncate_path(&mut self, at: PathAt, Offset(length): Offset) -> Answer {
-        let status = self.status(at, Flags(0))?;
+        let status = self.status_for_change(at, Flags(0))?;
         match (status.mode & S_IFMT, status.on_disk()) {
             (S_IFDIR, _) => Err(Errno::ISDIR.into()),
             (S_IFREG, Some(inode)) => self.permit(inode, libc::S_IWUSR).and_then(|()| self.resize(inode, length)),
@@ -163,24 +170,38 @@ impl Machine {
         Ok(position)
     }
 
+    /// The monotonic clock advances, and Linux writes old changes back.
+    pub(super) fn write_back(&mut self, before: Time, now: Time) {
+        if before / WRITEBACK != now / WRITEBACK {
+            for inode in self.mirrors.keys().copied().collect::<Vec<_>>() {
+                // The next call on the file reports what went wrong.
+                self.stored += self.copy_stores(inode, WHOLE).unwrap_or(0);
+            }
+        }
+        self.files.age(before, now);
+    }
+
     /// Asks the world's disk for a sync.
-    pub(super) fn begin_sync(&mut self, inode: Inode) -> Answer<Sync> {
+    pub(super) fn begin_sync(&mut self, inode: Inode, scope: Scope) -> Answer<Sync> {
         self.take_stores(inode, WHOLE)?;
-        let sync = self.files.begin_sync(inode);
+        let sync = self.files.begin_sync(inode, scope);
         self.effects.push(Effect::Sync(sync));
         self.note_file_step(0, &self.files.path_of(inode).unwrap_or_default());
         Ok(sync)
     }
 
     /// Makes the call wait for a sync, and then return `result`.
-    pub(super) fn sync_inode(&mut self, inode: Inode, result: i64) -> Answer {
-        Err(Stop::Wait(Wait::Sync(self.begin_sync(inode)?, result)))
+    pub(super) fn sync_inode(&mut self, inode: Inode, scope: Scope, result: i64) -> Answer {
+        if self.files.attributes(inode).is_in_memory {
+            return Ok(result);
+        }
+        Err(Stop::Wait(Wait::Sync(self.begin_sync(inode, scope)?, result)))
     }
 
-    pub(super) fn sync(&mut self, fd: Fd) -> Answer {
+    pub(super) fn sync(&mut self, fd: Fd, scope: Scope) -> Answer {
         let id = self.usable(fd)?;
         match self.opens[&id].kind {
-            Kind::File(inode) | Kind::Directory { inode: Some(inode), .. } => self.sync_inode(inode, 0),
+            Kind::File(inode) | Kind::Directory { inode: Some(inode), .. } => self.sync_inode(inode, scope, 0),
             Kind::Host(_) | Kind::Directory { .. } => Ok(0),
             _ => Err(Errno::INVAL.into()),
         }
@@ -188,7 +209,7 @@ impl Machine {
 
     /// `sync`, or `syncfs` for the file system of a descriptor.
     pub(super) fn sync_all(&mut self, fd: Option<Fd>) -> Answer {
-        if fd.map(|fd| self.status_of(fd)).transpose()?.is_some_and(|status| status.on_disk().is_none()) {
+        if fd.map(|fd| self.status_of(fd)).transpose()?.is_some_and(|status| status.device != DISK) {
             return Ok(0);
         }
         for inode in self.mirrors.keys().copied().collect::<Vec<_>>() {

@@ -6,10 +6,12 @@ use rustix::io::Errno;
 use sim::Time;
 use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
 
+use super::choice::Position;
 use super::clocks::is_wall;
 use super::operands::{Address, Flags};
 use super::priorities::Wishes;
 use super::signals::ThreadSignals;
+use super::spinning::Spins;
 use super::{Answer, Id, Machine, Stop, Thread, Wait, refused};
 use crate::process::{Call, Context, SLOTS, register};
 
@@ -44,6 +46,8 @@ impl Thread {
             robust_list: 0,
             previous: 0,
             calls: 0,
+            position: Position::default(),
+            spins: Spins::default(),
             name: [0; 16],
             wishes: Wishes::default(),
             signals: ThreadSignals::default(),

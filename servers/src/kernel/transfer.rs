@@ -9,6 +9,7 @@ use sim::base::random::prf;
 use super::operands::{Buffer, Fd, Offset, Operands, field};
 use super::socket_data::{Envelope, MessageFlags, Received};
 use super::{Answer, Effect, Kind, Machine, Stop, Wait, refused};
+use crate::model::files::Scope;
 use crate::model::ready::{ERROR, HUNG_UP, IN, OUT};
 
 /// The most bytes that one attempt of a call moves.
@@ -168,7 +169,7 @@ impl Machine {
             }
             Kind::Host(file) => {
                 let mut bytes = vec![0; most];
-                let count = file.read_at(&mut bytes, start as u64).map_err(|_| Errno::IO)?;
+                let count = file.file.read_at(&mut bytes, start as u64).map_err(|_| Errno::IO)?;
                 bytes.truncate(count);
                 bytes
             }
@@ -207,8 +208,8 @@ impl Machine {
     pub(super) fn finish_write(&mut self, fd: Fd, transfer: &Transfer, written: usize) -> Answer {
         let open = self.open_of(fd)?;
         match open.kind {
-            Kind::File(inode) if (open.flags | transfer.open_flags) & libc::O_DSYNC != 0 => {
-                self.sync_inode(inode, written as i64)
+            Kind::File(inode) if let Some(scope) = Scope::of_writes(open.flags | transfer.open_flags) => {
+                self.sync_inode(inode, scope, written as i64)
             }
             _ => Ok(written as i64),
         }

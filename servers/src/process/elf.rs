@@ -111,7 +111,7 @@ impl Elf {
     }
 
     /// The address at which its first segment is linked.
-    pub(super) fn first_address(&self) -> u64 {
+    pub fn first_address(&self) -> u64 {
         self.segments.iter().map(|it| it.address / PAGE * PAGE).min().unwrap_or(0)
     }
 

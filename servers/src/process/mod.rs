@@ -5,6 +5,7 @@ mod context;
 mod elf;
 mod maps;
 mod pinning;
+mod probe;
 mod program;
 #[allow(dead_code, reason = "some of it is for the loader")]
 mod protocol;
@@ -31,6 +32,7 @@ use rustix::process::{Pid, Resource, Rlimit, Signal, WaitOptions, getrlimit, kil
 
 pub(crate) use elf::{Elf, Format, Invocation};
 pub(crate) use pinning::Pinned;
+pub(crate) use probe::Probe;
 pub use program::Program;
 pub(crate) use protocol::{
     BUSY_MILLISECONDS, Context, EXTENDED_BYTES, LOADER, SLOTS, TURN_CALLS, Turn, keeps_turn, register,

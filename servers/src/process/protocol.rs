@@ -18,14 +18,16 @@ pub const EVENTS_MAX: usize = 56;
 /// The bytes that are kept for the `xsave` area of a thread.
 pub const EXTENDED_BYTES: usize = 3840;
 /// The milliseconds of processor time after which a running program is reported as [`report::BUSY`].
-pub const BUSY_MILLISECONDS: u64 = 100;
+pub const BUSY_MILLISECONDS: u64 = 10;
+/// With this flag, the processor traps after each instruction.
+pub const TRAP_FLAG: u64 = 0x100;
 /// A thread's turn ends at one in so many system calls.
 pub const TURN_CALLS: u64 = 8;
 
 /// Whether no other thread runs before this call returns: `mmap`, `munmap`, `brk`, `rt_sigprocmask`, `mremap` and `madvise`.
 ///
-/// Allocators and garbage collectors make these calls while other threads may spin for them without any system call. Nothing
-/// could interrupt such a thread at the same instruction in every run.
+/// Allocators and garbage collectors make these calls while other threads may spin for them without any system call. It takes
+/// milliseconds to find such a thread.
 pub fn keeps_turn(call: u64) -> bool {
     matches!(call, 9 | 11 | 12 | 14 | 25 | 28)
 }
@@ -46,14 +48,15 @@ pub mod register {
     pub const R10: usize = 2;
     pub const RDI: usize = 8;
     pub const RSI: usize = 9;
+    pub const RBX: usize = 11;
     pub const RDX: usize = 12;
     pub const RAX: usize = 13;
     pub const RCX: usize = 14;
     pub const RSP: usize = 15;
     pub const RIP: usize = 16;
     pub const FLAGS: usize = 17;
-    /// The error code and the number of the last processor exception.
-    pub const EXCEPTION: [usize; 2] = [19, 20];
+    /// The error code, the number and the address of the last processor exception.
+    pub const EXCEPTION: [usize; 3] = [19, 20, 22];
     pub const FS: usize = 23;
     pub const GS: usize = 24;
 }
@@ -87,6 +90,9 @@ pub mod order {
     pub const GO_ON: u64 = 4;
     /// After that report: the turn ends, and only vopr resumes the thread.
     pub const END_TURN: u64 = 5;
+    /// After [`super::report::BUSY`]: the thread runs one instruction. The report has the signal that ends it, and the signal's
+    /// address.
+    pub const STEP: u64 = 6;
 }
 
 /// The operands of [`order::RUN`].
@@ -143,7 +149,7 @@ pub type Header = [u64; 3];
 pub mod report {
     /// An order is done. The value is its result, or after a turn the new number of readings.
     pub const DONE: u64 = 0;
-    /// The program is still computing.
+    /// The thread whose slot is the value is still computing. The turn waits for an order, as after [`TRAP`].
     pub const BUSY: u64 = 1;
     /// A thread has got `SIGTRAP`, and the turn waits for an order. The value has the thread's slot in its lower half and the
     /// signal's code in the upper one. The signal's address takes the place of the number of events.

@@ -7,13 +7,11 @@ use std::os::unix::fs::FileExt;
 use rustix::io::Errno;
 
 use super::context::address_of;
-use super::protocol::{order, register};
+use super::protocol::{TRAP_FLAG, order, register};
 use super::{PAGE, Process};
 
 /// The instruction `int3`.
 pub(crate) const BREAKPOINT: u8 = 0xCC;
-/// With this flag, the processor traps after each instruction.
-const TRAP_FLAG: u64 = 0x100;
 
 /// A change of one byte of code.
 #[derive(Clone, Copy)]

@@ -31,6 +31,8 @@ pub(crate) enum Event {
     Entered(usize),
     /// vopr has stopped it between two instructions.
     Preempted,
+    /// The same, since it spins in a state with this hash.
+    Spun(u64),
 }
 
 /// A thread has got `SIGTRAP`, with this code and address.
@@ -42,8 +44,8 @@ pub(crate) struct Trap {
 }
 
 pub(crate) enum Report {
-    /// The turn goes on.
-    Busy,
+    /// The thread of this slot is still computing. The turn waits for [`Process::leave_trap`].
+    Busy(usize),
     /// The turn waits for [`Process::leave_trap`].
     Trap(Trap),
     /// The turn is over. Each event comes with the slot of its thread.
@@ -58,7 +60,7 @@ impl Process {
     pub fn next_report(&mut self) -> Result<Report, String> {
         let [kind, readings, count]: Header = self.receive()?;
         if kind == report::BUSY {
-            return Ok(Report::Busy);
+            return Ok(Report::Busy(readings as usize % SLOTS));
         } else if kind == report::TRAP {
             let (slot, code) = (readings as usize % SLOTS, (readings >> 32) as i32);
             return Ok(Report::Trap(Trap { slot, code, address: count }));

@@ -42,6 +42,9 @@ pub(crate) struct Common {
     /// Print more details
     #[arg(short, long, global = true, help_heading = EVERYWHERE)]
     pub verbose: bool,
+    /// For servers: write each system call to this file, as strace does
+    #[arg(long, global = true, hide_short_help = true, value_name = "FILE", help_heading = EVERYWHERE)]
+    pub trace_calls: Option<PathBuf>,
     /// Run the case that the parent process hands over in this process, and write the outcome into a file
     #[arg(long, global = true, hide = true, num_args = 0..=1, require_equals = true, value_name = "FILE")]
     #[allow(clippy::option_option, reason = "`--here` is not `--here=FILE`")]

@@ -39,6 +39,8 @@ pub(crate) struct Role {
     #[serde(skip)]
     pub name: String,
     pub nodes: Option<u8>,
+    /// The folder or the archive with the files of its machines.
+    pub root: Option<Spanned<String>>,
     pub node: Option<Command>,
     /// Further processes on the machine of each node.
     pub sidecars: Commands,
@@ -76,6 +78,7 @@ pub(crate) struct Keys {
     pub separator: Option<String>,
     environment: BTreeMap<String, String>,
     files: BTreeMap<String, String>,
+    pub root: Option<Spanned<String>>,
     roles: BTreeMap<Spanned<String>, Role>,
 
     pub setup: Commands,

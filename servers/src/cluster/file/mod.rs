@@ -6,14 +6,15 @@ mod layout;
 mod misplaced;
 pub(crate) mod observations;
 mod placeholders;
+mod roots;
 mod shell;
 mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use scenarios::__private::Roster;
 use scenarios::Layout;
@@ -30,6 +31,7 @@ pub(crate) use values::{Command, PowerLoss};
 
 use crate::kernel::{DATA, TEMPORARY};
 use crate::process::{Launch, Program};
+use crate::root::Root;
 
 /// The number of nodes if neither the file nor a scenario states one.
 const NODES: u8 = 3;
@@ -56,10 +58,14 @@ pub struct Cluster {
     pub(crate) admin: Admin,
     /// The folder of the file.
     here: String,
+    /// The roots by their values of the key `root`. That of the host has none.
+    roots: BTreeMap<Option<String>, Arc<Root>>,
+    /// The file itself.
+    text: String,
     layout: Layout,
     pub(crate) roster: Roster,
-    /// The programs that were checked.
-    programs: Mutex<BTreeMap<PathBuf, Program>>,
+    /// The programs that were checked, by their roots and their names.
+    programs: Mutex<BTreeMap<(Option<String>, String), Program>>,
     /// The speed that `pace.rs` has measured.
     pub(crate) measured_speed: OnceLock<u8>,
     pub(crate) test_duration: OnceLock<Result<Time, String>>,
@@ -87,6 +93,8 @@ impl Cluster {
         let admin = Admin::read(&keys, text)?;
         let (layout, roster, programs, measured_speed) = Default::default();
         let mut cluster = Cluster {
+            roots: roots::open(&keys, &roles, Path::new(&here))?,
+            text: text.into(),
             keys,
             roles,
             admin,
@@ -112,9 +120,9 @@ impl Cluster {
 
     /// Fails if a line of a command looks like a second command.
     fn check_lines(&self, command: &Command, place: Place) -> Result<(), String> {
-        let is_program = |path: PathBuf| path.metadata().is_ok_and(|it| it.is_file() && it.mode() & 0o111 != 0);
+        let is_program = |path: PathBuf| self.root(place).is_executable(&path);
         for word in &command.joined {
-            if BUILT_INS.contains(&&**word) || self.locate(&self.fill(word, place)?).is_ok_and(is_program) {
+            if BUILT_INS.contains(&&**word) || self.locate(&self.fill(word, place)?, place).is_ok_and(is_program) {
                 return Err(format!(
                     "the line that begins with `{word}` would be arguments of `{}`; join two commands with `&&`, or indent a line that continues one",
                     command.words[0]
@@ -130,9 +138,14 @@ impl Cluster {
 
     /// The programs of all commands, and the files among their arguments.
     pub(crate) fn named_files(&self) -> BTreeSet<PathBuf> {
-        let launches = self.commands().into_iter().filter_map(|(command, place)| self.launch(command, place).ok());
-        let paths = launches.flat_map(|it| it.arguments.into_iter().map(PathBuf::from).chain([it.program.path]));
-        paths.filter(|path| path.is_absolute() && path.is_file()).collect()
+        let mut files: BTreeSet<_> = self.roots.values().filter_map(|root| root.archive().map(PathBuf::from)).collect();
+        for (command, place) in self.commands() {
+            let Ok(Launch { program, arguments, .. }) = self.launch(command, place) else { continue };
+            let paths =
+                arguments.into_iter().map(PathBuf::from).chain([program.path]).filter(|path| path.is_absolute());
+            files.extend(paths.filter_map(|path| self.root(place).holder_of(path.as_os_str().as_bytes())));
+        }
+        files
     }
 
     pub(crate) fn workload_in_words(&self) -> String {
@@ -160,15 +173,20 @@ impl Cluster {
         all
     }
 
-    /// A start of each program that nodes and their sidecars run.
-    pub(crate) fn server_launches(&self) -> BTreeMap<PathBuf, Launch> {
+    /// A start of each program that nodes and their sidecars run, by the real file that holds the program.
+    pub(crate) fn server_launches(&self) -> BTreeMap<PathBuf, (Launch, Arc<Root>)> {
         let nodes = self.usual_nodes();
         let of_node = |id| {
             let Role { node, sidecars, join, upgrade, .. } = self.role(id, nodes);
             let commands = [node, join, upgrade].into_iter().flatten().chain(&sidecars.0);
-            commands.filter_map(move |command| self.launch(command, Place::of(id, nodes)).ok())
+            let place = Place::of(id, nodes);
+            commands.filter_map(move |command| {
+                let launch = self.launch(command, place).ok()?;
+                let holder = self.root(place).holder_of(launch.program.path.as_os_str().as_bytes())?;
+                Some((holder, (launch, self.root(place).clone())))
+            })
         };
-        (0..nodes).flat_map(of_node).map(|launch| (launch.program.path.components().collect(), launch)).collect()
+        (0..nodes).flat_map(of_node).collect()
     }
 
     /// The number of nodes that the file states.
@@ -319,23 +337,14 @@ impl Cluster {
     /// What to start for a command at a place. Each program is checked once.
     pub(crate) fn launch(&self, command: &Command, place: Place) -> Result<Launch, String> {
         let mut arguments = self.words(command, place)?;
-        let (path, environment) = (self.locate(&arguments.remove(0))?, self.environment(place)?);
+        let name = arguments.remove(0);
+        let environment = self.environment(place)?;
+        let key = (self.root_name(place), name.clone());
         let mut programs = self.programs.lock().unwrap_or_else(PoisonError::into_inner);
-        if !programs.contains_key(&path) {
-            programs.insert(path.clone(), Program::check(&path, &environment)?);
+        if !programs.contains_key(&key) {
+            programs.insert(key.clone(), self.root(place).check_program(&self.locate(&name, place)?, &environment)?);
         }
-        Ok(Launch { program: programs[&path].clone(), arguments, environment })
-    }
-
-    /// A name with a slash is relative to the file. Any other name is looked up in `PATH`.
-    fn locate(&self, name: &str) -> Result<PathBuf, String> {
-        if name.contains('/') {
-            return Ok(Path::new(&self.here).join(name));
-        }
-        let folders = std::env::var_os("PATH").unwrap_or_default();
-        let mut candidates = std::env::split_paths(&folders).map(|folder| folder.join(name));
-        let missing = || format!("there is no `{name}` in PATH; install it, or write ./{name} for one beside the file");
-        candidates.find(|path| path.is_absolute() && path.is_file()).ok_or_else(missing)
+        Ok(Launch { program: programs[&key].clone(), arguments, environment })
     }
 
     /// Advice for a command that has failed, if an argument looks like a path relative to the cluster file.
@@ -368,7 +377,10 @@ mod tests {
         let text = "nodes = 2\nmaelstrom = true\nseparator = ';'\nnode = 'a && {here}/b {members} {id} ${id}'";
         let cluster = Cluster::read(text, "/c d".into()).unwrap();
         let (command, place) = cluster.commands()[0];
-        assert_eq!(cluster.words(command, place).unwrap()[2], "a && '/c d'/b '10.0.0.1;10.0.0.2' 0 ${id}");
+        assert_eq!(
+            cluster.words(command, place).unwrap()[2],
+            "a && /vopr-host/_/_/_/_/here/b '10.0.0.1;10.0.0.2' 0 ${id}"
+        );
     }
 
     #[test]

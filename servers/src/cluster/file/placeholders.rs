@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::{Cluster, Command, shell};
 use crate::model::network::address_of;
+use crate::root::HERE;
 
 /// The machine for which a text is filled in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,7 +60,8 @@ impl Cluster {
         for part in parts {
             let (name, rest) = part.split_once('}').unwrap_or(("", part));
             let is_word = !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_lowercase());
-            match self.value(name, place)? {
+            let value = if name == "here" { Some(self.here_before(rest).into()) } else { self.value(name, place)? };
+            match value {
                 Some(_) if is_script && is_word && all.ends_with('$') => all.extend(["{", part]),
                 // A list with spaces is meant to be split, and a `member` may have variables and quotes.
                 Some(value)
@@ -111,7 +113,7 @@ impl Cluster {
             "members" => {
                 group.map(member).collect::<Result<Vec<_>, _>>()?.join(self.keys.separator.as_deref().unwrap_or(","))
             }
-            "here" => self.here.clone(),
+            "here" => HERE.into(),
             _ => return Ok(None),
         }))
     }
@@ -129,7 +131,7 @@ mod tests {
         let fill = |text| cluster.fill(text, Place { id: 2, nodes: 3, target: Some(1) }).unwrap();
         assert_eq!(
             fill("{here}/n{id} { id = {number} } {} {a.b} ${home} {index}"),
-            "/a/n2 { id = 3 } {} {a.b} ${home} 1"
+            "/vopr-host/_/_/_/_/here/n2 { id = 3 } {} {a.b} ${home} 1"
         );
         assert_eq!(fill("[{members}] {address} {addresses}"), "[1=n0,2=n1,3=n2] 10.0.0.3 10.0.0.1,10.0.0.2,10.0.0.3");
         assert_eq!(fill("{db.members} {proxy.address} {target.member}"), "2=n1,3=n2 10.0.0.1 2=n1");

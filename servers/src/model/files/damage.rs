@@ -59,7 +59,7 @@ impl Files {
             _ => return None,
         };
         let number = usize::checked_rem(number, records.len())?;
-        let bytes = self.bytes_of(&records[number]);
+        let bytes = &mut self.bytes_of(&records[number])[..];
         let (written, length) = (bytes.to_vec(), bytes.len());
         let mut flip = |bits: Range<usize>| bits.for_each(|bit| bytes[bit / 8 % length] ^= 1 << (bit % 8));
         match what {
@@ -77,20 +77,21 @@ impl Files {
                 overwrite(bytes, &records[number].before);
             }
         }
+        self.replace(&records[number], bytes);
         let mut changed = Vec::from_iter(self.changed(&records[number], &written));
         if away > 0 {
             let other = &records[(number + away) % records.len()];
-            let before = self.bytes_of(other).to_vec();
-            overwrite(self.bytes_of(other), &written);
+            let before = self.bytes_of(other);
+            self.replace(other, &written[..length.min(before.len())]);
             changed.extend(self.changed(other, &before));
         }
         Some(if changed.is_empty() { "no byte".into() } else { changed.join(" and ") })
     }
 
     /// The bytes of a record that differ from those before, in words.
-    fn changed(&mut self, record: &Record, before: &[u8]) -> Option<String> {
+    fn changed(&self, record: &Record, before: &[u8]) -> Option<String> {
         let path = self.path_of(record.inode).unwrap_or_else(|| "a removed file".into());
-        let bytes = record.place.clone().zip(self.bytes_of(record).iter().zip(before));
+        let bytes = record.place.clone().zip(self.bytes_of(record).into_iter().zip(before.iter().copied()));
         let mut offsets = bytes.filter(|(_, (now, before))| now != before).map(|(offset, _)| offset);
         Some(match (offsets.next()?, offsets.next_back()) {
             (only, None) => format!("byte {only} of {}", path.escape_ascii()),
@@ -98,8 +99,12 @@ impl Files {
         })
     }
 
-    fn bytes_of(&mut self, record: &Record) -> &mut [u8] {
-        self.nodes.entry(record.inode).or_default().durable.part(record.place.clone())
+    fn bytes_of(&self, record: &Record) -> Vec<u8> {
+        self.nodes[&record.inode].durable.read(record.place.start, record.place.len())
+    }
+
+    fn replace(&mut self, record: &Record, bytes: &[u8]) {
+        self.node(record.inode).durable.write(record.place.start, bytes);
     }
 
     /// Forgets the cache, if the power has failed.
@@ -120,7 +125,7 @@ mod tests {
     use sim::Target;
 
     use super::*;
-    use crate::model::files::ROOT;
+    use crate::model::files::{ROOT, Scope};
 
     /// What a file of three synced writes holds before and after a restart, and the words for the damage.
     fn damaged(what: ActionKind, spares_last: bool) -> [String; 3] {
@@ -128,7 +133,7 @@ mod tests {
         let inode = files.create((ROOT, "a".into()), libc::S_IFREG).unwrap();
         for (start, bytes) in [(0, b"abcd"), (4, b"efgh"), (8, b"ijkl")] {
             files.write(inode, start, bytes.into());
-            files.end_sync(files.begin_sync(inode), true);
+            files.end_sync(files.begin_sync(inode, Scope::All), true);
         }
         let words = files.damage(what, spares_last).unwrap();
         let text = |files: &Files| String::from_utf8_lossy(&files.content(inode).read(0, 99)).replace('\0', ".");
@@ -150,7 +155,7 @@ mod tests {
         ] {
             assert_eq!(damaged(what, false)[..2], ["abcdefghijkl", expected], "{what}");
         }
-        let words = |what| damaged(what, false)[2].replace(crate::model::files::MOUNT, "");
+        let words = |what| damaged(what, false)[2].clone();
         assert_eq!(words(ActionKind::BitFlip { target, zone, record, bit: 13 }), "byte 5 of /a");
         let misdirected = ActionKind::MisdirectedWrite { target, zone, record, away: 1 };
         assert_eq!(words(misdirected), "bytes 4 to 7 of /a and bytes 0 to 3 of /a");

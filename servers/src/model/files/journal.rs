@@ -1,8 +1,9 @@
 //! What a sync makes durable.
 //!
 //! On ext4, changes of names and lengths go through one journal, in order. The sync of a file or a directory commits the journal
-//! up to the last change of that inode. A rename that replaces a file is committed only after the content of the new file
-//! (the default mount option `auto_da_alloc`).
+//! up to the last change of that inode, and `fdatasync` only up to the last change of its length or its blocks. A file that
+//! replaces another by a rename has its length when the rename is committed (the mount option `auto_da_alloc`). Its content
+//! may still be missing (`dioread_nolock`). Both options are defaults.
 //!
 //! POSIX promises less: the sync of a file covers its content, and only the sync of a directory covers the names in it.
 //!
@@ -11,8 +12,33 @@
 use std::collections::BTreeSet;
 
 use serde::Deserialize;
+use sim::Time;
+use sim::base::time::SECOND;
 
 use super::{Change, Files, Inode, Name, Names};
+
+/// Linux writes a page back when it has been dirty for 30 s. It looks every 5 s, and ext4 commits its journal as often.
+pub(crate) const WRITEBACK: Time = 40 * SECOND;
+
+/// What the sync of a file covers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Scope {
+    /// As `fdatasync`.
+    Data,
+    /// As `fsync`.
+    All,
+}
+
+impl Scope {
+    /// The sync that follows each write to a file with these flags.
+    pub fn of_writes(flags: i32) -> Option<Scope> {
+        (flags & libc::O_DSYNC != 0).then_some(if flags & libc::O_SYNC == libc::O_SYNC {
+            Scope::All
+        } else {
+            Scope::Data
+        })
+    }
+}
 
 /// What a power failure may do to files that were not synced.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -33,6 +59,8 @@ pub struct Sync {
     pub(super) inode: Option<Inode>,
     /// It covers the changes up to this number.
     last: u64,
+    /// It commits the journal at least up to this number. `None` if it leaves the journal alone.
+    commits: Option<u64>,
 }
 
 #[derive(Clone, Debug)]
@@ -84,23 +112,42 @@ impl Files {
         self.file_system = file_system;
     }
 
-    pub(crate) fn begin_sync(&self, inode: Inode) -> Sync {
-        Sync { inode: Some(inode), last: self.nodes[&inode].last_change }
+    pub(crate) fn begin_sync(&self, inode: Inode, scope: Scope) -> Sync {
+        let node = &self.nodes[&inode];
+        let commits = if scope == Scope::All || self.is_directory(inode) {
+            Some(node.last_change)
+        } else {
+            Some(node.last_allocation).filter(|number| *number > self.committed_by_ext4)
+        };
+        Sync { inode: Some(inode), last: self.count, commits }
     }
 
     pub(crate) fn begin_sync_of_all(&self) -> Sync {
-        Sync { inode: None, last: self.count }
+        Sync { inode: None, last: self.count, commits: Some(self.count) }
     }
 
-    pub(crate) fn end_sync(&mut self, Sync { inode, last }: Sync, succeeds: bool) {
+    pub(crate) fn end_sync(&mut self, Sync { inode, last, commits }: Sync, succeeds: bool) {
         for file in inode.map_or_else(|| self.nodes.keys().copied().collect(), |inode| vec![inode]) {
             if succeeds { self.write_back(file, last) } else { self.drop_writes(file, last) }
         }
-        if succeeds {
-            self.committed_by_ext4 = self.committed_by_ext4.max(last);
+        if let Some(commits) = commits.filter(|_| succeeds) {
+            self.committed_by_ext4 = self.committed_by_ext4.max(commits);
+            self.last_commit = self.last_commit.max(last);
             let directory = inode.filter(|_| self.file_system == FileSystem::Posix);
             let is_inside = |entry: &Entry, directory| entry.operation.edits().iter().any(|(it, _)| it.0 == directory);
-            self.commit(|entry| entry.number <= last && directory.is_none_or(|it| is_inside(entry, it)));
+            self.commit(|entry| entry.number <= commits && directory.is_none_or(|it| is_inside(entry, it)));
+        }
+    }
+
+    /// The monotonic clock goes from `before` to `now`. Makes the changes durable that Linux has written back by then.
+    pub(crate) fn age(&mut self, before: Time, now: Time) {
+        let second = before.next_multiple_of(SECOND);
+        match self.ages.back_mut() {
+            Some((time, last)) if *time >= second || *last == self.count => *last = self.count,
+            _ => self.ages.push_back((second, self.count)),
+        }
+        while let Some((_, last)) = self.ages.pop_front_if(|(time, _)| *time + WRITEBACK <= now) {
+            self.end_sync(Sync { inode: None, last, commits: Some(last) }, true);
         }
     }
 
@@ -145,10 +192,24 @@ impl Files {
         for Entry { number, operation } in committed {
             operation.apply(&mut self.durable_names);
             match (operation, self.file_system) {
-                (Operation::Rename { inode, replaces: true, .. }, FileSystem::Ext4) => self.write_back(inode, number),
+                (Operation::Rename { inode, replaces: true, .. }, FileSystem::Ext4) => {
+                    self.commit_appends(inode, number);
+                }
                 (Operation::Rename { inode, replaces: true, .. }, _) => self.node(inode).flushed_by_ext4 = number,
                 (Operation::Resize(inode), FileSystem::Ext4) => self.commit_length(inode, number),
                 _ => {}
+            }
+        }
+    }
+
+    /// Makes the length durable that the writes up to this number have given a file. The writes stay pending.
+    fn commit_appends(&mut self, inode: Inode, last: u64) {
+        let node = self.node(inode);
+        for (_, change) in node.pending.iter().take_while(|(number, _)| *number <= last) {
+            if let Change::Write(start, bytes) = change
+                && !bytes.is_empty()
+            {
+                node.durable.resize(node.durable.len().max(start + bytes.len()));
             }
         }
     }

@@ -1,39 +1,44 @@
 //! A file system with a page cache. This file has what programs see: inodes, their names and their content.
 //!
 //! `journal` says what a sync makes durable, `power` what a power failure leaves, and `damage` corrupts durable bytes.
+//! `layer` lays all of it over the machine's root.
 //!
-//! Left out: owners (all files belong to one user), extended attributes, and writeback that nobody asked for.
+//! Left out: owners (all files belong to one user), and extended attributes.
 
 mod content;
 mod damage;
+#[cfg(test)]
+mod ext4_tests;
 mod journal;
+mod layer;
 mod power;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
 
 use libc::{S_IFDIR, S_IFMT};
 use rustix::io::Errno;
 use sim::Time;
-use sim::base::time::SECOND;
+use sim::base::time::{MILLISECOND, SECOND};
 
 pub(crate) use content::Content;
 use damage::Records;
 use journal::{Entry, Operation};
 pub use journal::{FileSystem, Sync};
+pub(crate) use journal::{Scope, WRITEBACK};
 pub use power::Losses;
 
 use super::network::Network;
+use crate::root::join;
 
 /// The number of a file or a directory.
 pub(crate) type Inode = u64;
 pub(crate) const ROOT: Inode = 1;
-/// The path of the root.
-pub(crate) const MOUNT: &str = "/vopr";
-/// The directory below the root that stands for `/dev/shm`. A power failure empties it.
-pub(crate) const SHARED_MEMORY: &str = "shm";
+
 pub(crate) const SECTOR: usize = 512;
 pub(crate) const PAGE: usize = 4096;
+/// The longest step of the clock from which Linux takes the times of files.
+const JIFFY: Time = 10 * MILLISECOND;
 
 /// A directory and a name in it.
 pub(crate) type Name = (Inode, Vec<u8>);
@@ -65,6 +70,10 @@ pub(crate) struct Attributes {
     pub changed: i128,
     /// Where a symbolic link leads.
     pub target: Vec<u8>,
+    /// Whether it is on no disk, like the files in `/dev/shm`. A power failure empties such a directory.
+    pub is_in_memory: bool,
+    /// The path in the root of which it is a copy. A directory also shows the entries that it has there.
+    pub origin: Option<Vec<u8>>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -76,9 +85,11 @@ struct Node {
     pending: Vec<(u64, Change)>,
     /// The bytes that failed syncs have dropped, and that the cache still shows.
     dropped: Vec<Range<usize>>,
-    /// The number of the last change of its content, its names or its entries.
+    /// The number of the last change of its inode, which `fsync` commits.
     last_change: u64,
-    /// Under POSIX: ext4 would have written its changes up to this number back, since it has replaced another file.
+    /// The number of its creation or of the last change of its length or its blocks, which `fdatasync` commits.
+    last_allocation: u64,
+    /// Under POSIX: ext4 would have the length that it had at this number, since it has replaced another file.
     flushed_by_ext4: u64,
 }
 
@@ -98,6 +109,12 @@ pub struct Files {
     file_system: FileSystem,
     /// ext4 would have committed the journal up to this number.
     committed_by_ext4: u64,
+    /// The number of the last change before a sync that may have committed the whole journal.
+    last_commit: u64,
+    /// Times of the monotonic clock, each with the number of the last change before it.
+    ages: VecDeque<(Time, u64)>,
+    /// The names that no longer show what the root has there.
+    covered: BTreeSet<Name>,
     losses: Losses,
     /// Decides the order of the names in a directory.
     pub(crate) salt: Option<u64>,
@@ -107,7 +124,7 @@ pub struct Files {
 
 impl Default for Files {
     fn default() -> Self {
-        let attributes = Attributes { mode: S_IFDIR | 0o755, ..Attributes::default() };
+        let attributes = Attributes { mode: S_IFDIR | 0o755, origin: Some("/".into()), ..Attributes::default() };
         Files {
             nodes: [(ROOT, Node { attributes, ..Node::default() })].into(),
             names: Names::new(),
@@ -118,6 +135,9 @@ impl Default for Files {
             now: None,
             file_system: FileSystem::default(),
             committed_by_ext4: 0,
+            last_commit: 0,
+            ages: VecDeque::new(),
+            covered: BTreeSet::new(),
             losses: Losses::default(),
             salt: None,
             survivor: None,
@@ -163,10 +183,10 @@ impl Files {
     /// An absolute path of an inode, unless it was removed.
     pub(crate) fn path_of(&self, inode: Inode) -> Option<Vec<u8>> {
         if inode == ROOT {
-            return Some(MOUNT.into());
+            return Some("/".into());
         }
         let ((directory, name), _) = self.names.iter().find(|(_, named)| **named == inode)?;
-        Some([&self.path_of(*directory)?[..], b"/", name].concat())
+        Some(join(&self.path_of(*directory)?, name))
     }
 
     /// One of the `S_IF` constants.
@@ -223,12 +243,15 @@ impl Files {
             return Err(Errno::EXIST);
         }
         let inode = self.create_unnamed(mode);
-        self.link(name, inode).map(|()| inode)
+        self.node(inode).attributes.is_in_memory = self.attributes(name.0).is_in_memory;
+        self.link(name, inode)?;
+        self.node(inode).last_allocation = self.count;
+        Ok(inode)
     }
 
     pub(crate) fn create_unnamed(&mut self, mode: u32) -> Inode {
         let now = self.now();
-        let attributes = Attributes { mode, accessed: now, modified: now, changed: now, target: Vec::new() };
+        let attributes = Attributes { mode, accessed: now, modified: now, changed: now, ..Attributes::default() };
         self.count += 1;
         self.nodes.insert(self.count, Node { attributes, ..Node::default() });
         self.count
@@ -285,7 +308,9 @@ impl Files {
             }
         }
         operation.apply(&mut self.names);
-        self.journal.push(Entry { number: self.count, operation });
+        if operation.edits().iter().any(|(name, _)| !self.attributes(name.0).is_in_memory) {
+            self.journal.push(Entry { number: self.count, operation });
+        }
     }
 
     /// The caller bounds the size.
@@ -308,7 +333,9 @@ impl Files {
         let is_new = length != self.content(inode).len();
         if is_new {
             self.change(inode, Change::Resize(length));
-            self.journal.push(Entry { number: self.count, operation: Operation::Resize(inode) });
+            if !self.attributes(inode).is_in_memory {
+                self.journal.push(Entry { number: self.count, operation: Operation::Resize(inode) });
+            }
         } else {
             self.touch(inode).modified = self.now();
         }
@@ -316,11 +343,43 @@ impl Files {
 
     fn change(&mut self, inode: Inode, change: Change) {
         self.count += 1;
-        self.touch(inode).modified = self.now();
         let number = self.count;
+        let now = self.now();
         let node = self.node(inode);
+        if !matches!(&change, Change::Write(start, bytes) if node.cached.is_written(&(*start..start + bytes.len()))) {
+            node.last_allocation = number;
+        }
+        // An overwrite changes the inode only if that gets another time.
+        if node.last_allocation == number || now.abs_diff(node.attributes.modified) >= JIFFY.into() {
+            node.last_change = number;
+        }
+        node.attributes.modified = now;
+        node.attributes.changed = now;
         change.apply(&mut node.cached);
-        node.pending.push((number, change));
+        if !node.attributes.is_in_memory {
+            node.pending.push((number, change));
+        }
+    }
+
+    /// Checks the model itself. A mistake in it would otherwise look like a bug of the server.
+    fn assert_invariants(&self) {
+        assert!(self.journal.is_sorted_by(|one, next| one.number < next.number), "the journal is in order");
+        let mut names = self.durable_names.clone();
+        self.journal.iter().for_each(|entry| entry.operation.apply(&mut names));
+        let on_disk = |((directory, _), _): &(&Name, &Inode)| !self.attributes(*directory).is_in_memory;
+        assert!(
+            self.names.iter().filter(on_disk).eq(&names),
+            "the journal leads from the durable names to the present ones"
+        );
+        for ((directory, _), inode) in &self.names {
+            assert!(
+                self.is_directory(*directory) && self.nodes.contains_key(inode),
+                "a name is in a directory, and has a file"
+            );
+        }
+        for node in self.nodes.values() {
+            assert!(node.pending.is_sorted_by(|one, next| one.0 < next.0), "the changes of a file are in order");
+        }
     }
 
     /// Reads a file from the disk again, so that the bytes which a failed sync has dropped no longer show.
@@ -345,7 +404,7 @@ impl Files {
                 (node.cached, node.durable, node.pending) = Default::default();
             }
             let pending = node.pending.iter().map(|(_, it)| if let Change::Write(_, it) = it { it.len() } else { 0 });
-            bytes += node.cached.head().len().max(node.durable.head().len()).max(pending.sum());
+            bytes += node.cached.bytes_in_memory().max(node.durable.bytes_in_memory()).max(pending.sum());
         }
         bytes
     }

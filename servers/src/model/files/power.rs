@@ -2,7 +2,8 @@
 //!
 //! The journal is kept up to a random point, and so are the changes of each file. The first lost write may be torn. In half of
 //! the failures, the blocks of a file also reach the disk out of order: each page or sector is as it was at some moment since
-//! the last sync. On ext4 that holds for blocks that are overwritten and for whole new pages, which then read as zeros.
+//! the last sync. On ext4 that holds for blocks that are overwritten and for whole new pages, which then read as zeros. It
+//! holds for all blocks of a file whose length has reached the disk with a commit for another file.
 //!
 //! Under POSIX it holds for all blocks, names are kept or lost one by one, and no order holds between names and content.
 
@@ -10,7 +11,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::journal::Operation;
-use super::{Change, FileSystem, Files, Inode, Name, Node, PAGE, ROOT, SECTOR, SHARED_MEMORY};
+use super::{Change, FileSystem, Files, Inode, Name, Node, PAGE, ROOT, SECTOR};
 
 /// The most lines of a report, and the most ranges in a line.
 const LINES_MAX: usize = 24;
@@ -47,6 +48,7 @@ enum Draw {
     Changes,
     Tears,
     Tear,
+    AtPage,
     Blocks,
     /// Followed by two more for each block.
     Block,
@@ -70,6 +72,7 @@ impl Files {
 
     /// The power fails. `below(what, n)` draws a number below `n`.
     pub(crate) fn crash(&mut self, below: impl Fn([u64; 2], usize) -> usize) {
+        self.assert_invariants();
         let is_posix = self.file_system == FileSystem::Posix;
         let cut = below([0, Draw::Journal as u64], self.journal.len() + 1);
         let first_lost = self.journal.get(cut).map_or(u64::MAX, |entry| entry.number);
@@ -83,6 +86,7 @@ impl Files {
         // ext4 would have kept all entries up to this number.
         let committed = self.committed_by_ext4.max(last_kept.copied().unwrap_or(0));
         let first_undone = undone.first().map_or(u64::MAX, |entry| entry.number);
+        let last_commit = self.last_commit.max(committed);
         let mut losses = Losses::default();
         for entry in &undone {
             losses.add(&format!("undid {}", self.in_words(&entry.operation)), entry.number <= committed);
@@ -92,7 +96,7 @@ impl Files {
         for inode in self.nodes.keys().copied().collect::<Vec<_>>() {
             let journal = committed..if is_posix { first_undone } else { first_lost };
             let node = self.node(inode);
-            let (before, fate) = (node.cached.len(), node.lose_power(inode, journal, is_posix, &below));
+            let (before, fate) = (node.cached.len(), node.lose_power(inode, journal, last_commit, is_posix, &below));
             let after = node.durable.len();
             node.cached.clone_from(&node.durable);
             if !fate.lost.is_empty() || before != after {
@@ -101,13 +105,13 @@ impl Files {
             }
         }
         self.losses = losses;
+        self.assert_invariants();
     }
 
     /// Goes back to the durable names, and forgets all that cannot be reached by them.
     fn keep_durable_names(&mut self) {
         self.names = std::mem::take(&mut self.durable_names);
-        let volatile = self.get(&(ROOT, SHARED_MEMORY.into())).ok();
-        self.names.retain(|(directory, _), _| Some(*directory) != volatile);
+
         let (mut reached, mut next) = (BTreeSet::from([ROOT]), vec![ROOT]);
         while let Some(directory) = next.pop() {
             next.extend(self.list(directory).map(|(_, inode)| inode).filter(|inode| reached.insert(*inode)));
@@ -120,7 +124,7 @@ impl Files {
     fn in_words(&self, operation: &Operation) -> String {
         let path = |(directory, name): &Name| {
             let directory = self.path_of(*directory).unwrap_or_else(|| "(a removed directory)".into());
-            format!("{}/{}", directory.escape_ascii(), name.escape_ascii())
+            crate::root::join(&directory, name).escape_ascii().to_string()
         };
         match operation {
             Operation::Link(name, _) => format!("the creation of {}", path(name)),
@@ -134,8 +138,15 @@ impl Files {
 
 impl Node {
     /// Brings some of the pending changes to the disk. ext4 has committed its journal up to the start of `journal`, and nothing
-    /// from its end on.
-    fn lose_power(&mut self, inode: Inode, journal: Range<u64>, is_posix: bool, below: Below<'_>) -> Fate {
+    /// from its end on. It may have committed the lengths that the writes up to `last_commit` have given the file.
+    fn lose_power(
+        &mut self,
+        inode: Inode,
+        journal: Range<u64>,
+        last_commit: u64,
+        is_posix: bool,
+        below: Below<'_>,
+    ) -> Fate {
         let mut fate = Fate { lost: std::mem::take(&mut self.dropped), needs_posix: false };
         let (pending, flushed) = (std::mem::take(&mut self.pending), std::mem::take(&mut self.flushed_by_ext4));
         let draw = |purpose: Draw, bound| below([inode, purpose as u64], bound);
@@ -163,7 +174,9 @@ impl Node {
                     match () {
                         () if end <= length => end / SECTOR * SECTOR,
                         // Any later record of a log may lie across the end of a page, but the first write always lies here.
-                        () if start == 0 && !is_posix => end / PAGE * PAGE,
+                        () if (start == 0 || draw(Draw::AtPage, 2) == 0 && end / PAGE > start / PAGE) && !is_posix => {
+                            end / PAGE * PAGE
+                        }
                         () => end,
                     }
                 }
@@ -175,6 +188,8 @@ impl Node {
         }
         fate.needs_posix |= overtakes.is_some_and(|place| place < kept || reaches[place] > 0);
 
+        let is_sized_ahead =
+            pending.iter().zip(&reaches).any(|((number, _), reach)| *reach == length && *number <= last_commit);
         let block_size = [None, None, Some(PAGE), Some(SECTOR)][draw(Draw::Blocks, 4)];
         let mut is_cut_off = false;
         for (place, (number, change)) in pending.iter().enumerate() {
@@ -194,7 +209,8 @@ impl Node {
                 let part = (*start).max(block * size)..end.min((block + 1) * size);
                 let page = part.start / PAGE * PAGE;
                 let is_overwritten = (block + 1) * size <= floor || length == floor && part.end <= floor;
-                let is_free_on_ext4 = is_overwritten || size == PAGE && page >= floor && page + PAGE <= length;
+                let is_free_on_ext4 =
+                    is_overwritten || is_sized_ahead || size == PAGE && page >= floor && page + PAGE <= length;
                 let in_order = reaches[place].clamp(part.start, part.end);
                 let reach = if block_size.is_some() && !is_cut_off && (is_free_on_ext4 || is_posix) {
                     // The block has the changes before this place.
@@ -205,7 +221,8 @@ impl Node {
                     in_order
                 };
                 self.durable.write(part.start, &bytes[part.start - start..reach - start]);
-                fate.needs_posix |= reach != in_order && !is_free_on_ext4 || reach < part.end && *number <= flushed;
+                fate.needs_posix |=
+                    reach != in_order && !is_free_on_ext4 || self.durable.len() < part.end && *number <= flushed;
                 fate.lost.extend(Some(reach..part.end).filter(|lost| !lost.is_empty()));
             }
         }
@@ -239,6 +256,7 @@ mod tests {
     use libc::S_IFREG;
     use sim::base::random::{below, prf};
 
+    use super::super::{Scope, WRITEBACK};
     use super::*;
 
     fn name(text: &str) -> Name {
@@ -246,7 +264,7 @@ mod tests {
     }
 
     fn sync(files: &mut Files, inode: Inode) {
-        files.end_sync(files.begin_sync(inode), true);
+        files.end_sync(files.begin_sync(inode, Scope::All), true);
     }
 
     /// A disk with the durable file `a`.
@@ -289,7 +307,7 @@ mod tests {
         let (mut files, inode) = synced(FileSystem::Ext4, b"x");
         assert_eq!(fates(&files), ["x"]);
         files.write(inode, 1, b"ab".into());
-        let early = files.begin_sync(inode);
+        let early = files.begin_sync(inode, Scope::All);
         files.write(inode, 3, b"c".into());
         assert_eq!(fates(&files), ["x", "xa", "xab", "xabc"]);
         files.end_sync(early, true);
@@ -343,8 +361,8 @@ mod tests {
     }
 
     #[test]
-    fn only_under_posix_a_file_needs_a_sync_before_it_replaces_another() {
-        for (file_system, expected) in [(FileSystem::Ext4, &["n"][..]), (FileSystem::Posix, &["", "0", "n"])] {
+    fn a_file_that_replaces_another_without_a_sync_may_have_zeros_and_only_under_posix_be_empty() {
+        for (file_system, expected) in [(FileSystem::Ext4, &["0", "n"][..]), (FileSystem::Posix, &["", "0", "n"])] {
             let (mut files, _) = synced(file_system, b"old");
             let new = files.create(name("b"), S_IFREG).unwrap();
             files.write(new, 0, b"n".into());
@@ -352,15 +370,40 @@ mod tests {
             assert_eq!(fates(&files), [expected, &["old"]].concat());
             sync(&mut files, ROOT);
             assert_eq!(fates(&files), expected);
-            assert!(crashes(&files).all(|it| it.losses.needs_posix == (text(&it, "a") != "n")));
+            assert!(crashes(&files).all(|it| it.losses.needs_posix == text(&it, "a").is_empty()));
         }
+    }
+
+    #[test]
+    fn fdatasync_commits_an_earlier_rename_only_after_an_append() {
+        for (start, expected) in [(0, &["none", "old"][..]), (1, &["none"])] {
+            let (mut files, _) = synced(FileSystem::Ext4, b"old");
+            let mark = files.create(name("mark"), S_IFREG).unwrap();
+            files.write(mark, 0, b"0".into());
+            files.settle();
+            files.rename(name("a"), name("b")).unwrap();
+            files.write(mark, start, b"1".into());
+            files.end_sync(files.begin_sync(mark, Scope::Data), true);
+            assert_eq!(fates(&files), expected);
+        }
+    }
+
+    #[test]
+    fn only_what_linux_has_long_written_back_is_durable() {
+        let (mut files, inode) = synced(FileSystem::Ext4, b"x");
+        files.write(inode, 1, b"a".into());
+        files.age(0, WRITEBACK - 1);
+        files.write(inode, 2, b"b".into());
+        assert_eq!(fates(&files), ["x", "xa", "xab"]);
+        files.age(WRITEBACK - 1, WRITEBACK);
+        assert_eq!(fates(&files), ["xa", "xab"]);
     }
 
     #[test]
     fn a_failed_sync_loses_its_writes_although_the_cache_shows_them() {
         let (mut files, inode) = synced(FileSystem::Ext4, b"x");
         files.write(inode, 1, b"y".into());
-        files.end_sync(files.begin_sync(inode), false);
+        files.end_sync(files.begin_sync(inode, Scope::All), false);
         sync(&mut files, inode);
         assert_eq!((text(&files, "a"), fates(&files)), ("xy".into(), vec!["x".into()]));
         let mut uncached = files.clone();

@@ -16,7 +16,7 @@ use engine::base::error::Error;
 use engine::base::{exit, files, format, printed, system_file, terminal};
 use engine::stored::kmb::KmbFile;
 use engine::systems::{Engine, SystemEntry};
-use scenarios::described::{Inspection, NodeFiles};
+use scenarios::described::{Description, Inspection, NodeFiles};
 use serde_json::json;
 
 use self::described::Described;
@@ -30,6 +30,9 @@ const FAILURE: &str = "failure.kmb";
 /// The folder for the file that describes the system, and for the files that it names.
 const CLUSTER: &str = "cluster";
 
+/// The folder for all files that a run of servers has read.
+const PACKED: &str = "packed";
+
 /// The arguments of `vopr report`.
 #[derive(Args)]
 pub(crate) struct Arguments {
@@ -38,6 +41,9 @@ pub(crate) struct Arguments {
     /// The folder to create [default: report-NAME, with the name of the failure]
     #[arg(long, value_name = "FOLDER")]
     output: Option<PathBuf>,
+    /// For servers: add the programs and all other files that the run read, so that it replays where they are not installed
+    #[arg(long)]
+    pack: bool,
     #[command(flatten)]
     limits: LimitArguments,
 }
@@ -61,7 +67,17 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         let system = Engine::for_case(&kmb.case)?.system();
         let described = system.description().zip(system_file::named());
         let described = described.map(|(description, file)| Described { file, programs: description.programs() });
-        let files = contents(kmb, &arguments.file, described.as_ref())?;
+        if arguments.pack && described.is_none() {
+            return Err(Error::usage(
+                "--pack is for failures of servers; a library is part of the program that replays it",
+            ));
+        }
+        let files = contents(kmb, arguments, described.as_ref())?;
+        let mut names: Vec<_> = files.keys().cloned().collect();
+
+        if let Some(description) = system.description().filter(|_| arguments.pack) {
+            names.extend(pack(description, &folder)?);
+        }
         for (name, (bytes, length)) in &files {
             let path = folder.join(name);
             let written = std::fs::create_dir_all(path.parent().unwrap_or(&folder));
@@ -75,12 +91,24 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         match common.format {
             Format::Json => terminal::print_json(&json!({
                 "version": terminal::JSON_VERSION, "command": "report", "folder": folder.to_string_lossy(),
-                "files": files.keys().map(|name| name.to_string_lossy()).collect::<Vec<_>>(),
+                "files": names.iter().map(|name| name.to_string_lossy()).collect::<Vec<_>>(),
             }))?,
             Format::Human | Format::Compact => terminal::print(&format!("{}\n", format::path(&folder)))?,
         }
         Ok(exit::CLEAN)
     })
+}
+
+/// Returns the paths of the new files in the report.
+fn pack(description: &'static dyn Description, report: &Path) -> Result<Vec<PathBuf>, Error> {
+    let folder = report.join(PACKED);
+    let names = std::fs::create_dir_all(&folder).and_then(|()| description.pack(&folder));
+    let names = names.map_err(|error| Error::io("write", &folder, &error, "choose another folder with --output"))?;
+    terminal::tell(&format!(
+        "note: read {} before you pass the report on; it lists the packed files",
+        format::path(&folder.join("files.txt"))
+    ));
+    Ok(names.iter().map(|name| Path::new(PACKED).join(name)).collect())
 }
 
 /// Gives the copies of a cluster's files the rights of their originals, so that scripts stay executable.
@@ -93,7 +121,8 @@ fn keep_rights(files: &Files, folder: &Path, origin: &Path) -> Result<(), Error>
     Ok(())
 }
 
-fn contents(kmb: &KmbFile, file: &Path, described: Option<&Described>) -> Result<Files, Error> {
+fn contents(kmb: &KmbFile, arguments: &Arguments, described: Option<&Described>) -> Result<Files, Error> {
+    let file = &arguments.file;
     let of_nodes = Rc::<RefCell<NodeFiles>>::default();
     let inspection = Inspection { files: Some(of_nodes.clone()), process: None };
     let mut engine = Engine::inspected(SystemEntry::find(&kmb.case.system)?, inspection);
@@ -130,7 +159,8 @@ fn contents(kmb: &KmbFile, file: &Path, described: Option<&Described>) -> Result
         for (number, (name, content)) in described.files(&read)?.into_iter().enumerate() {
             let name = format!("{CLUSTER}/{name}");
             if number == 0 {
-                let _ = write!(replay, " --system {}", format::quoted(&format!("./{name}")));
+                let system = if arguments.pack { format!("./{PACKED}/cluster.toml") } else { format!("./{name}") };
+                let _ = write!(replay, " --system {}", format::quoted(&system));
             }
             add(
                 &name,
@@ -138,6 +168,9 @@ fn contents(kmb: &KmbFile, file: &Path, described: Option<&Described>) -> Result
                 if number == 0 { "how the nodes are started" } else { "a file that the cluster needs" },
             );
         }
+    }
+    if arguments.pack {
+        index += "| packed/ | the programs and all other files that the run read, which `files.txt` lists. The replay runs these programs |\n";
     }
     if !copies.is_empty() {
         index += "| data/node-N/ | the files of node N at the start, before and after each of its crashes, at each kill, and at the end |\n";

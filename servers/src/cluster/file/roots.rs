@@ -1,0 +1,88 @@
+//! What the file gives each machine: its root, the place of the file's own folder in it, and the names of other machines.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{self, BufWriter, Write};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use super::keys::{Keys, Role};
+use super::{Cluster, Place};
+use crate::root::{HERE, PARENTS, Root};
+
+pub(super) fn open(keys: &Keys, roles: &[Role], here: &Path) -> Result<BTreeMap<Option<String>, Arc<Root>>, String> {
+    let mut roots = BTreeMap::new();
+    if keys.root.is_none() {
+        roots.insert(None, Root::of_host(Some(here)).into());
+    }
+    for name in roles.iter().flat_map(|role| &role.root).chain(&keys.root).map(toml::Spanned::get_ref) {
+        let path = name.strip_prefix("{here}/").unwrap_or(name);
+        roots.insert(Some(name.clone()), Root::of(path, here)?.into());
+    }
+    Ok(roots)
+}
+
+impl Cluster {
+    /// The machine of a driver has the root at the top of the file.
+    pub(super) fn root_name(&self, Place { id, nodes, .. }: Place) -> Option<String> {
+        let own = self.role(id, nodes).root.as_ref().filter(|_| id < nodes);
+        own.or(self.keys.root.as_ref()).map(|name| name.get_ref().clone())
+    }
+
+    pub(crate) fn root(&self, place: Place) -> &Arc<Root> {
+        &self.roots[&self.root_name(place)]
+    }
+
+    /// A role's name stands for its first node, and `ROLE-INDEX` for each of them.
+    pub(crate) fn host_names(&self, nodes: u8) -> Vec<(u8, String)> {
+        let mut names = Vec::new();
+        for (number, Role { name, .. }) in self.roles.iter().enumerate().filter(|(_, role)| !role.name.is_empty()) {
+            names.push((self.nodes_of(number, nodes).start, name.clone()));
+            names.extend(self.nodes_of(number, nodes).enumerate().map(|(index, id)| (id, format!("{name}-{index}"))));
+        }
+        names
+    }
+
+    /// The file's folder at the start of a path that goes on like this. Only its real path has all of its parents.
+    pub(super) fn here_before(&self, rest: &str) -> &str {
+        let names = rest.split('/').filter(|name| !["", "."].contains(name));
+        if names.take_while(|name| *name == "..").count() > PARENTS { &self.here } else { HERE }
+    }
+
+    /// A name with a slash is relative to the file. Any other name is looked up in `PATH`.
+    pub(super) fn locate(&self, name: &str, place: Place) -> Result<PathBuf, String> {
+        if name.contains('/') {
+            return Ok(Path::new(self.here_before(name)).join(name));
+        }
+        let folders = self.environment(place)?.into_iter().find(|(name, _)| name == "PATH").map(|(_, value)| value);
+        self.root(place).find_program(name, folders.as_deref())
+    }
+
+    /// Writes an archive of what runs have used of each root, a cluster file with those roots, and a list of the files.
+    /// Returns the names of all three kinds, the cluster file first.
+    pub(crate) fn pack(&self, folder: &Path) -> io::Result<Vec<String>> {
+        let mut written = vec!["cluster.toml".to_string(), "files.txt".into()];
+        let mut list = Vec::new();
+        let mut archives = BTreeMap::new();
+        for (number, (name, root)) in self.roots.iter().enumerate() {
+            let archive = format!("root-{number}.tar");
+            writeln!(list, "{archive}:")?;
+            for (path, bytes) in root.pack(BufWriter::new(File::create_new(folder.join(&archive))?))? {
+                writeln!(list, "{bytes:>12} {}", path.escape_ascii())?;
+            }
+            archives.insert(name.as_ref(), format!("\"{archive}\""));
+            written.push(archive);
+        }
+        let mut text = self.text.clone();
+        let mut values: Vec<_> = self.roles.iter().flat_map(|role| &role.root).chain(&self.keys.root).collect();
+        values.sort_by_key(|value| std::cmp::Reverse(value.span().start));
+        for value in values {
+            text.replace_range(value.span(), &archives[&Some(value.get_ref())]);
+        }
+        if let Some(archive) = archives.get(&None) {
+            text = format!("root = {archive}\n{}", text.trim_start_matches('\u{FEFF}'));
+        }
+        std::fs::write(folder.join(&written[0]), text)?;
+        std::fs::write(folder.join(&written[1]), list).map(|()| written)
+    }
+}

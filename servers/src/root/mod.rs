@@ -1,0 +1,261 @@
+//! The files that a machine starts with: those of the host, of a folder or of an archive. Nothing here changes a real file.
+//!
+//! Paths are those that programs see. They are absolute and, except for [`Root::resolve`], lead through no symbolic link.
+
+mod archive;
+mod pack;
+mod programs;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsStr;
+use std::fs::File;
+use std::os::unix::ffi::{OsStrExt, OsStringExt};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use archive::Archive;
+use libc::{S_IFDIR, S_IFLNK, S_IFMT, S_IFREG};
+use rustix::io::Errno;
+
+/// Where programs see the folder of the cluster file. The folders above it stand for its parents, so that `..` works.
+pub(crate) const HERE: &str = "/vopr-host/_/_/_/_/here";
+/// How many parents that are.
+pub(crate) const PARENTS: usize = 5;
+/// The most symbolic links in one path.
+pub(crate) const LINKS_MAX: u32 = 40;
+/// Other programs of the host change these folders all the time, so their entries are not listed. Every root has them.
+const SHARED: [&[u8]; 4] = [b"/run", b"/run/lock", b"/tmp", b"/var/tmp"];
+
+/// What a program can learn of a file without reading it.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Metadata {
+    /// The type and the permissions.
+    pub mode: u32,
+    pub size: u64,
+    /// In seconds. Python compares it with the time in its compiled files.
+    pub modified: u64,
+    /// Where a symbolic link leads.
+    pub target: Vec<u8>,
+}
+
+impl Metadata {
+    /// All directories look alike, since their sizes and times depend on the host's file system.
+    fn directory() -> Metadata {
+        Metadata { mode: S_IFDIR | 0o755, size: 4096, ..Metadata::default() }
+    }
+
+    fn link(target: Vec<u8>) -> Metadata {
+        Metadata { mode: S_IFLNK | 0o777, size: target.len() as u64, modified: 0, target }
+    }
+
+    /// `S_IFDIR`, `S_IFLNK` or `S_IFREG`.
+    pub fn kind(&self) -> u32 {
+        self.mode & S_IFMT
+    }
+}
+
+/// A regular file that is open for reading. It may be shared, so its position means nothing.
+pub(crate) struct RootFile {
+    pub file: Arc<File>,
+    pub path: Vec<u8>,
+    pub metadata: Metadata,
+    /// Its name in the real `/proc/PID/maps`.
+    pub real: PathBuf,
+}
+
+pub(crate) enum OpenError {
+    Failed(Errno),
+    /// The root was packed for a run that did not read this file.
+    NotPacked,
+}
+
+#[derive(Clone, Debug)]
+enum Base {
+    Folder(PathBuf),
+    Archive(Arc<Archive>),
+}
+
+/// What was asked of a root. No run depends on it.
+#[derive(Debug, Default)]
+struct Used {
+    /// Each path that was looked up, with whether it was read.
+    paths: BTreeMap<Vec<u8>, bool>,
+    /// The names that each listed directory had.
+    listed: BTreeMap<Vec<u8>, BTreeSet<Vec<u8>>>,
+    /// The programs that were looked up by name.
+    programs: BTreeMap<String, Vec<u8>>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Root {
+    base: Base,
+    /// The real folder of the cluster file. A packed root has its own copy instead.
+    here: Option<PathBuf>,
+    used: Mutex<Used>,
+}
+
+pub(crate) fn join(directory: &[u8], name: &[u8]) -> Vec<u8> {
+    [directory.strip_suffix(b"/").unwrap_or(directory), b"/", name].concat()
+}
+
+pub(crate) fn names_of(path: &[u8]) -> Vec<Vec<u8>> {
+    path.split(|byte| *byte == b'/').filter(|name| !name.is_empty()).map(<[u8]>::to_vec).collect()
+}
+
+fn as_path(path: &[u8]) -> &Path {
+    Path::new(OsStr::from_bytes(path))
+}
+
+pub(crate) fn host_error(error: &std::io::Error) -> Errno {
+    Errno::from_io_error(error).unwrap_or(Errno::IO)
+}
+
+impl Root {
+    /// The files of the host, with the folder of a cluster file if there is one.
+    pub fn of_host(here: Option<&Path>) -> Root {
+        let here = here.map(|here| here.canonicalize().unwrap_or_else(|_| here.into()));
+        Root { base: Base::Folder("/".into()), here, used: Mutex::default() }
+    }
+
+    /// The files of a folder or of a tar archive, whose path is relative to `here`.
+    pub fn of(path: &str, here: &Path) -> Result<Root, String> {
+        let wrong = |why: String| format!("the root {path} {why}");
+        let real = here.join(path).canonicalize().map_err(|error| wrong(format!("cannot be read: {error}")))?;
+        if real.is_dir() {
+            return Ok(Root { base: Base::Folder(real), ..Root::of_host(Some(here)) });
+        }
+        let archive = Archive::read(real).map_err(wrong)?;
+        let here = archive.metadata(pack::PROGRAMS).is_none().then_some(here);
+        Ok(Root { base: Base::Archive(archive.into()), ..Root::of_host(here) })
+    }
+
+    fn is_host(&self) -> bool {
+        matches!(&self.base, Base::Folder(folder) if folder == Path::new("/"))
+    }
+
+    pub fn archive(&self) -> Option<&Path> {
+        if let Base::Archive(archive) = &self.base { Some(&archive.path) } else { None }
+    }
+
+    fn used(&self) -> MutexGuard<'_, Used> {
+        self.used.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn note(&self, path: &[u8], is_read: bool) {
+        *self.used().paths.entry(path.into()).or_default() |= is_read;
+    }
+
+    /// Calls `work` with an equal root. Also returns the paths that it has looked up there.
+    pub fn watch<T>(&self, work: impl FnOnce(Arc<Root>) -> T) -> (T, Vec<Vec<u8>>) {
+        let own = Arc::new(Root { base: self.base.clone(), here: self.here.clone(), used: Mutex::default() });
+        let result = work(own.clone());
+        let Used { paths, listed, .. } = std::mem::take(&mut *own.used());
+        self.used().listed.extend(listed);
+        for (path, is_read) in &paths {
+            self.note(path, *is_read);
+        }
+        (result, paths.into_keys().collect())
+    }
+
+    /// Where the host has a path. `None` if it is in an archive, or is hidden.
+    fn real(&self, path: &[u8]) -> Option<PathBuf> {
+        let path = as_path(path);
+        if let Some(here) = &self.here {
+            let mut folders = Path::new(HERE).ancestors().take(PARENTS + 1).enumerate();
+            if let Some((up, rest)) = folders.find_map(|(up, it)| Some((up, path.strip_prefix(it).ok()?))) {
+                let folder = here.ancestors().nth(up).unwrap_or(Path::new("/"));
+                let is_hidden =
+                    folder.parent().is_none() && ["proc", "sys", "dev"].iter().any(|it| rest.starts_with(it));
+                return (!is_hidden).then(|| folder.iter().chain(rest).collect());
+            }
+        }
+        let Base::Folder(folder) = &self.base else { return None };
+        Some(folder.join(path.strip_prefix("/").ok()?))
+    }
+
+    /// The real file that holds the regular file at a path, which may have links. That may be the archive.
+    pub fn holder_of(&self, path: &[u8]) -> Option<PathBuf> {
+        let (resolved, _) = self.resolve(path).filter(|(_, it)| it.kind() == S_IFREG)?;
+        self.real(if self.is_host() { path } else { &resolved }).or_else(|| self.archive().map(Into::into))
+    }
+
+    /// Sockets, pipes and devices do not exist, and neither does what the real user cannot look up.
+    pub fn metadata(&self, path: &[u8]) -> Result<Metadata, Errno> {
+        self.note(path, false);
+        let found = match (self.real(path), &self.base) {
+            (Some(real), _) => of_real(&real),
+            (None, Base::Archive(archive)) => archive.metadata(path),
+            (None, Base::Folder(_)) => None,
+        };
+        found.or_else(|| (SHARED.contains(&path) || path == b"/var").then(Metadata::directory)).ok_or(Errno::NOENT)
+    }
+
+    pub fn open(&self, path: &[u8]) -> Result<RootFile, OpenError> {
+        let metadata = self.metadata(path).map_err(OpenError::Failed)?;
+        let (file, real) = match (self.real(path), &self.base) {
+            (Some(real), _) if metadata.kind() == S_IFREG => {
+                (File::open(&real).map_err(|error| OpenError::Failed(host_error(&error)))?.into(), real)
+            }
+            (None, Base::Archive(archive)) if metadata.kind() == S_IFREG => archive.open(path)?,
+            _ => return Err(OpenError::Failed(Errno::ACCESS)),
+        };
+        self.note(path, true);
+        Ok(RootFile { file, path: path.into(), metadata, real })
+    }
+
+    /// The names in a directory.
+    pub fn list(&self, path: &[u8]) -> BTreeSet<Vec<u8>> {
+        let is_stored = |kind: std::fs::FileType| kind.is_dir() || kind.is_file() || kind.is_symlink();
+        let mut names = match (self.real(path), &self.base) {
+            (Some(real), _) => {
+                let entries = real.read_dir().into_iter().flatten().flatten();
+                entries.filter(|it| it.file_type().is_ok_and(is_stored)).map(|it| it.file_name().into_vec()).collect()
+            }
+            (None, Base::Archive(archive)) => archive.list(path),
+            (None, Base::Folder(_)) => BTreeSet::new(),
+        };
+        if let Ok(rest) = Path::new(HERE).strip_prefix(as_path(path))
+            && self.here.is_some()
+        {
+            names.extend(rest.iter().next().map(|name| name.as_bytes().into()));
+        }
+        names.retain(|name| !SHARED.contains(&path) && join(path, name) != pack::PROGRAMS);
+        self.used().listed.entry(path.into()).or_insert_with(|| names.clone());
+        names
+    }
+
+    /// Follows the links of a path, as a machine would that has changed nothing.
+    fn resolve(&self, path: &[u8]) -> Option<(Vec<u8>, Metadata)> {
+        let mut rest: Vec<_> = names_of(path).into_iter().rev().collect();
+        let mut done = PathBuf::from("/");
+        let mut links = 0;
+        while let Some(name) = rest.pop() {
+            match &name[..] {
+                b"." => {}
+                b".." => drop(done.pop()),
+                name => done.push(as_path(name)),
+            }
+            let Metadata { target, .. } = self.metadata(done.as_os_str().as_bytes()).ok()?;
+            if !target.is_empty() {
+                links = Some(links + 1).filter(|links| *links <= LINKS_MAX)?;
+                done = if target.starts_with(b"/") { "/".into() } else { done.parent()?.into() };
+                rest.extend(names_of(&target).into_iter().rev());
+            }
+        }
+        let path = done.into_os_string().into_vec();
+        self.metadata(&path).ok().map(|metadata| (path, metadata))
+    }
+}
+
+fn of_real(path: &Path) -> Option<Metadata> {
+    let it = path.symlink_metadata().ok()?;
+    match it.mode() & S_IFMT {
+        S_IFDIR => Some(Metadata::directory()),
+        S_IFLNK => Some(Metadata::link(path.read_link().ok()?.into_os_string().into_vec())),
+        S_IFREG => {
+            Some(Metadata { mode: it.mode(), size: it.size(), modified: it.mtime().max(0) as u64, target: Vec::new() })
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,65 @@
+//! Finds the program of a command in a root, and checks that it can start.
+
+use std::os::unix::ffi::{OsStrExt, OsStringExt};
+use std::path::{Path, PathBuf};
+
+use super::pack::PROGRAMS;
+use super::{HERE, Root, as_path, join};
+use crate::process::{Format, Program};
+
+/// The `PATH` that Docker gives an image which states none.
+const FOLDERS: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+impl Root {
+    /// Looks a name up in vopr's own `PATH` on the host, and in these folders or the usual ones in another root.
+    pub fn find_program(&self, name: &str, folders: Option<&str>) -> Result<PathBuf, String> {
+        let path = if self.is_host() {
+            let folders = std::env::var_os("PATH").unwrap_or_default();
+            let mut candidates = std::env::split_paths(&folders).map(|folder| folder.join(name));
+            let missing =
+                || format!("there is no `{name}` in PATH; install it, or write ./{name} for one beside the file");
+            candidates
+                .find(|path| path.is_absolute() && path.is_file())
+                .ok_or_else(missing)?
+                .into_os_string()
+                .into_vec()
+        } else {
+            let packed = self.metadata(&join(PROGRAMS, name.as_bytes())).map(|link| link.target);
+            let candidates = folders.unwrap_or(FOLDERS).split(':').map(|it| join(it.as_bytes(), name.as_bytes()));
+            let missing = || format!("the root has no `{name}`; write its whole path, or set `environment.PATH`");
+            packed.into_iter().chain(candidates).find(|path| self.holder_of(path).is_some()).ok_or_else(missing)?
+        };
+        self.used().programs.insert(name.into(), path.clone());
+        Ok(as_path(&path).into())
+    }
+
+    pub fn is_executable(&self, path: &Path) -> bool {
+        self.resolve(path.as_os_str().as_bytes())
+            .is_some_and(|(_, it)| it.kind() == libc::S_IFREG && it.mode & 0o111 != 0)
+    }
+
+    /// Only on the host does that include the libraries, since their linker has to run outside of a machine.
+    pub fn check_program(&self, path: &Path, environment: &[(String, String)]) -> Result<Program, String> {
+        let bytes = path.as_os_str().as_bytes();
+        if let Some((real, here)) = self.real(bytes).zip(self.here.as_ref()).filter(|_| self.is_host()) {
+            let on_host =
+                |(name, value): &(String, String)| (name.clone(), value.replace(HERE, &here.to_string_lossy()));
+            Program::check(&real, &environment.iter().map(on_host).collect::<Vec<_>>())?;
+        }
+        self.check_format(bytes, Format::SCRIPTS_MAX + 1).map(|()| Program { path: path.into() })
+    }
+
+    fn check_format(&self, path: &[u8], interpreters_left: u32) -> Result<(), String> {
+        let wrong = |why: &str| format!("{} {why}", path.escape_ascii());
+        let found = self.resolve(path).and_then(|(path, _)| self.open(&path).ok());
+        let file = found.and_then(|it| it.file.try_clone().ok()).ok_or_else(|| wrong("is no file of the root"))?;
+        let interpreter = match Format::of(file).map_err(wrong)? {
+            _ if !self.is_executable(as_path(path)) => return Err(wrong("is not executable")),
+            Format::Script(interpreter, _) => Some(interpreter),
+            Format::Elf(elf) => elf.interpreter,
+        };
+        let Some(interpreter) = interpreter else { return Ok(()) };
+        let left = interpreters_left.checked_sub(1).ok_or_else(|| wrong("is the last of too many nested scripts"))?;
+        self.check_format(&interpreter, left).map_err(|why| wrong(&format!("cannot start: its interpreter {why}")))
+    }
+}
