@@ -24,7 +24,7 @@ pub mod call {
     pub const SIGALTSTACK: u64 = 131;
     pub const PRCTL: u64 = 157;
     pub const ARCH_PRCTL: u64 = 158;
-pub const SETRLIMIT: u64 = 160;
+    pub const SETRLIMIT: u64 = 160;
     pub const FUTEX: u64 = 202;
     pub const CLOCK_GETTIME: u64 = 228;
     pub const CLOCK_NANOSLEEP: u64 = 230;

@@ -11,10 +11,10 @@
 
 mod clocks;
 mod linux;
+mod processor;
 #[allow(dead_code, reason = "some of it is for vopr")]
 #[path = "../src/process/protocol.rs"]
 mod protocol;
-mod processor;
 mod switch;
 mod threads;
 
@@ -67,7 +67,7 @@ unsafe extern "C" fn start(arguments: *const u64) -> ! {
     // SAFETY: PR_SET_TSC with PR_TSC_SIGSEGV has no pointers.
     must(unsafe { syscall(call::PRCTL, [26, 2]) }, failure::TICKS);
     processor::hide();
-linux::install_filter();
+    linux::install_filter();
     attach();
     done(0, &[]);
     obey()
@@ -128,7 +128,7 @@ fn obey() -> ! {
                 order::GO_ON => switch::enter(threads::current()),
                 order::END_TURN => threads::end_turn(),
                 order::STEP => switch::step(),
-order::FORK => fork(),
+                order::FORK => fork(),
                 order::EXECUTE => syscall(number, [first, second, third, fourth, fifth, sixth]),
                 _ => exit(failure::SET_UP),
             }

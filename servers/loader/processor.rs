@@ -19,7 +19,8 @@ static XSAVE_BYTES: AtomicU32 = AtomicU32::new(0);
 /// Makes `cpuid` trap. Programs see the real processor if that fails, as in many virtual machines.
 pub fn hide() {
     let has = |bits: u32, wanted: u32| bits & wanted == wanted;
-    if has(__cpuid_count(1, 0).ecx, FEATURES) && has(__cpuid_count(7, 0).ebx, LATER_FEATURES)
+    if has(__cpuid_count(1, 0).ecx, FEATURES)
+        && has(__cpuid_count(7, 0).ebx, LATER_FEATURES)
         && has(__cpuid_count(0x8000_0001, 0).ecx, EXTENDED_FEATURES)
     {
         // Most processors need less than a page, and then all give the same answer.

@@ -65,22 +65,22 @@ pub fn catch_signals(stack: u64, bytes: u64) {
 }
 
 unsafe extern "C" fn tick(_: i32, _: &Info, frame: &Frame) {
-if LOADER.contains(&frame.registers[RIP]) || IS_STEPPING.load(SeqCst) {
-return;
-}
-IN_PROGRAM.store(false, SeqCst);
-// SAFETY: only the running thread's context is referenced, and Linux has written the frame.
-unsafe { save(frame, &mut *context(threads::current())) };
-send([report::BUSY, threads::current() as u64, 0], &[]);
-obey();
+    if LOADER.contains(&frame.registers[RIP]) || IS_STEPPING.load(SeqCst) {
+        return;
+    }
+    IN_PROGRAM.store(false, SeqCst);
+    // SAFETY: only the running thread's context is referenced, and Linux has written the frame.
+    unsafe { save(frame, &mut *context(threads::current())) };
+    send([report::BUSY, threads::current() as u64, 0], &[]);
+    obey();
 }
 
 /// Runs one instruction of the current thread.
 pub fn step() -> ! {
-IS_STEPPING.store(true, SeqCst);
-// SAFETY: the slot is in the table.
-unsafe { (*context(threads::current())).registers[FLAGS] |= TRAP_FLAG };
-enter(threads::current())
+    IS_STEPPING.store(true, SeqCst);
+    // SAFETY: the slot is in the table.
+    unsafe { (*context(threads::current())).registers[FLAGS] |= TRAP_FLAG };
+    enter(threads::current())
 }
 
 unsafe extern "C" fn trap(signal: i32, info: &Info, frame: &Frame) -> ! {
@@ -89,7 +89,7 @@ unsafe extern "C" fn trap(signal: i32, info: &Info, frame: &Frame) -> ! {
         exit(failure::SIGNAL);
     }
     let has_stepped = IS_STEPPING.swap(false, SeqCst);
-if signal != SIGSYS && signal != SIGTRAP && !has_stepped {
+    if signal != SIGSYS && signal != SIGTRAP && !has_stepped {
         LAST_EXCEPTION.iter().zip(EXCEPTION).for_each(|(last, place)| last.store(frame.registers[place], SeqCst));
     }
     // The loader has followed a bad pointer in a call's arguments. vopr will answer with EFAULT.
@@ -99,17 +99,16 @@ if signal != SIGSYS && signal != SIGTRAP && !has_stepped {
     // SAFETY: only the running thread's context is referenced, and Linux has written the frame.
     let registers = unsafe { save(frame, &mut *context(threads::current())) };
     if has_stepped {
-registers[FLAGS] &= !TRAP_FLAG;
-send([report::DONE, signal as u64, info.address], &[]);
-obey();
-}
-if signal == SIGTRAP {
+        registers[FLAGS] &= !TRAP_FLAG;
+        send([report::DONE, signal as u64, info.address], &[]);
+        obey();
+    }
+    if signal == SIGTRAP {
         // Only vopr knows whether it is one of its breakpoints.
         send([report::TRAP, threads::current() as u64 | (info.code as u64) << 32, info.address], &[]);
         obey();
     }
     if signal == SIGSYS {
-        
         // A call through the interface for 32 bits gets a number that no call has.
         threads::on_call(if info.architecture == 0xC000_003E { i64::from(info.call) as u64 } else { u64::MAX });
     }
@@ -117,10 +116,10 @@ if signal == SIGTRAP {
     let byte = |index: usize| unsafe { (registers[RIP] as *const u8).add(index).read_volatile() };
     let is_fetched = signal == SIGSEGV && info.code == SI_KERNEL && registers[RIP] >> 47 == 0;
     if is_fetched && byte(0) == 0x0F && byte(1) == 0xA2 {
-processor::answer(registers);
-enter(threads::current());
-}
-if is_fetched && byte(0) == 0x0F && (byte(1) == 0x31 || byte(1) == 0x01 && byte(2) == 0xF9) {
+        processor::answer(registers);
+        enter(threads::current());
+    }
+    if is_fetched && byte(0) == 0x0F && (byte(1) == 0x31 || byte(1) == 0x01 && byte(2) == 0xF9) {
         // `rdtsc`, or `rdtscp`, which also returns the number of the processor.
         if byte(1) == 0x01 {
             (registers[RCX], registers[RIP]) = (0, registers[RIP] + 1);
@@ -137,7 +136,7 @@ if is_fetched && byte(0) == 0x0F && (byte(1) == 0x31 || byte(1) == 0x01 && byte(
 
 unsafe fn save<'a>(frame: &Frame, context: &'a mut Context) -> &'a mut [u64; 32] {
     context.registers[..23].copy_from_slice(&frame.registers);
-LAST_EXCEPTION.iter().zip(EXCEPTION).for_each(|(last, place)| context.registers[place] = last.load(SeqCst));
+    LAST_EXCEPTION.iter().zip(EXCEPTION).for_each(|(last, place)| context.registers[place] = last.load(SeqCst));
     // SAFETY: Linux describes its `xsave` area in bytes 464 to 511 of it: a magic number, and 16 bytes later the size.
     unsafe {
         let word = |offset: usize| frame.extended.add(offset).cast::<[u8; 4]>().read();

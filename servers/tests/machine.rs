@@ -482,6 +482,7 @@ fn a_busy_start_a_measurement_of_the_clock_and_a_wait_for_a_destroyed_context_al
             int file = open("records", O_RDWR | O_CREAT, 0600);
             for (ftruncate(file, 230000); read(file, event, 1) > 0;) {}
             for (int round = 0; round < 4; round++, now()) while (now() == now()) {}
+            for (long start = syscall(SYS_times, 0); syscall(SYS_times, 0) == start;) {}
             pthread_t other; syscall(SYS_io_setup, 8, &context); pthread_create(&other, 0, wait, 0);
             usleep(1); syscall(SYS_io_destroy, context);
             return pthread_join(other, 0);
@@ -530,4 +531,14 @@ for call in [lambda: os.rename('sparse', '/dev/shm/a')] + 2 * [lambda: socket.so
     let remark = "vopr: the system call `setsockopt` with TCP_LINGER2 is not simulated, and fails with ENOPROTOOPT";
     let kinds = "0xef53 0xef53 0x1021994 0x9fa0";
     assert_eq!(script(text).unwrap(), [remark, kinds, "False 3", "3 b'\\x00end' 0 1", "18", "92", "92", "exit code 0"]);
+}
+
+#[test]
+fn another_process_finds_who_listens_on_a_port() {
+    let text = "import os, socket
+server = socket.create_server(('127.0.0.1', 4444))
+if os.fork(): os._exit(os.wait()[1])
+row = open('/proc/net/tcp').readlines()[1].split()
+print(*row[1:4], os.readlink(f'/proc/{os.getppid()}/fd/{server.fileno()}') == f'socket:[{row[9]}]')";
+    assert_eq!(script(text).unwrap(), ["0100007F:115C 00000000:0000 0A True", "exit code 0"]);
 }

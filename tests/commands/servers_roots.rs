@@ -121,3 +121,32 @@ fn a_start_that_hangs_shows_its_last_lines_and_its_calls() {
         assert!(calls.contains(r#""waiting for 42\n", 15) = 15"#), "{calls}");
     }
 }
+
+#[test]
+fn an_interrupt_during_a_slow_run_keeps_the_finished_runs() {
+    let here = directory();
+    let slow = "while :; do i=0; while [ $i != 9999 ]; do i=$((i + 1)); done; echo stuck; done";
+    cluster(
+        here.path(),
+        &format!(
+            "nodes = 1\ndriver = 'sleep 9999'
+        node = 'sleep 0.1; echo vopr always 1 up; [ -e {{here}}/slow ] && {slow}; exec sleep 9999'"
+        ),
+    );
+    let mut command = Command::new(env!("CARGO_BIN_EXE_vopr"));
+    let words = "run --system cluster.toml --scenario baseline -n 999999 --jobs 1 --format json --trace-calls calls";
+    let child = command
+        .args(words.split(' '))
+        .current_dir(&here)
+        .stdout(std::process::Stdio::piped())
+        .spawn()
+        .expect("it starts");
+    let count = |words| fs::read_to_string(here.path().join("calls")).unwrap_or_default().matches(words).count();
+    crate::support::wait_until(|| count("vopr always 1 up") > 6);
+    shell(here.path(), "touch slow");
+    crate::support::wait_until(|| count("\"stuck") > 0);
+    shell(here.path(), &format!("kill -INT {}", child.id()));
+    let report: serde_json::Value =
+        serde_json::from_slice(&child.wait_with_output().expect("an end").stdout).expect("JSON");
+    assert!(report["scenarios"][0]["passed"].as_u64() > Some(0), "{report}");
+}

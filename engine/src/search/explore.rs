@@ -4,8 +4,9 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use scenarios::Scenario;
@@ -65,6 +66,13 @@ pub(super) fn note(notes: &Path, thread: usize) -> PathBuf {
     notes.join(thread.to_string())
 }
 
+/// How long a run may go on after an interrupt, at least.
+const PATIENCE: Duration = Duration::from_secs(1);
+
+fn lock(tally: &Mutex<Tally>) -> MutexGuard<'_, Tally> {
+    tally.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
 impl Exploration {
     /// One run of each scenario with exactly this seed, all faults and no bug.
     pub fn new(system: &'static SystemEntry, seed: u64) -> Self {
@@ -93,6 +101,8 @@ impl Exploration {
 
     /// Runs the scenario from the run with the index `first` on, until all are done or `stop` is set. Each thread keeps a
     /// [note] of its current run in `notes`.
+    ///
+    /// A thread cannot be ended. If a run goes on for long after `stop`, `abandon` gets the runs that have ended.
     pub(super) fn explore_here(
         &self,
         scenario: &Scenario,
@@ -100,27 +110,36 @@ impl Exploration {
         stop: &AtomicBool,
         notes: &Path,
         first: u64,
+        abandon: fn(Explored) -> !,
     ) -> Result<Explored, Error> {
         let started = Instant::now();
         let next = AtomicU64::new(first);
-        let (tally, failed) = (Mutex::new(Tally::default()), Mutex::new(None));
-        std::thread::scope(|scope| {
-            for number in 0..self.jobs.max(1) {
-                let (next, tally, failed) = (&next, &tally, &failed);
-                scope.spawn(move || {
-                    let done = self.work(scenario, known, stop, next, &note(notes, number));
-                    match (done, tally.lock(), failed.lock()) {
-                        (Ok(done), Ok(mut tally), _) => tally.merge(done),
-                        (Err(error), _, Ok(mut failed)) => drop(failed.insert(error)),
-                        _ => {}
-                    }
-                });
+        let tallies: Vec<Mutex<Tally>> = (0..self.jobs.max(1)).map(|_| Mutex::default()).collect();
+        let merged = || {
+            let mut all = Tally::default();
+            for tally in &tallies {
+                all.merge(std::mem::take(&mut lock(tally)));
             }
-        });
-        if let Some(error) = failed.into_inner().unwrap_or_default() {
-            return Err(error);
-        }
-        let mut tally = tally.into_inner().map_err(|_| Error::Internal("a worker panicked".to_string()))?;
+            all
+        };
+        std::thread::scope(|scope| {
+            let (sender, results) = mpsc::channel();
+            for (number, tally) in tallies.iter().enumerate() {
+                let (next, sender) = (&next, sender.clone());
+                scope.spawn(move || sender.send(self.work(scenario, known, stop, next, &note(notes, number), tally)));
+            }
+            drop(sender);
+            loop {
+                let was_stopped = stop.load(Ordering::Relaxed);
+                match results.recv_timeout(PATIENCE) {
+                    Ok(result) => result?,
+                    Err(RecvTimeoutError::Disconnected) => return Ok::<_, Error>(()),
+                    Err(_) if was_stopped => abandon(Explored { tally: merged(), elapsed: started.elapsed() }),
+                    Err(_) => {}
+                }
+            }
+        })?;
+        let mut tally = merged();
         let elapsed = started.elapsed();
         // After a failure nobody is misled by a pass.
         if first == 0
@@ -145,24 +164,28 @@ impl Exploration {
         stop: &AtomicBool,
         next: &AtomicU64,
         note: &Path,
-    ) -> Result<Tally, Error> {
+        tally: &Mutex<Tally>,
+    ) -> Result<(), Error> {
         let mut engine = if self.coverage { Engine::new(self.system) } else { Engine::without_coverage(self.system) };
-        let mut tally = Tally::default();
-        tally.properties = counts::of_properties(self.system.properties());
+        lock(tally).properties = counts::of_properties(self.system.properties());
         let mut note =
             LastInput::create(note).map_err(|error| Error::io("write", note, &error, "make room, or set TMPDIR"))?;
+        let mut begin = |input: &[u8]| {
+            let tally = lock(tally);
+            note.begin(tally.runs, tally.violated, false, input);
+        };
         while !stop.load(Ordering::Relaxed) {
             let iteration = next.fetch_add(1, Ordering::Relaxed);
             if iteration >= self.iterations {
                 break;
             }
             let seed = seeds::of_iteration(self.seed, scenario.name, iteration);
-            note.begin(tally.runs, tally.violated, false, &iteration.to_le_bytes());
+            begin(&iteration.to_le_bytes());
             // A panic of a replica is a finding and is caught by the simulator. A panic that arrives here is a bug of
             // vopr itself.
             let run = AssertUnwindSafe(|| {
-                let outcome = self.run_one(&mut engine, scenario, seed, known, &mut tally);
-                tally.add_run(iteration, seed, outcome, known, engine.cut_off().is_some());
+                let outcome = self.run_one(&mut engine, scenario, seed, known, tally);
+                lock(tally).add_run(iteration, seed, outcome, known, engine.cut_off().is_some());
             });
             if catch_unwind(run).is_err() {
                 stop.store(true, Ordering::Relaxed);
@@ -170,8 +193,8 @@ impl Exploration {
                 return Err(Error::Internal(format!("vopr panicked in scenario {scenario} with seed {seed}")));
             }
         }
-        note.begin(tally.runs, tally.violated, false, &[]);
-        Ok(tally)
+        begin(&[]);
+        Ok(())
     }
 
     fn run_one(
@@ -180,10 +203,11 @@ impl Exploration {
         scenario: &Scenario,
         seed: u64,
         known: &Known,
-        tally: &mut Tally,
+        shared: &Mutex<Tally>,
     ) -> Stepped {
         let case = self.case(scenario, seed);
         let outcome = engine.run_with_step(&case, false);
+        let mut tally = lock(shared);
         tally.fates.add(scenario, &case, engine);
         tally.unchecked.add(engine, Example { seed, digest: outcome.digest });
         tally.unchecked.evidence.add(engine, &outcome);
@@ -193,14 +217,17 @@ impl Exploration {
                 tally.slots.insert(*slot);
             }
         }
+        drop(tally);
         if self.check_determinism {
             // Uses another engine, so that state which leaks from one run into the next is detected as well.
             let again = Engine::new(self.system).run_with_step(&case, false);
             if again != outcome {
-                tally.unstable.push((seed, self.difference(&case)));
+                let difference = self.difference(&case);
+                lock(shared).unstable.push((seed, difference));
             }
         }
         let behind = past_known::violation_behind(engine, &case, &outcome, known);
+        let mut tally = lock(shared);
         tally.reached_situation += u64::from(engine.reached_its_situation());
         tally.behind_known.extend(behind.as_ref().map(|_| seed));
         behind.map_or(outcome, |(_, outcome)| outcome)

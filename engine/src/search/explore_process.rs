@@ -192,6 +192,12 @@ impl Exploration {
             }
             // It has said why.
             Ending::Exited(..) => return Err(Error::Internal(format!("the runs of {} failed", scenario.name))),
+            // The interrupt has come before its handler was in place.
+            Ending::Died(_)
+                if stop.load(Ordering::Relaxed) && notes().all(|left| left.runs == 0 && left.input.is_none()) =>
+            {
+                return Ok(Ok(Explored { tally: Tally::default(), elapsed: started.elapsed() }));
+            }
             Ending::Exceeded(excess) => excess.to_string(),
             Ending::Died(status) if status.code() == Some(HANGS) => {
                 culprit = Culprit::Stall;
@@ -283,7 +289,12 @@ pub fn work(stop: &Arc<AtomicBool>) -> Result<u8, Error> {
         jobs: order.jobs,
     };
     let (scenario, first) = (system.scenario(scenario), order.iterations.start);
-    let explored = exploration.explore_here(&scenario, &order.tolerance.known, stop, &order.notes, first)?;
+    let abandon =
+        |explored| std::process::exit(subprocess::exit_code_here(hand_over(explored).unwrap_or(exit::IO)).into());
+    hand_over(exploration.explore_here(&scenario, &order.tolerance.known, stop, &order.notes, first, abandon)?)
+}
+
+fn hand_over(explored: Explored) -> Result<u8, Error> {
     let bytes = bincode::serde::encode_to_vec(explored, bincode::config::standard())
         .map_err(|error| Error::Internal(format!("no result: {error}")))?;
     Error::output(terminal::write(&bytes))?;

@@ -61,7 +61,7 @@ impl Machine {
     }
 
     pub(super) fn clock_gettime(&mut self, clock: i32, into: Address) -> Answer {
-        let now = if (0..2).contains(&clock) { self.poll_clock(clock)? } else { self.read_clock(clock)? };
+        let now = if matches!(clock, 0 | 1 | 4..) { self.poll_clock(clock)? } else { self.read_clock(clock)? };
         self.report(into, &time_words(now, 1))
     }
 
@@ -94,7 +94,8 @@ impl Machine {
     }
 
     pub(super) fn times(&mut self, into: Address) -> Answer {
+        let now = self.poll_clock(libc::CLOCK_MONOTONIC)?;
         let used = self.task().calls * CALL_TIME / TICK;
-        self.report(into, &[used, 0, 0, 0]).map(|_| (self.clocks[0] / TICK) as i64)
+        self.report(into, &[used, 0, 0, 0]).map(|_| (now / TICK) as i64)
     }
 }

@@ -3,6 +3,7 @@
 use std::os::unix::fs::FileExt;
 
 use libc::S_IFREG;
+use rustix::io::Errno;
 
 use super::paths::{Place, join};
 use super::{Answer, Kind, Machine, refused};
@@ -25,7 +26,11 @@ impl Machine {
 
     /// Brings a place to the disk, with the directories above it. No program can tell, and no fault can come in between.
     pub(super) fn copy_up(&mut self, place: Place) -> Answer<Place> {
-        let Place::Host { names, .. } = place else { return Ok(place) };
+        let Place::Host { names, origin } = place else { return Ok(place) };
+        // Python would write this cache anew on each machine, and not start again once a power failure has torn it.
+        if names.iter().any(|name| name == b"__pycache__") && self.root.metadata(&origin).is_err() {
+            return Err(Errno::ROFS.into());
+        }
         self.has_seen_disk.set(true);
         let mut directory = ROOT;
         for depth in 1..=names.len() {

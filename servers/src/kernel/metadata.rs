@@ -39,6 +39,16 @@ impl Status {
         self.file
     }
 
+    /// What `/proc/PID/fd` shows for a file without a path.
+    pub fn link_target(&self) -> Vec<u8> {
+        let kind = match self.mode & libc::S_IFMT {
+            S_IFIFO => "pipe",
+            S_IFSOCK => "socket",
+            _ => "anon_inode",
+        };
+        format!("{kind}:[{}]", self.inode).into()
+    }
+
     pub fn is_made_up(&self) -> bool {
         self.device == MADE_UP
     }

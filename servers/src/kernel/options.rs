@@ -1,10 +1,13 @@
 //! The options of sockets. Each one has its effect, is harmless for the reason given in [`rule`], or is refused.
 
+use std::net::SocketAddrV4;
+
 use libc::{IPPROTO_IP as IP, IPPROTO_TCP as TCP, SOL_SOCKET as SOCKET, SOL_UDP as UDP};
 use rustix::io::Errno;
 use sim::Time;
 use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
 
+use super::identity::USER;
 use super::operands::{Fd, Value, ValueOut, field};
 use super::socket_data::{OptionName, Options, credentials};
 use super::sockets::Socket;
@@ -307,6 +310,24 @@ impl Machine {
             _ => return Ok(None),
         };
         Ok(Some(number.to_le_bytes().into()))
+    }
+
+    /// The text of `/proc/net/tcp` or `udp`, in which scripts look for a listener. It has the sockets that are open.
+    pub(super) fn socket_table(&self, wanted: Protocol) -> String {
+        let hex = |it: SocketAddrV4| format!("{:08X}:{:04X}", it.ip().to_bits().swap_bytes(), it.port());
+        let rows = self.opens.iter().filter_map(|(id, open)| {
+            let Kind::Socket(Socket { protocol, port, end, .. }) = open.kind else { return None };
+            let port = port.map(|port| self.network.port(port));
+            let connection = end.map(|end| self.network.connection(end));
+            let local = hex(connection.map(|it| it.local).or(port.map(|it| it.address))?);
+            let peer = connection.map(|it| it.peer).or_else(|| port?.peer).map_or("00000000:0000".into(), hex);
+            let state =
+                self.tcp_info(end, if port.is_some_and(|it| it.backlog.is_some()) { LISTENING } else { CLOSED })[0];
+            let queues = "00000000:00000000 00:00000000 00000000";
+            (protocol == wanted).then(|| format!("{id:4}: {local} {peer} {state:02X} {queues} {USER:5} 0 {id} 1 0\n"))
+        });
+        let head = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n";
+        [head.into()].into_iter().chain(rows).collect()
     }
 
     /// A `tcp_info`. The model has no congestion window and measures no round trips, so those fields are constant.

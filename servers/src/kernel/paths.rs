@@ -249,15 +249,7 @@ impl Machine {
         let mut target = match self.locate(&path, false) {
             _ if into.length == 0 => return Err(Errno::INVAL.into()),
             Ok(Place::Link(target)) => target,
-            Ok(Place::Descriptor(fd)) => {
-                let status = self.status_of(fd)?;
-                let kind = match status.mode & libc::S_IFMT {
-                    libc::S_IFIFO => "pipe",
-                    libc::S_IFSOCK => "socket",
-                    _ => "anon_inode",
-                };
-                format!("{kind}:[{}]", status.inode).into()
-            }
+            Ok(Place::Descriptor(fd)) => self.status_of(fd)?.link_target(),
             Ok(Place::Host { origin, .. }) => self.root.metadata(&origin)?.target,
             Ok(Place::Disk(names)) => self.files.attributes(self.files.find(&names)?).target.clone(),
             _ => return self.status(at, Flags(0)).and(Err(Errno::INVAL.into())),

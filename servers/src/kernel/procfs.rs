@@ -12,7 +12,7 @@ use super::clocks::{CALL_TIME, TICK};
 use super::identity::{MEMORY_BYTES, PROCESSORS, RESIDENT_BYTES, USER};
 use super::signals::set_of;
 use super::{Id, Kind, Machine, Task, Thread};
-use crate::model::network::address_of;
+use crate::model::network::{Protocol, address_of};
 use crate::process::{Object, PAGE, STACK_END, preloaded_library};
 use crate::root::{Metadata, RootFile};
 
@@ -44,7 +44,7 @@ const FIXED: &[(&str, &str)] = &[
     ),
     ("/etc/group", "root:x:0:\nvopr:x:1000:\nnogroup:x:65534:\n"),
 ];
-const OF_MACHINE: [&str; 5] = ["cpuinfo", "meminfo", "self", "stat", "uptime"];
+const OF_MACHINE: [&str; 6] = ["cpuinfo", "meminfo", "net", "self", "stat", "uptime"];
 const OF_PROCESS: [&str; 12] =
     ["cmdline", "comm", "cwd", "exe", "fd", "limits", "maps", "mountinfo", "mounts", "stat", "statm", "status"];
 const DEVICES: [&str; 10] = ["fd", "full", "null", "random", "shm", "stderr", "stdin", "stdout", "urandom", "zero"];
@@ -118,6 +118,7 @@ impl Machine {
                 directory(files.chain(self.tasks.keys().map(Id::to_string)))
             }
             ["proc", "self"] => Entry::Link(own.to_string().into()),
+            ["proc", "net"] => Entry::Link("self/net".into()),
             ["proc", "uptime"] => text(format!("{uptime}.00 0.00\n")),
             ["proc", "cpuinfo"] => text((0..PROCESSORS).map(processor).collect::<String>()),
             ["proc", "meminfo"] => {
@@ -154,6 +155,9 @@ impl Machine {
             ["comm"] => Entry::File(Kind::ThreadName(id)),
             ["cmdline"] => text([task.arguments.join(&0), vec![0]].concat()),
             ["maps"] => text(self.maps(task)?),
+            ["net"] => directory(["tcp", "udp"]),
+            ["net", "tcp"] => text(self.socket_table(Protocol::Tcp)),
+            ["net", "udp"] => text(self.socket_table(Protocol::Udp)),
             ["mounts"] => text(MOUNTS),
             ["mountinfo"] => text(MOUNT_INFO),
             ["limits"] => {
@@ -191,14 +195,19 @@ impl Machine {
     }
 
     fn link_to(&self, process: Id, fd: i32) -> Option<Entry> {
-        let path = match self.opens[&self.tasks[&process].descriptors.get(&fd)?.0].kind {
+        let (id, _) = *self.tasks[&process].descriptors.get(&fd)?;
+        let path = match self.opens[&id].kind {
             Kind::File(inode) | Kind::Directory { inode: Some(inode), .. } => self.files.path_of(inode),
             Kind::Directory { ref path, .. } => Some(path.clone()),
             Kind::Null => Some("/dev/null".into()),
             Kind::Host(ref file) => Some(file.path.clone()),
             _ => None,
         };
-        path.map(Entry::Link).or((process == self.threads[&self.current].process).then_some(Entry::Descriptor(fd)))
+        Some(match path {
+            Some(path) => Entry::Link(path),
+            None if process == self.threads[&self.current].process => Entry::Descriptor(fd),
+            None => Entry::Link(self.status_of_open(id).ok()?.link_target()),
+        })
     }
 
     /// Linux knows the protections. Its own mappings, which have random addresses, are left out.
