@@ -1,0 +1,136 @@
+//! Exact faults: each hits one call of a server, the next one that it fits. A full disk hits all that need room.
+
+use std::ops::Range;
+
+use rustix::io::Errno;
+use sim::__private::Deed;
+use sim::Time;
+
+use super::sites::{Object, Step};
+use crate::kernel::mem::mapping::WHOLE;
+use crate::kernel::{Answer, Id, Machine, Stop, Wait};
+use crate::model::files::{Inode, PAGE, Scope};
+
+/// A fault that waits for its call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Exact {
+    NoSpace,
+    IoError,
+    ShortWrite,
+    Reset,
+    /// The thread is held for this long.
+    Hold(Time),
+}
+
+impl Exact {
+    fn fits(self, deed: Deed) -> bool {
+        match self {
+            Exact::NoSpace => matches!(deed, Deed::Write | Deed::Create),
+            Exact::IoError => matches!(deed, Deed::Write | Deed::Sync | Deed::Create | Deed::Change),
+            Exact::ShortWrite => deed == Deed::Write,
+            Exact::Reset => deed == Deed::Stream,
+            Exact::Hold(_) => true,
+        }
+    }
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct ExactFaults {
+    pub waiting: Vec<Exact>,
+    pub is_disk_full: bool,
+    /// A sentence for each call that was hit, with whether the disk has failed it. The world takes them.
+    pub hits: Vec<(String, bool)>,
+    held: Vec<Id>,
+}
+
+impl Machine {
+    pub(crate) fn exact_faults(&mut self) -> &mut ExactFaults {
+        &mut self.exact
+    }
+
+    pub(crate) fn end_exact_faults(&mut self) {
+        for id in std::mem::take(&mut self.exact).held {
+            self.threads.entry(id).and_modify(|thread| thread.held_until = 0);
+        }
+    }
+
+    /// Applies a waiting fault to the call of the current thread. An error takes the place of the call.
+    pub(in crate::kernel) fn suffer(&mut self, is_at_site: bool) -> Answer<()> {
+        if self.exact.waiting.is_empty() && !self.exact.is_disk_full {
+            return Ok(());
+        }
+        let thread = self.thread();
+        let step = thread.step.clone().filter(|_| matches!(thread.wait, Wait::Turn) && thread.written == 0);
+        let fits = |fault: &Exact| match &step {
+            Some(step) => fault.fits(step.deed),
+            None => is_at_site && matches!(fault, Exact::Hold(_)),
+        };
+        let fault = self.exact.waiting.iter().position(fits).map(|place| self.exact.waiting.remove(place));
+        match (fault, step) {
+            (Some(Exact::Hold(span)), step) => {
+                let site = step.map(|step| format!("before {}", step.words)).or_else(|| self.words_of_entry());
+                let before = site.map(|site| format!(" {site}")).unwrap_or_default();
+                self.exact.hits.push((format!("a thread is held{before}"), false));
+                self.exact.held.push(self.current);
+                self.thread().held_until = self.clocks[0] + span;
+                Err(Stop::Wait(self.thread().wait.clone()))
+            }
+            (Some(fault), Some(step)) => self.hit(fault, &step),
+            (_, Some(Step { deed: Deed::Create, .. })) => self.need_room(),
+            _ => Ok(()),
+        }
+    }
+
+    fn hit(&mut self, fault: Exact, step: &Step) -> Answer<()> {
+        match (fault, step.object) {
+            (Exact::Reset, Object::Connection(end)) => {
+                self.exact.hits.push((format!("the connection is reset before {}", step.words), false));
+                self.network.with(end, |connection, _| connection.reset(Errno::CONNRESET));
+                Ok(())
+            }
+            (Exact::ShortWrite, _) => {
+                self.thread().is_cut_short = true;
+                Ok(())
+            }
+            (Exact::NoSpace, _) => self.fail(&step.words, Errno::NOSPC),
+            (_, Object::File(inode)) if step.deed == Deed::Sync => {
+                self.take_stores(inode, WHOLE)?;
+                self.files.end_sync(self.files.begin_sync(inode, Scope::All), false);
+                self.fail(&step.words, Errno::IO)
+            }
+            _ => self.fail(&step.words, Errno::IO),
+        }
+    }
+
+    /// How many bytes a write of this range takes. A limit of the file's size can end a write at any byte behind the end of the
+    /// file. Otherwise Linux stops only between two pages, and logs in allocated files rely on that.
+    pub(in crate::kernel) fn bytes_taken(&mut self, inode: Inode, flags: i32, range: Range<usize>) -> usize {
+        if !self.thread().is_cut_short {
+            return range.len();
+        }
+        let middle = range.start.midpoint(range.end);
+        let anywhere = (middle >= self.files.content(inode).len() && flags & libc::O_DIRECT == 0).then_some(middle);
+        let mut ends = anywhere.into_iter().chain([middle.next_multiple_of(PAGE), middle - middle % PAGE]);
+        ends.find(|end| range.start < *end && *end < range.end).map_or(range.len(), |end| end - range.start)
+    }
+
+    /// The write of the current thread has taken so many of its bytes.
+    pub(in crate::kernel) fn note_taken(&mut self, taken: usize, all: usize) {
+        if let Some(step) = self.thread().step.as_ref().filter(|_| taken < all) {
+            let sentence = format!("{} takes only {taken} of {all} bytes", step.words);
+            self.exact.hits.push((sentence, true));
+        }
+    }
+
+    /// The call of the current thread makes a file longer, or creates one.
+    pub(in crate::kernel) fn need_room(&mut self) -> Answer<()> {
+        let step = self.exact.is_disk_full.then(|| self.thread().step.clone()).flatten();
+        step.map_or(Ok(()), |step| self.fail(&step.words, Errno::NOSPC))
+    }
+
+    fn fail(&mut self, words: &str, error: Errno) -> Answer<()> {
+        let name = if error == Errno::NOSPC { "ENOSPC" } else { "EIO" };
+        self.exact.hits.push((format!("{words} fails with {name}"), true));
+        Err(error.into())
+    }
+}

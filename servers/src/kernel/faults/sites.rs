@@ -1,0 +1,240 @@
+//! The sites of servers: their log lines, their calls on files, and their sends. A machine names each, and ends its
+//! event at one that an action waits for. `entries.rs` adds the entries of their functions.
+//!
+//! Naming a site changes nothing in a run.
+
+use std::net::SocketAddrV4;
+
+use sim::__private::{Deed, Label, Site};
+use syscalls::Sysno as S;
+
+use super::site_names::{self, kind_of_file};
+use crate::kernel::fs::paths::Place;
+use crate::kernel::io::transfer::Transfer;
+use crate::kernel::operands::{Fd, Operands, PathAt};
+use crate::kernel::{Id, Kind, Machine};
+use crate::model::files::Inode;
+use crate::model::network::{EPHEMERAL, End};
+use crate::root::names_of;
+
+/// So many bytes of a message are searched for its type.
+const PEEKED: usize = 1024;
+/// So many steps of a thread after a log line count as parts of what the line announces, unless the thread waits in between.
+const STEPS_OF_A_LINE: u8 = 3;
+
+/// A call of a server that is a site.
+#[derive(Clone, Debug)]
+pub(in crate::kernel) struct Step {
+    pub deed: Deed,
+    /// Such as "the write to `log`".
+    pub words: String,
+    pub object: Object,
+}
+
+/// What a step is done to, as far as a fault has to know.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::kernel) enum Object {
+    File(Inode),
+    Connection(End),
+    Other,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Sites {
+    /// The commands of the servers.
+    pub servers: Vec<Id>,
+    /// Whether their standard output has the messages of Maelstrom's protocol.
+    pub speaks_maelstrom: bool,
+    /// The sites at which the machine stops, each with the number of the visit.
+    pub stops: Vec<(Label, u8)>,
+    /// The visits that the world has not taken yet.
+    pub visits: Vec<Site>,
+    /// The thread that has stopped at a site. It is the first to go on.
+    pub(in crate::kernel) stopped: Option<Id>,
+}
+
+impl Sites {
+    /// A thread comes to a site. Returns whether the machine has to stop there.
+    pub(in crate::kernel) fn arrive(&mut self, site: Site) -> bool {
+        self.visits.push(site);
+        let is_over = |(awaited, left): &mut (Label, u8)| {
+            *left -= u8::from(*awaited == site.name);
+            *left == 0
+        };
+        self.stops.extract_if(.., is_over).count() > 0
+    }
+}
+
+impl Machine {
+    pub(crate) fn sites(&mut self) -> &mut Sites {
+        &mut self.sites
+    }
+
+    pub(in crate::kernel) fn is_server(&mut self) -> bool {
+        let command = self.task().command;
+        self.sites.servers.contains(&command)
+    }
+
+    /// The current thread is about to carry out its call. Returns whether the machine stops before that.
+    pub(in crate::kernel) fn stops_before_call(&mut self) -> bool {
+        // A call that has to wait is carried out anew.
+        if self.thread().step.is_some() || !self.is_server() {
+            return false;
+        }
+        let Some(step) = self.step_of_call() else { return false };
+        let stops = self.visit(step.deed, true, &step.words);
+        self.thread().step = Some(step);
+        stops
+    }
+
+    /// The call of the current thread has this result. Returns whether the machine stops before the thread learns of it.
+    pub(in crate::kernel) fn stops_after_call(&mut self, result: i64) -> bool {
+        let step = self.thread().step.take().filter(|step| result >= 0 && step.deed != Deed::Open);
+        step.is_some_and(|step| self.visit(step.deed, false, &step.words))
+    }
+
+    /// The current thread has printed a line.
+    pub(in crate::kernel) fn visit_line(&mut self, stream: u8, line: &str) {
+        // A stated property is no step of the server.
+        let is_log = !(stream == 1 && self.sites.speaks_maelstrom || line.starts_with("vopr "));
+        if is_log
+            && self.is_server()
+            && let Some(words) = site_names::of_line(line)
+        {
+            self.visit(Deed::Line, false, &words);
+        }
+    }
+
+    fn visit(&mut self, deed: Deed, is_before: bool, words: &str) -> bool {
+        let name = Label::of(&format!("{} {words}", if is_before { "before" } else { "after" }));
+        let last = self.thread().line;
+        self.thread().line = match last {
+            _ if deed == Deed::Line => Some((name, STEPS_OF_A_LINE)),
+            Some((line, left)) if !is_before => Some((line, left - 1)).filter(|_| left > 1),
+            unchanged => unchanged,
+        };
+        let line = last.filter(|_| deed != Deed::Line).map(|(line, _)| line);
+        let stops = self.sites.arrive(Site { name, deed, is_before, line });
+        if stops {
+            self.stop_at_site();
+        }
+        stops
+    }
+
+    pub(in crate::kernel) fn stop_at_site(&mut self) {
+        (self.pace.is_midway, self.sites.stopped) = (true, Some(self.current));
+    }
+
+    fn step_of_call(&mut self) -> Option<Step> {
+        let call = self.thread().call;
+        let (name, it) = (S::new(call.number as usize)?, &mut Operands::new(call.arguments));
+        let fd = call.arguments[0] as Fd;
+        match name {
+            S::write | S::pwrite64 | S::sendto => {
+                let (fd, buffer) = (it.get().ok()?, it.get().ok()?);
+                self.output(fd, &Transfer::of(buffer))
+            }
+            S::writev | S::pwritev | S::pwritev2 => {
+                let (fd, array) = (it.get().ok()?, it.get().ok()?);
+                self.output(fd, &self.vector(array).ok()?)
+            }
+            S::sendmsg | S::sendmmsg | S::sendfile => self.output(fd, &Transfer::default()),
+            S::fsync | S::fdatasync => self.on_open_file(fd, Deed::Sync, "the sync of"),
+            S::fallocate => self.on_open_file(fd, Deed::Create, "the allocation of"),
+            S::ftruncate => self.on_open_file(fd, Deed::Change, "the truncation of"),
+            S::open => self.opening(it.path().ok()?, it.get().ok()?),
+            S::openat => self.opening(it.get().ok()?, it.get().ok()?),
+            S::creat => self.opening(it.path().ok()?, libc::O_CREAT | libc::O_TRUNC),
+            S::mkdir => self.opening(it.path().ok()?, libc::O_CREAT).filter(|step| step.deed == Deed::Create),
+            S::mkdirat => self.opening(it.get().ok()?, libc::O_CREAT).filter(|step| step.deed == Deed::Create),
+            S::unlink | S::rmdir => self.on_existing(it.path().ok()?, "the removal of"),
+            S::unlinkat => self.on_existing(it.get().ok()?, "the removal of"),
+            S::rename => self.on_existing(it.path().ok()?, "the rename of"),
+            S::renameat | S::renameat2 => self.on_existing(it.get().ok()?, "the rename of"),
+            _ => None,
+        }
+    }
+
+    fn on_open_file(&mut self, fd: Fd, deed: Deed, words: &str) -> Option<Step> {
+        let (Kind::File(inode) | Kind::Directory { inode: Some(inode), .. }) = self.open_of(fd).ok()?.kind else {
+            return None;
+        };
+        if self.files.attributes(inode).is_in_memory {
+            return None;
+        }
+        let file = self.files.path_of(inode).map_or(Some("a removed file".into()), |path| kind_of_file(&path))?;
+        Some(Step { deed, words: format!("{words} {file}"), object: Object::File(inode) })
+    }
+
+    /// The kind of the file at a path of the disk, and whether the file exists.
+    fn file_at(&mut self, at: PathAt, changes: bool) -> Option<(String, bool)> {
+        let path = self.absolute(at.directory, at.address).ok()?;
+        // Programs open many files of the host, and each lookup there takes real system calls.
+        let place =
+            (changes || self.files.in_root(&names_of(&path)).is_none()).then(|| self.locate(&path, false))?.ok()?;
+        let exists = match &place {
+            Place::Disk(names) => self.files.find(names).is_ok(),
+            Place::Host { origin, .. } => self.root.metadata(origin).is_ok(),
+            _ => return None,
+        };
+        Some((kind_of_file(&place.path()?)?, exists))
+    }
+
+    fn on_existing(&mut self, at: PathAt, words: &str) -> Option<Step> {
+        let (file, _) = self.file_at(at, true).filter(|(_, exists)| *exists)?;
+        Some(Step { deed: Deed::Change, words: format!("{words} {file}"), object: Object::Other })
+    }
+
+    fn opening(&mut self, at: PathAt, flags: i32) -> Option<Step> {
+        let (deed, words) = match self.file_at(at, flags & (libc::O_CREAT | libc::O_TRUNC) != 0)? {
+            (file, false) if flags & libc::O_CREAT != 0 => (Deed::Create, format!("the creation of {file}")),
+            (file, true) if flags & libc::O_TRUNC != 0 => (Deed::Change, format!("the truncation of {file}")),
+            (file, true) => (Deed::Open, format!("the opening of {file}")),
+            _ => return None,
+        };
+        Some(Step { deed, words, object: Object::Other })
+    }
+
+    fn output(&mut self, fd: Fd, transfer: &Transfer) -> Option<Step> {
+        let (end, port) = match &self.open_of(fd).ok()?.kind {
+            Kind::File(_) => return self.on_open_file(fd, Deed::Write, "the write to"),
+            Kind::Socket(socket) => (socket.end, socket.port),
+            Kind::Output(1) => {
+                let (kind, is_to_node) = self
+                    .sites
+                    .speaks_maelstrom
+                    .then(|| self.peek(transfer, PEEKED))
+                    .and_then(|it| site_names::of_maelstrom(&it))?;
+                let deed = if is_to_node { Deed::Message } else { Deed::Local };
+                return Some(Step { deed, words: format!("the send of `{kind}`"), object: Object::Other });
+            }
+            _ => return None,
+        };
+        let send = site_names::of_send(&self.peek(transfer, site_names::WORD_MAX + 1));
+        let Some(end) = end else {
+            let port = port.map(|(_, port, _)| port).filter(|port| !EPHEMERAL.contains(port));
+            let from = port.map_or("in a datagram".into(), |port| format!("from UDP port {port}"));
+            return Some(Step { deed: Deed::Message, words: format!("{send} {from}"), object: Object::Other });
+        };
+        let connection = self.network.connection(end);
+        let of = |address: SocketAddrV4| match address.port() {
+            port if EPHEMERAL.contains(&port) => "a free port".into(),
+            port => format!("port {port}"),
+        };
+        let link = if end.1 { format!("to {}", of(connection.peer)) } else { format!("from {}", of(connection.local)) };
+        let (deed, place) = if self.network.is_own(*connection.peer.ip()) {
+            (Deed::Local, " within the machine")
+        } else {
+            (Deed::Stream, "")
+        };
+        Some(Step { deed, words: format!("{send} {link}{place}"), object: Object::Connection(end) })
+    }
+
+    /// The first bytes of a write.
+    fn peek(&self, transfer: &Transfer, most: usize) -> Vec<u8> {
+        transfer
+            .window(0, most)
+            .flat_map(|part| self.memory().read(part.address, part.length).unwrap_or_default())
+            .collect()
+    }
+}

@@ -1,0 +1,5 @@
+//! The memory of processes.
+
+pub(super) mod mapping;
+pub(super) mod memory;
+pub(super) mod segments;

@@ -1,0 +1,7 @@
+//! Sockets and network interfaces.
+
+pub(super) mod interfaces;
+pub(super) mod local;
+pub(super) mod messages;
+pub(super) mod options;
+pub(super) mod sockets;

@@ -1,0 +1,5 @@
+//! Signals, their handlers, and the timers that send them.
+
+pub(super) mod handlers;
+pub(super) mod signals;
+pub(super) mod timers;

@@ -1,0 +1,182 @@
+//! The commands that the world starts on a machine. A command is a process with all its descendants: they share its standard
+//! streams, their lines carry its id, and they are killed with it.
+
+use std::fmt;
+
+use super::exec::Execution;
+use crate::kernel::signal::signals::{Info, signal_name};
+use crate::kernel::{DATA, Effect, Id, Kind, Machine, Stop, Task, Thread};
+use crate::process::{Launch, Process};
+
+/// The memory of a machine is measured after so many turns, and whenever a process computes for long.
+const TURNS_PER_CHECK: u64 = 1024;
+
+/// How a process has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Ending {
+    /// With this exit code.
+    Exited(u8),
+    /// By the signal with this number.
+    Signaled(i32),
+}
+
+impl fmt::Display for Ending {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Ending::Exited(code) => write!(f, "exit code {code}"),
+            Ending::Signaled(signal) => write!(f, "{}", signal_name(signal)),
+        }
+    }
+}
+
+#[derive(Clone)]
+pub(in crate::kernel) struct Command {
+    /// The pipe of its standard input.
+    input: u64,
+    /// The unfinished lines of its standard output and standard error.
+    pub lines: [Vec<u8>; 2],
+    ending: Option<Ending>,
+}
+
+#[derive(Clone, Copy, Default)]
+pub(in crate::kernel) struct MemoryLimit {
+    bytes: Option<u64>,
+    turns: u64,
+}
+
+impl Machine {
+    /// Starts a command. Its code begins at the next [`Machine::run`].
+    pub fn start(&mut self, launch: &Launch) -> Result<Id, String> {
+        let id = self.new_command();
+        let path = launch.program.path.as_os_str().as_encoded_bytes().to_vec();
+        let arguments = [path.clone()].into_iter().chain(launch.arguments.iter().map(|it| it.clone().into())).collect();
+        let environment = launch.environment.iter().map(|(name, value)| format!("{name}={value}").into()).collect();
+        let why = match self.execute(Execution { path, arguments, environment }) {
+            Ok(()) => return Ok(id),
+            Err(Stop::Error(error)) => error.to_string(),
+            Err(Stop::Refused(form)) => form.trim_matches([' ', '(', ')']).into(),
+            Err(_) => "it cannot be loaded".into(),
+        };
+        self.kill(id);
+        Err(format!("{} does not start: {why}", launch.program.path.display()))
+    }
+
+    /// Makes the first process of a command the current one. It has its standard streams and a thread, but no memory yet.
+    pub(in crate::kernel) fn new_command(&mut self) -> Id {
+        let (id, input) = (self.new_id(), self.new_pipe());
+        let kinds = [Kind::Pipe { reads: Some(input), writes: None }, Kind::Output(1), Kind::Output(2)];
+        let modes = [libc::O_RDONLY, libc::O_WRONLY, libc::O_WRONLY];
+        let opens = kinds.into_iter().zip(modes).map(|(kind, mode)| (self.new_open(kind, mode), false));
+        let descriptors = (0..).zip(opens).collect();
+        let task = Task { descriptors, directory: DATA.into(), umask: 0o22, command: id, ..Task::leader(id) };
+        self.tasks.insert(id, task);
+        self.threads.insert(id, Thread::new(id));
+        self.commands.insert(id, Command { input, lines: Default::default(), ending: None });
+        self.current = id;
+        id
+    }
+
+    /// Kills a command with all its descendants, also if its first process has ended, and closes their files.
+    pub fn kill(&mut self, command: Id) {
+        let doomed: Vec<Id> = self.tasks.iter().filter(|(_, it)| it.command == command).map(|(id, _)| *id).collect();
+        if self.tasks.contains_key(&command) {
+            self.commands.entry(command).and_modify(|it| it.ending = Some(Ending::Signaled(libc::SIGKILL)));
+        }
+        for process in doomed {
+            self.remove_process(process);
+        }
+        self.flush_lines(command);
+    }
+
+    /// Sends a signal to the first process of a command, as `kill` would.
+    pub fn signal(&mut self, command: Id, signal: i32) {
+        if (1..=64).contains(&signal) {
+            self.send(command, None, Info::from_kernel(signal));
+        }
+    }
+
+    /// The processes of these commands, with their descendants.
+    pub(crate) fn processes_of(&self, commands: &[Id]) -> Vec<Id> {
+        self.tasks.iter().filter(|(_, task)| commands.contains(&task.command)).map(|(id, _)| *id).collect()
+    }
+
+    /// How the first process of a command has ended, if it has.
+    pub fn ending(&self, command: Id) -> Option<Ending> {
+        self.commands.get(&command)?.ending
+    }
+
+    /// Adds a line to the standard input of a command.
+    pub fn feed(&mut self, command: Id, line: &str) {
+        let pipe = self.commands.get(&command).and_then(|it| self.pipes.get_mut(&it.input));
+        if let Some(pipe) = pipe.filter(|pipe| !pipe.lacks_reader && !pipe.lacks_writer) {
+            pipe.bytes.extend(line.bytes().chain(*b"\n"));
+            pipe.edges += 1;
+        }
+    }
+
+    /// Ends the standard input of a command, after the lines that it was fed.
+    pub fn close_input(&mut self, command: Id) {
+        self.end_pipes(None, self.commands.get(&command).map(|it| it.input));
+    }
+
+    /// Makes [`Machine::run`] fail once the processes of the machine use more real memory than this.
+    pub fn set_memory_limit(&mut self, bytes: u64) {
+        self.memory_limit.bytes = Some(bytes);
+    }
+
+    /// The real processes of these commands, each with the name of its program.
+    pub(crate) fn real_processes(&self, commands: &[Id]) -> Vec<(String, &Process)> {
+        let tasks = self.tasks.values().filter(|task| commands.contains(&task.command));
+        tasks.filter_map(|task| Some((task.program_name(), &self.images.get(&task.image)?.space.process))).collect()
+    }
+
+    pub(in crate::kernel) fn resident_bytes(&self) -> u64 {
+        self.images.values().map(|image| image.space.process.resident_bytes()).sum()
+    }
+
+    pub(in crate::kernel) fn check_memory(&self) -> Result<(), String> {
+        match self.memory_limit.bytes {
+            Some(limit) if self.resident_bytes() > limit => {
+                Err(format!("the processes of n{} use more than the memory limit of {} MiB", self.number, limit >> 20))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Makes the next check come sooner, by a turn for each 16 KiB that a process has allocated.
+    pub(in crate::kernel) fn note_allocation(&mut self, bytes: u64) {
+        self.memory_limit.turns += bytes.min(1 << 40) >> 14;
+    }
+
+    pub(in crate::kernel) fn check_memory_at_times(&mut self) -> Result<(), String> {
+        self.memory_limit.turns += 1;
+        if self.memory_limit.turns < TURNS_PER_CHECK {
+            return Ok(());
+        }
+        self.memory_limit.turns = 0;
+        self.check_memory()
+    }
+
+    /// The command that the current process belongs to.
+    pub(in crate::kernel) fn command(&mut self) -> &mut Command {
+        let id = self.task().command;
+        self.commands.get_mut(&id).expect("commands are never removed")
+    }
+
+    /// Reports the end of a process, if it is the first one of a command.
+    pub(in crate::kernel) fn report_ending(&mut self, process: Id, ending: Ending) {
+        if let Some(command) = self.commands.get_mut(&process) {
+            command.ending = Some(ending);
+            self.flush_lines(process);
+            self.effects.push(Effect::Ended(process, ending.to_string()));
+        }
+    }
+
+    fn flush_lines(&mut self, command: Id) {
+        let lines = self.commands.get_mut(&command).map(|it| std::mem::take(&mut it.lines)).unwrap_or_default();
+        for (stream, line) in (1..).zip(lines).filter(|(_, line)| !line.is_empty()) {
+            self.effects.push(Effect::Line(command, stream, String::from_utf8_lossy(&line).into_owned()));
+        }
+    }
+}
