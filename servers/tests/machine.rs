@@ -542,3 +542,15 @@ row = open('/proc/net/tcp').readlines()[1].split()
 print(*row[1:4], os.readlink(f'/proc/{os.getppid()}/fd/{server.fileno()}') == f'socket:[{row[9]}]')";
     assert_eq!(script(text).unwrap(), ["0100007F:115C 00000000:0000 0A True", "exit code 0"]);
 }
+
+#[test]
+fn confined_lookups_agree_with_linux() {
+    let text = "import ctypes, os
+libc = ctypes.CDLL(None, use_errno=True)
+os.makedirs('a/b'); os.symlink('b', 'a/in'); os.symlink('../a', 'a/out'); os.symlink('/', 'a/top')
+for rules in 0, 4, 8, 10, 1 << 20:
+    for path in b'b', b'b/..', b'..', b'in', b'out/b', b'top', b'/', b'none':
+        how = (ctypes.c_uint64 * 3)(0, 0, rules)
+        print(rules, path, libc.syscall(437, os.open('a', 0), path, how, 24) > 0 or ctypes.get_errno())";
+    prints_the_same(&["-c", text]);
+}

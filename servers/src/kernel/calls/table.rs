@@ -87,6 +87,7 @@ calls! { |m, name, it|
 
     Full: open => m.open(it.path()?, it.get()?, it.get()?);
     Full: openat => it.pass(m, Machine::open);
+    Partial("has neither `RESOLVE_IN_ROOT` nor `RESOLVE_NO_XDEV`"): openat2 => it.pass(m, Machine::open_confined);
     Full: creat => m.open(it.path()?, O_CREAT | O_WRONLY | O_TRUNC, it.get()?);
     Full: mkdir => m.make_directory(it.path()?, it.get()?);
     Full: mkdirat => it.pass(m, Machine::make_directory);
@@ -265,7 +266,7 @@ calls! { |m, name, it|
 
     // The loader's filter passes it to Linux.
     Full: mprotect => refused("");
-    Replaced: clone3 rseq openat2 pkey_alloc pidfd_open => Err(Errno::NOSYS.into());
+    Replaced: clone3 rseq pkey_alloc pidfd_open => Err(Errno::NOSYS.into());
     Missing: io_uring_setup io_uring_enter io_uring_register inotify_init inotify_init1 fanotify_init
         userfaultfd perf_event_open bpf seccomp landlock_create_ruleset memfd_secret mbind get_mempolicy
         set_mempolicy move_pages migrate_pages add_key request_key keyctl semget msgget mq_open

@@ -59,7 +59,8 @@ fn arguments_of(call: i64) -> &'static str {
         Some(S::readlink) => "sod",
         Some(S::rename | S::link | S::symlink | S::getxattr | S::lgetxattr) => "ss",
         Some(S::mkdirat | S::mknodat | S::unlinkat | S::faccessat | S::fchmodat | S::futimesat) => "dsx",
-        Some(S::openat | S::newfstatat | S::statx | S::faccessat2 | S::fchmodat2 | S::utimensat) => "dsxx",
+        Some(S::openat | S::openat2 | S::newfstatat | S::statx | S::faccessat2 | S::fchmodat2
+            | S::utimensat) => "dsxx",
         Some(S::renameat | S::renameat2 | S::linkat) => "dsds",
         Some(S::symlinkat) => "sds",
         Some(S::readlinkat) => "dsod",

@@ -144,6 +144,7 @@ impl Machine {
             S::ftruncate => self.on_open_file(fd, Deed::Change, "the truncation of"),
             S::open => self.opening(it.path().ok()?, it.get().ok()?),
             S::openat => self.opening(it.get().ok()?, it.get().ok()?),
+            S::openat2 => self.opening(it.get().ok()?, self.memory().integer(it.get().ok()?).ok()? as i32),
             S::creat => self.opening(it.path().ok()?, libc::O_CREAT | libc::O_TRUNC),
             S::mkdir => self.opening(it.path().ok()?, libc::O_CREAT).filter(|step| step.deed == Deed::Create),
             S::mkdirat => self.opening(it.get().ok()?, libc::O_CREAT).filter(|step| step.deed == Deed::Create),

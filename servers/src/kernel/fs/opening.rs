@@ -11,10 +11,11 @@ use rustix::io::Errno;
 
 use super::names::trimmed;
 use super::paths::Place;
-use crate::kernel::operands::PathAt;
+use crate::kernel::operands::{Buffer, PathAt};
 use crate::kernel::{Answer, Effect, Kind, Machine, Stop, Wait};
 use crate::model::files::{Inode, Name};
 use crate::model::ready::RETRY;
+use crate::root::names_of;
 
 /// The C library defines it as 0, and Linux sets it for every file that has a path.
 const O_LARGEFILE: i32 = 0o100_000;
@@ -35,6 +36,10 @@ impl OpenFlags {
         self.0 & O_ACCMODE != O_RDONLY
     }
 
+    fn follows(self) -> bool {
+        !self.has(O_NOFOLLOW) && !self.has(O_CREAT | O_EXCL)
+    }
+
     fn changes(self) -> bool {
         self.writes() || self.has(O_TRUNC)
     }
@@ -49,7 +54,7 @@ impl Machine {
             return Err(Errno::INVAL.into());
         }
         let path = self.absolute(at.directory, at.address)?;
-        let follows = !flags.has(O_NOFOLLOW) && !flags.has(O_CREAT | O_EXCL);
+        let follows = flags.follows();
         if flags.has(O_CREAT) {
             self.check_no_slash(&path, follows)?;
         }
@@ -98,6 +103,26 @@ impl Machine {
             },
         };
         self.install(kind, flags.0)
+    }
+
+    /// `openat2`, whose `open_how` also has rules for the lookup.
+    pub(in crate::kernel) fn open_confined(&mut self, at: PathAt, how: Buffer) -> Answer {
+        const KNOWN_RULES: u64 = 0x3F;
+        let [flags, mode, rules] = self.memory().words(how.address)?;
+        let path = self.memory().text(at.address)?;
+        let start = match path.first() {
+            _ if how.length < size_of::<libc::open_how>() || rules & !KNOWN_RULES != 0 => {
+                return Err(Errno::INVAL.into());
+            }
+            _ if rules & (libc::RESOLVE_IN_ROOT | libc::RESOLVE_NO_XDEV) != 0 => {
+                return self.missing("`openat2` with RESOLVE_IN_ROOT or RESOLVE_NO_XDEV");
+            }
+            Some(b'/') if rules & libc::RESOLVE_BENEATH != 0 => return Err(Errno::XDEV.into()),
+            Some(b'/') => Vec::new(),
+            _ => names_of(&self.directory_of(at.directory)?),
+        };
+        self.resolve_within(start, &path, OpenFlags(flags as i32).follows(), rules)?;
+        self.open(at, flags as i32, mode as u32)
     }
 
     /// A slash at the end of a path, or of the link that it ends in, asks for a directory, which `open` cannot create.

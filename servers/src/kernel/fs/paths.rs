@@ -94,7 +94,7 @@ impl Machine {
     }
 
     /// The present path of an open directory, which may have been renamed.
-    fn directory_of(&mut self, directory: Fd) -> Answer<Vec<u8>> {
+    pub(super) fn directory_of(&mut self, directory: Fd) -> Answer<Vec<u8>> {
         if directory == libc::AT_FDCWD {
             return Ok(self.task().directory.clone());
         }
@@ -148,13 +148,26 @@ impl Machine {
     /// The names of a path without `.`, `..` and symbolic links, and whether a slash follows the last one. The links of the host
     /// are followed here, too, since they may lead to its `/proc` or to `/vopr`.
     pub(in crate::kernel) fn resolve(&self, path: &[u8], follows: bool) -> Answer<(Vec<Vec<u8>>, bool)> {
+        self.resolve_within(Vec::new(), path, follows, 0)
+    }
+
+    /// The same from a directory on, under the `RESOLVE_` rules of `openat2`.
+    pub(super) fn resolve_within(
+        &self,
+        mut names: Vec<Vec<u8>>,
+        path: &[u8],
+        follows: bool,
+        rules: u64,
+    ) -> Answer<(Vec<Vec<u8>>, bool)> {
+        let floor = (rules & libc::RESOLVE_BENEATH != 0).then_some(names.len());
         let mut has_slash = false;
         let split = |path: &[u8]| path.split(|byte| *byte == b'/').map(<[u8]>::to_vec).collect::<VecDeque<_>>();
-        let (mut names, mut rest, mut links) = (Vec::new(), split(path), 0);
+        let (mut rest, mut links) = (split(path), 0);
         while let Some(name) = rest.pop_front() {
             has_slash = name.is_empty();
             match &name[..] {
                 b"" | b"." => continue,
+                b".." if floor == Some(names.len()) => return Err(Errno::XDEV.into()),
                 b".." => {
                     names.pop();
                     continue;
@@ -168,7 +181,10 @@ impl Machine {
             }
             let has_more = rest.iter().any(|name| !name.is_empty());
             match self.step_to(&names) {
-                Step::Link(_) if links == LINKS_MAX => return Err(Errno::LOOP.into()),
+                Step::Link(_) if links == LINKS_MAX || rules & libc::RESOLVE_NO_SYMLINKS != 0 => {
+                    return Err(Errno::LOOP.into());
+                }
+                Step::Link(target) if floor.is_some() && target.starts_with(b"/") => return Err(Errno::XDEV.into()),
                 Step::Link(target) => {
                     names.truncate(if target.starts_with(b"/") { 0 } else { names.len() - 1 });
                     (rest, links) = (split(&target).into_iter().chain(rest).collect(), links + 1);
