@@ -46,6 +46,11 @@ pub trait Description: Debug + Send + Sync {
     fn world_of_search(&'static self, _news: Sender<Entered>) -> Box<dyn Runner> {
         self.world(Inspection::default())
     }
+    /// The time that its latest recorded run has reached. Another thread may ask. This method is no API.
+    #[doc(hidden)]
+    fn time_recorded(&self) -> sim::Time {
+        0
+    }
     /// Its roles and operations. This method is no API.
     #[doc(hidden)]
     fn roster(&self) -> Option<&Roster> {

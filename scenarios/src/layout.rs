@@ -36,6 +36,11 @@ impl Layout {
         self.lacks.iter().find(|(lacking, _)| *lacking == fault).map(|(_, why)| *why)
     }
 
+    /// Whether the world sends requests. It sends none to a driver's servers, or to programs that only check themselves.
+    pub(crate) fn has_clients(&self) -> bool {
+        !self.has_driver && self.lacks(Fault::ClientCrash).is_none()
+    }
+
     /// The same cluster with this many nodes, majority quorums, and the machine of the driver.
     fn resize(&self, cluster: &mut Cluster, nodes: u8) {
         cluster.replicas = nodes + u8::from(self.has_driver);
@@ -78,6 +83,8 @@ impl Layout {
             Trigger::Wrote | Trigger::Synced | Trigger::Renamed if self.lacks(Fault::DiskSlow).is_none() => watch,
             Trigger::Crashed if self.lacks(Fault::Crash).is_none() => watch,
             _ if self.has_driver => packet,
+            _ if !self.has_clients() && nodes > 1 => packet,
+            _ if !self.has_clients() => Trigger::Wrote,
             Trigger::Sent(_) | Trigger::Delivered(_) if watch != request && nodes > 1 => packet,
             _ => request,
         };
@@ -161,6 +168,9 @@ impl Scenario {
         if is_named(IDLE) && layout.has_driver {
             return Some("it silences the clients, and a `driver` chooses its own pace");
         }
+        if is_named(IDLE) && !layout.has_clients() {
+            return Some("it silences the clients, and there are none");
+        }
         let of_marks = self.marks.iter().find_map(|mark| layout.lacks(needed_for(*mark)?));
         let script: Vec<Action> = (0..8).flat_map(|seed| self.script_actions(seed, None)).collect();
         let faults = script.iter().map(|action| action.what.fault()).filter(|fault| *fault != Fault::Burst);
@@ -185,7 +195,7 @@ impl Scenario {
         };
         case.actions = case.actions.iter().filter_map(fitted).map(|action| self.with_name(action, nodes)).collect();
         case.marks.retain(|mark| match mark {
-            Mark::Committed(_) => !layout.has_driver,
+            Mark::Committed(_) => layout.has_clients(),
             // Some of the faults that would overlap are left out.
             Mark::Overlapping(_) => false,
             _ => true,

@@ -30,6 +30,7 @@ mod file;
 mod functions;
 mod layout;
 mod lies;
+mod log_lines;
 mod neutral;
 mod palette;
 mod phases;

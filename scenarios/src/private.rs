@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 pub use crate::functions::{Entered, Functions};
+pub use crate::log_lines::{error_in, without_ids};
 pub use crate::roster::{Roster, admits, exact_fault, last_heal, roster_of, with_roster};
 
 /// A `reachable` property whose message begins like this is a remark of vopr on a run, and no assertion of the system.
@@ -26,3 +27,7 @@ pub struct Facts {
     /// How many times as fast as the case's time the system's clocks run; 0 if that is not known.
     pub speed: u8,
 }
+
+/// What begins the line with which a recorded run describes its next message: `STREAM START..END` if it may be sent again,
+/// the channel and the content, with tabs between them. No line of a process has a tab.
+pub const PACKET: &str = "\tpacket ";

@@ -1,5 +1,6 @@
 //! The roles and operations of a deployment, and the named actions that its cases get.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use sim::__private::{AtSite, Bounds, Label, Named};
@@ -30,9 +31,16 @@ pub struct Roster {
     pub has_connections: bool,
     /// How far a campaign may go with the traffic and the time.
     pub bounds: Bounds,
+    /// The names of the machines that have a role, or that run the driver.
+    pub names: BTreeMap<u8, String>,
 }
 
 impl Roster {
+    /// What people call a machine.
+    pub fn name(&self, machine: u8) -> String {
+        self.names.get(&machine).cloned().unwrap_or_else(|| format!("node {machine}"))
+    }
+
     /// The named action that an action means in a cluster of this many nodes. Plans and files of earlier releases have `Kill`,
     /// `Starve` and `Tune` in the place of such actions, and this is the only function that reads them.
     pub fn named(&self, what: &ActionKind, nodes: u8) -> Option<Named> {
@@ -102,7 +110,7 @@ fn is_ruled_out(bounded: Named) -> bool {
 /// take a third of a run. `None` if the user has chosen the requests.
 pub fn last_heal(scenario: &Scenario) -> Option<Action> {
     let is_neutral = scenario.file.is_none() && Scenario::is_neutral(scenario.name);
-    let applies = is_neutral && scenario.layout.is_some_and(|layout| !layout.has_driver);
+    let applies = is_neutral && scenario.layout.is_some_and(crate::Layout::has_clients);
     applies.then(|| Action { when: When::At(scenario.config.heal_at - TIME_UNIT), what: ActionKind::Heal })
 }
 

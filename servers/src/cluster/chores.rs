@@ -192,7 +192,10 @@ impl Servers {
         drop(run);
         self.spins += u32::from(self.since[0].is_some());
         if self.spins == SPINS_FOR_GOOD || !is_resumable {
-            invariants::report_spin(env, format!("on n{}, {}", self.id.0, halt.observed()));
+            invariants::report_spin(
+                env,
+                format!("on {}, {}", self.site.cluster.roster.name(self.id.0), halt.observed()),
+            );
             return Err(halt.into());
         }
         self.print(env, &format!("vopr: {}", halt.observed()));
@@ -239,7 +242,8 @@ impl Servers {
     /// The words for a command that has failed by a mistake of the set-up.
     pub(super) fn failure(&self, name: &str, ended: &Ended) -> String {
         let hint = self.site.cluster.path_hint(ended.command).map(|hint| format!("\nhint: {hint}"));
-        format!("{name} ended with {}{}{}", ended.how, ended.printed.excerpt(), hint.unwrap_or_default())
+        let logs = self.site.run().last_words.excerpt(&self.site.cluster.roster);
+        format!("{name} ended with {}{}{logs}{}", ended.how, ended.printed.excerpt(), hint.unwrap_or_default())
     }
 
     pub(super) fn command_ended(&mut self, env: &mut World<'_>, purpose: Purpose, ended: &Ended) {

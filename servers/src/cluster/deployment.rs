@@ -1,7 +1,7 @@
 //! The state of a run that all machines of a world share, and the answers that the world needs about the cluster.
 
 use std::any::Any;
-use std::cell::{RefCell, RefMut};
+use std::cell::{Cell, RefCell, RefMut};
 use std::collections::BTreeMap;
 
 use scenarios::Scenario;
@@ -17,6 +17,7 @@ use sim::{ActionKind, Case, Config, Property, ReplicaId, ReplicaSet, Request, Ta
 
 use super::damage::Damage;
 use super::file::Cluster;
+use super::last_words::LastWords;
 use super::leader::Leader;
 use super::node::{Event, Node};
 use super::operator::Operator;
@@ -37,6 +38,8 @@ pub(super) struct Site {
     pub cluster: &'static Cluster,
     /// Whether this is the trial run, in which every command has to succeed.
     pub is_trial: bool,
+    /// Whether the run is recorded for people.
+    pub is_recorded: Cell<bool>,
     /// All system calls, each with its machine and its time, if somebody asks for them.
     pub calls: Option<RefCell<Vec<(ReplicaId, Time, Returned)>>>,
     pub inspection: Inspection,
@@ -93,6 +96,9 @@ pub(super) struct Run {
     pub asked: BTreeMap<u16, ReplicaId>,
     /// The last trouble of a client, for the report of the trial run.
     pub client_trouble: String,
+    pub last_words: LastWords,
+    /// The violations that the case ignores, or checks alone.
+    pub ignored: Vec<String>,
 
     /// How many assertions and final commands have passed.
     pub checks: u64,
@@ -117,7 +123,17 @@ impl Run {
 impl Site {
     pub fn new(cluster: &'static Cluster) -> Site {
         let (shared, (calls, inspection, originals, ready, run)) = (Shared::new(cluster), Default::default());
-        Site { cluster, is_trial: false, calls, inspection, shared, originals, ready, run }
+        Site {
+            cluster,
+            is_trial: false,
+            is_recorded: Cell::new(false),
+            calls,
+            inspection,
+            shared,
+            originals,
+            ready,
+            run,
+        }
     }
 
     pub fn run(&self) -> RefMut<'_, Run> {
@@ -189,6 +205,7 @@ impl Deployment for Site {
         let nodes = nodes.unwrap_or(1);
         let mut run = Run { seed: case.seed, machines, nodes, speed, is_neutral, test, ..Run::default() };
         (run.operator.insists, run.delay_max) = (self.is_trial, config.network.delay_max);
+        run.ignored.clone_from(&case.ignored);
         *self.run() = run;
 
         config.workload.timeout = (cluster.reply_timeout() / speed).max(TIMEOUT_MIN);
@@ -248,7 +265,7 @@ impl Deployment for Site {
     fn is_busy(&self) -> bool {
         let (run, keys) = (self.run(), &self.cluster.keys);
         match run.period {
-            Period::Faults => keys.driver.is_some() || run.operator.step().is_some(),
+            Period::Faults => !keys.has_clients() || run.operator.step().is_some(),
             Period::Healed => run.test.is_some() || run.operator.step().is_some(),
             _ => keys.final_check.is_some() && !run.has_passed_final,
         }
@@ -280,7 +297,7 @@ impl Deployment for Site {
     }
 
     fn checks(&self) -> u64 {
-        if self.cluster.keys.driver.is_some() { self.run().checks } else { 0 }
+        if self.cluster.keys.has_clients() { 0 } else { self.run().checks }
     }
 
     fn save(&self) -> Option<Box<dyn Any>> {

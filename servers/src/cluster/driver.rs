@@ -2,13 +2,14 @@
 //! once, to its end, and fails by its exit code.
 
 use libc::{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP};
+use scenarios::__private::without_ids;
 use sim::base::words::time;
 use sim::invariants::process::no_panic;
 use sim::world::deployment::Deployment;
 use sim::{Invariant, Time};
 
 use super::chores::AWAY;
-use super::invariants::{DriverAssertions, TestPasses, in_words, report_test_pass};
+use super::invariants::{DriverAssertions, TestPasses, report_exit, report_test_pass, rule_of};
 use super::node::{Ended, Exit, Purpose};
 use super::replica::{Chore, Servers, World};
 use super::statements;
@@ -31,13 +32,14 @@ impl Ended {
         }
     }
 
-    /// The rule that this failure breaks, and what was seen.
-    fn finding(&self, subject: &str, now: Time) -> (&'static str, String) {
-        if let Some(assertion) = self.failed_assertion() {
-            return (no_panic::rule_of_ending(assertion), format!("{subject} fail with `{assertion}`"));
+    /// Reports this failure as a violation of an invariant.
+    fn report(&self, env: &mut World<'_>, (invariant, expected): (&'static str, &str), subject: &str, now: Time) {
+        match self.failed_assertion() {
+            Some(text) => {
+                env.violate((invariant, rule_of(text)), expected.into(), format!("{subject} fail with `{text}`"))
+            }
+            None => report_exit(env, (invariant, expected), [subject; 2], self, now),
         }
-        let (name, seen) = in_words(self, now);
-        (no_panic::rule_of_ending(&format!("{subject} ended with {name}")), format!("{subject} ended with {seen}"))
     }
 }
 
@@ -61,8 +63,7 @@ impl Servers {
         let now = self.now(env);
         let has_failed = ended.failed_assertion().is_some() || ended.has_aborted();
         if has_failed && !self.site.cluster.keys.driver_may_fail {
-            let (rule, seen) = ended.finding("the driver", now);
-            env.violate((DriverAssertions::NAME, rule), "a driver whose assertions hold".into(), seen);
+            ended.report(env, (DriverAssertions::NAME, "a driver whose assertions hold"), "the driver", now);
         } else if ended.how == Exit::Stopped {
             self.remark(
                 "the driver was stopped when the faults ended, before any later check; a `test` runs to its end",
@@ -71,7 +72,7 @@ impl Servers {
             env.cut_off(self.failure("without any fault, the driver", ended));
         } else {
             let error = ended.printed.error(now).filter(|_| !ended.has_succeeded());
-            let error = error.map(|error| format!(": {}", no_panic::message(error))).unwrap_or_default();
+            let error = error.map(|error| format!(": {}", no_panic::message(&without_ids(error)))).unwrap_or_default();
             self.remark(&format!("the driver was restarted after {}{error}", ended.how));
         }
         if ended.how != Exit::Stopped {
@@ -95,8 +96,7 @@ impl Servers {
         } else if cannot_start && self.site.is_trial {
             env.cut_off(self.failure("without any fault, the test", ended));
         } else if ended.how != Exit::Stopped {
-            let (rule, seen) = ended.finding("the test", self.now(env));
-            env.violate((TestPasses::NAME, rule), "exit code 0".into(), seen);
+            ended.report(env, (TestPasses::NAME, "exit code 0"), "the test", self.now(env));
         } else if self.site.owes_service() {
             let seen = format!("it still ran {} after the faults", time(test.allowance * self.site.run().speed));
             env.violate((TestPasses::NAME, "the test does not end"), "a test that ends".into(), seen);

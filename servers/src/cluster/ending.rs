@@ -3,6 +3,7 @@
 
 use std::collections::VecDeque;
 
+use scenarios::__private::error_in;
 use sim::Time;
 use sim::base::time::SECOND;
 
@@ -38,6 +39,8 @@ pub(crate) struct Printed {
     lines: VecDeque<String>,
     expected: Expected,
     error: Option<(Certainty, Time, String)>,
+    /// The last error of its log that says more than that the process ends.
+    logged: Option<(Time, String)>,
 }
 
 /// Stack traces are indented with tabs, which would be shown as control characters.
@@ -56,6 +59,9 @@ impl Printed {
                 self.error = Some((certainty, now, error.trim().chars().take(LINE_MAX).collect()));
             }
         }
+        if let Some(error) = error_in(line).filter(|error| !only_says_exit(error)) {
+            self.logged = Some((now, error.chars().take(LINE_MAX).collect()));
+        }
         if self.lines.len() == LINES {
             self.lines.pop_front();
         }
@@ -65,6 +71,12 @@ impl Printed {
     /// The error with which the process ends now, if it has printed one.
     pub fn error(&self, now: Time) -> Option<&str> {
         self.error.as_ref().filter(|(_, at, _)| now < at + SURVIVED).map(|(.., error)| &**error)
+    }
+
+    /// The error that the process has just logged, unless [`Printed::error`] says why it ends.
+    pub fn logged_error(&self, now: Time) -> Option<&str> {
+        let (at, logged) = self.logged.as_ref().filter(|_| self.error(now).is_none_or(only_says_exit))?;
+        (now < at + SURVIVED).then_some(logged)
     }
 
     pub fn last_line(&self) -> Option<&str> {
@@ -101,6 +113,14 @@ impl Printed {
         let fatal = fatal(line).map(|error| (Certainty::Fatal, error));
         fatal.or_else(|| Some((Certainty::Exception, of_main(line)?.into())))
     }
+}
+
+/// Whether an error is only a farewell, such as `ERROR: exiting with code 1`.
+fn only_says_exit(error: &str) -> bool {
+    let error = error.to_ascii_lowercase();
+    let has_code = ["exit code", "exit status", "with code", "with status"].iter().any(|words| error.contains(words));
+    let is_short = error.split_whitespace().count() <= 3;
+    has_code || is_short && ["exiting", "aborting", "shutting down"].iter().any(|words| error.contains(words))
 }
 
 /// The part of a path from its crate on, which is the same on every machine.

@@ -5,15 +5,19 @@
 
 use std::collections::BTreeMap;
 
-use sim::invariants::liveness;
+use scenarios::__private::without_ids;
+use sim::base::name::Name;
 use sim::invariants::process::{no_panic, property};
+use sim::invariants::{diagnosis, ignored, liveness};
 use sim::{
     Config, Context, CustomKind, Env, Invariant, Observation, ReplicaId, ReplicaSet, System, Time, Violation, kinds,
 };
 
+use super::deployment::Site;
 use super::file::Cluster;
 use super::file::observations::{COMMITS, LEADS};
-use super::node::Ended;
+use super::node::{Ended, Exit};
+use crate::kernel::Ending;
 
 static FINAL_PASSED: CustomKind<0> = CustomKind::new("final check passed", []);
 static TEST_PASSED: CustomKind<0> = CustomKind::new("test passed", []);
@@ -34,30 +38,65 @@ impl Cluster {
     }
 
     /// Why this invariant has seen no data, if the reason is in the lines that processes print.
-    pub fn why_no_data(invariant: &str) -> Option<&'static str> {
+    pub fn why_no_data(&self, invariant: &str) -> Option<&'static str> {
         match invariant {
             OneLeader::NAME => Some("no line matched the pattern `leads`"),
             OneLog::NAME => Some("no line matched the pattern `commits`"),
             DriverAssertions::NAME => Some("a plain assertion shows only when it fails; add a `final`"),
+            property::NAME if self.keys.is_alone => {
+                Some("no process reached one, and the file has no `client`, `driver` or `test` that checks the nodes")
+            }
             property::NAME => Some("no process reached one"),
             _ => None,
         }
     }
 }
 
-/// How a process ended and with which error, and the same with its last line if it has printed no error.
-pub(super) fn in_words(ended: &Ended, now: Time) -> (String, String) {
-    let name =
-        ended.printed.error(now).map_or_else(|| ended.how.to_string(), |error| format!("{}: {error}", ended.how));
-    let last_line = ended.printed.last_line().filter(|_| ended.printed.error(now).is_none());
-    (name.clone(), last_line.map_or(name, |line| format!("{}; its last line was `{line}`", ended.how)))
+/// The rule that these words name. One bug has one rule, whichever ids its message has.
+pub(super) fn rule_of(words: &str) -> &'static str {
+    no_panic::rule_of_ending(&without_ids(words))
+}
+
+/// Reports that a process has ended. `subjects` name it in the rule, and in what was seen.
+pub(super) fn report_exit(
+    env: &mut Env<'_, impl System>,
+    (invariant, expected): (&'static str, &str),
+    subjects: [&str; 2],
+    ended: &Ended,
+    now: Time,
+) {
+    let error = ended.printed.error(now);
+    let how = error.map_or_else(|| ended.how.to_string(), |error| format!("{}: {error}", ended.how));
+    let [words, seen] = subjects.map(|subject| format!("{subject} ended with {how}"));
+    let rule = if is_listed(env, invariant, &words) { no_panic::rule_of_ending(&words) } else { rule_of(&words) };
+    // A process does not announce a signal such as `SIGSEGV`, so an error before that is chance.
+    let is_deliberate = matches!(ended.how, Exit::Own(Ending::Exited(_) | Ending::Signaled(libc::SIGABRT)));
+    let (rule, seen) = match (ended.printed.logged_error(now).filter(|_| is_deliberate), ended.printed.last_line()) {
+        // As a diagnosis, the error leaves the rule as lists of known causes have it.
+        (Some(logged), _) => {
+            let rule = format!("{rule}; {}: {}", diagnosis::NAME, rule_of(logged).trim_end());
+            (Name::new(&rule).as_str(), format!("{seen} after `{logged}`"))
+        }
+        (None, Some(line)) if error.is_none() => (rule, format!("{seen}; its last line was `{line}`")),
+        _ => (rule, seen),
+    };
+    env.violate((invariant, rule), expected.into(), seen);
+}
+
+/// Whether the case names this ending with the letters of its ids, as earlier releases did.
+fn is_listed(env: &Env<'_, impl System>, invariant: &str, words: &str) -> bool {
+    let former = no_panic::message(words);
+    let names = |entry: &String| {
+        let covers = |rule| ignored::covers(entry.trim_start_matches(ignored::ONLY), invariant, rule);
+        covers(&former) && !covers(rule_of(words))
+    };
+    env.deployment::<Site>().is_some_and(|site| site.run().ignored.iter().any(names))
 }
 
 /// Reports a server that has ended by itself. Its error names the cause.
 pub(super) fn report_ending(env: &mut Env<'_, impl System>, subject: &str, ended: &Ended, now: Time) {
-    let (name, seen) = in_words(ended, now);
-    let rule = no_panic::rule_of_ending(&format!("a {subject} ended with {name}"));
-    env.violate((no_panic::NAME, rule), "a server that keeps running".into(), format!("a {subject} ended with {seen}"));
+    let subject = format!("a {subject}");
+    report_exit(env, (no_panic::NAME, "a server that keeps running"), [&subject, &subject], ended, now);
 }
 
 pub(super) fn report_spin(env: &mut Env<'_, impl System>, seen: String) {
@@ -86,9 +125,7 @@ pub(super) fn report_final_pass(env: &mut Env<'_, impl System>) {
 }
 
 pub(super) fn report_final_failure(env: &mut Env<'_, impl System>, ended: &Ended, now: Time) {
-    let (name, seen) = in_words(ended, now);
-    let rule = no_panic::rule_of_ending(&format!("the final command ended with {name}"));
-    env.violate((FinalCheck::NAME, rule), "exit code 0".into(), format!("its last attempt ended with {seen}"));
+    report_exit(env, (FinalCheck::NAME, "exit code 0"), ["the final command", "its last attempt"], ended, now);
 }
 
 /// A machine does the check.

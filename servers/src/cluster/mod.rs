@@ -9,6 +9,7 @@
 //! | `replica`, `chores`, `invariants` | a machine in the world, and its findings |
 //! | `orders`, `visits` | the named actions that a machine carries out, and the sites that its servers come to |
 //! | `driver`, `assertion` | the user's own driver or test, and its failed assertions |
+//! | `wire`, `last_words` | messages and logged errors, for people |
 //! | `runner`, `facts` | the world of a cluster, and what a failure file records of the cluster |
 //! | `trial`, `inspection` | the run without faults that precedes a search; files, processes and versions for people |
 
@@ -23,6 +24,7 @@ mod facts;
 mod file;
 mod inspection;
 mod invariants;
+mod last_words;
 mod leader;
 mod maelstrom;
 mod node;
@@ -40,6 +42,7 @@ mod stage;
 mod statements;
 mod trial;
 mod visits;
+mod wire;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -90,13 +93,16 @@ impl Description for Cluster {
         Cluster::is_blind_to(self, invariant)
     }
     fn why_no_data(&self, invariant: &str) -> Option<&'static str> {
-        Cluster::why_no_data(invariant)
+        Cluster::why_no_data(self, invariant)
     }
     fn describe(&self, what: &ActionKind) -> Option<String> {
         Cluster::describe(self, what)
     }
     fn facts(&'static self, case: &Case, broken: Option<(&str, &str)>) -> Facts {
         facts::of(self, case, broken)
+    }
+    fn time_recorded(&self) -> sim::Time {
+        self.used().time_recorded
     }
     fn roster(&self) -> Option<&Roster> {
         Some(&self.roster)

@@ -22,10 +22,10 @@ use sim::{
 use super::deployment::Site;
 use super::ending::untabbed;
 use super::file::{Place, Source};
-use super::inspection;
 use super::invariants::{self, DriverAssertions, FinalCheck, OneLeader, OneLog, TestPasses, ValidMessages};
 use super::node::{Disk, Event, Message, Node, Version};
 use super::shared::{BOOTED, EPOCH};
+use super::{inspection, wire};
 use crate::kernel::{Effect, Id};
 use crate::model::files::Sync;
 
@@ -312,6 +312,9 @@ impl Servers {
     /// Lets an event happen, and the machine do all that follows from it.
     fn handle(&mut self, env: &mut World<'_>, event: impl FnOnce(&mut Self, &mut World<'_>) -> Result<(), String>) {
         self.set_clocks(env);
+        if self.site.is_recorded.get() {
+            self.site.cluster.used().time_recorded = env.monotonic();
+        }
         for ending in std::mem::take(&mut self.deferred) {
             self.carry_out(env, ending);
         }
@@ -350,7 +353,11 @@ impl Servers {
             self.deferred
                 .extend(events.extract_if(.., |it| matches!(it, Event::ServerEnded(..) | Event::CommandEnded(..))));
         }
-        for event in events {
+        let notes = if self.site.is_recorded.get() { wire::notes(&events) } else { BTreeMap::new() };
+        for (place, event) in events.into_iter().enumerate() {
+            if let Some(note) = notes.get(&place) {
+                env.print(note);
+            }
             self.carry_out(env, event);
         }
         self.report_visits(env);
@@ -435,6 +442,9 @@ impl Servers {
         let patterns = &self.site.cluster.keys.observations;
         self.signal(env, Source::Logs, self.in_role(without_numbers(line)));
         self.print(env, line);
+        if self.site.is_trial {
+            self.site.run().last_words.add(self.id, line);
+        }
         // The set-up has already seen its own lines, in their order.
         if env.monotonic() > 0 {
             let run = &mut *self.site.run();

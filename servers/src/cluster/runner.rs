@@ -43,6 +43,7 @@ impl Runner for ClusterRunner {
     fn run(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
         let _pinned = Pinned::anywhere();
         self.site.shared.survey.iter().for_each(|survey| survey.begin_run());
+        self.site.is_recorded.set(record);
         let outcome = self.world.run_branch(case, branch, record);
         self.properties = self.world.properties().to_vec();
         for &(property, reached) in &self.site.run().listed {

@@ -56,7 +56,7 @@ impl Setup {
         for command in &cluster.keys.setup.0 {
             setup.repeat(command, Purpose::Setup, |_, _| true)?;
         }
-        if cluster.keys.driver.is_some() {
+        if !cluster.keys.has_clients() {
             let has_pattern = cluster.keys.observations.leads.is_some();
             setup.wait(cluster.startup(), |setup| !has_pattern || setup.leader.node().is_some())?;
         } else if !cluster.keys.maelstrom {

@@ -24,13 +24,13 @@ pub(crate) type End = (u64, bool);
 /// What travels between machines.
 #[derive(Clone, Debug)]
 pub struct Packet {
-    source: SocketAddrV4,
-    target: SocketAddrV4,
-    body: Body,
+    pub(crate) source: SocketAddrV4,
+    pub(crate) target: SocketAddrV4,
+    pub(crate) body: Body,
 }
 
 #[derive(Clone, Debug)]
-enum Body {
+pub(crate) enum Body {
     Datagram(Vec<u8>, Header),
     /// The source has no socket for a datagram of the target.
     Unreachable,

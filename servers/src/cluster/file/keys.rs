@@ -93,6 +93,9 @@ pub(crate) struct Keys {
     test: Option<Command>,
     #[serde(skip)]
     pub is_test: bool,
+    /// Whether nothing asks the nodes, so that only their own properties check them.
+    #[serde(skip)]
+    pub is_alone: bool,
     #[serde(rename = "final")]
     pub final_check: Option<Command>,
 
@@ -145,7 +148,12 @@ impl Keys {
             (!keys.driver_may_fail || keys.driver.is_some(), "`driver_may_fail` needs a `driver`"),
         ])?;
         keys.driver = keys.driver.take().or(keys.test.take());
-        let roles = keys.take_roles()?;
+        let mut roles = keys.take_roles()?;
+        let has_client = keys.maelstrom || roles.iter().any(|role| role.client.is_some());
+        keys.is_alone = !has_client && keys.driver.is_none() && !keys.names_workload();
+        if keys.is_alone {
+            roles[0].nodes.get_or_insert(1);
+        }
         for role in &roles {
             let of_role = |why| if role.name.is_empty() { why } else { format!("role {}: {why}", role.name) };
             keys.check_role(role).map_err(of_role)?;
@@ -153,6 +161,15 @@ impl Keys {
         keys.check(&roles)?;
         keys.observations.check()?;
         Ok((keys, roles))
+    }
+
+    fn names_workload(&self) -> bool {
+        self.workload.is_some() || self.consistency.is_some() || self.operations.is_some()
+    }
+
+    /// Whether vopr sends the requests of a workload.
+    pub fn has_clients(&self) -> bool {
+        self.driver.is_none() && !self.is_alone
     }
 
     pub fn steers_by(&self, source: Source) -> bool {
@@ -201,7 +218,7 @@ impl Keys {
         let is_plain = |name: &String| !["", ".", ".."].contains(&&**name) && !name.contains(['/', '\0']);
         let is_word = role.name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte));
         let names_members = |text: &str| text.contains("member}") || text.contains("members}");
-        let needs_client = !self.maelstrom && self.driver.is_none() && role.serves != Some(false);
+        let needs_client = !self.maelstrom && self.has_clients() && role.serves != Some(false);
         first_broken([
             (
                 is_word && role.name != "target",
@@ -228,7 +245,7 @@ impl Keys {
         let within = |span: Option<Span>, min, max| span.is_none_or(|Span(time)| (min..=max).contains(&time));
         let nodes: usize = roles.iter().map(|role| usize::from(role.nodes.unwrap_or(1))).sum();
         let has_both = |kinds: &Vec<Operation>| kinds.contains(&Operation::Read) && kinds.contains(&Operation::Write);
-        let has_workload = self.workload.is_some() || self.consistency.is_some() || self.operations.is_some();
+        let has_workload = self.names_workload();
         let has_driver = self.driver.is_some();
         first_broken([
             (nodes <= REPLICAS_MAX, "the roles must have at most 8 nodes together"),
@@ -236,7 +253,7 @@ impl Keys {
                 !has_driver || nodes < REPLICAS_MAX,
                 "a `driver` or a `test` has a machine of its own, so there are at most 7 nodes",
             ),
-            (has_driver || roles.iter().any(|role| role.serves != Some(false)), "no role serves the clients"),
+            (!self.has_clients() || roles.iter().any(|role| role.serves != Some(false)), "no role serves the clients"),
             (
                 roles.iter().any(|role| role.faults != Some(false)),
                 "all roles have `faults = false`, so nothing would be tested",

@@ -1,5 +1,7 @@
 //! What a cluster file means for scenarios: which faults the cluster lacks, and what the actions of a plan stand for.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use scenarios::__private::Roster;
 use scenarios::Layout;
 use sim::__private::{Bounds, Label};
@@ -48,7 +50,7 @@ impl Cluster {
             (Fault::Tuning, !admin.custom.is_empty() || self.roster.has_upgrade),
         ];
         let those = |wanted| operations.iter().filter(|it| it.1 == wanted).map(|it| it.0).collect::<Vec<_>>();
-        let lacking: [(bool, &[Fault], &str); 9] = [
+        let lacking: [(bool, &[Fault], &str); 10] = [
             (true, &NEVER, "it needs a fault that servers do not get"),
             (!has_peers && !has_driver, &NETWORK, "it is about the network, and the cluster has one node"),
             (
@@ -65,6 +67,7 @@ impl Cluster {
             ),
             (!keys.checksums, &DAMAGE, "it damages files, and the file does not say `checksums = true`"),
             (has_driver, &[Fault::Burst, Fault::ClientCrash], "it is about clients, and a driver takes their place"),
+            (keys.is_alone, &[Fault::Burst, Fault::ClientCrash], "it is about clients, and there are none"),
             (true, &those(false), "it needs an operation that `[admin]` does not have"),
         ];
         let lacking = lacking.iter().filter(|(is_lacking, ..)| *is_lacking);
@@ -92,7 +95,25 @@ impl Cluster {
             has_leader: keys.leader.is_some() || keys.observations.leads.is_some(),
             has_connections: !keys.maelstrom,
             bounds: self.bounds(),
+            names: self.names(),
         }
+    }
+
+    /// The only node of a role has the name of the role, and several nodes add their `{index}`.
+    fn names(&self) -> BTreeMap<u8, String> {
+        let mut names = BTreeMap::new();
+        for (number, role) in self.roles.iter().enumerate().filter(|(_, role)| !role.name.is_empty()) {
+            let nodes = self.nodes_of(number, self.usual_nodes());
+            let name =
+                |id| if nodes.len() == 1 { role.name.clone() } else { format!("{}-{}", role.name, id - nodes.start) };
+            names.extend(nodes.clone().map(|id| (id, name(id))));
+        }
+        let driver = if self.keys.is_test { "test" } else { "driver" };
+        let is_named = self.keys.driver.is_some() && names.values().all(|name| name != driver);
+        names.extend(self.stated_nodes().filter(|_| is_named).map(|id| (id, driver.into())));
+        // The role `a-0` must not share its name, and so its log, with the first node of the role `a`.
+        let is_unique = names.values().collect::<BTreeSet<_>>().len() == names.len();
+        if is_unique { names } else { BTreeMap::new() }
     }
 
     fn bounds(&self) -> Bounds {

@@ -45,6 +45,8 @@ pub(crate) struct Used {
     pub files: BTreeSet<PathBuf>,
     /// The messages of the `always` assertions that have held.
     pub assertions: BTreeSet<&'static str>,
+    /// The time that the latest recorded run has reached.
+    pub time_recorded: Time,
 }
 
 /// A cluster of servers, as its file describes it.
@@ -136,11 +138,12 @@ impl Cluster {
     }
 
     pub(crate) fn workload_in_words(&self) -> String {
-        match self.named_workload().filter(|_| self.keys.driver.is_none()) {
+        match self.named_workload().filter(|_| self.keys.has_clients()) {
             Some(named) => {
                 let cas = (named.name() == "register" && !self.has_cas()).then_some("without cas");
                 [Some(named.name()), named.level(), cas].into_iter().flatten().collect::<Vec<_>>().join(", ")
             }
+            None if self.keys.is_alone => "none".into(),
             None if self.keys.is_test => "a test".into(),
             None => "a driver".into(),
         }
@@ -215,8 +218,8 @@ impl Cluster {
     }
 
     fn workload(&self) -> Result<Clients, String> {
-        let Keys { workload, consistency, operations, driver, .. } = &self.keys;
-        if driver.is_some() {
+        let Keys { workload, consistency, operations, .. } = &self.keys;
+        if !self.keys.has_clients() {
             return Ok(Clients::none());
         }
         let named = workloads::named(workload.as_deref().unwrap_or("register"), consistency.as_deref())?;
@@ -375,7 +378,7 @@ mod tests {
     fn a_mistake_is_named() {
         for (text, message) in [
             ("", "`node` is missing"),
-            ("node = ['a']", "`client` is missing"),
+            ("node = ['a']\nworkload = 'set'", "`client` is missing"),
             ("node = ['a']\nclients = ['b']", "line 2: unknown field `clients`"),
             ("node = 7", "line 1: 7 is no command"),
             ("node = ['a']\nclient = ['b']\nmaelstrom = true", "nodes that speak"),

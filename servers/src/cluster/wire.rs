@@ -1,0 +1,138 @@
+//! Says for people what a message between machines carries: its port, and the start of its payload if that is text.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use scenarios::__private::PACKET;
+use serde_json::Value;
+
+use super::node::{Event, Message};
+use crate::model::network::{Body, EPHEMERAL, End, Packet};
+use crate::model::tcp::Segment;
+
+/// How many bytes of a payload are looked at, and how many characters are kept.
+const BYTES_MAX: usize = 2_048;
+const TEXT_MAX: usize = 200;
+
+/// The line for each of these events that sends something. TCP cuts what a process has written into pieces. The first piece gets
+/// the words for all of them, and the others get none.
+pub(super) fn notes(events: &[Event]) -> BTreeMap<usize, String> {
+    let sends = events
+        .iter()
+        .enumerate()
+        .filter_map(|it| if let (place, Event::Send(_, sent)) = it { Some((place, sent)) } else { None });
+    let (places, messages): (Vec<_>, Vec<_>) = sends.unzip();
+    let mut streams = BTreeSet::new();
+    let line = |(number, place): (usize, usize)| {
+        let is_sequel = piece(messages[number]).is_some_and(|(end, start, bytes)| {
+            streams.insert((end, start + bytes.len() as u64));
+            streams.contains(&(end, start))
+        });
+        Some((place, note(messages[number], is_sequel, &messages[number + 1..])?))
+    };
+    places.into_iter().enumerate().filter_map(line).collect()
+}
+
+/// The stream, the position and the bytes of a segment with data.
+fn piece(message: &Message) -> Option<(End, u64, &[u8])> {
+    let Message::Packet(Packet { body: Body::Segment(end, Segment::Data { start, bytes, .. }), .. }) = message else {
+        return None;
+    };
+    (!bytes.is_empty()).then_some((*end, *start, bytes))
+}
+
+/// These bytes of a stream, and those of the pieces that follow them.
+fn joined(end: End, start: u64, bytes: &[u8], later: &[&Message]) -> Vec<u8> {
+    let mut all = bytes.to_vec();
+    for (stream, position, more) in later.iter().copied().filter_map(piece) {
+        if (stream, position) == (end, start + all.len() as u64) {
+            all.extend(more);
+        }
+    }
+    all
+}
+
+/// The line that a recorded run has before this message; `None` for a mere acknowledgement.
+fn note(message: &Message, is_sequel: bool, later: &[&Message]) -> Option<String> {
+    let (identity, channel, words) = match message {
+        Message::Packet(packet) => of_packet(packet, is_sequel, later)?,
+        Message::Line(_, line) => {
+            let body = serde_json::from_str::<Value>(line).ok()?.get("body")?.clone();
+            let kind = body["type"].as_str().unwrap_or("message").replace(char::is_control, " ");
+            (String::new(), format!("{kind:.30}"), payload(body.to_string().as_bytes()))
+        }
+    };
+    Some(format!("{PACKET}{identity}\t{channel}\t{words}"))
+}
+
+fn of_packet(
+    Packet { source, target, body }: &Packet,
+    is_sequel: bool,
+    later: &[&Message],
+) -> Option<(String, String, String)> {
+    let is_reply = match body {
+        Body::Segment((_, has_opened), _) => *has_opened,
+        _ => EPHEMERAL.contains(&target.port()),
+    };
+    let (identity, words) = match body {
+        Body::Datagram(bytes, _) => (String::new(), payload(bytes)),
+        Body::Unreachable => (String::new(), "port closed".into()),
+        Body::Segment(end, Segment::Open) => (format!("{end:?}open 0..1"), "connect".into()),
+        Body::Segment(end, Segment::Reset) => (format!("{end:?}reset 0..1"), "connection reset".into()),
+        Body::Segment(end, Segment::Data { start, bytes, is_last, .. }) if !bytes.is_empty() || *is_last => {
+            let range = *start..start + bytes.len() as u64 + u64::from(*is_last);
+            let words = match bytes.len() {
+                0 => "close".into(),
+                _ if is_sequel => String::new(),
+                _ => payload(&joined(*end, *start, bytes, later)),
+            };
+            (format!("{end:?} {range:?}"), words)
+        }
+        Body::Segment(..) => return None,
+    };
+    Some((identity, format!("port {}", if is_reply { source } else { target }.port()), words))
+}
+
+/// The text of a payload between backticks, or else its size.
+fn payload(bytes: &[u8]) -> String {
+    let text = String::from_utf8_lossy(&bytes[..bytes.len().min(BYTES_MAX)]);
+    let is_binary = |symbol: char| symbol.is_control() || symbol == char::REPLACEMENT_CHARACTER;
+    // Protocols such as PostgreSQL's have lengths between their words, whose bytes are mostly zeros.
+    let odd = text.chars().filter(|symbol| is_binary(*symbol) && !"\0\t\r\n".contains(*symbol)).count();
+    let is_framed = odd > 0 || text.contains('\0');
+    let essence = without_framing(&text);
+    let parts: Vec<_> = essence.split(is_binary).filter(|part| part.len() > 2 * usize::from(is_framed)).collect();
+    if parts.is_empty() || odd * 4 > text.chars().count() {
+        return format!("{} byte{}", bytes.len(), if bytes.len() == 1 { "" } else { "s" });
+    }
+    let words = parts.join(" ");
+    format!("`{words:.TEXT_MAX$}{}`", if words.chars().count() > TEXT_MAX { "\u{2026}" } else { "" })
+}
+
+/// Leaves out the headers of HTTP and the lengths of Redis's protocol, which would fill the start of each message.
+fn without_framing(text: &str) -> String {
+    let Some((first, _)) = text.split_once("\r\n") else { return text.into() };
+    if first.contains("HTTP/1.") {
+        let body = text.split_once("\r\n\r\n").map_or("", |(_, body)| body);
+        return format!("{}\n{body}", first.rsplit_once(" HTTP/1.").map_or(first, |(request, _)| request));
+    }
+    let is_length = |line: &str| line.strip_prefix(['*', '$']).is_some_and(|it| it.parse::<u32>().is_ok_and(|n| n > 0));
+    text.lines().filter(|line| !is_length(first) || !is_length(line)).collect::<Vec<_>>().join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn text_is_shown_without_its_framing_and_other_bytes_are_counted() {
+        for (bytes, words) in [
+            (&b"ok\n"[..], "`ok`"),
+            (b"POST /pay HTTP/1.1\r\nHost: a\r\n\r\n{\"id\":7}", "`POST /pay {\"id\":7}`"),
+            (b"*2\r\n$3\r\nGET\r\n$1\r\nk\r\n", "`GET k`"),
+            (b"C\0\0\0\x0bCOMMIT\0Z\0\0\0\x05I", "`COMMIT`"),
+            (b"\x17\x03\x03\x9a\xffabc\x81", "9 bytes"),
+        ] {
+            assert_eq!(payload(bytes), words);
+        }
+    }
+}
