@@ -31,8 +31,10 @@ pub mod systems;
 /// What the crate `vopr` needs from this one. It is no API, and may change in any release.
 #[doc(hidden)]
 pub mod __private {
+    pub use crate::analysis::explain::explain_run;
     pub use crate::base::lock_file::check_one_copy_of_properties;
     pub use crate::base::verdict::{Asker, Check, Doubt};
+    pub use crate::base::version::VERSION;
     pub use crate::campaigns::evidence::Evidence;
     pub use crate::campaigns::functions::{PackageReach, ProgramReach};
     pub use crate::campaigns::pairs::{Extent, Ledger, Row};

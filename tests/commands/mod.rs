@@ -1,7 +1,11 @@
 //! Tests of the commands.
 
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+pub(crate) mod applications;
 mod bench;
 mod black_box;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod cluster_projects;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod clusters;
 mod corpus;

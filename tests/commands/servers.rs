@@ -282,7 +282,7 @@ fn a_report_has_the_files_around_a_crash_and_replays_in_its_own_folder() {
     let readme = fs::read_to_string(folder.join("README.md")).expect("a file");
     assert!(readme.contains("| Python 3."), "{readme}");
     assert!(readme.contains("the damage has changed byte ") && readme.contains(" of /vopr/data/log "), "{readme}");
-    assert!(readme.contains("unmodified servers, scenario own: 1 replica\n") && !readme.contains("digest"), "{readme}");
+    assert!(readme.contains("unmodified servers, scenario own: 1 node\n") && !readme.contains("digest"), "{readme}");
     let replay = readme.lines().find_map(|line| line.strip_prefix("    vopr ")).expect("a command");
     fs::remove_file(here.path().join("node.py")).expect("the original");
     assert!(stdout(&mut vopr(&folder, replay), 1).contains("the same digest"));

@@ -4,5 +4,7 @@
 pub(crate) mod browser;
 #[cfg(feature = "dashboard")]
 pub(crate) mod dashboard;
+#[cfg(all(feature = "dashboard", feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod servers;
 #[cfg(unix)]
 pub(crate) mod tui;

@@ -9,6 +9,7 @@ mod links;
 mod pages;
 mod rules;
 pub(crate) mod tidy;
+mod version;
 mod walks;
 #[cfg(unix)]
 mod wrapper;

@@ -20,7 +20,7 @@ use sim::System;
 
 /// Finds bugs in distributed systems by deterministic simulation.
 #[derive(Parser)]
-#[command(name = "vopr", version, max_term_width = 110, after_help = AFTER_HELP)]
+#[command(name = "vopr", version = &*version().leak(), max_term_width = 110, after_help = AFTER_HELP)]
 struct Arguments {
     #[command(flatten)]
     common: Common,
@@ -203,11 +203,17 @@ fn left_out(error: &clap::Error) -> Option<Error> {
         .then(|| Error::usage(format!("this build lacks `{name}`; `cargo run --features {name} -- {name}` has it")))
 }
 
+/// The version, with the commit if the build knew it.
+fn version() -> String {
+    let commit = option_env!("VOPR_COMMIT").map(|commit| format!(" ({commit:.8})"));
+    format!("{}{}", engine::__private::VERSION, commit.unwrap_or_default())
+}
+
 /// Reads the command line. A program with a system of its own says so in its version.
 fn parse(mut command: clap::Command, line: Vec<OsString>) -> Result<Arguments, clap::Error> {
     let system = systems::default_system();
     if system.name != systems::SYSTEMS[0].name {
-        let version = format!("{}, with the system {} {}", env!("CARGO_PKG_VERSION"), system.name, system.version);
+        let version = format!("{}, with the system {} {}", version(), system.name, system.version);
         command = command.version(&*version.leak());
     }
     // The examples call this program by its name.

@@ -65,6 +65,8 @@ mod defaults;
 mod help;
 #[cfg(not(fuzzing))]
 mod libfuzzer;
+#[cfg(all(not(fuzzing), any(feature = "dashboard", feature = "tui")))]
+mod offered;
 #[cfg(not(fuzzing))]
 mod reports;
 #[cfg(not(fuzzing))]

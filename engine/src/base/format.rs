@@ -123,14 +123,14 @@ pub fn reports_a_status(recorded: &[Seen]) -> bool {
 
 /// Formats an observation: when, who, what.
 pub fn observation(seen: &Seen) -> String {
-    when_and_who(seen) + &happening(&seen.what)
+    when_and_who(seen, |id| id.to_string()) + &happening(&seen.what)
 }
 
 /// The columns before the text of an observation.
-pub(crate) fn when_and_who(seen: &Seen) -> String {
+pub(crate) fn when_and_who(seen: &Seen, name: impl Fn(ReplicaId) -> String) -> String {
     let who = match seen.who {
         Who::World => "world".to_string(),
-        Who::Replica(replica) => replica.to_string(),
+        Who::Replica(replica) => name(replica),
         Who::Client(client) => format!("client {}", client.0),
     };
     format!("{:>14}  {:>7}  {who:<10}  ", moment(seen.at), seen.event)
@@ -138,7 +138,11 @@ pub(crate) fn when_and_who(seen: &Seen) -> String {
 
 /// Formats what a replica printed: when, who, what.
 pub fn note(note: &Note) -> String {
-    let (at, who) = (moment(note.at), note.replica.to_string());
+    note_of(note, &note.replica.to_string())
+}
+
+pub(crate) fn note_of(note: &Note, who: &str) -> String {
+    let at = moment(note.at);
     format!("{at:>14}  {:>7}  {who:<10}  | {}", note.event, printable(&note.line))
 }
 

@@ -19,3 +19,4 @@ pub mod table;
 pub mod terminal;
 pub mod text;
 pub(crate) mod verdict;
+pub(crate) mod version;

@@ -3,6 +3,7 @@
 pub mod action_changes;
 pub mod cause;
 pub mod crash;
+pub(crate) mod endings;
 pub mod fault_classes;
 pub mod limits;
 pub mod observed;

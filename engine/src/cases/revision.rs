@@ -70,7 +70,7 @@ fn successors_in(renamed: Renamed, entry: &str) -> &'static [&'static str] {
 
 /// Whether a stored entry, which is an invariant or `invariant: rule`, is about this rule of today.
 pub fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
-    covers_in(RENAMED, entry, invariant, rule)
+    covers_in(RENAMED, entry, invariant, rule) || super::endings::covers(entry, invariant, rule)
 }
 
 fn covers_in(renamed: Renamed, entry: &str, invariant: &str, rule: &str) -> bool {

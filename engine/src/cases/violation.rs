@@ -10,7 +10,7 @@ use sim::invariants::diagnosis;
 use sim::invariants::process::no_panic;
 use sim::{ReplicaSet, Time};
 
-use crate::cases::revision;
+use crate::cases::{endings, revision};
 
 /// A broken invariant. The order of the fields is that of the `.kmb` file and of all JSON.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,6 +54,11 @@ impl Violation {
         }
         if revision::invariant_of(&self.invariant, &self.rule) != violation.invariant {
             return false;
+        }
+        if self.rule != no_panic::ANY
+            && endings::covers(&self.broken().to_string(), violation.invariant, violation.rule)
+        {
+            return true;
         }
         if !sim::invariants::has_panics(&self.invariant) {
             // Earlier releases stored no diagnosis.

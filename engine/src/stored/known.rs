@@ -19,7 +19,7 @@ use crate::base::project::BUILT_IN;
 use crate::base::terminal::tell;
 use crate::base::{files, format, text};
 use crate::cases::cause::{Cause, Stepped};
-use crate::cases::crash;
+use crate::cases::{crash, endings};
 use crate::stored::built_in;
 use crate::stored::ignored::{self, line_of, today};
 use crate::stored::kmb::KmbFile;
@@ -246,7 +246,8 @@ impl Known {
     /// what it ends at counts for that rule.
     pub fn ends(&self, outcome: &Stepped) -> Option<&Entry> {
         let cause = Cause::of(outcome).filter(|cause| !is_unmarked_stall(&cause.invariant, &cause.rule))?;
-        self.find(&cause).or_else(|| self.beyond_the_promise(outcome))
+        let former = || self.find(&Cause::new(&cause.invariant, &endings::former_rule(outcome)?, None));
+        self.find(&cause).or_else(former).or_else(|| self.beyond_the_promise(outcome))
     }
 
     /// Whether a run ended at a known cause, or went on broken after one. A search gains little from either.

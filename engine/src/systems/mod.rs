@@ -4,6 +4,7 @@ mod described;
 #[cfg(vopr_edges)]
 pub mod edges;
 mod isolation;
+mod names;
 mod narrator;
 pub(crate) mod rules;
 mod running;

@@ -48,7 +48,7 @@ impl<'a> Narrator<'a> {
     pub fn happening(&self, seen: &Seen) -> String {
         let Some(call) = self.call(seen) else { return self.wording.about(&seen.what, format::happening(&seen.what)) };
         let (index, asked, words) = (call.index, format::clipped(&call.asked), format::clipped(&call.words));
-        let node = |word| call.node.map_or_else(String::new, |node| format!(" {word} node {node}"));
+        let node = |word| call.node.map_or_else(String::new, |node| format!(" {word} {}", self.wording.node(node)));
         match (seen.what, call.outcome) {
             (Observation::Invoked { .. }, _) => format!("invoked #{index}: {asked}"),
             (Observation::Executed { op, .. }, _) => {
@@ -62,6 +62,6 @@ impl<'a> Narrator<'a> {
 
     /// An observation as a line: when, who, what.
     pub fn line(&self, seen: &Seen) -> String {
-        format::when_and_who(seen) + &self.happening(seen)
+        format::when_and_who(seen, |id| self.wording.machine(id.0)) + &self.happening(seen)
     }
 }

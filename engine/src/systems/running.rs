@@ -1,9 +1,10 @@
 //! The engine: runs a case of any system. Every command goes through it.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, channel};
 
-use scenarios::__private::Entered;
+use scenarios::__private::{Entered, PACKET};
 use scenarios::described::Inspection;
 use sim::__private::{Exercised, Named, SiteVisit, Timing, show_times_at};
 use sim::observers::coverage::{Goal, Moment};
@@ -45,6 +46,8 @@ pub struct Engine {
     /// How many faults it injected. Branches and the end of the faults are actions, but no faults.
     faults: u64,
     has_passed: bool,
+    /// The lines of the last run, without those that describe packets.
+    notes: Vec<Note>,
     /// What the runs of a search report about the functions of servers.
     entered: Option<Receiver<Entered>>,
     /// Held while the fields before it are dropped.
@@ -73,6 +76,7 @@ impl Engine {
             simulated: 0,
             faults: 0,
             has_passed: false,
+            notes: Vec::new(),
             entered: None,
             #[cfg(vopr_edges)]
             last_turn: None,
@@ -169,6 +173,7 @@ impl Engine {
         if is_lengthy {
             checking::mark(false);
         }
+        self.notes = self.runner.trace().notes().iter().filter(|note| !self.is_packet(note)).cloned().collect();
         self.simulated = outcome.events.saturating_sub(self.runner.resumed());
         let done = case.actions.iter().zip(self.runner.outcomes().actions());
         let is_fault = |action: &Action| !matches!(action.what, ActionKind::Branch { .. } | ActionKind::Heal);
@@ -257,7 +262,16 @@ impl Engine {
 
     /// What the replicas printed in the last run, if it was recorded inside of [`printed::recorded`].
     pub fn notes(&self) -> &[Note] {
-        self.runner.trace().notes()
+        &self.notes
+    }
+
+    /// The lines that describe the messages of servers. Each comes just before the observation that its message is sent.
+    pub(crate) fn packet_notes(&self) -> impl Iterator<Item = &Note> {
+        self.runner.trace().notes().iter().filter(|note| self.is_packet(note))
+    }
+
+    fn is_packet(&self, note: &Note) -> bool {
+        self.system.is_described() && note.line.starts_with(PACKET)
     }
 
     /// The words for the observations of the last run.
@@ -269,11 +283,23 @@ impl Engine {
     pub fn story(&self, wanted: fn(&Observation) -> bool) -> Vec<String> {
         let mut notes = self.notes().iter().peekable();
         let (narrator, mut lines) = (self.narrator(), Vec::new());
+        let wording = self.system.wording();
+        let printed = |note: &Note| format::note_of(note, &wording.machine(note.replica.0));
+        let contents: BTreeMap<_, _> =
+            self.packet_notes().map(|note| (note.place, &note.line[PACKET.len()..])).collect();
+        let line = |place, seen: &Seen| match (seen.what, contents.get(&place).and_then(|line| line.split_once('\t'))) {
+            (Observation::Sent { to, .. }, Some((_, content))) => {
+                let (start, content) =
+                    (format::when_and_who(seen, |id| wording.machine(id.0)), content.replace('\t', ": "));
+                format!("{start}sent to {}, {}", wording.machine(to.0), format::printable(&content))
+            }
+            _ => narrator.line(seen),
+        };
         for (place, seen) in self.recorded().iter().enumerate() {
-            lines.extend(std::iter::from_fn(|| notes.next_if(|note| note.place <= place)).map(format::note));
-            lines.extend(wanted(&seen.what).then(|| narrator.line(seen)));
+            lines.extend(std::iter::from_fn(|| notes.next_if(|note| note.place <= place)).map(printed));
+            lines.extend(wanted(&seen.what).then(|| line(place, seen)));
         }
-        lines.extend(notes.map(format::note));
+        lines.extend(notes.map(printed));
         lines
     }
 

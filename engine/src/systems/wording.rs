@@ -1,6 +1,7 @@
 //! Describes runs and violations in the words of their system. What the system itself wrote stays as it is: the message of a
 //! panic, a property, an invariant of its own.
 
+use scenarios::__private::Roster;
 use scenarios::described::Description;
 use sim::invariants::diagnosis;
 use sim::invariants::process::{no_panic, property};
@@ -53,6 +54,47 @@ impl Wording {
         text.strip_suffix(SILENT).filter(|_| self.may_be_silent && is_step(step)).unwrap_or(text)
     }
 
+    fn roster(self) -> Option<&'static Roster> {
+        self.description?.roster()
+    }
+
+    /// A text of the simulator with the names of the machines, if the system consists of servers. This method is no API.
+    #[doc(hidden)]
+    pub fn named(self, text: &str) -> String {
+        self.roster().map_or_else(|| text.into(), |roster| super::names::insert(roster, text))
+    }
+
+    /// What a replica is called, such as `replica 1` or `db`. This method is no API.
+    #[doc(hidden)]
+    pub fn machine(self, id: u8) -> String {
+        self.named(&format!("replica {id}"))
+    }
+
+    /// The same from the view of a client, which knows no replicas. This method is no API.
+    #[doc(hidden)]
+    pub fn node(self, id: u8) -> String {
+        self.roster().map_or_else(|| format!("node {id}"), |roster| roster.name(id))
+    }
+
+    /// The size of a cluster, with the names of its machines if they have any. This method is no API.
+    #[doc(hidden)]
+    pub fn cluster(self, machines: u8) -> String {
+        if self.roster().is_some_and(|roster| !roster.names.is_empty()) {
+            return (0..machines).map(|id| self.machine(id)).collect::<Vec<_>>().join(", ");
+        }
+        self.named(&crate::base::terminal::count(machines.into(), "replica", "replicas"))
+    }
+
+    /// What a violation has expected or seen.
+    pub(crate) fn detail(self, invariant: &str, text: &str) -> String {
+        let text = self.of(invariant, text);
+        if is_worded_here(invariant) || ["one_leader", "one_log"].contains(&invariant) {
+            self.named(&text)
+        } else {
+            text
+        }
+    }
+
     /// The name of a kind of message.
     pub fn message(self, kind: MessageKind) -> String {
         self.text(&format!("{kind:?}"))
@@ -86,10 +128,11 @@ impl Wording {
 
     /// An action of a plan.
     pub fn action(self, action: &Action) -> String {
-        match self.own_words(&action.what) {
+        let words = self.named(&match self.own_words(&action.what) {
             Some(own) => format::action(action).replace(&action.what.to_string(), &own),
             None => self.text(&format::action(action)),
-        }
+        });
+        if self.description.is_some() { words.replace("'s Delivered Other ", "'s incoming packet ") } else { words }
     }
 
     /// The system's own words for an action that has a meaning of its own there.
@@ -103,8 +146,8 @@ impl Wording {
         Violation {
             invariant: of(&violation.invariant),
             rule: of(&violation.rule),
-            expected: of(&violation.expected),
-            seen: of(&violation.seen),
+            expected: self.detail(&violation.invariant, &violation.expected),
+            seen: self.detail(&violation.invariant, &violation.seen),
             ..*violation
         }
     }

@@ -1,6 +1,7 @@
 //! The commands, one per file. Each parses its arguments, calls the engine once, and prints the result.
 
 pub(crate) mod check;
+mod cluster_project;
 pub(crate) mod failure;
 pub(crate) mod init;
 pub(crate) mod known;

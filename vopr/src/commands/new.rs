@@ -9,7 +9,7 @@ use clap::{Args, ValueEnum};
 use crate::arguments::{Common, Format};
 use crate::commands::origin::{Origin, OriginArguments};
 use crate::commands::scaffold::{self, FEATURES, Files, NO_KNOWN, Scaffold, root_from, within};
-use crate::commands::{lock_file, profiles};
+use crate::commands::{cluster_project, lock_file, profiles};
 use engine::base::error::Error;
 use engine::base::{exit, terminal, text};
 
@@ -18,6 +18,7 @@ use engine::base::{exit, terminal, text};
 #[command(after_help = "\
 Examples:
   vopr new my-cluster --kind server        an unmodified server in any language, with no Rust build
+  vopr new my-service --kind service       an application with its database and its own tests
   vopr new my-system --kind black-box      the smallest start: judged by what its clients see
   vopr new my-system                       a replica without I/O of its own
   vopr new my-adapter --kind library       the user of a consensus library
@@ -48,6 +49,8 @@ pub(crate) enum Kind {
     Bft,
     /// A server as it is, described by a cluster file. The example is a key-value server in Python
     Server,
+    /// An application with its database and its own test command. The example is a payment service in Python
+    Service,
 }
 
 /// The example that a crate begins with.
@@ -69,6 +72,11 @@ macro_rules! sources {
 }
 
 impl Kind {
+    /// Whether a cluster file describes it, and no crate.
+    pub(crate) fn is_cluster(self) -> bool {
+        matches!(self, Kind::Server | Kind::Service)
+    }
+
     fn example(self) -> Example {
         match self {
             Kind::BlackBox => Example {
@@ -118,7 +126,7 @@ serde = { version = "1.0.229", features = ["derive", "rc"] }
                 campaign: "bft_amnesia --bug lock-ignored",
                 known: Some(("0.8.2", include_str!("../../templates/bft/known.toml"))),
             },
-            Kind::Server => unreachable!("a server has no crate"),
+            Kind::Server | Kind::Service => unreachable!("a server has no crate"),
         }
     }
 }
@@ -129,8 +137,8 @@ const REPLACE_KNOWN: &str = "When you replace the example, delete the entries of
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let folder = text::not_an_option(&arguments.folder);
-    if arguments.kind == Kind::Server {
-        return new_server(common, &folder);
+    if arguments.kind.is_cluster() {
+        return new_cluster(common, &folder, arguments.kind == Kind::Service, &arguments.origin.resolve()?);
     }
     let name = folder.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     check_name(name)?;
@@ -156,26 +164,22 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     report(common, &folder, &commands, &human)
 }
 
-/// Writes a cluster file with its server and its client.
-fn new_server(common: &Common, folder: &Path) -> Result<u8, Error> {
+/// Writes a cluster file with its programs, and a workflow.
+fn new_cluster(common: &Common, folder: &Path, is_service: bool, origin: &Origin) -> Result<u8, Error> {
     create(folder)?;
-    let files: &[(&str, &str)] = sources!("server": "cluster.toml" "server.py" "client.py");
-    let files = files.iter().chain(&[(".gitignore", "/failures/\n")]);
-    // The `python3` in PATH is often a script of a version manager, which would run at each start of a process.
-    let python = if Path::new("/usr/bin/python3").is_file() { "\"/usr/bin/python3 " } else { "\"python3 " };
-    let files = files.map(|(name, content)| ((*name).into(), content.replace("\"python3 ", python)));
-    scaffold::write(folder, files.collect())?;
-    // A relative path to this program does not work after `cd`.
-    let started_as = text::started_as();
-    let whole = std::path::absolute(&started_as).ok().filter(|_| text::program().contains('/'));
-    let program = whole.map_or_else(text::program_name, |path| text::path_argument(&path));
-    let commands = [
-        format!("cd {}", text::path_argument(folder)),
-        format!("{program} run --system cluster.toml --scenario baseline --iterations 3"),
-        format!("{program} fuzz --system cluster.toml --time 60s --stop-on-first"),
-    ];
+    let ignored = vec![(".gitignore".into(), "/failures/\n".into())];
+    scaffold::write(
+        folder,
+        [cluster_project::example(".", is_service), cluster_project::for_ci(".", origin), ignored].concat(),
+    )?;
+    if let Some(note) = cluster_project::warning(origin) {
+        terminal::tell(&format!("note: {note}"));
+    }
+    let [run, fuzz] = cluster_project::first_commands(".");
+    let commands = [format!("cd {}", text::path_argument(folder)), run, fuzz];
+    let parts = if is_service { "service, its database and its test" } else { "server and its client" };
     let human = format!(
-        "cluster.toml describes a small server and its client. Both need python3, and are to be replaced by yours.\n\n    {}\n    {}    # passes without faults\n    {}    # finds its planted bug",
+        "cluster.toml describes a small {parts}. They need python3, and are to be replaced by yours.\n\n    {}\n    {}    # passes without faults\n    {}    # finds its planted bug",
         commands[0], commands[1], commands[2],
     );
     report(common, folder, &commands, &human)

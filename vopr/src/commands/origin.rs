@@ -42,8 +42,11 @@ impl OriginArguments {
         }
         let Some(url) = &self.vopr_git else { return Ok(Origin::of_this_program()) };
         let own = || if let Origin::Git { revision, .. } = Origin::of_this_program() { Some(revision) } else { None };
+        // A program from an archive or a wheel has neither a checkout nor a record of Cargo.
+        let built =
+            || option_env!("VOPR_COMMIT").filter(|_| Origin::of_this_program() == Origin::Registry).map(String::from);
         let unknown = || Error::usage("the commit of this program is not known; name one with --vopr-rev");
-        let revision = self.vopr_rev.clone().or_else(own).ok_or_else(unknown)?;
+        let revision = self.vopr_rev.clone().or_else(own).or_else(built).ok_or_else(unknown)?;
         Ok(Origin::Git { url: for_cargo(url, Path::new(".")), revision })
     }
 }

@@ -1,15 +1,17 @@
 //! The routes: maps addresses to handlers.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::Router;
 use axum::extract::{Path, RawQuery, State};
-use axum::http::{StatusCode, header};
+use axum::http::{HeaderMap, StatusCode, header};
 use axum::middleware::from_fn_with_state;
 use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::routing::{get, post};
 use maud::{Markup, html};
 use scenarios::Scenario;
+use tokio::time::timeout;
 
 use crate::dashboard::guard::{Hosts, guard};
 use crate::dashboard::pages::{coverage, failure, invariant, overview, scenario};
@@ -19,7 +21,11 @@ use crate::dashboard::{Dashboard, live};
 use engine::analysis::picture;
 use engine::analysis::timeline::{page as figure, svg};
 use engine::base::error::Error;
+use engine::base::system_file;
 use engine::campaigns::data_dir::Directory;
+
+/// How long a browser waits for a replay before it is shown the progress.
+const PATIENCE: Duration = Duration::from_millis(500);
 
 /// The state passed to the handlers.
 type Shared = State<Arc<Dashboard>>;
@@ -128,7 +134,11 @@ async fn failures_page(State(dashboard): Shared) -> Result<Html<String>, Respons
     about_data(dashboard, Section::Failures, "Failures", |data, _| failure::list(data)).await
 }
 
-async fn failure_page(State(dashboard): Shared, Path(name): Path<String>) -> Result<Html<String>, Response> {
+async fn failure_page(
+    State(dashboard): Shared,
+    Path(name): Path<String>,
+    headers: HeaderMap,
+) -> Result<Response, Response> {
     let shared = dashboard.clone();
     let (data, found) = run_blocking(move || {
         let data = shared.store.read()?;
@@ -139,10 +149,17 @@ async fn failure_page(State(dashboard): Shared, Path(name): Path<String>) -> Res
     let Some(found) = found else {
         return Err(missing("There is no failure of this name in the data directory; it may have been removed."));
     };
-    let replay = dashboard.replays.of(&data.failures[found]).await;
-    let title = format!("Failure {}", data.failures[found].kmb.name());
+    let failure = &data.failures[found];
+    let (job, title) = (dashboard.replays.of(failure), format!("Failure {}", failure.kmb.name()));
+    // Only servers take long. A script expects the whole page in one answer.
+    let is_browser = headers.get(header::ACCEPT).is_some_and(|kinds| kinds.as_bytes().starts_with(b"text/html"));
+    if is_browser && failure.kmb.case.system == system_file::SYSTEM && timeout(PATIENCE, job.result()).await.is_err() {
+        let page = shown(Section::Failures, &title, &failure::waiting(failure, job.percent()));
+        return Ok(([(header::REFRESH, "1")], page).into_response());
+    }
+    let replay = job.result().await;
     let content = failure::page(&data, found, dashboard.store.directory(), &replay);
-    Ok(shown(Section::Failures, &title, &content))
+    Ok(shown(Section::Failures, &title, &content).into_response())
 }
 
 async fn coverage_page(State(dashboard): Shared, RawQuery(query): RawQuery) -> Result<Html<String>, Response> {

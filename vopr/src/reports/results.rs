@@ -209,7 +209,7 @@ impl Found {
         format!(
             "at {}, {}: expected {}; saw {}\n    {}{actions}",
             format::moment(*at),
-            format::replicas(*replicas),
+            self.wording.named(&format::replicas(*replicas)),
             format::clipped(expected),
             format::clipped(seen),
             self.replay

@@ -19,7 +19,7 @@ const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os
 
 /// The log.
 pub(super) fn log(results: &Results) -> Result<String, Error> {
-    let version = env!("CARGO_PKG_VERSION");
+    let version = engine::__private::VERSION;
     let rules: Vec<_> = NAMES.iter().map(|name| rule(name)).collect();
     let found = results.parts.iter().flat_map(|part| part.findings.iter().map(move |found| result(part, found)));
     let died = results.parts.iter().flat_map(|part| part.deaths.iter().map(move |death| notification(part, death)));

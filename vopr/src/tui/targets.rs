@@ -1,6 +1,6 @@
 //! The targets that can be fuzzed (the fuzz targets, then the scenarios), and the options of the next campaign.
 
-use scenarios::{Scenario, ScenarioType, TARGETS};
+use scenarios::{Scenario, ScenarioType, TARGETS, swarm};
 
 use crate::tui::list::List;
 use engine::systems::SystemEntry;
@@ -45,6 +45,16 @@ pub struct Targets {
     pub time: usize,
 }
 
+/// The default of `vopr fuzz`, and then each of its scenarios.
+fn of_servers(system: &SystemEntry) -> Vec<Target> {
+    let all = crate::offered::scenarios_of_servers(system);
+    let scenarios = all.iter().filter(|scenario| Scenario::is_neutral(scenario.name)).count();
+    let swarm =
+        Target { name: swarm::NAME, description: "All faults that apply to this cluster.", phase: None, scenarios };
+    let one = |Scenario { name, description, .. }| Target { name, description, phase: None, scenarios: 1 };
+    std::iter::once(swarm).chain(all.into_iter().map(one)).collect()
+}
+
 impl Targets {
     /// All targets of a system.
     pub fn new(system: &'static SystemEntry, bugs: &[String], jobs: usize) -> Targets {
@@ -64,10 +74,9 @@ impl Targets {
         });
         // `combined` is the name of a target and of a scenario.
         let taken = |name: &str| TARGETS.iter().any(|target| target.name == name);
-        let all: Vec<_> = targets
-            .filter(|target| target.scenarios > 0)
-            .chain(scenarios.filter(|scenario| !taken(scenario.name)))
-            .collect();
+        let of_logs =
+            targets.filter(|target| target.scenarios > 0).chain(scenarios.filter(|scenario| !taken(scenario.name)));
+        let all: Vec<_> = if system.is_described() { of_servers(system) } else { of_logs.collect() };
         Targets {
             system,
             shown: all.clone(),

@@ -4,6 +4,7 @@ use ratatui::crossterm::event::KeyCode;
 
 use crate::tui::list::List;
 use crate::tui::steps::{Kind, Recording, State, Step};
+use engine::systems::{self, SystemEntry};
 
 /// A run that is stepped through.
 pub struct Timeline {
@@ -149,12 +150,19 @@ impl Timeline {
     }
 }
 
+/// The cluster of servers that the command line names.
+pub fn servers() -> Option<&'static SystemEntry> {
+    systems::systems().find(|system| system.description().is_some())
+}
+
 /// An abbreviation of the replica, client or world.
 pub fn who(step: &Step) -> String {
     match step.who {
         _ if step.kind == Kind::Violation => "violation".to_string(),
         sim::Who::World => "world".to_string(),
-        sim::Who::Replica(replica) => replica.to_string(),
+        sim::Who::Replica(replica) => {
+            servers().map_or_else(|| replica.to_string(), |it| it.wording().machine(replica.0))
+        }
         sim::Who::Client(client) => format!("client {}", client.0),
     }
 }

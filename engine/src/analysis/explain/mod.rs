@@ -12,23 +12,28 @@
 //!
 //! If the violation has a witness, its calls and notes are always included (`witness.rs`), and the facts fill the rest.
 //!
+//! Servers report no steps, so their messages and log lines take that place (`machines.rs`).
+//!
 //! Left out: the reason why a replica acted as it did, except for the message that it acted on. The reason is in its
 //! code, and the promise at the end states what it should have done.
 
 mod causality;
 mod facts;
 mod focus;
+mod machines;
 mod phrase;
 mod witness;
 
 use serde::Serialize;
 use sim::history::Transcript;
+use sim::invariants::process::property;
 use sim::observers::trace::Note;
 use sim::{Begun, Case, ReplicaId, Seen, Time, Violation};
 
 use crate::analysis::picture::shortened;
+use crate::analysis::story::Story;
 use crate::cases::observed::with_all_replicas;
-use crate::systems::{self, Narrator};
+use crate::systems::{self, Engine, Narrator};
 use causality::Past;
 use facts::Facts;
 use focus::Focus;
@@ -77,6 +82,30 @@ pub fn explain_with(
     transcript: Option<&Transcript>,
     notes: &[Note],
 ) -> Explanation {
+    tell(case, recorded, begun, violation, transcript, |last| remarks(notes, last))
+}
+
+/// Explains the engine's last run, which was recorded. For servers, the steps include what they sent and logged.
+#[doc(hidden)]
+pub fn explain_run(case: &Case, engine: &Engine, violation: &Violation) -> Explanation {
+    tell(case, engine.recorded(), &engine.outcomes().begun(), violation, engine.transcript(), |last| {
+        if !engine.system().is_described() {
+            return remarks(engine.notes(), last);
+        }
+        let story = Story::of(case, engine, Some(violation), last);
+        machines::steps(&story, engine.system().wording(), engine.witness().is_some())
+    })
+}
+
+/// `of_machines` returns further steps up to an event, and how many it has left out.
+fn tell(
+    case: &Case,
+    recorded: &[Seen],
+    begun: &[Begun],
+    violation: &Violation,
+    transcript: Option<&Transcript>,
+    of_machines: impl FnOnce(u64) -> (Vec<Step>, usize),
+) -> Explanation {
     let case = &*with_all_replicas(case, recorded);
     let wording = systems::wording(&case.system);
     let past = Past::of(recorded);
@@ -86,7 +115,8 @@ pub fn explain_with(
     let last = transcript.and_then(witness::last_event).unwrap_or(u64::MAX);
     facts.retain(|fact| fact.event <= last);
     let total = facts.len();
-    let of_witness = |others: &[Step]| transcript.map(|it| witness::steps(it, recorded, others)).unwrap_or_default();
+    let of_witness =
+        |others: &[Step]| transcript.map(|it| witness::steps(it, recorded, others, wording)).unwrap_or_default();
     // Selects by weight; on a tie, the facts nearer to the violation.
     facts.sort_by_key(|fact| std::cmp::Reverse((fact.weight, fact.index)));
     facts.truncate(STEPS_MAX.saturating_sub(of_witness(&[]).0.len()).max(FACTS_MIN));
@@ -100,11 +130,15 @@ pub fn explain_with(
     }
     let mut steps: Vec<Step> = facts.into_iter().map(|fact| fact.told(wording)).collect();
     let (calls, calls_left_out) = of_witness(&steps);
-    let (remarks, remarks_left_out) = remarks(notes, last);
+    let (remarks, remarks_left_out) = of_machines(last);
+    // A property is checked after the lines of its event.
+    let is_verdict = |step: &mut Step| step.event == violation.event && violation.invariant == property::NAME;
+    let verdict = steps.pop_if(is_verdict);
     for call in remarks.into_iter().chain(calls) {
         let place = steps.iter().rposition(|step| step.event <= call.event).map_or(0, |last| last + 1);
         steps.insert(place, call);
     }
+    steps.extend(verdict);
     Explanation { steps, left_out: left_out + calls_left_out + remarks_left_out }
 }
 

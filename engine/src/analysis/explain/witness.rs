@@ -5,6 +5,7 @@ use sim::{ReplicaId, Seen};
 
 use crate::analysis::explain::{Step, phrase};
 use crate::analysis::picture::shortened;
+use crate::systems::Wording;
 
 /// The maximum number of calls, and of notes. The last ones are kept.
 const TOLD_MAX: usize = 20;
@@ -13,7 +14,7 @@ const WORDS_MAX: usize = 300;
 
 /// The steps in order, and the number of calls and notes that are left out. A call is one sentence, unless one of the `others` or
 /// another call of the witness happens before its end.
-pub fn steps(transcript: &Transcript, recorded: &[Seen], others: &[Step]) -> (Vec<Step>, usize) {
+pub fn steps(transcript: &Transcript, recorded: &[Seen], others: &[Step], wording: Wording) -> (Vec<Step>, usize) {
     let Some(witness) = &transcript.witness else { return (Vec::new(), 0) };
     let calls: Vec<_> = witness.calls.iter().rev().take(TOLD_MAX).filter_map(|index| transcript.call(*index)).collect();
     let moments: Vec<Moment> = calls.iter().flat_map(|call| [Some(call.invoked), call.ended]).flatten().collect();
@@ -32,10 +33,13 @@ pub fn steps(transcript: &Transcript, recorded: &[Seen], others: &[Step]) -> (Ve
         match call.ended {
             Some(end) if is_interrupted(&end) => {
                 tell(call.invoked, format!("Client {client} {sends} `{asked}` (#{index})."));
-                tell(end, format!("Client {client} {} (#{index}).", ending(call, &format!("`{asked}`"))));
+                tell(end, format!("Client {client} {} (#{index}).", ending(call, &format!("`{asked}`"), wording)));
             }
             Some(end) => {
-                tell(end, format!("Client {client} {sends} `{asked}`, and {} (#{index}).", ending(call, "it")));
+                tell(
+                    end,
+                    format!("Client {client} {sends} `{asked}`, and {} (#{index}).", ending(call, "it", wording)),
+                );
             }
             None => tell(call.invoked, format!("Client {client} {sends} `{asked}`, and gets no reply (#{index}).")),
         }
@@ -61,8 +65,8 @@ pub fn last_event(transcript: &Transcript) -> Option<u64> {
 }
 
 /// What a client learns at the end of a call. `name` stands for the operation.
-pub fn ending(call: &Described, name: &str) -> String {
-    let node = call.node.map_or_else(String::new, |node| format!(" from node {node}"));
+pub fn ending(call: &Described, name: &str, wording: Wording) -> String {
+    let node = call.node.map_or_else(String::new, |node| format!(" from {}", wording.node(node)));
     match call.outcome {
         "ok" if call.words == call.asked => format!("learns{node} that {name} succeeded"),
         "ok" => {

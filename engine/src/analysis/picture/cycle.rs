@@ -35,7 +35,7 @@ pub(super) fn draw(picture: &Picture, reasons: &mut Vec<String>, sheet: &mut She
                 path d={ "M" (LEFT) " " (y) "h" (WIDTH) "v" (height) "H" (LEFT) "z" } {}
                 @for (row, line) in lines.iter().enumerate() { text x=(LEFT + 9) y=(y + 19 + row * LINE) { (line) } }
             }
-            text.small x=(LEFT + WIDTH + 10) y=(y + 12) { (Picture::caller(call)) }
+            text.small x=(LEFT + WIDTH + 10) y=(y + 12) { (picture.caller(call)) }
             text.small x=(LEFT + WIDTH + 10) y=(y + 26) { (picture.place(call)) }
         });
         let top = sheet.y;

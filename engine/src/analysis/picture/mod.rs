@@ -21,6 +21,7 @@ use serde::Serialize;
 use sim::Time;
 use sim::history::{Described, Moment, Transcript, Witness};
 
+use crate::systems::Wording;
 pub(crate) use words::shortened;
 
 /// A history with what happened around it.
@@ -47,6 +48,8 @@ pub struct Picture {
     pub heading: Heading,
     #[serde(skip)]
     axis: Axis,
+    #[serde(skip)]
+    pub(crate) wording: Wording,
 }
 
 /// What the labels of the horizontal axis count.
@@ -162,7 +165,18 @@ impl Picture {
     pub fn new(transcript: Transcript, axis: Axis) -> Self {
         let Transcript { calls, total, witness, calm, .. } = transcript;
         let (nodes, faults, heading) = Default::default();
-        Picture { calls, total, witness, nodes, faults, calm, violated_at: None, heading, axis }
+        Picture {
+            calls,
+            total,
+            witness,
+            nodes,
+            faults,
+            calm,
+            violated_at: None,
+            heading,
+            axis,
+            wording: Wording::default(),
+        }
     }
 
     /// Removes what happened outside of this range of a run's time.

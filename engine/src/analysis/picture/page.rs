@@ -35,19 +35,19 @@ pub fn figure(picture: &Picture, id: &str) -> Markup {
                 figure.history-figure tabindex="0" { (svg::embedded(picture, &wide, &format!("{id}-wide"), false).markup) }
             }
         }
-        details {
+        @if !listed.is_empty() { details {
             summary { "A table of " (listed.len()) @if listed.len() < picture.total { " of the " (picture.total) } " operations" }
             div.history-calls tabindex="0" role="region" aria-label="Operations" { table {
                 thead { tr { th { "#" } th { "who" } th { "operation" } th { "outcome" } th { "when" } } }
                 tbody {
                     @for call in listed {
                         tr {
-                            td { (call.index) } td { (Picture::caller(call)) } td { (shortened(&call.words, 200)) }
+                            td { (call.index) } td { (picture.caller(call)) } td { (shortened(&call.words, 200)) }
                             td { (call.outcome) } td { (picture.place(call)) }
                         }
                     }
                 }
             } }
-        }
+        } }
     }
 }

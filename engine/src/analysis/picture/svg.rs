@@ -139,7 +139,7 @@ fn plot(picture: &Picture, layout: &Layout<'_>, has_arrows: bool, sheet: &mut Sh
         }
         @for (number, node) in picture.nodes.iter().enumerate() {
             @let y = nodes_top + number * NODE;
-            text.strong x=(MARGIN) y=(y + 13) { "node " (node.node) }
+            text.strong x=(MARGIN) y=(y + 13) { (super::shortened(&picture.wording.node(node.node), 10)) }
             @for (from, to, state) in layout.spans(node) {
                 rect class=(state.words()) x=(LEFT + from) y=(y) width=(to - from) height=(NODE - 4) {}
                 @if to - from > NEAR.letters(state.words()) + 8 {
@@ -232,7 +232,10 @@ fn bar_top(bar: &Bar<'_>, top: usize) -> usize {
 
 fn call(picture: &Picture, bar: &Bar<'_>, top: usize) -> Markup {
     let (x, y, call) = (LEFT + bar.from, bar_top(bar, top), bar.call);
-    let place = [call.is_final.then(|| "final read".to_string()), call.node.map(|node| format!("at node {node}"))];
+    let place = [
+        call.is_final.then(|| "final read".to_string()),
+        call.node.map(|node| format!("at {}", picture.wording.node(node))),
+    ];
     let place = place.into_iter().flatten().collect::<Vec<_>>().join(" ");
     html! {
         g.call.(call.outcome).(role_class(bar.role)) {

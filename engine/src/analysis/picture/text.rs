@@ -108,7 +108,7 @@ fn lanes(picture: &Picture, layout: &Layout<'_>, width: usize, text: &mut String
         line.write(text);
     }
     for node in &picture.nodes {
-        let mut line = row(&format!("node {}", node.node));
+        let mut line = row(&shortened(&picture.wording.node(node.node), GUTTER - 1));
         for (from, to, state) in layout.spans(node) {
             let letter = match state {
                 Condition::Up => '.',

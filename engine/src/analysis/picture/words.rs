@@ -77,8 +77,8 @@ impl Picture {
     }
 
     /// Who made a call, and where.
-    pub(super) fn caller(call: &Described) -> String {
-        let node = call.node.map_or_else(String::new, |node| format!(" at node {node}"));
+    pub(super) fn caller(&self, call: &Described) -> String {
+        let node = call.node.map_or_else(String::new, |node| format!(" at {}", self.wording.node(node)));
         let read = if call.is_final { ", final read" } else { "" };
         format!("client {}{node}{read}", call.client)
     }
@@ -86,7 +86,7 @@ impl Picture {
     /// All about a call, in one line.
     pub(super) fn sentence(&self, call: &Described) -> String {
         let words = shortened(&call.words, SENTENCE_MAX / 2);
-        format!("#{} {words}{}: {}, {}", call.index, outcome(call), Picture::caller(call), self.place(call))
+        format!("#{} {words}{}: {}, {}", call.index, outcome(call), self.caller(call), self.place(call))
     }
 
     /// The notes and the reasons of the witness.

@@ -4,6 +4,7 @@ use maud::{Markup, html};
 use sim::Outcome;
 
 use crate::analysis::picture::{self, Picture};
+use crate::analysis::timeline::machines::Machines;
 use crate::analysis::timeline::model::{MarkKind, State, Timeline};
 use crate::analysis::timeline::text::Show;
 use crate::analysis::timeline::{build, clients, page, svg, text};
@@ -21,6 +22,8 @@ pub struct Drawings {
     pub history: Picture,
     /// Whether the lanes of the replicas have more to tell than the history's lanes of nodes.
     replicas_tell_more: bool,
+    /// What servers sent and logged.
+    servers: Option<Machines>,
 }
 
 impl Drawings {
@@ -36,7 +39,8 @@ impl Drawings {
                     || lane.marks.iter().any(|mark| !matches!(mark.kind, MarkKind::Crash | MarkKind::Other))
                     || !lane.commits.is_empty()
             });
-        Drawings { history: clients::picture(&timeline, engine), timeline, replicas_tell_more }
+        let servers = engine.system().is_described().then(|| Machines::of(&kmb.case, engine, outcome));
+        Drawings { history: clients::picture(&timeline, engine), timeline, replicas_tell_more, servers }
     }
 
     /// Whether the history is the first thing to look at. It is, unless the violation is about the replicas' own reports.
@@ -46,6 +50,9 @@ impl Drawings {
 
     /// The drawings for a terminal.
     pub fn text(&self, width: usize, show: Show) -> String {
+        if let Some(servers) = &self.servers {
+            return servers.text(self, width, show);
+        }
         if !self.history_leads() {
             return text::render(&self.timeline, width, show);
         }
@@ -59,6 +66,9 @@ impl Drawings {
 
     /// The drawings as an SVG file.
     pub fn svg(&self) -> String {
+        if let Some(servers) = &self.servers {
+            return servers.svg(self);
+        }
         match (self.history_leads(), self.replicas_tell_more) {
             (false, _) => svg::file(&self.timeline),
             (true, false) => picture::svg::file(&self.history),
@@ -73,6 +83,9 @@ impl Drawings {
 
     /// The drawings for a page that includes the styles and the script. `id` is unique in the page.
     pub fn figures(&self, id: &str) -> Markup {
+        if let Some(servers) = &self.servers {
+            return servers.figures(self, id);
+        }
         let history = picture::page::figure(&self.history, &format!("{id}-history"));
         let replicas = page::figure(&self.timeline, id);
         html! {

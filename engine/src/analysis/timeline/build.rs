@@ -123,11 +123,13 @@ fn faults(case: &Case, outcomes: &Outcomes, healed: Time, has_primary: bool) -> 
         let target = target.map(|target| target.0);
         let wording = wording(&case.system);
         let mut named = what;
-        if let (false, Some(aim @ Target::Primary), Some(id)) = (has_primary, named.target_mut(), target) {
+        if let (false, Some(aim @ (Target::Primary | Target::Subject)), Some(id)) =
+            (has_primary, named.target_mut(), target)
+        {
             *aim = Target::Replica(ReplicaId(id));
         }
         let words = wording.own_words(&named).unwrap_or_else(|| wording.text(&action_words(&named, target)));
-        Fault { number, words, at, until, target, skipped }
+        Fault { number, words: wording.named(&words), at, until, target, skipped }
     };
     (1..).zip(case.actions.iter().zip(outcomes.actions())).map(fault).collect()
 }

@@ -150,9 +150,9 @@ impl Layout {
         self.replicas.iter().position(|drawn| *drawn == replica)
     }
 
-    /// The replica of a lane.
-    pub(super) fn replica(&self, index: usize) -> u8 {
-        self.replicas[index]
+    /// The name of the replica of a lane.
+    pub(super) fn replica(&self, index: usize) -> String {
+        self.wording.machine(self.replicas[index])
     }
 }
 
@@ -161,7 +161,7 @@ pub(super) fn text_width(text: &str, size: f64) -> f64 {
     text.chars().count() as f64 * size * 0.56
 }
 
-fn heading(timeline: &Timeline) -> Vec<(&'static str, String)> {
+pub(super) fn heading(timeline: &Timeline) -> Vec<(&'static str, String)> {
     let mut lines = Vec::new();
     if let Some(finding) = &timeline.shown_finding() {
         let beyond = if finding.owed { "" } else { " (beyond the promise)" };

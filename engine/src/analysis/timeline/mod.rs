@@ -6,6 +6,7 @@
 //! `svg.rs` renders a picture with the positions from `layout.rs`, and `page.rs` embeds it into an interactive page
 //! (`assets/timeline.js`). `downsample.rs` selects which messages of a dense run are drawn.
 //! `clients.rs` builds the picture of the same run's history, and `both.rs` puts the two drawings together.
+//! For servers, `machines.rs` does that, and adds a diagram of their messages and log lines (`sequence.rs`).
 //!
 //! To embed a diagram in another page: [`svg::embedded`] is the drawing without styles or scripts. The page needs
 //! [`svg::STYLE`] and, for interaction, [`page::STYLE`] and [`page::SCRIPT`]. There are no inline handlers and no style
@@ -17,9 +18,11 @@ mod clients;
 pub mod downsample;
 mod ladder;
 mod layout;
+mod machines;
 pub mod model;
 pub mod page;
 mod scale;
+mod sequence;
 pub mod svg;
 pub mod text;
 

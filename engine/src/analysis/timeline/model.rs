@@ -364,14 +364,15 @@ pub struct Finding {
 impl Timeline {
     /// The words of its system.
     pub fn wording(&self) -> Wording {
-        systems::wording(self.system.split(' ').next().unwrap_or_default())
+        let described = systems::systems().find(|system| system.is_described() && system.title() == self.system);
+        systems::wording(described.map_or(self.system.split(' ').next().unwrap_or_default(), |system| system.name))
     }
 
     /// Its violation in those words.
     pub(super) fn shown_finding(&self) -> Option<Finding> {
         let (finding, wording) = (self.finding.as_ref()?, self.wording());
-        let [invariant, rule, expected, seen] = [&finding.invariant, &finding.rule, &finding.expected, &finding.seen]
-            .map(|text| wording.of(&finding.invariant, text));
+        let [invariant, rule] = [&finding.invariant, &finding.rule].map(|text| wording.of(&finding.invariant, text));
+        let [expected, seen] = [&finding.expected, &finding.seen].map(|text| wording.detail(&finding.invariant, text));
         Some(Finding { invariant, rule, expected, seen, ..finding.clone() })
     }
 

@@ -3,16 +3,19 @@
 //! The page needs no network and can be opened from a file. Its content security policy allows only its own script and
 //! styles, so that nothing in a failure file can be executed.
 
+use std::collections::BTreeMap;
+
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use sim::{MessageKind, Time};
 
 use crate::analysis::picture::{self, Picture};
-use crate::analysis::timeline::model::{Finding, Timeline};
+use crate::analysis::story::Labels;
+use crate::analysis::timeline::model::{Finding, Message, Timeline};
 use crate::analysis::timeline::svg;
 use crate::base::row::milliseconds;
 
 /// The styles of the page around the drawing.
-pub const STYLE: &str = include_str!("assets/page.css");
+pub const STYLE: &str = concat!(include_str!("assets/page.css"), include_str!("assets/sequence.css"));
 /// The script for the interactive figures of a page. It needs no other script.
 pub const SCRIPT: &str = include_str!("assets/timeline.js");
 
@@ -65,16 +68,28 @@ fn document(title: &str, body: &Markup) -> String {
 
 /// The drawing with its controls, for a page that includes the styles and the script. `id` is unique in the page.
 pub fn figure(timeline: &Timeline, id: &str) -> Markup {
+    labelled_figure(timeline, id, &Labels::default())
+}
+
+/// The same with the ports and the contents of the messages of servers.
+pub(super) fn labelled_figure(timeline: &Timeline, id: &str, labels: &Labels) -> Markup {
     let mut drawn = timeline.clone();
     if drawn.messages.len() > svg::MESSAGES_MAX {
         drawn.keep_relevant();
     }
     drawn.bound(svg::MESSAGES_MAX, svg::MARKS_MAX);
+    let label = |message: &Message| labels.get(message.event, message.from, message.to);
+    let mut channels = BTreeMap::<_, usize>::new();
+    for (channel, _) in drawn.messages.iter().filter_map(label) {
+        *channels.entry(channel.clone()).or_default() += 1;
+    }
     let kinds = MessageKind::ALL.into_iter().filter_map(|kind| {
-        let mut of_kind = drawn.messages.iter().filter(|message| message.kind == kind).peekable();
+        let mut of_kind =
+            drawn.messages.iter().filter(|message| message.kind == kind && label(message).is_none()).peekable();
         let relevant = of_kind.peek()?.is_relevant();
         Some((timeline.wording().message(kind), of_kind.count(), relevant))
     });
+    let kinds = kinds.chain(channels.into_iter().map(|(channel, count)| (channel, count, true)));
     html! {
         figure.timeline-figure {
             div.timeline-controls {
@@ -90,7 +105,7 @@ pub fn figure(timeline: &Timeline, id: &str) -> Markup {
                     option value="auto" { "as the system" } option value="light" { "light" } option value="dark" { "dark" }
                 } }
             }
-            fieldset.timeline-controls {
+            @if !drawn.messages.is_empty() { fieldset.timeline-controls {
                 legend { "messages" }
                 @for (kind, count, relevant) in kinds {
                     label { input type="checkbox" data-kind=(kind) checked[relevant]; (kind) " " i { (count) } }
@@ -98,8 +113,8 @@ pub fn figure(timeline: &Timeline, id: &str) -> Markup {
                 @if let Some(words) = drawn.thinned_words() {
                     label { input type="checkbox" data-all; "all of them, not " (words) }
                 }
-            }
-            div { (svg::embedded(&drawn, id)) }
+            } }
+            div { (svg::labelled(&drawn, id, labels)) }
             div.timeline-tip role="status" hidden {}
             (svg::key(&drawn))
             @if drawn.left_out > 0 {
@@ -133,7 +148,7 @@ fn heading(timeline: &Timeline) -> Markup {
 fn help() -> Markup {
     html! {
         p {
-            "In the drawing of the replicas: drag to move, " kbd { "Ctrl" } " and the wheel or two fingers to zoom. With the drawing focused: "
+            "In the drawing to scale: drag to move, " kbd { "Ctrl" } " and the wheel or two fingers to zoom. With the drawing focused: "
             kbd { "+" } " " kbd { "-" } " zoom, " kbd { "\u{2190}" } " " kbd { "\u{2192}" } " move, " kbd { "0" } " the whole run, "
             kbd { "n" } " " kbd { "p" } " one event on or back, " kbd { "v" } " the violation."
         }
@@ -144,7 +159,7 @@ fn help() -> Markup {
 fn events(timeline: &Timeline) -> Markup {
     let mut events: Vec<(Time, u64, String, &str)> = Vec::new();
     for lane in &timeline.lanes {
-        let who = format!("replica {}", lane.replica);
+        let who = timeline.wording().machine(lane.replica);
         events.extend(lane.marks.iter().map(|mark| (mark.at, mark.event, who.clone(), mark.words.as_str())));
     }
     for fault in &timeline.faults {
@@ -155,6 +170,9 @@ fn events(timeline: &Timeline) -> Markup {
     let finding = timeline.shown_finding();
     if let Some(finding) = &finding {
         events.push((finding.at, u64::MAX, finding.invariant.clone(), &finding.rule));
+    }
+    if events.is_empty() {
+        return html! {};
     }
     events.sort();
     let left_out = events.len().saturating_sub(EVENTS_MAX);

@@ -8,7 +8,9 @@ use std::collections::BTreeMap;
 use maud::{Markup, PreEscaped, html};
 use sim::{MessageKind, Time};
 
+use crate::analysis::picture::shortened;
 use crate::analysis::picture::svg::Drawing;
+use crate::analysis::story::Labels;
 use crate::analysis::timeline::layout;
 use crate::analysis::timeline::layout::{BAR, CLIENT, Form, LANE, Layout, N, RIGHT, WIDTH};
 use crate::analysis::timeline::model::{Fault, Finding, Lane, Mark, MarkKind, Message, Request, Span, State, Timeline};
@@ -62,17 +64,22 @@ fn standalone(timeline: &Timeline, form: Form) -> (Markup, f64) {
     timeline.keep_distinct();
     timeline.bound(MESSAGES_MAX, MARKS_MAX);
     let layout = Layout::new(&timeline, form);
-    (drawing(&timeline, "t", &layout), layout.height)
+    (drawing(&timeline, "t", &layout, &Labels::default()), layout.height)
 }
 
 /// The drawing alone, for a page that includes [`STYLE`] and [`STYLE_DARK`]. `id` is unique in the page.
 pub fn embedded(timeline: &Timeline, id: &str) -> Markup {
-    let mut timeline = timeline.clone();
-    timeline.bound(MESSAGES_MAX, MARKS_MAX);
-    drawing(&timeline, id, &Layout::new(&timeline, Form::InPage))
+    labelled(timeline, id, &Labels::default())
 }
 
-fn drawing(timeline: &Timeline, id: &str, layout: &Layout) -> Markup {
+/// The same with the ports and the contents of the messages of servers.
+pub(super) fn labelled(timeline: &Timeline, id: &str, labels: &Labels) -> Markup {
+    let mut timeline = timeline.clone();
+    timeline.bound(MESSAGES_MAX, MARKS_MAX);
+    drawing(&timeline, id, &Layout::new(&timeline, Form::InPage), labels)
+}
+
+fn drawing(timeline: &Timeline, id: &str, layout: &Layout, labels: &Labels) -> Markup {
     let Layout { top, lanes_top, height, .. } = *layout;
     let alone = !layout.answers;
     let label = timeline.shown_finding().map_or("a run without a violation".to_string(), |finding| {
@@ -103,7 +110,7 @@ fn drawing(timeline: &Timeline, id: &str, layout: &Layout) -> Markup {
             }
             @for (index, lane) in timeline.lanes.iter().enumerate() {
                 rect.lane x="0" y=(N(layout.lane(index))) width="100%" height=(N(LANE - 6.0)) rx="4" {}
-                text.name x="10" y=(N(layout.bar(index) + 17.0)) { "replica " (lane.replica) }
+                text.name x="10" y=(N(layout.bar(index) + 17.0)) { (shortened(&layout.replica(index), 10)) }
                 @if lane.liar { text.name.liar x="10" y=(N(layout.bar(index) + 32.0)) { "lies" } }
             }
             @if !layout.faults.is_empty() { text.name.minor x="10" y=(N(top + 13.0)) { "faults" } }
@@ -116,7 +123,7 @@ fn drawing(timeline: &Timeline, id: &str, layout: &Layout) -> Markup {
                 @for (index, lane) in timeline.lanes.iter().enumerate() {
                     @for one in &lane.spans { (span(one, index, layout)) }
                 }
-                @for message in worth_drawing(timeline, layout) { (arrow(message, timeline, id, layout)) }
+                @for message in worth_drawing(timeline, layout) { (arrow(message, timeline, id, layout, labels)) }
                 @if let Some(healed) = timeline.healed { (heal(healed, layout)) }
                 @for (index, lane) in timeline.lanes.iter().enumerate() {
                     @for one in &lane.spans { (span_label(one, index, layout)) }
@@ -147,6 +154,11 @@ fn key_entries(timeline: &Timeline) -> Vec<(Markup, String)> {
         entries.push((look, span.name()));
     }
     for (family, words) in FAMILIES {
+        let words = if timeline.messages.iter().all(|it| it.kind == MessageKind::Other && it.lie.is_none()) {
+            "message"
+        } else {
+            words
+        };
         if timeline.messages.iter().any(|message| message.family() == family) {
             entries.push((html! { path.arrow.(family) d="M0 0h13" {} }, words));
         }
@@ -286,7 +298,7 @@ fn span(span: &Span, lane: usize, layout: &Layout) -> Markup {
     html! {
         rect.span.(span.class()) data-a=[layout.data(start)] data-b=[layout.data(end)] x=(N(start)) y=(N(y))
             width=(N((end - start).max(0.8))) height=(N(BAR)) data-t=[layout.time(span.from)] {
-            title { "replica " (layout.replica(lane)) ": " (layout.wording.text(&span.words())) ", " (milliseconds(span.from)) " to " (milliseconds(span.to)) " ms" }
+            title { (layout.replica(lane)) ": " (layout.wording.text(&span.words())) ", " (milliseconds(span.from)) " to " (milliseconds(span.to)) " ms" }
         }
     }
 }
@@ -327,7 +339,7 @@ fn worth_drawing<'a>(timeline: &'a Timeline, layout: &Layout) -> Vec<&'a Message
     timeline.messages.iter().filter(fresh).collect()
 }
 
-fn arrow(message: &Message, timeline: &Timeline, id: &str, layout: &Layout) -> Markup {
+fn arrow(message: &Message, timeline: &Timeline, id: &str, layout: &Layout, labels: &Labels) -> Markup {
     let (Some(from), Some(to)) = (layout.index(message.from), layout.index(message.to)) else { return html! {} };
     let down = to > from;
     let edge = |lane: usize, lower: bool| layout.bar(lane) + if lower { BAR } else { 0.0 };
@@ -337,7 +349,14 @@ fn arrow(message: &Message, timeline: &Timeline, id: &str, layout: &Layout) -> M
     let y2 = if there { y2 } else { y1 + (y2 - y1) * 0.5 };
     let end = message.end.unwrap_or(timeline.to);
     let (x1, x2) = (layout.scale.place(message.sent), layout.scale.place(end));
-    let kind = layout.wording.message(message.kind);
+    let label = labels.get(message.event, message.from, message.to);
+    let kind = label.map_or_else(|| layout.wording.message(message.kind), |(channel, _)| channel.clone());
+    let what = match label {
+        Some((_, content)) => {
+            shortened(&format!("{} to {}, {kind}: {content}", layout.replica(from), layout.replica(to)), 300)
+        }
+        None => format!("{kind} from replica {} to {}", message.from, message.to),
+    };
     let family = message.family();
     let outcome = match (message.lost, message.end) {
         (Some(why), _) => format!("lost ({})", format::spaced(&format!("{why:?}"))),
@@ -347,9 +366,9 @@ fn arrow(message: &Message, timeline: &Timeline, id: &str, layout: &Layout) -> M
     let copy = if message.copy { ", second copy" } else { "" };
     let lie = message.lie.as_ref().map(|lie| format!("; {lie}")).unwrap_or_default();
     html! {
-        g.message.(family).lost[message.lost.is_some()].hidden[layout.answers && (message.faint || !message.is_relevant())] data-faint[message.faint] data-kind=[layout.answers.then_some(&kind)] data-t=[layout.time(message.sent)] {
+        g.message.(family).lost[message.lost.is_some()].hidden[layout.answers && (message.faint || !message.is_relevant() && label.is_none())] data-faint[message.faint] data-kind=[layout.answers.then_some(&kind)] data-t=[layout.time(message.sent)] {
             title {
-                (milliseconds(message.sent)) " ms: " (kind) " from replica " (message.from) " to " (message.to) (copy) ", "
+                (milliseconds(message.sent)) " ms: " (what) (copy) ", "
                 (outcome) (lie)
             }
             line.arrow data-a=[layout.data(x1)] data-b=[layout.data(x2)] x1=(N(x1)) y1=(N(y1)) x2=(N(x2)) y2=(N(y2))
@@ -382,7 +401,7 @@ fn mark(mark: &Mark, lane: usize, layout: &Layout) -> Markup {
     html! {
         path.mark.(mark.kind.class()) data-a=[layout.data(x)] data-y=[layout.data(y)] data-t=[layout.time(mark.at)]
             transform={ "translate(" (N(x)) " " (N(y)) ")" } d=(path) {
-            title { (milliseconds(mark.at)) " ms: replica " (layout.replica(lane)) " " (mark.words) }
+            title { (milliseconds(mark.at)) " ms: " (layout.replica(lane)) " " (mark.words) }
         }
     }
 }

@@ -7,6 +7,7 @@ use crate::systems::Wording;
 use anstyle::{AnsiColor, Style};
 use sim::Time;
 
+use crate::analysis::picture::shortened;
 use crate::analysis::timeline::ladder;
 use crate::analysis::timeline::model::{Fault, Lane, MarkKind, Span, State, Timeline};
 use crate::analysis::timeline::scale::Scale;
@@ -72,8 +73,8 @@ pub(super) fn heading(timeline: &Timeline) -> String {
         let style = if finding.owed { BAD } else { DOUBTFUL };
         let beyond = if finding.owed { "" } else { " (beyond the promise)" };
         let _ = writeln!(text, "{}: {}{beyond}", styled(style, &finding.invariant), finding.rule);
-        let replicas: Vec<String> = finding.replicas.iter().map(ToString::to_string).collect();
-        let whom = if replicas.is_empty() { String::new() } else { format!(", replica {}", replicas.join(" and ")) };
+        let replicas: Vec<String> = finding.replicas.iter().map(|id| timeline.wording().machine(*id)).collect();
+        let whom = if replicas.is_empty() { String::new() } else { format!(", {}", replicas.join(" and ")) };
         let _ = writeln!(text, "    at {} ms, event {}{whom}", milliseconds(finding.at), finding.event);
         let _ = writeln!(text, "    expected: {}\n    seen:     {}", finding.expected, finding.seen);
     }
@@ -203,7 +204,7 @@ impl Plot {
         let liar = if lane.liar { " lies" } else { "" };
         let mut row = self.row(&format!("{:>2}{liar}", lane.replica));
         if !lane.liar {
-            row.put(0, &format!("replica {}", lane.replica), Style::new());
+            row.put(0, &shortened(&self.wording.machine(lane.replica), GUTTER - 1), Style::new());
         }
         for span in &lane.spans {
             self.span(span, &mut row);

@@ -74,7 +74,7 @@ impl Campaign {
         };
         running.summary.shares = self.targets.iter().map(|_| Share::default()).collect();
         running.note(Record::Started(Started {
-            version: env!("CARGO_PKG_VERSION").to_string(),
+            version: crate::base::version::VERSION.to_string(),
             system: self.system.name.to_string(),
             system_version: self.system.version.to_string(),
             bugs: self.bugs.clone(),

@@ -199,7 +199,7 @@ impl Kmb {
             Verdict::Passed | Verdict::Vacuous(_) => None,
         });
         Kmb {
-            vopr_version: env!("CARGO_PKG_VERSION").to_string(),
+            vopr_version: crate::base::version::VERSION.to_string(),
             system_version: system_version.to_string(),
             case,
             origin,

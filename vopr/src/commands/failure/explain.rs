@@ -11,7 +11,8 @@ use sim::{Feature, Outcome, Verdict, Violation};
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed, write_output};
 use crate::commands::failure::guard;
-use engine::analysis::explain::{Explanation, explain_with};
+use engine::__private::explain_run;
+use engine::analysis::explain::Explanation;
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, styled};
@@ -112,8 +113,7 @@ impl<'a> Report<'a> {
             let path = format::path(file);
             return Err(Error::usage(format!("{path}: no invariant breaks, so there is nothing to explain")));
         };
-        let (begun, transcript) = (engine.outcomes().begun(), engine.transcript());
-        let explanation = explain_with(&kmb.case, engine.recorded(), &begun, violation, transcript, engine.notes());
+        let explanation = explain_run(&kmb.case, engine, violation);
         let replicas = with_all_replicas(&kmb.case, engine.recorded()).config.cluster.replicas;
         Ok(Report { kmb, system: engine.system(), file, violation, replicas, explanation, witness: engine.witness() })
     }
@@ -144,7 +144,7 @@ impl<'a> Report<'a> {
             || self.replicas != cluster.replicas;
         let quorums = if is_unknown { String::new() } else { self.system.wording().text(&quorums) };
         let (system, scenario) = (self.system.title(), format::printable(&case.scenario));
-        let replicas = terminal::count(self.replicas.into(), "replica", "replicas");
+        let replicas = self.system.wording().cluster(self.replicas);
         format!("{system}, scenario {scenario}: {replicas}{liars}{quorums}")
     }
 

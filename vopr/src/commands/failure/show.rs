@@ -126,7 +126,7 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
         size => format!(" ({size} of them members at first)"),
     };
     let wording = engine::systems::wording(&case.system);
-    let replicas = terminal::count(cluster.replicas.into(), "replica", "replicas");
+    let replicas = wording.cluster(cluster.replicas);
     let cluster = format!("{replicas}{members}{}, liars: {liars}", description::quorums(case));
     line("cluster", wording.text(&cluster));
     let workload = &case.config.workload;
@@ -171,7 +171,7 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
                 kmb.step.as_ref().map_or(String::new(), |step| format!(", on {}", wording.text(step))),
                 format::moment(violation.at),
                 violation.event,
-                format::replicas(violation.replicas),
+                wording.named(&format::replicas(violation.replicas)),
                 format::printable(&violation.expected),
                 format::printable(&violation.seen)
             );

@@ -1,6 +1,7 @@
 //! `vopr init`: sets vopr up in an existing workspace. It replaces no file, so it can be run again.
 
 mod kimberlite;
+mod without_cargo;
 
 use std::fmt::Write;
 use std::fs;
@@ -27,6 +28,7 @@ const FOLDER: &str = "vopr";
 Examples:
   vopr init                      in a checkout of Kimberlite, or in a crate that calls `vopr::main_with`
   vopr init --kind library       in the workspace of a consensus library: with an example of an adapter in vopr/
+  vopr init --kind service       in a project in any language: with a cluster file in vopr/, and a workflow
 
 It adds files and replaces none. Only in a checkout of Kimberlite does it change any: Cargo.toml and Cargo.lock get the member
 crates/vopr-launcher. Your own builds keep their compiler, flags and dependencies.")]
@@ -58,6 +60,9 @@ struct Done {
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let root = &text::not_an_option(&arguments.folder);
     let manifest = root.join("Cargo.toml");
+    if root.is_dir() && arguments.kind.map_or(!manifest.is_file(), Kind::is_cluster) {
+        return without_cargo::set_up(root, arguments)?.print(common.format).map(|()| exit::CLEAN);
+    }
     if !manifest.is_file() {
         let (root, new) = (text::path(root), text::command("new NAME"));
         return Err(Error::usage(format!(
@@ -95,11 +100,6 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         done.subject =
             format!("{FOLDER}/src/lib.rs is a working example, to be replaced by the adapter of your system.");
         let kind = arguments.kind.unwrap_or(Kind::StateMachine);
-        if kind == Kind::Server {
-            return Err(Error::usage(
-                "a server needs no adapter; `vopr new NAME --kind server` writes its cluster file",
-            ));
-        }
         new::example(&origin, FOLDER, &name_of(root), kind, fuzz_folder(root, FOLDER))
     };
     done.write(root, scaffold.files(all))?;

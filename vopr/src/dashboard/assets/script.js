@@ -33,12 +33,14 @@ if (filter) {
     const wanted = filter.value.trim().toLowerCase();
     for (const section of document.querySelectorAll("[data-filtered]")) {
       let left = 0;
-      const heading = section.querySelector("h2").textContent.toLowerCase();
+      const heading = section.querySelector("h2")?.textContent.toLowerCase() ?? "";
       for (const row of section.querySelectorAll("tbody tr")) {
         row.hidden = !row.textContent.toLowerCase().includes(wanted) && !heading.includes(wanted);
         left += row.hidden ? 0 : 1;
       }
       section.hidden = left === 0;
+      const count = filter.closest(".filter").querySelector("output");
+      if (count) count.textContent = wanted ? `${left} found` : "";
     }
   });
 }

@@ -3,11 +3,13 @@
 use std::path::Path;
 
 use maud::{Markup, PreEscaped, html};
+use scenarios::__private::error_in;
+use sim::__private::show_times_at;
 
 use crate::dashboard::parts::frame;
 use crate::dashboard::sources::replay::{Explanation, Replay};
-use engine::base::format;
 use engine::base::terminal::count;
+use engine::base::{format, system_file};
 use engine::campaigns::data_dir::{Directory, Failure, OfCause};
 use engine::cases::violation::Violation;
 use engine::stored::description;
@@ -145,6 +147,8 @@ pub fn causes(data: &Directory) -> Markup {
 pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<Replay, String>) -> Markup {
     let failure = &data.failures[number];
     let kmb = failure.smallest();
+    let wording = engine::systems::wording(&kmb.case.system);
+    show_times_at(replay.as_ref().map_or(1, |replay| replay.speed));
     html! {
         p.crumbs { a href="/failures" { "Failures" } " / " (format::printable(&failure.file)) }
         @match &violation(kmb) {
@@ -154,7 +158,7 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
                 dl.facts {
                     dt { "Promised" } dd { (format::printable(&expected.expected)) }
                     dt { "Seen" } dd { strong { (format::printable(&expected.seen)) } }
-                    dt { "When" } dd { (format::moment(expected.at)) " of virtual time, event " (expected.event) ", " (format::replicas(expected.replicas)) }
+                    dt { "When" } dd { (format::moment(expected.at)) " of virtual time, event " (expected.event) ", " (wording.named(&format::replicas(expected.replicas))) }
                 }
             }
             None => {
@@ -173,6 +177,44 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
     }
 }
 
+/// The page that stands for that of a failure during a long replay. `percent` of its simulated time have passed.
+pub fn waiting(failure: &Failure, percent: Option<u64>) -> Markup {
+    html! {
+        p.crumbs { a href="/failures" { "Failures" } " / " (format::printable(&failure.file)) }
+        h1 { "Replaying" }
+        p.lead { (format::printable(&rule(failure.smallest()))) }
+        p { progress max="100" value=[percent] aria-label="Replay" {} }
+        p role="status" {
+            @match percent {
+                None => "The servers are starting.",
+                Some(100..) => "The run is being explained.",
+                Some(percent) => { (percent) " % of the run's simulated time have passed." }
+            }
+            " This page updates itself."
+        }
+    }
+}
+
+/// The lines of all machines, in the order of time.
+fn logs(replay: &Replay) -> Markup {
+    let rows = html! {
+        @for line in &replay.logs {
+            tr {
+                td.number { (format::moment(line.at)) " " } td { (line.machine) " " }
+                td.log.bad[error_in(&line.text).is_some()] { (line.text) }
+            }
+        }
+    };
+    html! {
+        h2 #logs { "Logs" }
+        @if replay.logs_left_out > 0 {
+            p.muted { "The first " (replay.logs_left_out) " lines are left out; " code { "repro --verbose" } " prints all." }
+        }
+        p.filter hidden { label { "Search " input #filter type="search" autocomplete="off" spellcheck="false"; } " " output {} }
+        section.logs data-filtered { (frame::table("Logs", &["#time", "machine", "line"], &rows)) }
+    }
+}
+
 fn replayed(replay: &Result<Replay, String>) -> Markup {
     let replay = match replay {
         Ok(replay) => replay,
@@ -186,6 +228,7 @@ fn replayed(replay: &Result<Replay, String>) -> Markup {
         h2 { "Timeline" }
         // The replay process, which is vopr itself, has drawn this and escaped the text from the file.
         div.card.drawn { (PreEscaped(&replay.timeline)) }
+        @if !replay.logs.is_empty() { (logs(replay)) }
         @if !replay.around.is_empty() {
             details {
                 summary { "The last " (count(replay.around.len(), "notable observation", "notable observations")) " up to it" }
@@ -261,12 +304,12 @@ fn case(failure: &Failure) -> Markup {
             dt { "Name" } dd { span.name { (failure.kmb.name()) } @if failure.minimized.is_some() { ", minimized " span.name { (kmb.name()) } } }
             dt { "Scenario" } dd { (frame::scenario(&case.scenario)) }
             dt { "System" } dd { (case.system) " " (kmb.system_version) }
-            dt { "Planted bugs" } dd { @if case.bugs.is_empty() { "none" } @else { (frame::names(case.bugs.iter().map(String::as_str))) } }
+            @if !case.bugs.is_empty() { dt { "Planted bugs" } dd { (frame::names(case.bugs.iter().map(String::as_str))) } }
             dt { "Cluster" } dd {
-                (cluster.replicas) " replicas" (engine::systems::wording(&case.system).text(&description::quorums(case)))
-                ", liars: " @if case.liars.is_empty() { "none" } @else { (format::replicas(case.liars)) }
+                (engine::systems::wording(&case.system).cluster(cluster.replicas)) (engine::systems::wording(&case.system).text(&description::quorums(case)))
+                @if !case.liars.is_empty() { ", liars: " (format::replicas(case.liars)) }
             }
-            dt { "Workload" } dd { (format::workload(workload)) }
+            @if case.system != system_file::SYSTEM { dt { "Workload" } dd { (format::workload(workload)) } }
             dt { "Origin" } dd { (failure.origin) }
             dt { "Written by" } dd { "vopr " (kmb.vopr_version) }
             @if let Some(digest) = kmb.digest { dt { "Digest" } dd { span.name { (format!("{digest:016x}")) } } }

@@ -11,14 +11,18 @@ use sim::invariants::NAMES;
 use sim::protocol::terms::stored_name;
 
 use crate::dashboard::pages::failure;
-use crate::dashboard::parts::frame;
+use crate::dashboard::parts::{frame, verdicts};
 use crate::dashboard::sources::kills;
 use crate::dashboard::sources::kills::Kill;
 use engine::base::terminal::grouped;
-use engine::campaigns::data_dir::Data;
+use engine::campaigns::data_dir::{Data, Directory};
 use engine::systems::SystemEntry;
 
-pub fn page(data: &Data) -> Markup {
+pub fn page(data: &Directory) -> Markup {
+    // The tables of planted bugs would be empty.
+    if kills::system(data).is_described() {
+        return html! { h1 { "Invariants" } p.lead { "What has to hold in every run." } (verdicts::section(data)) };
+    }
     let all: Vec<Scenario> = Scenario::all().collect();
     let (checks, system) = (data.checks(), kills::system(data));
     let rows = html! { @for name in NAMES { (row(name, checks.get(*name).copied().unwrap_or(0), data)) } };

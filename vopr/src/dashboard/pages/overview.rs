@@ -1,17 +1,19 @@
-//! The first page: the progress of the campaigns, and their findings.
+//! The first page: the verdict on each property, the findings, and the progress of the campaigns.
 
 use std::path::Path;
 use std::time::Duration;
 
 use maud::{Markup, html};
-use scenarios::TARGETS;
+use scenarios::{TARGETS, swarm};
 
 use crate::dashboard::pages::failure;
 use crate::dashboard::parts::charts::{curve, sparkline};
-use crate::dashboard::parts::frame;
+use crate::dashboard::parts::{frame, verdicts};
 use crate::dashboard::sources::campaign::{Campaigns, MINUTES_MAX};
-use engine::base::format;
+use crate::dashboard::sources::kills;
+use crate::offered::scenarios_of_servers;
 use engine::base::terminal::{count, grouped, rate, shown_rate, span};
+use engine::base::{format, text};
 use engine::campaigns::campaign_log::{Progress, now};
 use engine::campaigns::data_dir::{Directory, Past, Sums, date};
 
@@ -30,7 +32,12 @@ pub fn page(data: &Directory, directory: &Path, campaigns: Option<&Campaigns>) -
             }
             Some(None) => form.campaign method="post" action="/campaigns/start" {
                 label { "Search " select name="target" {
-                    @for target in TARGETS { option selected[target.name == "combined"] { (target.name) } }
+                    @if let Some(system) = Some(kills::system(data)).filter(|system| system.is_described()) {
+                        option selected { (swarm::NAME) }
+                        @for scenario in scenarios_of_servers(system) { option { (scenario.name) } }
+                    } @else {
+                        @for target in TARGETS { option selected[target.name == "combined"] { (target.name) } }
+                    }
                 } }
                 " " label { "for " input name="minutes" type="number" min="1" max=(MINUTES_MAX) value="10" required; } " minutes "
                 button { "Start" }
@@ -65,11 +72,12 @@ pub fn changing(data: &Directory, now: u64) -> Markup {
             (frame::tile(&short(checks), "invariant checks", ""))
             @if died > 0 { (frame::tile(&grouped(died as u64), "workers died", "")) }
         }
+        (verdicts::section(data))
         h2 { "Findings" }
         (failure::causes(data))
         h2 { "Campaigns" }
         @if data.campaigns.is_empty() {
-            p { "None has been here yet. " code { (format::program()) " fuzz combined --time 60s" } " begins one." }
+            p { "None has been here yet. " code { (format::program()) " fuzz --time 60s" (text::system_file_option().unwrap_or_default()) } " begins one." }
         }
         @for past in shown.iter().take(CAMPAIGNS_SHOWN) { (campaign(data, past, now)) }
         @if data.campaigns.len() > CAMPAIGNS_SHOWN {

@@ -27,6 +27,9 @@ const PHASES: [&str; 11] = [
 ];
 
 pub fn list(data: &Data) -> Markup {
+    if kills::system(data).is_described() {
+        return of_servers(data);
+    }
     let all: Vec<Scenario> = Scenario::all().collect();
     html! {
         h1 { "Scenarios" }
@@ -44,6 +47,24 @@ pub fn list(data: &Data) -> Markup {
                 (frame::table(name, &["scenario", "what it is for", "#kills", "#failures here"], &rows))
             }
         }
+    }
+}
+
+/// Servers have neither phases nor planted bugs.
+fn of_servers(data: &Data) -> Markup {
+    let rows = html! {
+        @for scenario in crate::offered::scenarios_of_servers(kills::system(data)) {
+            tr {
+                th scope="row" { (frame::scenario(scenario.name)) }
+                td.text { (scenario.description) }
+                (frame::number(failures_in(data, scenario.name).len() as u64))
+            }
+        }
+    };
+    html! {
+        h1 { "Scenarios" }
+        p.lead { "Each leads this cluster into one kind of trouble." }
+        (frame::table("Scenarios", &["scenario", "what it is for", "#failures here"], &rows))
     }
 }
 
@@ -85,10 +106,9 @@ pub fn page(scenario: &Scenario, data: &Data) -> Markup {
             @if !scenario.marks.is_empty() {
                 dt { "Proves nothing without" } dd { (frame::names(scenario.marks.iter().map(|mark| format!("{mark:?}")).collect::<Vec<_>>().iter().map(String::as_str))) }
             }
-            dt { "Fuzz targets" } dd { (frame::names(targets)) }
+            @if scenario.kind.is_some() { dt { "Fuzz targets" } dd { (frame::names(targets)) } }
         }
-        h2 { "What it kills" }
-        (kill_row(system, name))
+        @if !system.is_described() { h2 { "What it kills" } (kill_row(system, name)) }
         h2 { "Failures in the data directory" }
         @if failures.is_empty() { p.muted { "None." } } @else { (failure::table(&failures)) }
         h2 { "To run it" }

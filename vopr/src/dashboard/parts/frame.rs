@@ -55,7 +55,7 @@ pub fn page(section: Section, title: &str, content: &Markup) -> Markup {
                     }
                 }
                 main #content tabindex="-1" { (content) }
-                footer { "vopr " (env!("CARGO_PKG_VERSION")) span #connection hidden {} }
+                footer { "vopr " (engine::__private::VERSION) span #connection hidden {} }
             }
         }
     }
@@ -89,7 +89,8 @@ pub fn number(number: u64) -> Markup {
 
 /// A command to copy. Paths in it are quoted by [`format::path_argument`].
 pub fn command(arguments: &[&str]) -> Markup {
-    html! { div.command { code { (engine::base::format::program()) " " (arguments.join(" ")) } } }
+    let system = engine::base::text::system_file_option().unwrap_or_default();
+    html! { div.command { code { (format::program()) " " (arguments.join(" ")) (system) } } }
 }
 
 /// A link to a scenario. A scenario from a file has no page.

@@ -3,3 +3,4 @@
 pub(super) mod charts;
 pub(super) mod frame;
 pub(super) mod pairs;
+pub(super) mod verdicts;

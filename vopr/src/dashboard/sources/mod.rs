@@ -2,5 +2,6 @@
 
 pub(super) mod campaign;
 pub(super) mod kills;
+mod progress;
 pub(crate) mod replay;
 pub(super) mod store;

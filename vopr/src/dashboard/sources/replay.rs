@@ -8,12 +8,15 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use tokio::sync::Semaphore;
+use sim::Verdict;
+use tokio::sync::{Semaphore, watch};
 
+use super::progress;
+use engine::__private::explain_run;
 use engine::analysis::timeline;
 use engine::base::error::Error;
 use engine::base::run_time::RunTime;
-use engine::base::{exit, format};
+use engine::base::{exit, format, printed};
 use engine::campaigns::data_dir::Failure;
 use engine::process::subprocess::{self, Limits, Output};
 use engine::stored::comparison::Comparison;
@@ -31,6 +34,8 @@ const OUTPUT_BYTES_MAX: u64 = 16 << 20;
 const KEPT: usize = 64;
 /// The number of observations shown up to the violation.
 const AROUND: usize = 40;
+/// The number of log lines that a page has.
+const LINES_MAX: usize = 10_000;
 
 /// The result of a replay.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -49,13 +54,24 @@ pub struct Replay {
     pub timeline: String,
     /// The last notable observations up to the violation, one line each.
     pub around: Vec<String>,
-    /// The output of `vopr explain`.
-    #[serde(skip)]
+    /// What `vopr explain` says, if there is a violation.
     pub explanation: Option<Explanation>,
+    /// The last lines that the machines printed, and the number of earlier ones.
+    pub logs: Vec<LogLine>,
+    pub logs_left_out: usize,
+    /// How many times as fast as the virtual time the machines' clocks ran.
+    pub speed: u64,
 }
 
-/// An explanation, parsed from the output of `vopr explain`.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
+pub struct LogLine {
+    pub at: u64,
+    pub machine: String,
+    pub text: String,
+}
+
+/// An explanation.
+#[derive(Debug, Serialize, Deserialize)]
 pub struct Explanation {
     /// The sentences, in order.
     pub steps: Vec<Step>,
@@ -64,7 +80,7 @@ pub struct Explanation {
 }
 
 /// A sentence of an explanation.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
 pub struct Step {
     /// The virtual time.
     pub at: u64,
@@ -76,7 +92,8 @@ impl Replay {
     /// Runs the case in this process. Called in the replay process.
     pub fn of(kmb: &KmbFile) -> Result<Replay, Error> {
         let mut engine = Engine::for_case(&kmb.case)?;
-        let replay = Replayer::new(kmb, &Known::default()).recording().replay(&mut engine);
+        progress::report(engine.system(), kmb);
+        let replay = printed::recorded(|| Replayer::new(kmb, &Known::default()).recording().replay(&mut engine))?;
         let outcome = &replay.outcome;
         let end = kmb.expected.as_ref().map_or(u64::MAX, |expected| expected.event);
         let notable = engine.recorded().iter().filter(|seen| seen.event <= end && format::notable(&seen.what));
@@ -85,6 +102,19 @@ impl Replay {
         let around = lines[lines.len().saturating_sub(AROUND)..].to_vec();
         let mut drawings = timeline::Drawings::of(kmb, &engine, outcome);
         drawings.timeline.thin(timeline::downsample::TOLD_APART);
+        let explanation = if let Verdict::Violated(violation) = &outcome.verdict {
+            let told = explain_run(&replay.case, &engine, violation);
+            let steps = told.steps.into_iter().map(|step| Step { at: step.at, text: step.text }).collect();
+            Some(Explanation { steps, left_out: told.left_out })
+        } else {
+            None
+        };
+        let (wording, logs_left_out) = (engine.system().wording(), engine.notes().len().saturating_sub(LINES_MAX));
+        let logs = engine.notes()[logs_left_out..].iter().map(|note| LogLine {
+            at: note.at,
+            machine: wording.machine(note.replica.0),
+            text: format::printable(&note.line),
+        });
         Ok(Replay {
             result: replay.verdict.words().to_string(),
             same: replay.verdict == Replayed::Compared(Comparison::Same),
@@ -93,7 +123,10 @@ impl Replay {
             plan: description::actions(&kmb.case, Some(&engine)),
             timeline: drawings.figures("timeline").into_string(),
             around,
-            explanation: None,
+            explanation,
+            logs: logs.collect(),
+            logs_left_out,
+            speed: sim::__private::shown(1),
         })
     }
 }
@@ -101,45 +134,65 @@ impl Replay {
 /// A replay result, or one line with the reason why there is none.
 type Shown = Arc<Result<Replay, String>>;
 
+/// A replay that is under way or done.
+#[derive(Clone)]
+pub struct Job {
+    result: watch::Receiver<Option<Shown>>,
+    progress: PathBuf,
+}
+
+impl Job {
+    pub async fn result(&self) -> Shown {
+        let done = self.result.clone().wait_for(Option::is_some).await.ok().and_then(|shown| shown.clone());
+        done.unwrap_or_else(|| Arc::new(Err("the replay was given up".to_string())))
+    }
+
+    /// How much of the run has passed; `None` before its start.
+    pub fn percent(&self) -> Option<u64> {
+        progress::read(&self.progress)
+    }
+}
+
 /// The cached replays.
 pub struct Replays {
     directory: PathBuf,
     /// By the file and the name of the case in it.
-    kept: Mutex<BTreeMap<(String, String), Shown>>,
-    turns: Semaphore,
+    kept: Mutex<BTreeMap<(String, String), Job>>,
+    turns: Arc<Semaphore>,
 }
 
 impl Replays {
     pub fn new(directory: PathBuf) -> Self {
-        Replays { directory, kept: Mutex::new(BTreeMap::new()), turns: Semaphore::new(AT_ONCE) }
+        Replays { directory, kept: Mutex::new(BTreeMap::new()), turns: Arc::new(Semaphore::new(AT_ONCE)) }
     }
 
-    /// Replays the smallest case of a failure, or returns the cached result.
-    pub async fn of(&self, failure: &Failure) -> Shown {
+    /// The replay of the smallest case of a failure. The first request starts it, and it outlives that request.
+    pub fn of(&self, failure: &Failure) -> Job {
         let key = (failure.smallest_file().to_string(), failure.smallest().name());
-        let Ok(_turn) = self.turns.acquire().await else { return Arc::new(Err("the dashboard ends".to_string())) };
-        if let Some(known) = self.kept.lock().unwrap_or_else(PoisonError::into_inner).get(&key) {
-            return known.clone();
-        }
-        let path = self.directory.join(&key.0);
-        let shown = tokio::task::spawn_blocking(move || in_another_process(&path)).await;
-        let shown = Arc::new(shown.unwrap_or_else(|_| Err("the replay was given up".to_string())));
         let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
-        if kept.len() >= KEPT {
-            kept.clear();
+        if kept.len() >= KEPT && !kept.contains_key(&key) {
+            kept.retain(|_, job| job.result.borrow().is_none());
         }
-        kept.insert(key, shown.clone());
-        shown
+        kept.entry(key).or_insert_with_key(|(file, _)| self.start(self.directory.join(file))).clone()
+    }
+
+    fn start(&self, path: PathBuf) -> Job {
+        let ((done, result), turns) = (watch::channel(None), self.turns.clone());
+        let file = tempfile::NamedTempFile::new().ok().map(tempfile::NamedTempFile::into_temp_path);
+        let progress = file.as_deref().map(Path::to_path_buf).unwrap_or_default();
+        tokio::spawn(async move {
+            let _turn = turns.acquire().await;
+            let shown = tokio::task::spawn_blocking(move || in_another_process(&path, file.as_deref())).await;
+            done.send_replace(shown.ok().map(Arc::new));
+        });
+        Job { result, progress }
     }
 }
 
-fn in_another_process(path: &Path) -> Result<Replay, String> {
+fn in_another_process(path: &Path, progress: Option<&Path>) -> Result<Replay, String> {
     let kmb = read_stored(path).map_err(|error| format!("{error}; it may be gone: load the page again"))?;
-    let mut replay: Replay = json_output(command()?.arg("worker-dashboard"), &kmb, Limits::usual())?;
-    // A case without a violation has no explanation.
-    let explain = ["explain", "--format", "json", "--color", "never", "--"];
-    replay.explanation = json_output(command()?.args(explain).arg(path), &kmb, Limits::usual()).ok();
-    Ok(replay)
+    let variable = progress.map(|file| (progress::VARIABLE, file));
+    json_output(command()?.arg("worker-dashboard").envs(variable), &kmb, Limits::usual())
 }
 
 fn command() -> Result<Command, String> {

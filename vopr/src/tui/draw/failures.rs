@@ -72,7 +72,7 @@ fn describe(app: &App, failure: &Failure, theme: Theme) -> Vec<Line<'static>> {
     if let Some(violation) = kmb.expected.as_ref().map(|expected| wording.violation(expected)) {
         let rule = format!("{}: {}", violation.invariant, violation.rule);
         lines.push(Line::styled(clip(&printable(&rule)), theme.bad()));
-        let (at, whom) = (format::moment(violation.at), format::replicas(violation.replicas));
+        let (at, whom) = (format::moment(violation.at), wording.named(&format::replicas(violation.replicas)));
         lines.push(Line::from(format!("at {at}, event {}, {whom}", violation.event)));
         lines.push(Line::from(format!("expected: {}", clip(&printable(&violation.expected)))));
         lines.push(Line::from(format!("seen:     {}", clip(&printable(&violation.seen)))));

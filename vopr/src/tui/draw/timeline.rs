@@ -9,7 +9,7 @@ use ratatui::widgets::{Paragraph, Wrap};
 use crate::tui::app::App;
 use crate::tui::draw::{Theme, WIDE, boxed, rows};
 use crate::tui::steps::{Condition, Kind, State, Step};
-use crate::tui::timeline::{Timeline, who};
+use crate::tui::timeline::{Timeline, servers, who};
 use engine::base::format;
 use engine::base::terminal::grouped;
 
@@ -55,6 +55,13 @@ fn draw_states(frame: &mut Frame, area: Rect, timeline: &Timeline, states: &[(St
         None => String::new(),
     };
     let inside = boxed(frame, area, title);
+    if let Some(system) = servers() {
+        let line = |(id, (state, _)): (u8, &(State, bool))| {
+            let name = Span::raw(format!("{:<20} ", system.wording().machine(id)));
+            Line::from(vec![name, Span::styled(state.condition.words(), status(state.condition, theme))])
+        };
+        return frame.render_widget(Paragraph::new((0..).zip(states).map(line).collect::<Vec<_>>()), inside);
+    }
     let header = format!("{:<10}{:<9}{:<14}{:>7}{:>7}{:>7}", "replica", "role", "status", "view", "op", "commit");
     let mut lines = vec![Line::styled(header, theme.faint())];
     for (replica, (state, changed)) in states.iter().enumerate() {
@@ -124,7 +131,7 @@ fn line(step: &Step, first: bool, theme: Theme) -> Line<'static> {
     let event = if first { format!("{:>7} {:>12} ", step.event, format::moment(step.at)) } else { " ".repeat(21) };
     Line::from(vec![
         Span::raw(event),
-        Span::raw(format!("{:<10}", who(step))),
+        Span::raw(format!("{:<9} ", who(step))),
         Span::styled(format::printable(&step.text), style),
     ])
 }

@@ -151,7 +151,11 @@ impl Facts<'_> {
                     && asked(number)
                     && let Some(call) = call =>
             {
-                let ending = witness::ending(call, &format!("`{}`", format::clipped(&call.asked)));
+                let ending = witness::ending(
+                    call,
+                    &format!("`{}`", format::clipped(&call.asked)),
+                    crate::systems::wording(&self.case.system),
+                );
                 self.add_sentence(seen, if end { 95 } else { 79 }, format!("client {} {ending}", client.0));
             }
             Observation::Invoked { client, session, number, operation } if named(client) && asked(number) => {

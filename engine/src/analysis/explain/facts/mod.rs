@@ -129,7 +129,7 @@ impl Fact {
         let (ours, own) = text.find(REPORTS).map_or((&*text, ""), |start| text.split_at(start));
         let part = |(number, part): (usize, &str)| if number % 2 == 0 { wording.text(part) } else { part.to_string() };
         let ours = ours.split(QUOTE).enumerate().map(part).collect::<Vec<_>>().join("`");
-        let text = format!("{}{own}.", phrase::capital(&ours));
+        let text = format!("{}{own}.", wording.named(&phrase::capital(&ours)));
         Step { at: self.at, event: self.event, replicas: ids, text }
     }
 }

@@ -123,7 +123,12 @@ fn contents(kmb: &KmbFile, file: &Path, described: Option<&Described>) -> Result
     let events: String = engine.story(|_| true).into_iter().map(|line| line + "\n").collect();
     add("events.txt", events.into(), "all events and all logs in one list, with their times and event numbers");
     for (node, log) in logs(&engine) {
-        add(&format!("logs/node-{node}.log"), log.into(), &format!("what node {node} printed, with its crashes"));
+        let name = engine.system().wording().node(node);
+        add(
+            &format!("logs/{}.log", name.replace(' ', "-")),
+            log.into(),
+            &format!("what {name} printed, with its crashes"),
+        );
     }
     let mut replay = format!("{} repro {FAILURE}", engine::base::text::program_name());
     if let Some(described) = described {
@@ -154,7 +159,7 @@ fn contents(kmb: &KmbFile, file: &Path, described: Option<&Described>) -> Result
 }
 
 fn how_to_replay(kmb: &KmbFile, engine: &Engine, replay: &str) -> String {
-    let (system, version) = (engine.system(), env!("CARGO_PKG_VERSION"));
+    let (system, version) = (engine.system(), engine::__private::VERSION);
     let (tested, found) = if system.is_described() {
         ("the programs below".into(), "not recorded".into())
     } else {

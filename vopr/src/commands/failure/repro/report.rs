@@ -221,8 +221,8 @@ fn versions(kmb: &KmbFile, engine: &Engine, text: &mut String) {
         let name = system.name;
         let _ = writeln!(text, "the file is about {name} {}; this is {name} {}", kmb.system_version, system.version);
     }
-    if kmb.vopr_version != env!("CARGO_PKG_VERSION") {
-        let _ = writeln!(text, "the file is from vopr {}; this is {}", kmb.vopr_version, env!("CARGO_PKG_VERSION"));
+    if kmb.vopr_version != engine::__private::VERSION {
+        let _ = writeln!(text, "the file is from vopr {}; this is {}", kmb.vopr_version, engine::__private::VERSION);
     }
 }
 
@@ -259,7 +259,7 @@ fn explain(violation: &Violation, step: Option<Step>, wording: Wording, text: &m
         step.map_or(String::new(), |step| wording.text(&format!(", on {step}"))),
         format::moment(violation.at),
         violation.event,
-        format::replicas(violation.replicas),
+        wording.named(&format::replicas(violation.replicas)),
         format::printable(&violation.expected),
         format::printable(&violation.seen)
     );

@@ -1,0 +1,46 @@
+//! The steps that the [story](crate::analysis::story) of a cluster of servers adds to an explanation.
+
+use super::{REMARKS_MAX, Step};
+use crate::analysis::picture::shortened;
+use crate::analysis::story::{Entry, Kind, Story};
+use crate::systems::Wording;
+
+const ERRORS_MAX: usize = 5;
+const CHANGES_MAX: usize = 4;
+/// The most log lines and messages.
+const EXCHANGE_MAX: usize = 18;
+const TEXT_MAX: usize = 300;
+
+/// The steps, and the number of relevant entries that are left out. With a witness, the calls of the clients take the place of
+/// messages and ordinary lines.
+pub(super) fn steps(story: &Story, wording: Wording, has_witness: bool) -> (Vec<Step>, usize) {
+    let best = |most, is_wanted: fn(&Entry) -> bool| story.heaviest(most, |entry| entry.weight > 0 && is_wanted(entry));
+    let mut places = best(REMARKS_MAX, |entry| matches!(entry.kind, Kind::Remark | Kind::Loss));
+    places.extend(best(ERRORS_MAX, |entry| entry.kind == Kind::Error));
+    if !has_witness {
+        places.extend(best(CHANGES_MAX, |entry| entry.kind == Kind::Return));
+        places.extend(best(EXCHANGE_MAX, |entry| matches!(entry.kind, Kind::Line | Kind::Packet(_))));
+    }
+    places.sort_unstable();
+    let left_out = story.entries.iter().filter(|entry| entry.kind != Kind::Stop).count() - places.len();
+    (places.into_iter().map(|place| step(&story.entries[place], wording)).collect(), left_out)
+}
+
+fn step(entry: &Entry, wording: Wording) -> Step {
+    let (subject, words) = (wording.named(&format!("Replica {}", entry.machine.0)), shortened(&entry.text, TEXT_MAX));
+    let text = match &entry.kind {
+        Kind::Line | Kind::Error if entry.repeats == 0 => format!("{subject} logs `{words}`."),
+        Kind::Line | Kind::Error => format!("{subject} logs `{words}` ({} such lines in all).", entry.repeats + 1),
+        Kind::Remark | Kind::Loss => {
+            format!("At {}: {}.", wording.machine(entry.machine.0), words.trim_end_matches('.'))
+        }
+        Kind::Stop | Kind::Return => format!("{subject} {words}."),
+        Kind::Packet(packet) => {
+            let mishap = packet.mishap().map(|mishap| format!(", which {mishap}")).unwrap_or_default();
+            let (to, channel) = (wording.machine(packet.to.0), shortened(&packet.channel, TEXT_MAX));
+            format!("{subject} \u{2192} {to} ({channel}): {words}{mishap}.")
+        }
+    };
+    let replicas = std::iter::once(entry.machine).chain(entry.packet().map(|packet| packet.to)).collect();
+    Step { at: entry.at, event: entry.event, replicas, text }
+}

@@ -1,0 +1,133 @@
+//! The messages between machines. What TCP sends again is one message, which arrives with its first copy.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use scenarios::__private::PACKET;
+use sim::base::time::MILLISECOND;
+use sim::observers::trace::Note;
+use sim::{Observation, ReplicaId, Time};
+
+use super::{Entry, Kind};
+use crate::base::format;
+use crate::systems::Engine;
+
+/// No sound network of a scenario takes this long.
+const LATE: Time = 50 * MILLISECOND;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Packet {
+    pub to: ReplicaId,
+    /// The port of the server, or the type of a message of Maelstrom.
+    pub channel: String,
+    /// How long it took, if it has arrived.
+    pub took: Option<Time>,
+    /// Whether the network has dropped a copy.
+    was_dropped: bool,
+}
+
+impl Packet {
+    pub fn is_lost(&self) -> bool {
+        self.was_dropped && self.took.is_none()
+    }
+
+    /// What went wrong on its way.
+    pub fn mishap(&self) -> Option<String> {
+        let late = self.took.filter(|took| *took >= LATE).map(|took| format!("arrives after {}", format::time(took)));
+        late.or_else(|| self.is_lost().then(|| "never arrives".into()))
+    }
+}
+
+/// One transmission.
+struct Sent<'a> {
+    note: &'a Note,
+    /// Its stream, and its positions in that.
+    part: Option<(&'a str, Range<u64>)>,
+    packet: Packet,
+    words: &'a str,
+}
+
+fn transmissions(engine: &Engine) -> impl Iterator<Item = Sent<'_>> {
+    let (recorded, passages) = (engine.recorded(), engine.outcomes().passages());
+    engine.packet_notes().filter_map(move |note| {
+        let [identity, channel, words] = note.line.strip_prefix(PACKET)?.splitn(3, '\t').collect::<Vec<_>>()[..] else {
+            return None;
+        };
+        // A machine that has crashed in the middle of an event sends nothing more.
+        let sent = recorded.get(note.place).filter(|seen| seen.event == note.event)?;
+        let Observation::Sent { to, .. } = sent.what else { return None };
+        let passage = &passages[passages.binary_search_by_key(&note.place, |passage| passage.sent).ok()?];
+        let ends = || passage.ends.iter().filter_map(|end| recorded.get((*end)?));
+        let arrivals = ends().filter(|end| matches!(end.what, Observation::Delivered { .. }));
+        let took = arrivals.map(|end| end.at - note.at).min();
+        let part = identity.rsplit_once(' ').and_then(|(stream, range)| {
+            let (start, end) = range.split_once("..")?;
+            Some((stream, start.parse().ok()?..end.parse().ok()?))
+        });
+        let packet = Packet { to, channel: channel.into(), took, was_dropped: took.is_none() && ends().count() > 0 };
+        Some(Sent { note, part, packet, words })
+    })
+}
+
+/// The first transmission of each piece, with the arrival of its earliest copy.
+fn pieces(engine: &Engine) -> Vec<Sent<'_>> {
+    let (mut pieces, mut starts, mut ends) = (Vec::<Sent<'_>>::new(), BTreeMap::<_, usize>::new(), BTreeMap::new());
+    for sent in transmissions(engine) {
+        if let Some((stream, range)) = sent.part.clone() {
+            for (_, place) in starts.range((stream, range.start)..(stream, range.end)) {
+                let Sent { note, packet, .. } = &mut pieces[*place];
+                let took = sent.packet.took.map(|took| sent.note.at + took - note.at);
+                packet.took = packet.took.into_iter().chain(took).min();
+            }
+            let end = ends.entry(stream).or_insert(0);
+            if range.end <= *end {
+                continue;
+            }
+            starts.insert((stream, range.start.max(*end)), pieces.len());
+            *end = range.end;
+        }
+        pieces.push(sent);
+    }
+    pieces
+}
+
+pub(super) fn entries(engine: &Engine) -> Vec<Entry> {
+    let (mut entries, mut heads) = (Vec::<Entry>::new(), BTreeMap::new());
+    for Sent { note, part, packet, words } in pieces(engine) {
+        let key = (note.event, part.map(|(stream, _)| stream));
+        // A piece without words continues the one before it, and the message has arrived once all its pieces have.
+        if !words.is_empty() {
+            heads.insert(key, entries.len());
+            entries.push(Entry::new(note, Kind::Packet(packet), words));
+        } else if let Some(Kind::Packet(whole)) = heads.get(&key).map(|place| &mut entries[*place].kind) {
+            whole.took = whole.took.zip(packet.took).map(|(one, other)| one.max(other));
+            whole.was_dropped |= packet.was_dropped;
+        }
+    }
+    // That a connection opens and closes says nothing beside its data.
+    let is_routine = |entry: &Entry| match &*entry.text {
+        "connect" => entry.packet().is_some_and(|packet| packet.mishap().is_none()),
+        text => text == "close",
+    };
+    entries.retain(|entry| !is_routine(entry));
+    entries
+}
+
+/// The channel and the content of what one machine sent to another in one event.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Labels(BTreeMap<(u64, u8, u8), (String, String)>);
+
+impl Labels {
+    pub fn of(engine: &Engine) -> Labels {
+        let mut labels = BTreeMap::<_, (String, String)>::new();
+        for Sent { note, packet, words, .. } in transmissions(engine).filter(|sent| !sent.words.is_empty()) {
+            let label = labels.entry((note.event, note.replica.0, packet.to.0));
+            label.and_modify(|(_, all)| all.extend([", ", words])).or_insert((packet.channel, words.into()));
+        }
+        Labels(labels)
+    }
+
+    pub fn get(&self, event: u64, from: u8, to: u8) -> Option<&(String, String)> {
+        self.0.get(&(event, from, to))
+    }
+}

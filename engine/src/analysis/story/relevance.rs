@@ -1,0 +1,125 @@
+//! Ranks the entries of a story. vopr does not know what a program's lines mean, so it goes by what a person would look at first:
+//! what names the same thing as the violation, the errors, and what happened just before and after each fault.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use scenarios::__private::{error_in, without_ids};
+use sim::{Observation, ReplicaId, Violation};
+
+use super::{Entry, Kind};
+use crate::systems::Engine;
+
+pub(super) const NAMED: u32 = 90;
+const REMARK: u32 = 86;
+const ERROR: u32 = 84;
+const MISHAP: u32 = 80;
+/// The weights of the entries next to a fault, to the violation and to the end. Each further entry has `FADING` less.
+pub(super) const AT_FAULT: u32 = 78;
+const AT_VIOLATION: u32 = 88;
+const AT_END: u32 = 66;
+const FADING: usize = 6;
+/// A word in more entries than this does not name one thing.
+const MENTIONS_MAX: usize = 16;
+/// So many ids of a violation are followed.
+const IDS_MAX: usize = 2;
+
+pub(super) fn weigh(entries: &mut [Entry], engine: &Engine, violation: Option<&Violation>) {
+    let faults = engine.recorded().iter().enumerate().filter(|(_, seen)| {
+        matches!(seen.what, Observation::Injected { .. } | Observation::Restarted | Observation::Resumed)
+    });
+    for (place, seen) in faults {
+        let (before, after) = entries.split_at_mut(entries.partition_point(|entry| entry.place <= place));
+        if matches!(seen.what, Observation::Injected { .. }) {
+            fade(before.iter_mut().rev(), seen.who.replica(), AT_FAULT);
+            // What the others do while a machine is away.
+            fade(after.iter_mut(), None, AT_END);
+        }
+        fade(after.iter_mut(), seen.who.replica(), AT_FAULT);
+    }
+    fade(entries.iter_mut().rev(), None, AT_END);
+    if let Some(violation) = violation.filter(|_| engine.witness().is_none()) {
+        // What the machine was last sent, and what it last logged.
+        for machine in violation.replicas.iter() {
+            let is_input = |entry: &&mut Entry| entry.packet().is_none_or(|packet| packet.to == machine);
+            fade(entries.iter_mut().rev().filter(is_input), Some(machine), AT_VIOLATION);
+        }
+        follow_ids(entries, &violation.seen);
+    }
+    weigh_by_kind(entries);
+}
+
+/// Gives the first of these entries that concern a machine falling weights. Of a poll or a retry, only the first counts.
+fn fade<'a>(entries: impl Iterator<Item = &'a mut Entry>, machine: Option<ReplicaId>, first: u32) {
+    let mut seen = BTreeSet::new();
+    let concerns = |entry: &Entry, id| entry.machine == id || entry.packet().is_some_and(|packet| packet.to == id);
+    let near = entries.filter(|entry| is_telling(entry) && machine.is_none_or(|id| concerns(entry, id)));
+    let new = near.filter(|entry| seen.insert((entry.machine, entry.text.clone())));
+    for (weight, entry) in (first / 2..=first).rev().step_by(FADING).zip(new) {
+        entry.weight = entry.weight.max(weight);
+    }
+}
+
+/// The frames of a stack trace and the rules of a report say nothing by themselves.
+fn is_telling(entry: &Entry) -> bool {
+    let text = entry.text.strip_prefix("final: ").unwrap_or(&entry.text);
+    let is_trace = text.starts_with("  ") || text.starts_with("Traceback ");
+    entry.packet().is_some() || entry.kind == Kind::Line && !is_trace && text.contains(char::is_alphanumeric)
+}
+
+/// The words of a text that have a digit, such as `order-17`.
+fn ids(text: &str) -> impl Iterator<Item = &str> {
+    let words = text.split(|symbol: char| !symbol.is_alphanumeric() && !"-_".contains(symbol));
+    words.filter(|word| word.contains(|symbol: char| symbol.is_ascii_digit()))
+}
+
+/// Raises the entries that have a rare id of the violation, and the replies to them.
+fn follow_ids(entries: &mut [Entry], seen: &str) {
+    // An exit code names nothing, and a plain number is a weak hint beside a word.
+    let seen = seen.replace("exit code ", "exit_code_");
+    let mut wanted: Vec<_> = ids(&seen).filter(|id| !id.starts_with("exit_code_")).collect();
+    if wanted.iter().any(|id| id.contains(char::is_alphabetic)) {
+        wanted.retain(|id| id.contains(char::is_alphabetic));
+    }
+    let mentions = |id: &str| -> Vec<usize> {
+        let has_it =
+            |entry: &Entry| is_telling(entry) && !entry.text.ends_with(" bytes") && ids(&entry.text).any(|it| it == id);
+        let mut counts = BTreeMap::<_, u32>::new();
+        // A request that is sent again may be the bug, and one that is sent all the time is a poll.
+        let mut is_new = |entry: &Entry| {
+            *counts.entry((entry.machine, entry.text.clone())).and_modify(|count| *count += 1).or_insert(1) <= 3
+        };
+        (0..entries.len()).filter(|place| has_it(&entries[*place]) && is_new(&entries[*place])).collect()
+    };
+    let rare = wanted.into_iter().map(mentions).filter(|places| (1..=MENTIONS_MAX).contains(&places.len()));
+    for place in rare.take(IDS_MAX).flatten().collect::<Vec<_>>() {
+        let [entry, later @ ..] = &mut entries[place..] else { continue };
+        entry.weight = NAMED;
+        let Some(asked) = entry.packet() else { continue };
+        let is_reply = |other: &&mut Entry| {
+            other.machine == asked.to
+                && other.packet().is_some_and(|it| it.to == entry.machine && it.channel == asked.channel)
+        };
+        if let Some(reply) = later.iter_mut().find(is_reply) {
+            reply.weight = reply.weight.max(AT_FAULT);
+        }
+    }
+}
+
+/// Raises vopr's remarks, the first error of each sort at a machine, and the first mishap on each link.
+fn weigh_by_kind(entries: &mut [Entry]) {
+    let (mut errors, mut links) = (BTreeMap::new(), BTreeSet::new());
+    for place in 0..entries.len() {
+        let entry = &entries[place];
+        let weight = match &entry.kind {
+            Kind::Remark | Kind::Stop | Kind::Return => REMARK,
+            Kind::Error => {
+                let first = *errors.entry((entry.machine, error_in(&entry.text).map(without_ids))).or_insert(place);
+                entries[first].repeats += usize::from(first != place);
+                if first == place { ERROR } else { 0 }
+            }
+            Kind::Packet(packet) if packet.mishap().is_some() && links.insert((entry.machine, packet.to)) => MISHAP,
+            _ => 0,
+        };
+        entries[place].weight = entries[place].weight.max(weight);
+    }
+}

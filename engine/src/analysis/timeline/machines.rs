@@ -1,0 +1,79 @@
+//! Chooses the drawings for a cluster of servers. If the clients of a workload have seen the violation, their history comes first.
+//! Otherwise the sequence diagram does.
+
+use maud::{Markup, html};
+use sim::{Case, Outcome, Verdict};
+
+use super::sequence::{BRIEF, FULL, Sequence};
+use super::text::Show;
+use super::{Drawings, Timeline, page, svg, text};
+use crate::analysis::picture;
+use crate::analysis::story::{Labels, Story};
+use crate::systems::Engine;
+
+#[derive(Clone, Debug)]
+pub(super) struct Machines {
+    story: Story,
+    labels: Labels,
+    history_leads: bool,
+}
+
+impl Machines {
+    pub fn of(case: &Case, engine: &Engine, outcome: &Outcome) -> Self {
+        let violation: Option<&sim::Violation> =
+            if let Verdict::Violated(it) = &outcome.verdict { Some(it) } else { None };
+        let is_seen =
+            engine.witness().is_some() || violation.is_none_or(|it| sim::invariants::is_absence(it.invariant));
+        let (story, labels) = (Story::of(case, engine, violation, u64::MAX), Labels::of(engine));
+        Machines { story, labels, history_leads: is_seen && engine.calls().is_some() }
+    }
+
+    pub fn text(&self, Drawings { timeline, history, .. }: &Drawings, width: usize, show: Show) -> String {
+        let mut parts = Vec::new();
+        if self.history_leads {
+            parts.push(picture::text::render(history, width));
+        }
+        if !self.history_leads || show.faults {
+            parts.push(text::without_heading(&without_messages(timeline), width, Show { messages: false, ..show }));
+        }
+        if !self.history_leads || show.messages {
+            parts.push(Sequence::new(timeline, &self.story, if show.messages { FULL } else { BRIEF }).text(width));
+        }
+        text::heading(timeline) + &parts.join("\n")
+    }
+
+    pub fn svg(&self, Drawings { timeline, history, .. }: &Drawings) -> String {
+        if self.history_leads {
+            return picture::svg::file(history);
+        }
+        Sequence::new(timeline, &self.story, BRIEF).drawing(true).into_string() + "\n"
+    }
+
+    pub fn figures(&self, Drawings { timeline, history, .. }: &Drawings, id: &str) -> Markup {
+        let clients =
+            html! { h3 { "What the clients saw" } (picture::page::figure(history, &format!("{id}-history"))) };
+        let [brief, full] = [BRIEF, FULL].map(|most| Sequence::new(timeline, &self.story, most));
+        let mut scaled = timeline.clone();
+        scaled.messages.retain(|it| self.labels.get(it.event, it.from, it.to).is_some());
+        scaled.bound(svg::MESSAGES_MAX, svg::MARKS_MAX);
+        html! {
+            @if self.history_leads { (clients) }
+            h3 { "What the machines sent and logged" }
+            figure.sequence-figure tabindex="0" { (brief.drawing(false)) }
+            @if brief.has_gaps() {
+                details {
+                    summary { "The same with up to " (FULL) " messages and lines" }
+                    figure.sequence-figure tabindex="0" { (full.drawing(false)) }
+                }
+            }
+            @if !self.history_leads && !history.calls.is_empty() { (clients) }
+            h3 { "The machines and their messages, to scale" }
+            (page::labelled_figure(&scaled, id, &self.labels))
+        }
+    }
+}
+
+/// Lanes in text draw no message, and should not count those that are too many.
+fn without_messages(timeline: &Timeline) -> Timeline {
+    Timeline { messages: Vec::new(), ..timeline.clone() }
+}

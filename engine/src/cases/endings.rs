@@ -1,0 +1,49 @@
+//! The names that earlier releases gave to the end of a process. They had the letters of its ids, and each item of its lists.
+
+use scenarios::__private::without_ids;
+use sim::invariants::ignored;
+use sim::invariants::process::no_panic;
+
+const FINAL: &str = "the final command ended with ";
+const STARTS: [&str; 3] = ["a node ended with ", "a sidecar ended with ", FINAL];
+/// A rule was cut off after so many characters.
+const LETTERS_MAX: usize = 100;
+
+fn is_ending(rule: &str) -> bool {
+    STARTS.iter().any(|start| rule.starts_with(start))
+}
+
+/// Whether a stored `invariant: rule` is a former name of this rule.
+pub(crate) fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
+    let Some((_, former)) = entry.split_once(": ").filter(|(of, _)| *of == invariant && is_ending(rule)) else {
+        return false;
+    };
+    // Without its ids, more of a long message fits. The cut may have split a word, and a list loses a space at its end.
+    let is_cut = former.chars().count() >= LETTERS_MAX - 1;
+    let start = without_ids(former.trim_end_matches(|symbol: char| symbol.is_alphabetic() || "#-".contains(symbol)));
+    ignored::covers(&without_ids(entry), invariant, rule)
+        || is_cut && rule.starts_with(start.trim_end_matches([']', '}']))
+}
+
+/// The rule that an earlier release saw in this run. A list may name its cause by the id, which no text can be compared with.
+pub(crate) fn former_rule(outcome: &sim::Outcome) -> Option<String> {
+    let sim::Verdict::Violated(violation) = &outcome.verdict else { return None };
+    let words = || violation.seen.replacen("its last attempt ended with ", FINAL, 1);
+    is_ending(violation.rule).then(|| no_panic::message(&words()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_former_name_covers_its_error_wherever_it_was_cut_and_no_other_error() {
+        for padding in 0..70 {
+            let words =
+                format!("{FINAL}exit code 1: E: {} lost ['a1f2b3c', 'ab4e'] of ab12cd34ef", "x".repeat(padding));
+            let entry = format!("final_check: {}", no_panic::message(&words));
+            let is_covered = |words: &str| covers(entry.trim(), "final_check", &no_panic::message(&without_ids(words)));
+            assert!(is_covered(&words) && !is_covered(&words.replace("E:", "F:")), "{entry}");
+        }
+    }
+}

@@ -1,0 +1,63 @@
+//! Puts the names of machines into the simulator's sentences, which only know numbered replicas.
+
+use scenarios::__private::Roster;
+
+/// Replaces `replica 1` and `replicas 0, 1 and 2` by names, and any other `replica` by `node`. Quoted text is the user's, and
+/// stays.
+pub(super) fn insert(roster: &Roster, text: &str) -> String {
+    let (mut named, mut rest) = (String::new(), text);
+    while let Some(symbol) = rest.chars().next() {
+        let length = match symbol {
+            '`' | '"' => rest[1..].find(symbol).map_or(rest.len(), |end| end + 2),
+            _ => rest.find(|it: char| !it.is_alphanumeric() && it != '_').unwrap_or(rest.len()).max(symbol.len_utf8()),
+        };
+        let word;
+        (word, rest) = rest.split_at(length);
+        let Some(plural @ ("" | "s")) = word.strip_prefix("replica").or(word.strip_prefix("Replica")) else {
+            named.push_str(word);
+            continue;
+        };
+        let node = if symbol == 'R' { "Node" } else { "node" };
+        let Some((first, after)) = number_after(rest, " ").filter(|_| !roster.names.is_empty()) else {
+            named.extend([node, plural]);
+            continue;
+        };
+        named.push_str(&roster.names.get(&first).cloned().unwrap_or_else(|| format!("{node} {first}")));
+        rest = after;
+        while !plural.is_empty()
+            && let Some((joint, (id, after))) =
+                [", ", " and "].iter().find_map(|it| Some((*it, number_after(rest, it)?)))
+        {
+            named.extend([joint, &roster.name(id)]);
+            rest = after;
+        }
+    }
+    named
+}
+
+/// The number that follows `joint` at the start of a text, and the rest.
+fn number_after<'a>(text: &'a str, joint: &str) -> Option<(u8, &'a str)> {
+    let text = text.strip_prefix(joint)?;
+    let rest = text.trim_start_matches(|symbol: char| symbol.is_ascii_digit());
+    Some((text[..text.len() - rest.len()].parse().ok()?, rest))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_become_names_outside_of_quotes() {
+        let roster = Roster { names: [(0, "db".into()), (1, "replica".into())].into(), ..Roster::default() };
+        for (text, named) in [
+            (
+                "Replica 0, on replica 1's message, breaks \"replica 0 → x\"",
+                "db, on replica's message, breaks \"replica 0 → x\"",
+            ),
+            ("cut replicas 0, 1 and 2 off → `replica 1`", "cut db, replica and node 2 off → `replica 1`"),
+            ("crash replica 0, 2 ms after all replicas; replication", "crash db, 2 ms after all nodes; replication"),
+        ] {
+            assert_eq!(insert(&roster, text), named);
+        }
+    }
+}

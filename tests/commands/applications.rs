@@ -1,0 +1,154 @@
+//! Failures of applications are told in their own words: roles, log lines and payloads, and one cause for one bug.
+
+use std::fs;
+use std::path::Path;
+
+use engine::cases::cause::Cause;
+use engine::stored::kmb::KmbFile;
+use tempfile::TempDir;
+
+use crate::support::{directory, kmb_files, vopr};
+
+/// A worker that repeats its job after any restart, and whose log is never synced.
+pub const ROLES: &str = r#"driver = "sleep 9999"
+final = "true"
+[roles.database]
+node = "echo ready; echo 'vopr always 1 the schema is there'; echo 'vopr sometimes 0 a vacuum runs'; sleep 9999"
+[roles.worker]
+node = """
+test -e started && echo 'ERROR: <b>replica 0</b> is back' && echo 'vopr always 0 a job runs once'
+touch started; sync; while :; do echo x >> diary; sleep 0.1; done""""#;
+
+const RUN: &str = "run --seed 1 --jobs 1 --save-failures --no-minimize";
+
+pub fn cluster(text: &str) -> TempDir {
+    let here = directory();
+    fs::write(here.path().join("cluster.toml"), text).expect("a file");
+    here
+}
+
+/// All that a command prints. It has to exit with this code, and to print these words in this order.
+#[track_caller]
+pub fn says(here: &Path, command: &str, code: i32, words: &[&str]) -> String {
+    let done = vopr(here, &format!("{command} --system cluster.toml")).assert().code(code);
+    let text =
+        String::from_utf8_lossy(&[&done.get_output().stdout[..], &done.get_output().stderr].concat()).into_owned();
+    let mut rest = &*text;
+    for word in words {
+        rest = rest.split_once(word).unwrap_or_else(|| panic!("`{command}` lacks `{word}`:\n{text}")).1;
+    }
+    text
+}
+
+fn failure(here: &Path) -> String {
+    kmb_files(&here.join("failures"))[0].display().to_string()
+}
+
+#[test]
+fn roles_name_the_machines_and_harmless_losses_are_left_out() {
+    let folder = cluster(ROLES);
+    let here = folder.path();
+    says(here, &format!("{RUN} --scenario power_loss -n 3"), 1, &["a job runs once"]);
+    let file = failure(here);
+    says(here, &format!("repro {file} --verbose"), 1, &["worker      | vopr: the power failure"]);
+    let steps =
+        ["database, worker, driver", "worker logs `ERROR: <b>replica 0</b> is back`", "worker breaks the property"];
+    assert!(!says(here, &format!("explain {file}"), 0, &steps).contains("diary"));
+    says(here, &format!("report {file} --output report"), 0, &[]);
+    for name in ["README.md", "timeline.svg", "timeline.html", "events.txt"] {
+        let text = fs::read_to_string(here.join("report").join(name)).expect("a file");
+        assert!(text.contains("worker") && !text.contains("eplica 1") && !text.contains("<tbody></tbody>"), "{text}");
+        assert!(!name.starts_with("timeline") || !text.contains("<b>"), "{text}");
+    }
+    assert!(here.join("report/logs/worker.log").exists());
+}
+
+#[test]
+fn a_program_that_checks_itself_needs_no_client() {
+    let program = |sync: &str| {
+        let check = "test -s state && echo vopr always 1 the state is whole || echo vopr always 0 the state is whole";
+        let write = format!("while :; do echo x > new; {sync} mv new state; sleep 0.2; done");
+        cluster(&format!("file_system = 'posix'\ndisk_errors = false\nfiles.state = 'x'\nnode = '{check}; {write}'"))
+    };
+    let (broken, run) = (program(""), format!("{RUN} --scenario power_loss -n 5"));
+    says(broken.path(), &run, 1, &["property: the state is whole"]);
+    says(
+        broken.path(),
+        &format!("explain {}", failure(broken.path())),
+        0,
+        &[": 1 node\n", "the power failure", "state"],
+    );
+    says(program("sync new;").path(), &run, 0, &["passed"]);
+    says(cluster("node = 'sleep 9999'").path(), &run, 1, &["the file has no `client`"]);
+}
+
+#[test]
+fn a_command_that_fails_without_faults_comes_with_the_errors_of_the_servers() {
+    let here =
+        cluster("nodes = 1\nnode = 'echo ERROR: no table; seq 50; sleep 9999'\ndriver = 'sleep 9999'\nfinal = 'false'");
+    says(here.path(), &format!("{RUN} --scenario kill -n 1"), 2, &["node 0 printed:", "| ERROR: no table"]);
+}
+
+/// A node that does this when it is restarted, and then exits.
+fn exiting(last_words: &str) -> TempDir {
+    cluster(&format!(
+        "node = \"echo vopr always 1 it starts; test -e a && {{ {last_words}; exit 1; }}; : > a; sleep 9999\""
+    ))
+}
+
+#[test]
+fn one_bug_has_one_cause_whichever_ids_it_names() {
+    let here = exiting("echo Error: lost '['$(od -An -tx8 -N8 /dev/urandom | tr -d ' ')]");
+    says(
+        here.path(),
+        "fuzz kill --seed 1 --jobs 1 --runs 8 --no-minimize",
+        1,
+        &["exit code #: Error: lost [#]", "1 kind of violation"],
+    );
+}
+
+#[test]
+fn the_former_name_of_an_exit_still_matches() {
+    for (last_words, today, former) in [
+        ("echo 12:00 ERROR: no id; echo ERROR: exit code 1", "; diagnosis: ERROR: no id", ""),
+        ("echo Error: lost 3fa9c1b2", ": Error: lost #", ": Error: lost #fa#c#b#"),
+    ] {
+        let (folder, run) = (exiting(last_words), format!("{RUN} --scenario kill -n 2"));
+        let (here, former) =
+            (folder.path(), Cause::new("no_panic", &format!("a node ended with exit code #{former}"), None));
+        says(here, &run, 1, &[&format!("a node ended with exit code #{today}")]);
+        let file = failure(here);
+        for (rule, code) in [(former.to_string(), 0), (former.id(), 0), (format!("{former} or so"), 1)] {
+            fs::write(here.join("known.toml"), format!("[[known]]\nrule = '{rule}'\nreason = 'old'")).expect("a file");
+            says(here, &format!("repro {file} --known known.toml"), code, &[]);
+        }
+        let ignoring = vopr(here, &format!("{run} --system cluster.toml --ignore")).arg(former.to_string()).assert();
+        ignoring.stdout(predicates::str::contains("ignored: no_panic"));
+        let mut stored = KmbFile::read_stored(Path::new(&file)).expect("a failure");
+        stored.kmb.expected.as_mut().expect("a violation").rule = former.rule;
+        fs::write(&file, stored.encode().expect("its bytes")).expect("a file");
+        says(here, &format!("repro {file}"), 1, &["reproduced: the same violation"]);
+    }
+}
+
+#[test]
+fn the_story_of_a_retry_has_both_requests_and_the_fix_passes() {
+    let folder = directory();
+    vopr(folder.path(), "new shop --kind service").assert().success();
+    let here = &folder.path().join("shop");
+    says(here, "fuzz --seed 1 --jobs 1 --runs 200 --stop-on-first --no-minimize", 1, &["pay-# was booked # times"]);
+    let (file, insert) = (failure(here), "api \u{2192} db (port 5000): `[\"INSERT INTO payments");
+    says(here, &format!("explain {file}"), 0, &["test \u{2192} api (port 8000): `POST /payments/pay-", insert, insert]);
+    says(here, &format!("timeline {file} --output run.html"), 0, &[]);
+    let page = fs::read_to_string(here.join("run.html")).expect("a page");
+    assert!(
+        page.contains("port 8000: POST /payments/")
+            && page.contains("data-kind=\"port 5000\"")
+            && !page.contains("Other")
+    );
+    let fixed = fs::read_to_string(here.join("cluster.toml"))
+        .expect("a file")
+        .replace("{db.address}", "{db.address} --idempotent");
+    fs::write(here.join("cluster.toml"), fixed).expect("a file");
+    says(here, &format!("repro {file} --other-seeds 3"), 0, &["fixed"]);
+}

@@ -1,0 +1,37 @@
+//! `vopr new` and `vopr init` for a project without Cargo.
+
+use std::fs;
+use std::path::Path;
+
+use crate::support::{directory, stdout, vopr};
+
+const SOURCE: &str = "--vopr-git https://example.com/vopr --vopr-rev 0a1b";
+
+/// Runs the search that the project's workflow has for a change, with the workflow's variables.
+fn gate(root: &Path, code: i32) -> String {
+    let workflow = fs::read_to_string(root.join(".github/workflows/vopr.yml")).expect("a workflow");
+    assert!(workflow.contains("REPOSITORY: \"https://example.com/vopr\"\n  COMMIT: \"0a1b\""), "{workflow}");
+    let lines = || workflow.lines().filter_map(|line| line.trim().split_once(": "));
+    let search = lines().find_map(|(_, command)| command.strip_prefix("vopr fuzz --runs")).expect("a search");
+    let mut command = vopr(root, &format!("fuzz --runs {search} --jobs 1 --stop-on-first --no-minimize"));
+    stdout(command.envs(lines().filter(|(name, _)| name.starts_with("VOPR_"))), code)
+}
+
+#[test]
+fn the_workflows_of_new_and_init_find_the_bug_of_their_example() {
+    let here = directory();
+    stdout(&mut vopr(here.path(), &format!("new first --kind server {SOURCE}")), 0);
+    stdout(&mut vopr(here.path(), &format!("init --kind server {SOURCE}")), 0);
+    for root in [&here.path().join("first"), here.path()] {
+        assert!(gate(root, 1).contains("linearizability"));
+    }
+}
+
+#[test]
+fn init_takes_the_cluster_file_that_is_there() {
+    let here = super::applications::cluster("node = 'echo vopr always 1 it starts; exec sleep 9999'");
+    stdout(&mut vopr(here.path(), &format!("init {SOURCE}")), 0);
+    assert!(gate(here.path(), 0).contains("it starts") && !here.path().join("vopr").exists());
+    assert!(here.path().join("failures/corpus").is_dir(), "the workflow keeps this folder");
+    assert!(!stdout(&mut vopr(here.path(), "init"), 0).contains("wrote"));
+}

@@ -1,0 +1,46 @@
+//! The dashboard and the terminal interface for a cluster of servers.
+
+use std::path::Path;
+
+use super::browser::Browser;
+use super::dashboard::Dashboard;
+use super::tui::Terminal;
+use crate::commands::applications::{ROLES, cluster, says};
+
+const VOPR: &str = env!("CARGO_BIN_EXE_vopr");
+
+#[test]
+fn the_dashboard_has_verdicts_and_searches_the_logs() {
+    let here = cluster(ROLES);
+    says(here.path(), "fuzz power_loss --seed 1 --jobs 1 --runs 4 --no-minimize", 1, &[]);
+    let system = format!("--system={}", here.path().join("cluster.toml").display());
+    let dashboard = Dashboard::with(Path::new(VOPR), &here.path().join("failures"), &[&system]);
+    let page = dashboard.page("/");
+    assert!(page.contains("<option selected>swarm</option>") && !page.contains("combined"), "{page}");
+    for (verdict, property) in [("violated", "a job runs once"), ("held", "the schema"), ("never reached", "a vacuum")]
+    {
+        let row = page.split("<tr>").find(|row| row.contains(property)).expect("a row");
+        assert!(row.contains(&format!(">{verdict}<")), "{row}");
+    }
+    assert!(dashboard.page("/scenarios").contains("power_loss"));
+
+    let Some(mut browser) = Browser::start() else { return };
+    let link = page.split('"').find(|part| part.starts_with("/failures/")).expect("a link");
+    assert!(dashboard.page(link).contains("worker breaks the property"));
+    browser.open(&dashboard.url(link));
+    browser.wait_for("document.querySelector('.filter')?.hidden === false");
+    let search = "filter.value = 'is BACK'; filter.dispatchEvent(new Event('input')); \
+                  [...document.querySelectorAll('.logs tr:not([hidden]) .log')].map((it) => it.textContent).join()";
+    assert_eq!(browser.value(search), "ERROR: <b>replica 0</b> is back");
+    assert_eq!(browser.complaints(), [""; 0]);
+}
+
+#[test]
+fn the_terminal_interface_offers_the_scenarios_of_the_cluster() {
+    let here = cluster(ROLES);
+    let terminal = Terminal::of(Path::new(VOPR), here.path(), "--system cluster.toml", 30, 100);
+    terminal.wait_for("swarm, a target of");
+    terminal.wait_for("power_loss");
+    terminal.press("q");
+    terminal.ended_with(0);
+}

@@ -1,0 +1,142 @@
+//! The verdict on each property and invariant, from the failures and the log of a data directory.
+
+use std::collections::BTreeMap;
+
+use maud::{Markup, html};
+use scenarios::__private::{CANARY, REMARK};
+use sim::invariants::diagnosis;
+use sim::invariants::process::property;
+
+use crate::dashboard::parts::frame;
+use engine::base::format;
+use engine::base::terminal::count;
+use engine::campaigns::data_dir::{Directory, Failure};
+use engine::systems::{self, SystemEntry};
+
+/// Further rows are folded, unless they are violations.
+const SHOWN: usize = 12;
+
+/// In the order of the table.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Verdict {
+    Violated,
+    NeverReached,
+    Unchecked,
+    Held,
+    Reached,
+}
+
+struct Row<'a> {
+    verdict: Verdict,
+    name: String,
+    evidence: String,
+    failures: Vec<&'a Failure>,
+}
+
+/// The table with its heading; nothing if no run has been here.
+pub fn section(data: &Directory) -> Markup {
+    let mut rows = properties(data);
+    rows.extend(invariants(data));
+    rows.sort_by_key(|row| row.verdict);
+    // The log does not say what a run has broken if its cause is known, or if its file was removed.
+    let found: usize = data.campaigns.iter().map(|past| past.found).sum();
+    let is_complete = data.known_runs == 0 && found <= data.failures.len();
+    let table = |rows: &[Row<'_>]| {
+        let lines = html! { @for row in rows { (row.line(is_complete)) } };
+        frame::table("Properties", &["verdict", "property or invariant", "evidence"], &lines)
+    };
+    let violated = rows.partition_point(|row| row.verdict == Verdict::Violated);
+    let (first, rest) = rows.split_at(violated.max(SHOWN).min(rows.len()));
+    html! {
+        @if !first.is_empty() { h2 { "Properties" } (table(first)) }
+        @if !rest.is_empty() { details { summary { (rest.len()) " more" } (table(rest)) } }
+    }
+}
+
+fn properties(data: &Directory) -> Vec<Row<'_>> {
+    let mut broken = BTreeMap::<_, Vec<_>>::new();
+    for failure in data.failures_of(property::NAME) {
+        let rule = failure.kmb.expected.as_ref().map_or("", |violation| diagnosis::split(&violation.rule).0);
+        broken.entry(format!("{rule:?}")).or_default().push(failure);
+    }
+    let mut rows = Vec::new();
+    for (name, runs) in data.properties() {
+        let (kind, message) = name.split_once(' ').unwrap_or_default();
+        if kind == "reachable" && [REMARK, CANARY].iter().any(|it| message.trim_start_matches('"').starts_with(it)) {
+            continue;
+        }
+        let can_fail = kind.starts_with("always") || kind == "unreachable";
+        let failures = can_fail.then(|| broken.remove(message)).flatten().unwrap_or_default();
+        let verdict = match (kind, runs) {
+            _ if !failures.is_empty() => Verdict::Violated,
+            ("unreachable", 1..) => Verdict::Violated,
+            (_, 0) => Verdict::NeverReached,
+            _ if can_fail => Verdict::Held,
+            _ => Verdict::Reached,
+        };
+        rows.push(Row {
+            verdict,
+            name,
+            evidence: format!("reached in {}", count(runs as usize, "run", "runs")),
+            failures,
+        });
+    }
+    let unlogged = |(name, failures)| Row { verdict: Verdict::Violated, name, evidence: String::new(), failures };
+    rows.extend(broken.into_iter().map(unlogged));
+    rows
+}
+
+fn invariants(data: &Directory) -> Vec<Row<'_>> {
+    let of_failures = data.failures.first().map_or("", |failure| &failure.kmb.case.system);
+    let system = data.campaigns.last().map_or(of_failures, |past| &past.started.system);
+    let runs = data.latest().fold(0_u64, |sum, progress| sum.saturating_add(progress.runs));
+    let checks = data.checks();
+    let judged = SystemEntry::find(system).ok().filter(|_| runs > 0).into_iter().flat_map(SystemEntry::judged_by);
+    let mut names: Vec<&str> = judged.collect();
+    names.extend(data.failures.iter().filter_map(|failure| Some(&*failure.kmb.expected.as_ref()?.invariant)));
+    names.retain(|name| *name != property::NAME);
+    names.sort_unstable();
+    names.dedup();
+    // For servers, a machine does most checks, and nobody counts those.
+    let counts_checks = SystemEntry::find(system).is_ok_and(|system| !system.is_described());
+    let row = |name| {
+        let failures: Vec<_> = data.failures_of(name).collect();
+        let checks = checks.get(name).copied().unwrap_or(0);
+        let (verdict, evidence) = if !failures.is_empty() {
+            (Verdict::Violated, String::new())
+        } else if data.without_data().iter().any(|other| other == name) || counts_checks && checks == 0 {
+            (Verdict::Unchecked, "no run gave it anything to check".into())
+        } else if counts_checks {
+            (Verdict::Held, count(checks as usize, "check", "checks"))
+        } else {
+            (Verdict::Held, format!("watched in {}", count(runs as usize, "run", "runs")))
+        };
+        Row { verdict, name: systems::wording(system).name(name), evidence, failures }
+    };
+    names.into_iter().map(row).collect()
+}
+
+impl Row<'_> {
+    fn line(&self, is_complete: bool) -> Markup {
+        let (class, verdict) = match self.verdict {
+            Verdict::Violated => ("bad", "violated"),
+            Verdict::NeverReached => ("doubtful", "never reached"),
+            Verdict::Unchecked => ("doubtful", "not checked"),
+            Verdict::Held if is_complete => ("good", "held"),
+            Verdict::Held => ("muted", "no failure here"),
+            Verdict::Reached => ("good", "reached"),
+        };
+        let smallest = self.failures.iter().min_by_key(|failure| failure.smallest().case.actions.len());
+        html! {
+            tr {
+                td { span.badge.(class) { (verdict) } }
+                td.text { (format::printable(&self.name)) }
+                td.text {
+                    @if let Some(failure) = smallest {
+                        a href={ "/failures/" (failure.kmb.name()) } { (count(self.failures.len(), "failure", "failures")) }
+                    } @else { (self.evidence) }
+                }
+            }
+        }
+    }
+}
