@@ -52,6 +52,11 @@ pub trait Description: Debug + Send + Sync {
     fn pack(&'static self, _folder: &Path) -> std::io::Result<Vec<String>> {
         Err(std::io::ErrorKind::Unsupported.into())
     }
+    /// The time that its latest recorded run has reached. Another thread may ask. This method is no API.
+    #[doc(hidden)]
+    fn time_recorded(&self) -> sim::Time {
+        0
+    }
     /// Its roles and operations. This method is no API.
     #[doc(hidden)]
     fn roster(&self) -> Option<&Roster> {
