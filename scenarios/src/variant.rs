@@ -132,7 +132,8 @@ impl Scenario {
         let lacking = self
             .lacks_attack::<S>(tests_hardening)
             .or_else(|| Part::ALL.into_iter().filter(is_needed).find_map(lacks::<S>));
-        let damage = || needs_damage(&case) && S::zones(cluster).is_empty();
+        // Servers have files and no zones. Their layout says whether those may be damaged.
+        let damage = || needs_damage(&case) && self.layout.is_none() && S::zones(cluster).is_empty();
         let wipe = || {
             case.marks.iter().any(|mark| matches!(mark, Mark::Injected(Fault::Wipe, _))) && S::wipes_max(cluster) == 0
         };

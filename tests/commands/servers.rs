@@ -241,6 +241,15 @@ fn with_store(more: &str, wrong: &str, actions: &str) -> tempfile::TempDir {
 const CRASH: &str = "what = { Crash = { target = 'Subject', down = '5ms' } }";
 
 #[test]
+fn the_scenarios_about_damage_apply_to_a_cluster_with_checksums() {
+    let here = with_store("", "", "");
+    let line = "run --system cluster.toml --scenario disk_damage --iterations 1 --seed 1 --format json";
+    let output = vopr(here.path(), line).output().expect("it runs");
+    let report: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    assert_eq!(report["scenarios"][0]["runs"], 1, "{report}");
+}
+
+#[test]
 fn a_crash_after_a_rename_shows_that_the_directory_was_not_synced() {
     // The reply leaves before the crash.
     let crash =
