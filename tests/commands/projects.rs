@@ -275,6 +275,27 @@ fn in_a_checkout_of_kimberlite_only_the_launcher_joins_the_workspace() {
     assert!(!here.path().join(".cargo").exists());
 }
 
+#[test]
+fn a_checkout_with_the_server_gets_its_test_on_the_checkouts_own_crates() {
+    let here = directory();
+    write(here.path(), "Cargo.toml", "[workspace]\nmembers = []\n");
+    for name in ["", "-client", "-crypto", "-kernel", "-properties", "-server", "-storage", "-types", "-vsr"] {
+        write(here.path(), &format!("crates/kimberlite{name}/Cargo.toml"), "");
+    }
+    vopr(here.path(), "init").assert().code(0);
+    let read = |file: &str| fs::read_to_string(here.path().join(file)).expect(file);
+    let manifest = read("vopr/server/Cargo.toml");
+    assert!(manifest.contains("kimberlite = { path = \"../../crates/kimberlite\" }") && !manifest.contains("0.9.1"));
+    assert!(!read("vopr/server/Cargo.lock").contains("name = \"kimberlite"));
+    for module in read("vopr/server/gate/main.rs").lines().filter_map(|line| line.strip_prefix("mod ")) {
+        read(&format!("vopr/server/gate/{}", module.replace(';', ".rs")));
+    }
+    let workflow = read(".github/workflows/vopr.yml");
+    for part in ["vopr/corrected run", "system: vopr/server/gate.toml", "$commit:vopr/server/gate.toml"] {
+        assert!(workflow.contains(part), "{part}");
+    }
+}
+
 #[cfg(unix)]
 #[test]
 fn the_action_keeps_quoted_arguments_whole_and_passes_the_known_causes() {

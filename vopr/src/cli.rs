@@ -159,7 +159,11 @@ fn start(is_own: bool) -> ExitCode {
     engine::process::crash::record();
     let (command, line) = spellings::accept(help::arrange(Arguments::command()), std::env::args_os().collect());
     let line = crate::system_option::take_file(line);
-    let command = match defaults::apply(command, &line, is_own) {
+    let done = if is_own { crate::checkout::prepare(&command, &line) } else { Ok(None) };
+    if let Ok(Some(code)) = done {
+        return ExitCode::from(code);
+    }
+    let command = match done.and_then(|_| defaults::apply(command, &line, is_own)) {
         Ok(command) => command,
         Err(error) => {
             terminal::tell_error(&error);

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use clap::parser::ValueSource;
 use clap::{Arg, Command};
 
+use crate::subject::Checkout;
 use engine::base::error::Error;
 use engine::base::project::{self, Project};
 use engine::base::terminal::{DOUBTFUL, styled};
@@ -85,6 +86,7 @@ pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result
     // The known causes of one system would hide the bugs of another.
     let built_in = default_system().name;
     let is_its_system = named.unwrap_or(built_in) == project.system.as_deref().unwrap_or(built_in);
+    let of_checkout = Checkout::of(&project).zip(named).and_then(|(checkout, system)| checkout.known(system));
     let leaked = |path: &Path| -> &'static OsStr { path.as_os_str().to_os_string().leak() };
     let (limits, are_own) = (Limits::usual(), Limits::usual() != Limits::OF_A_RUN);
     Ok(each_argument(command, &|argument| match (argument.get_id().as_str(), &project.data_dir) {
@@ -92,6 +94,7 @@ pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result
         ("time_limit", _) => argument.default_value(&*format!("{}s", limits.time_of_a_run().as_secs()).leak()),
         ("memory_limit", _) if are_own => argument.default_value(&*limits.megabytes.to_string().leak()),
         ("known", _) if is_its_system => argument.default_values(project.known.iter().map(|file| leaked(file))),
+        ("known", _) if let Some(file) = &of_checkout => argument.default_value(leaked(file)),
         (_, Some(folder)) if argument.get_env() == Some("VOPR_DATA_DIR".as_ref()) => {
             argument.default_value(leaked(folder))
         }

@@ -54,6 +54,8 @@
 #[cfg(not(fuzzing))]
 mod arguments;
 #[cfg(not(fuzzing))]
+mod checkout;
+#[cfg(not(fuzzing))]
 mod cli;
 #[cfg(not(fuzzing))]
 mod commands;
@@ -70,6 +72,8 @@ mod reports;
 #[cfg(not(fuzzing))]
 #[cfg(not(fuzzing))]
 mod spellings;
+#[cfg(not(fuzzing))]
+mod subject;
 mod system_option;
 #[cfg(all(feature = "tui", not(fuzzing)))]
 mod tui;

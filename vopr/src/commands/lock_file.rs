@@ -9,8 +9,13 @@ const PACKAGE: &str = "[[package]]";
 
 /// vopr's own lock file. Kimberlite is left out: Cargo would prefer the locked version to that of a checkout.
 pub(crate) fn of_vopr() -> String {
-    let packages = include_str!("../../templates/workspace.lock").split(PACKAGE);
-    packages.filter(|package| !name_of(package).starts_with("kimberlite-")).collect::<Vec<_>>().join(PACKAGE)
+    without_kimberlite(include_str!("../../templates/workspace.lock"))
+}
+
+/// A lock file without the published crates of Kimberlite.
+pub(crate) fn without_kimberlite(lock: &str) -> String {
+    let packages = lock.split(PACKAGE);
+    packages.filter(|package| !name_of(package).starts_with("kimberlite")).collect::<Vec<_>>().join(PACKAGE)
 }
 
 fn name_of(package: &str) -> &str {

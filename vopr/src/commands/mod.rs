@@ -5,7 +5,7 @@ pub(crate) mod failure;
 pub(crate) mod init;
 pub(crate) mod known;
 mod lock_file;
-mod named_files;
+pub(crate) mod named_files;
 pub(crate) mod new;
 mod origin;
 pub(crate) mod overview;

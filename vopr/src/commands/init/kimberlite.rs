@@ -11,6 +11,7 @@ use std::path::Path;
 use serde::Deserialize;
 use toml::Spanned;
 
+use super::kimberlite_server;
 use crate::commands::origin::Origin;
 use crate::commands::scaffold::{FEATURES, Files, Scaffold, root_from};
 use crate::commands::{lock_file, profiles};
@@ -26,7 +27,8 @@ const CRATES: [&str; 5] =
 const LAUNCHER: &str = "crates/vopr-launcher";
 
 /// Makes the recipes of their justfile start the launcher. Its other programs, such as `vopr-dpor`, stay in `kimberlite-sim`.
-const RECIPES: &str = r"sed -i -E 's/-p kimberlite-sim( .*--bin vopr( |$))/-p vopr-launcher\1/' justfile";
+/// Their `vopr-quick` runs only `baseline`, which would leave out the modules and the server.
+const RECIPES: &str = r"sed -i -E 's/-p kimberlite-sim( .*--bin vopr( |$))/-p vopr-launcher\1/; /^vopr-quick:/{n;s/--scenario baseline/--scenario all/}' justfile";
 
 macro_rules! template {
     ($file:literal) => {
@@ -43,7 +45,7 @@ pub(super) fn files(origin: &Origin, root: &Path, fuzz: &'static str) -> Result<
     if let Some(name) = CRATES.iter().find(|name| !root.join("crates").join(name).join("Cargo.toml").is_file()) {
         return Err(Error::usage(format!("this checkout of Kimberlite has no crates/{name}, which the adapter needs")));
     }
-    let vopr = origin.dependency(&["kimberlite"]);
+    let vopr = origin.dependency(&["kimberlite", "servers"]);
     let manifest = format!(
         r#"# vopr with the crates of this checkout. A workspace of its own, so that its patches reach no other build.
 [package]
@@ -70,7 +72,7 @@ slow-parts = ["vopr/kimberlite-slow-parts"]
     let toolchain = "# vopr needs a newer Rust than the product may.\n[toolchain]\nchannel = \"stable\"\n";
     let config = "# Whatever the product's configuration says: these make each build slower by minutes.\n\
                   [profile.release]\nlto = false\ncodegen-units = 16\n";
-    let files = vec![
+    let mut files = vec![
         ("vopr/Cargo.toml".into(), manifest),
         ("vopr/Cargo.lock".into(), lock_file::of_vopr()),
         ("vopr/src/main.rs".into(), main.into()),
@@ -84,6 +86,9 @@ slow-parts = ["vopr/kimberlite-slow-parts"]
         (format!("{LAUNCHER}/Cargo.toml"), template!("launcher.toml")),
         (format!("{LAUNCHER}/src/main.rs"), template!("launcher.rs")),
     ];
+    if kimberlite_server::missing(root).is_none() {
+        files.extend(kimberlite_server::files());
+    }
     // A build without the system cannot tell which targets apply to it.
     let targets = SystemEntry::find("kimberlite").and_then(|system| Target::several(system, &["all".to_string()]));
     let targets = targets.map_or(vec!["combined".into()], |all| all.into_iter().map(|target| target.name).collect());
@@ -110,6 +115,15 @@ pub(super) fn notes(root: &Path) -> Vec<String> {
         notes.push(format!(
             "the recipes of the justfile still start the vopr of kimberlite-sim; this changes them:\n    {RECIPES}"
         ));
+    }
+    if let Some(name) = kimberlite_server::missing(root) {
+        notes.push(format!("this checkout has no crates/{name}, so its server is not tested"));
+    } else if root.join("vopr/Cargo.toml").exists() && !read("vopr/Cargo.toml").contains("\"servers\"") {
+        notes.push(
+            "to test the server, add \"servers\" to the features of vopr in vopr/Cargo.toml; for its jobs, remove \
+             .github/workflows/vopr.yml and run this again"
+                .to_string(),
+        );
     }
     let manifest = read("Cargo.toml").parse::<toml::Table>().unwrap_or_default();
     let version = manifest.get("workspace").and_then(|workspace| workspace.get("package")?.get("version")?.as_str());

@@ -1,6 +1,7 @@
 //! `vopr init`: sets vopr up in an existing workspace. It replaces no file, so it can be run again.
 
 mod kimberlite;
+mod kimberlite_server;
 
 use std::fmt::Write;
 use std::fs;
@@ -102,7 +103,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         }
         new::example(&origin, FOLDER, &name_of(root), kind, fuzz_folder(root, FOLDER))
     };
-    done.write(root, scaffold.files(all))?;
+    done.write(root, kimberlite_server::with_jobs(scaffold.files(all)))?;
     for (name, text) in longer.into_iter().filter_map(|(name, text)| Some((name, text?))) {
         let path = root.join(name);
         fs::write(&path, text)

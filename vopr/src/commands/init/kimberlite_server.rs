@@ -1,0 +1,77 @@
+//! The files with which a checkout of Kimberlite tests its server. `vopr/server` is a workspace of its own, with real
+//! signatures, so only a command that needs the server builds it.
+
+use std::path::Path;
+
+use crate::commands::lock_file;
+use crate::commands::scaffold::Files;
+
+macro_rules! template {
+    ($($part:literal),*) => {
+        include_str!(concat!("../../../templates/kimberlite/", $($part),*))
+    };
+}
+
+macro_rules! sources {
+    ($($name:literal),*) => {
+        [$((concat!("vopr/server/gate/", $name, ".rs"), template!("gate/", $name, ".rs"))),*]
+    };
+}
+
+/// The manifest of the example, which names the published crates.
+const MANIFEST: &str = template!("server.toml");
+
+/// The crate of Kimberlite that a line of the manifest depends on.
+fn dependency(line: &str) -> Option<&str> {
+    line.split_once(" = ").map(|(name, _)| name).filter(|name| name.starts_with("kimberlite") && !name.contains('.'))
+}
+
+/// A crate that the server needs, and that the checkout lacks.
+pub(super) fn missing(root: &Path) -> Option<&'static str> {
+    MANIFEST.lines().filter_map(dependency).find(|name| !root.join("crates").join(name).join("Cargo.toml").is_file())
+}
+
+fn manifest() -> String {
+    let line = |line: &str| match dependency(line) {
+        Some(name) => {
+            let features = line.split_once(',').map_or(" }".into(), |(_, rest)| format!(",{rest}"));
+            format!("{name} = {{ path = \"../../crates/{name}\"{features}\n")
+        }
+        None => format!("{line}\n"),
+    };
+    MANIFEST.lines().filter(|line| !line.starts_with("description")).map(line).collect()
+}
+
+pub(super) fn files() -> Files {
+    let (manifest, lock) = (manifest(), lock_file::without_kimberlite(template!("server.lock")));
+    let others = [
+        ("vopr/corrected", template!("corrected")),
+        ("vopr/known-parts.toml", template!("known-parts.toml")),
+        ("vopr/server/.gitignore", "/target\n!/Cargo.lock\n"),
+        ("vopr/server/Cargo.lock", &lock),
+        ("vopr/server/Cargo.toml", &manifest),
+        ("vopr/server/gate.toml", template!("gate.toml")),
+        ("vopr/server/known.toml", template!("known-server.toml")),
+        ("vopr/server/tenants.toml", template!("tenants.toml")),
+    ];
+    let sources = sources!(
+        "access", "catalog", "grammar", "kernel", "log_host", "main", "node", "segments", "session", "streams",
+        "tables", "verdict"
+    );
+    others.into_iter().chain(sources).map(|(name, text)| (name.into(), text.into())).collect()
+}
+
+/// If the files have the server, their workflow gets its cache and its jobs.
+pub(super) fn with_jobs(mut files: Files) -> Files {
+    let has_server = files.iter().any(|(name, _)| name == "vopr/server/gate.toml");
+    for (_, workflow) in files.iter_mut().filter(|(name, _)| has_server && name.ends_with("workflows/vopr.yml")) {
+        let both = "workspaces: |\n            vopr\n            vopr/server\n";
+        // An earlier commit without the server has nothing to compare it with.
+        *workflow = workflow
+            .replace("workspaces: vopr\n", both)
+            .replace("$commit:vopr.toml", "$commit:vopr/server/gate.toml")
+            .replace("has no vopr.toml", "has no vopr/server/gate.toml")
+            + template!("jobs.yml");
+    }
+    files
+}
