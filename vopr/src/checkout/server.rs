@@ -11,6 +11,11 @@ use engine::base::{terminal, text};
 pub(super) const COMMAND: &str = "worker-server";
 
 pub(super) fn build(checkout: &Checkout) -> Result<(), Error> {
+    if cfg!(not(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))) {
+        return Err(Error::usage(
+            "the server was not tested: that takes Linux on x86-64, and the feature `servers` in vopr/Cargo.toml",
+        ));
+    }
     let folder = checkout.cluster().with_file_name("");
     if !folder.join("target/release/kimberlite-gate").exists() {
         terminal::tell("building the server of this checkout; the first build takes some minutes");

@@ -86,7 +86,9 @@ incremental = true
 /// The profile of the program in a checkout of Kimberlite.
 pub(crate) fn of_kimberlite() -> String {
     let lines = "# For a debugger and for backtraces.\nkimberlite-vsr.debug = \"line-tables-only\"\n";
-    format!("{WHY}{}{lines}", packages("release", &FOR_KIMBERLITE))
+    let servers = "# With 1, the server makes about twice as many runs, and the first build takes minutes longer.\n\
+                   vopr-door.opt-level = 0\n";
+    format!("{WHY}{}{lines}{servers}", packages("release", &FOR_KIMBERLITE))
 }
 
 /// The profile of the targets for cargo-fuzz.

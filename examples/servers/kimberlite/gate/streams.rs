@@ -52,6 +52,9 @@ pub fn run(session: &mut Session) -> Checked {
     let mut streams = Vec::new();
     let result = work(session, &mut streams);
     // A server that does not go on after a restart may have lost events as well, which is worse.
+    if session.troubles.restart {
+        streams.iter().try_for_each(|stream| stream.check_last_events(session))?;
+    }
     if result.is_ok() || session.troubles.restart {
         streams.iter().try_for_each(|stream| stream.check_durability(session))?;
     }
@@ -147,6 +150,17 @@ impl Stream {
     fn check_durability(&self, session: &mut Session) -> Checked {
         let (seen, _) = self.read(session, DURABLE, 0, self.events.iter().map(|event| event.len() as u64).sum())?;
         equal_lists(DURABLE, &format!("a read of {}", self.id), &seen, &self.events)
+    }
+
+    /// Damage may fail a read of the whole stream. Whatever a shorter read returns still has to be right.
+    fn check_last_events(&self, session: &mut Session) -> Checked {
+        for from in (0..self.events.len()).rev().take(12) {
+            if let Ok(page) = session.read(admin(self.tenant), |client| client.read_events(self.id, offset(from), 1))? {
+                let words = format!("event {from} of {}", self.id);
+                equal_lists(DURABLE, &words, &texts(&page.events), &self.events[from..=from])?;
+            }
+        }
+        Ok(())
     }
 
     fn subscribe(&self, session: &mut Session) -> Checked {
