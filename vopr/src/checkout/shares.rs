@@ -79,6 +79,10 @@ impl<'a> Line<'a> {
                 let count = self.matches.try_get_one::<u64>(id).ok().flatten();
                 arguments.extend(count.map(|count| format!("--{id}={}", count.div_ceil(cost)).into()));
             }
+            // The seed inputs of `regress` were found for replicas, and would take the server minutes.
+            if subject == Subject::Server && self.names == ["regress"] && !self.has("inputs") {
+                arguments.push("--inputs=0".into());
+            }
             Share { subject, work, arguments }
         };
         Some(groups.into_iter().map(share).collect())
