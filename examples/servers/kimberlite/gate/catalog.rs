@@ -1,4 +1,4 @@
-//! A model of one tenant's masking policies, which SQLite does not have, and the listing of its tables.
+//! A model of one tenant's masking policies, which `SQLite` does not have, and the listing of its tables.
 
 use std::collections::{BTreeMap, BTreeSet};
 

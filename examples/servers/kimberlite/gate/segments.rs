@@ -31,7 +31,7 @@ pub fn run(session: &mut Session) -> Checked {
                 write(session, &mut records, LogRequest::Append { events, is_pipelined }, new)?;
             }
             8 | 9 if is_late || is_segment_begun(session)? => {
-                write(session, &mut records, LogRequest::Checkpoint, vec![None])?
+                write(session, &mut records, LogRequest::Checkpoint, vec![None])?;
             }
             10 => {
                 let compressed = [CompressionKind::Lz4, CompressionKind::Zstd].get(fastrand::usize(..8)).copied();

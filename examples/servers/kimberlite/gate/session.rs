@@ -15,7 +15,7 @@ use crate::node::{self, SideRequest};
 use crate::verdict::{ANSWERS, Answer, Checked, Troubles, accepted};
 
 /// Longer than any fault, so that a request which has timed out cannot take effect later.
-const TIMEOUT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_mins(1);
 /// The pauses after so many failures in a row add up to more than a minute.
 const FAILURES_MAX: u32 = 32;
 /// `EINTR`, `EIO`, `ENOMEM`, `ENFILE`, `EMFILE`, `ENOSPC`, `EROFS` and `EDQUOT`. No fault causes another error of a file.

@@ -1,4 +1,4 @@
-//! The workload for SQL. Each tenant has tables of the same names, and a database of SQLite that gives the right answers.
+//! The workload for SQL. Tenants have tables of the same names, and `SQLite` gives each the right answers.
 
 use kimberlite_client::{Client, QueryParam, QueryResponse, QueryValue};
 use kimberlite_types::Offset;
