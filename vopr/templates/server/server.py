@@ -21,7 +21,10 @@ if "--sync" in sys.argv:
 
 
 def store(key: str, value: str) -> str:
-    log.write(f"{key} {value}\n".encode())
+    record = f"{key} {value}\n".encode()
+    # A write may take only a part of its bytes.
+    while record:
+        record = record[log.write(record) :]
     if "--sync" in sys.argv:
         os.fsync(log.fileno())
     values[key] = value
