@@ -174,8 +174,9 @@ impl Node {
                     match () {
                         () if end <= length => end / SECTOR * SECTOR,
                         // Any later record of a log may lie across the end of a page, but the first write always lies here.
-                        () if (start == 0 || draw(Draw::AtPage, 2) == 0 && end / PAGE > start / PAGE) && !is_posix => {
-                            end / PAGE * PAGE
+                        () if start == 0 && !is_posix => end / PAGE * PAGE,
+                        () if draw(Draw::AtPage, 2) == 0 && end.next_multiple_of(PAGE) < start + bytes.len() => {
+                            end.next_multiple_of(PAGE)
                         }
                         () => end,
                     }
