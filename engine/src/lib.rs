@@ -31,7 +31,7 @@ pub mod systems;
 /// What the crate `vopr` needs from this one. It is no API, and may change in any release.
 #[doc(hidden)]
 pub mod __private {
-    pub use crate::analysis::explain::explain_run;
+    use crate::analysis::explain;
     pub use crate::base::lock_file::check_one_copy_of_properties;
     pub use crate::base::verdict::{Asker, Check, Doubt};
     pub use crate::base::version::VERSION;
@@ -45,6 +45,36 @@ pub mod __private {
     pub use crate::stored::only::only_entry;
     pub use crate::stored::replay::recheck::{Recheck, Recorded};
     pub use crate::stored::stalls::{UNMARKED_STALL, is_unmarked_stall};
+    use crate::systems::{Engine, Wording};
+
+    /// Offers the names of machines to the crate `vopr`, without making them part of the API of [`Wording`].
+    #[allow(missing_docs, reason = "`Wording` describes them")]
+    pub trait MachineNames {
+        fn named(self, text: &str) -> String;
+        fn machine(self, id: u8) -> String;
+        fn node(self, id: u8) -> String;
+        fn cluster(self, machines: u8) -> String;
+    }
+
+    impl MachineNames for Wording {
+        fn named(self, text: &str) -> String {
+            Wording::named(self, text)
+        }
+        fn machine(self, id: u8) -> String {
+            Wording::machine(self, id)
+        }
+        fn node(self, id: u8) -> String {
+            Wording::node(self, id)
+        }
+        fn cluster(self, machines: u8) -> String {
+            Wording::cluster(self, machines)
+        }
+    }
+
+    /// Explains the engine's last run, which was recorded.
+    pub fn explain_run(case: &sim::Case, engine: &Engine, violation: &sim::Violation) -> explain::Explanation {
+        explain::explain_run(case, engine, violation)
+    }
 
     /// What became of the actions of a scenario file in a campaign.
     pub fn fates(share: &crate::search::fuzzing::campaign::Share) -> &crate::search::idle::Fates {

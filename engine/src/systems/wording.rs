@@ -58,27 +58,23 @@ impl Wording {
         self.description?.roster()
     }
 
-    /// A text of the simulator with the names of the machines, if the system consists of servers. This method is no API.
-    #[doc(hidden)]
-    pub fn named(self, text: &str) -> String {
+    /// A text of the simulator with the names of the machines, if the system consists of servers.
+    pub(crate) fn named(self, text: &str) -> String {
         self.roster().map_or_else(|| text.into(), |roster| super::names::insert(roster, text))
     }
 
-    /// What a replica is called, such as `replica 1` or `db`. This method is no API.
-    #[doc(hidden)]
-    pub fn machine(self, id: u8) -> String {
+    /// What a replica is called, such as `replica 1` or `db`.
+    pub(crate) fn machine(self, id: u8) -> String {
         self.named(&format!("replica {id}"))
     }
 
-    /// The same from the view of a client, which knows no replicas. This method is no API.
-    #[doc(hidden)]
-    pub fn node(self, id: u8) -> String {
+    /// The same from the view of a client, which knows no replicas.
+    pub(crate) fn node(self, id: u8) -> String {
         self.roster().map_or_else(|| format!("node {id}"), |roster| roster.name(id))
     }
 
-    /// The size of a cluster, with the names of its machines if they have any. This method is no API.
-    #[doc(hidden)]
-    pub fn cluster(self, machines: u8) -> String {
+    /// The size of a cluster, with the names of its machines if they have any.
+    pub(crate) fn cluster(self, machines: u8) -> String {
         if self.roster().is_some_and(|roster| !roster.names.is_empty()) {
             return (0..machines).map(|id| self.machine(id)).collect::<Vec<_>>().join(", ");
         }

@@ -9,7 +9,7 @@ use sim::Case;
 use crate::reports::known::{self, KnownReport};
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
 use crate::reports::unchecked::UncheckedReport;
-use engine::__private::Check;
+use engine::__private::{Check, MachineNames};
 use engine::base::format;
 use engine::base::terminal::{BAD, count, grouped, styled};
 use engine::campaigns::causes::shape;

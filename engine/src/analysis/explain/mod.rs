@@ -86,8 +86,7 @@ pub fn explain_with(
 }
 
 /// Explains the engine's last run, which was recorded. For servers, the steps include what they sent and logged.
-#[doc(hidden)]
-pub fn explain_run(case: &Case, engine: &Engine, violation: &Violation) -> Explanation {
+pub(crate) fn explain_run(case: &Case, engine: &Engine, violation: &Violation) -> Explanation {
     tell(case, engine.recorded(), &engine.outcomes().begun(), violation, engine.transcript(), |last| {
         if !engine.system().is_described() {
             return remarks(engine.notes(), last);

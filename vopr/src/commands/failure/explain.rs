@@ -11,7 +11,7 @@ use sim::{Feature, Outcome, Verdict, Violation};
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed, write_output};
 use crate::commands::failure::guard;
-use engine::__private::explain_run;
+use engine::__private::{MachineNames, explain_run};
 use engine::analysis::explain::Explanation;
 use engine::base::error::Error;
 use engine::base::terminal;

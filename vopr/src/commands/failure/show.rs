@@ -11,6 +11,7 @@ use sim::{Action, ActionKind};
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format};
 use crate::commands::failure::{guard, read_kmb};
+use engine::__private::MachineNames;
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, styled};

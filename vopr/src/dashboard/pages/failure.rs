@@ -8,6 +8,7 @@ use sim::__private::show_times_at;
 
 use crate::dashboard::parts::frame;
 use crate::dashboard::sources::replay::{Explanation, Replay};
+use engine::__private::MachineNames;
 use engine::base::terminal::count;
 use engine::base::{format, system_file};
 use engine::campaigns::data_dir::{Directory, Failure, OfCause};

@@ -12,7 +12,7 @@ use sim::Verdict;
 use tokio::sync::{Semaphore, watch};
 
 use super::progress;
-use engine::__private::explain_run;
+use engine::__private::{MachineNames, explain_run};
 use engine::analysis::timeline;
 use engine::base::error::Error;
 use engine::base::run_time::RunTime;

@@ -8,6 +8,7 @@ use ratatui::widgets::{Paragraph, Wrap};
 use crate::tui::app::App;
 use crate::tui::draw::{Theme, boxed, rows, split_in_two};
 use crate::tui::failures::Row;
+use engine::__private::MachineNames;
 use engine::base::format;
 use engine::base::format::printable;
 use engine::campaigns::data_dir::Failure;

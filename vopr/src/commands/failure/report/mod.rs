@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use clap::Args;
+use engine::__private::MachineNames;
 use engine::analysis::export::{Tool, export};
 use engine::analysis::timeline::Drawings;
 use engine::analysis::timeline::downsample::TOLD_APART;

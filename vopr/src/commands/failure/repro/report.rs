@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use sim::{Outcome, Step, Verdict, Violation};
 
 use crate::arguments::{Common, Format, Printed};
+use engine::__private::MachineNames;
 use engine::base::error::Error;
 use engine::base::format;
 use engine::base::terminal::{self, BAD, DOUBTFUL, GOOD, count, styled};
