@@ -32,6 +32,7 @@ pub mod systems;
 #[doc(hidden)]
 pub mod __private {
     use crate::analysis::explain;
+    use crate::base::error::Error;
     pub use crate::base::lock_file::check_one_copy_of_properties;
     pub use crate::base::verdict::{Asker, Check, Doubt};
     pub use crate::base::version::VERSION;
@@ -39,8 +40,10 @@ pub mod __private {
     pub use crate::campaigns::functions::{PackageReach, ProgramReach};
     pub use crate::campaigns::pairs::{Extent, Ledger, Row};
     pub use crate::measure::bench::canaries::{Canaries, CanaryReport};
+    use crate::search::fuzzing::{Driver, worker};
     pub use crate::search::judgement::check_scenario;
     pub use crate::search::regress::failures::compare_failures;
+    use crate::search::sharing::inbox::Inbox;
     pub use crate::stored::kmb::provenance::check_folder;
     pub use crate::stored::only::only_entry;
     pub use crate::stored::replay::recheck::{Recheck, Recorded};
@@ -69,6 +72,17 @@ pub mod __private {
         fn cluster(self, machines: u8) -> String {
             Wording::cluster(self, machines)
         }
+    }
+
+    /// Runs a worker of a campaign.
+    pub fn work(
+        options: &worker::Options,
+        judging: worker::Judging,
+        inbox: Option<Inbox>,
+        stop_on_first: bool,
+        driver: Driver,
+    ) -> Result<u8, Error> {
+        worker::work_until(options, judging, inbox, stop_on_first, driver)
     }
 
     /// Explains the engine's last run, which was recorded.

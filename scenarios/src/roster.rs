@@ -88,6 +88,11 @@ pub fn roster_of(scenario: &Scenario) -> Option<&'static Roster> {
     scenario.roster
 }
 
+/// The number of nodes in the scenario's cases, without the machine of a driver.
+pub fn nodes_of(scenario: &Scenario) -> u8 {
+    scenario.nodes()
+}
+
 /// Whether a search of this scenario may try this action on its deployment.
 pub fn admits(scenario: &Scenario, what: &ActionKind) -> bool {
     let (Some(layout), Some(roster)) = (scenario.layout, scenario.roster) else { return false };

@@ -66,7 +66,7 @@ pub mod __private {
     pub use crate::base::checking::listen_to_checks;
     pub use crate::base::shown_time::{show_times_at, shown};
     pub use crate::observers::exercised::Exercised;
-    pub use crate::observers::sites::{Deed, Site, SiteVisit, Situation};
+    pub use crate::observers::sites::{Deed, Site, SiteHit, SiteTally, SiteVisit, Situation};
     pub use crate::observers::timing::Timing;
     pub use crate::plan::at_site::AtSite;
     pub use crate::plan::label::Label;

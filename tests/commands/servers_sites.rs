@@ -119,3 +119,47 @@ fn the_benchmark_counts_canaries_and_no_search_sees_them() {
     let without = "bench canaries cluster.toml --trials 1 --limit 1s --search run --output-dir other";
     assert!(stdout(&mut vopr(here.path(), without), 0).contains("no process of cluster.toml stated a "));
 }
+
+/// A set whose recovery rewrites the journal. With `early`, it empties the journal first, so only a second kill loses elements.
+const REWRITER: &str = "import json, os, sys
+journal = os.open('journal', os.O_RDWR | os.O_CREAT | os.O_APPEND)
+text = os.read(journal, 1 << 20)
+elements = sorted(set(map(int, text.split())))
+if text:
+    os.write(2, b'rewriting the journal\\n')
+    if sys.argv[1] == 'early': os.ftruncate(journal, 0)
+    os.write(journal, b''.join(b'%d ' % element for element in elements))
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message['body']
+    if body['type'] == 'add': os.write(journal, b'%d ' % body['element']), elements.append(body['element'])
+    print(json.dumps({'dest': message['src'], 'body': {'type': body['type'] + '_ok', 'value': elements, 'in_reply_to': body['msg_id']}}), flush=True)";
+
+#[test]
+fn a_trigger_can_name_the_line_before_its_step() {
+    let write_after = |line| format!("Site = {{ name = 'before the write to `journal`{line}' }}");
+    for (line, code) in [(" that follows the line `rewriting the journal`", 1), ("", 0)] {
+        let here = directory();
+        write(here.path(), REWRITER, &cluster("early"));
+        let first = "Site = { name = 'after the write to `journal`', count = 3 }";
+        scenario(here.path(), &[(first, RESTART), (&write_after(line), RESTART)]);
+        let text = stdout(&mut vopr(here.path(), &RUN.replace("runs 1", "runs 6")), code);
+        assert_eq!(text.contains("\nset: "), code == 1, "{text}");
+    }
+}
+
+#[test]
+fn a_campaign_tries_more_pairs_than_it_makes_runs_and_finds_a_bug_of_a_recovery() {
+    let here = directory();
+    let fuzz = "fuzz --system cluster.toml --scenario kill --seed 1 --stop-on-first --no-minimize --runs 30";
+    let cluster = |order| format!("{}\nrequests_max = 0", cluster(order));
+    write(here.path(), REWRITER, &cluster("late"));
+    vopr(here.path(), &format!("{fuzz} --output-dir late")).assert().code(0);
+    let ledger = fs::read_to_string(here.path().join("late/pairs-kill.jsonl")).expect("a table");
+    assert!(ledger.matches("\"tried\"").count() > 30, "{ledger}");
+    write(here.path(), REWRITER, &cluster("early"));
+    vopr(here.path(), fuzz).assert().code(1);
+    let file = kmb_files(&here.path().join("failures")).remove(0);
+    let text = stdout(&mut vopr(here.path(), &format!("repro {} --system cluster.toml", file.display())), 1);
+    assert!(text.contains("the same violation and the same digest"), "{text}");
+}

@@ -6,7 +6,7 @@ use std::sync::mpsc::{Receiver, channel};
 
 use scenarios::__private::{Entered, PACKET};
 use scenarios::described::Inspection;
-use sim::__private::{Exercised, Named, SiteVisit, Timing, show_times_at};
+use sim::__private::{Exercised, Named, SiteTally, SiteVisit, Timing, show_times_at};
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::cut_off::CutOff;
 use sim::observers::outcomes::{ActionOutcome, Outcomes};
@@ -214,6 +214,11 @@ impl Engine {
     pub(crate) fn visits(&self) -> impl Iterator<Item = SiteVisit> {
         let trace = self.runner.trace();
         SiteVisit::of(trace).iter().copied().chain(SiteVisit::of_steps(trace))
+    }
+
+    /// How often the servers came to each site in the last run, and where actions became due.
+    pub(crate) fn tally(&self) -> &SiteTally {
+        SiteTally::of(self.runner.trace())
     }
 
     /// The clocks and the timers of the servers in the last run.

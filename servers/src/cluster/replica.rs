@@ -413,7 +413,6 @@ impl Servers {
                 if let Some(calls) = &self.site.calls {
                     calls.borrow_mut().push((self.id, env.monotonic(), call));
                 }
-                self.signal(env, Source::Calls, call.word());
             }
             // The node has turned these into other events.
             Effect::Send(..) | Effect::Line(..) | Effect::Ended(..) => {}

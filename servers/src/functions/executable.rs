@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use super::sections;
 use super::table::Table;
+use crate::root::HERE;
 
 /// Interpreters, shells, and the tools that a script runs before it starts a server. Their functions are not the server's.
 #[rustfmt::skip]
@@ -40,6 +41,16 @@ fn is_foreign(path: &Path) -> bool {
     FOREIGN.contains(&name.trim_end_matches(|it: char| it.is_ascii_digit() || it == '.' || it == '-'))
 }
 
+/// A path near `{here}` exists only in the simulation, so it is shown relative to the cluster file.
+fn as_written(path: &Path) -> PathBuf {
+    let folders = Path::new(HERE).ancestors().filter(|folder| folder.parent().is_some());
+    let relative = |(up, folder)| {
+        let start = if up == 0 { "./".into() } else { "../".repeat(up) };
+        Some(Path::new(&start).join(path.strip_prefix(folder).ok()?))
+    };
+    folders.enumerate().find_map(relative).unwrap_or(path.into())
+}
+
 impl Executable {
     /// `None` if the functions of this program are no sites.
     pub fn of(path: &Path, file: &File) -> Option<Executable> {
@@ -52,7 +63,7 @@ impl Executable {
     pub fn table(&self) -> Arc<Table> {
         static TABLES: Mutex<BTreeMap<Version, Arc<Table>>> = Mutex::new(BTreeMap::new());
         let mut tables = TABLES.lock().unwrap_or_else(PoisonError::into_inner);
-        tables.entry(self.version).or_insert_with(|| Arc::new(Table::new(&self.path, self.read()))).clone()
+        tables.entry(self.version).or_insert_with(|| Arc::new(Table::new(&as_written(&self.path), self.read()))).clone()
     }
 
     fn read(&self) -> Result<sections::Code, String> {
@@ -68,6 +79,12 @@ impl Executable {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_program_near_the_cluster_file_has_a_relative_path() {
+        let paths = [Path::new(HERE).join("bin/a"), Path::new(HERE).with_file_name("b"), "/usr/c".into()];
+        assert_eq!(paths.map(|path| as_written(&path)), ["./bin/a", "../b", "/usr/c"].map(PathBuf::from));
+    }
 
     #[test]
     fn an_interpreter_is_foreign_in_every_version() {

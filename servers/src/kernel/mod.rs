@@ -29,7 +29,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use rustix::io::Errno;
-use sim::__private::Label;
+
 use sim::Time;
 use sim::base::random::prf;
 use syscalls::Sysno;
@@ -186,8 +186,8 @@ struct Thread {
     /// The site that its call is, and whether a fault lets the call write only some of its bytes.
     step: Option<sites::Step>,
     is_cut_short: bool,
-    /// The site of its last log line, and how many more steps belong to that line.
-    line: Option<(Label, u8)>,
+    /// Its last log line, while its steps belong to that line.
+    line: Option<sites::Line>,
     /// The entry of a function at which it has stopped, until it goes on from there.
     entry: Option<usize>,
     /// How often in a row it has asked not to wait, and found nothing to do.

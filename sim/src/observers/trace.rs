@@ -10,8 +10,8 @@ use crate::base::time::Time;
 use crate::history::Transcript;
 use crate::observers::cut_off::CutOff;
 use crate::observers::exercised::Exercised;
-use crate::observers::sites::SiteVisit;
 use crate::observers::sites::steps::StepVisit;
+use crate::observers::sites::{SiteTally, SiteVisit};
 use crate::observers::timing::Timing;
 use crate::protocol::observation::{Seen, Who};
 use crate::protocol::step::Step;
@@ -51,6 +51,7 @@ pub struct Trace {
     pub(crate) exercised: Exercised,
     pub(crate) visits: Vec<SiteVisit>,
     pub(crate) steps: Vec<StepVisit>,
+    pub(crate) tally: SiteTally,
     pub(crate) timing: Timing,
 }
 
@@ -63,6 +64,13 @@ impl SiteVisit {
     /// The same for the protocol steps of a library.
     pub fn of_steps(trace: &Trace) -> impl Iterator<Item = SiteVisit> {
         trace.steps.iter().filter_map(StepVisit::named)
+    }
+}
+
+impl SiteTally {
+    /// That of the run with this trace.
+    pub fn of(trace: &Trace) -> &SiteTally {
+        &trace.tally
     }
 }
 
@@ -96,6 +104,7 @@ impl Default for Trace {
             reached_its_situation: false,
             exercised: Exercised::default(),
             visits: Vec::new(),
+            tally: SiteTally::default(),
             steps: Vec::new(),
             timing: Timing::default(),
         }

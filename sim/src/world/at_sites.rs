@@ -1,8 +1,8 @@
 //! The visits of [sites](crate::observers::sites). Servers report theirs, and the world itself sees the steps of a library.
 
 use crate::base::ids::ReplicaId;
-use crate::observers::sites::Site;
 use crate::observers::sites::steps::StepVisit;
+use crate::observers::sites::{Site, SiteHit, Situation};
 use crate::observers::triggers::Fired;
 use crate::plan::ActionKind;
 use crate::plan::label::Label;
@@ -36,7 +36,10 @@ pub fn visit<S: System>(env: &mut Env<'_, S>, site: Site, role: Label) {
     if core.coverage.counted {
         core.sites.note((core.now, env.id), site, role);
     }
-    core.fire_at_site(env.id, site.name);
+    for Fired { action, .. } in core.fire_at_site(env.id, &site) {
+        let when = core.actions[usize::from(action)].when;
+        core.sites.tally.hits.push(SiteHit { action, when, at: core.now, situation: Situation { site, role } });
+    }
 }
 
 impl<S: System> Core<S> {
@@ -52,17 +55,19 @@ impl<S: System> Core<S> {
             self.sites.steps.note(StepVisit { taken, standing, at: self.now, id, faults });
         }
         if self.sites.is_armed() {
-            self.fire_at_site(id, taken.site().name);
+            self.fire_at_site(id, &taken.site());
         }
     }
 
     #[inline(never)]
-    fn fire_at_site(&mut self, id: ReplicaId, site: Label) {
-        for Fired { action, delay, subject } in self.sites.fire(id, site) {
+    fn fire_at_site(&mut self, id: ReplicaId, site: &Site) -> Vec<Fired> {
+        let fired = self.sites.fire(id, site);
+        for &Fired { action, delay, subject } in &fired {
             if self.now + delay < self.config.heal_at {
                 self.queue.push(self.now + delay, Event::Act { action, subject: Some(subject) });
                 self.triggered += 1;
             }
         }
+        fired
     }
 }

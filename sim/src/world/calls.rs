@@ -41,7 +41,10 @@ impl<S: System> Core<S> {
         let (Some(recorder), Some(operation)) = (callers.recorder(), Operation::decode(&request.payload)) else {
             return;
         };
-        self.coverage.call_begins(id, to, recorder.footprint(call, false));
+        // Servers make so few runs that nearly each has a new pattern of calls, and would be kept in the corpus.
+        if self.deployment.is_none() {
+            self.coverage.call_begins(id, to, recorder.footprint(call, false));
+        }
         self.service.asked(id, self.now);
         let (session, number) = (request.session, request.number);
         self.observe(Who::Client(id), Observation::Invoked { client: id, session, number, operation });
@@ -154,7 +157,9 @@ impl<S: System> Core<S> {
         };
         self.activity = self.now;
         self.observe(Who::Client(id), what);
-        self.coverage.call_ends(id, ending, footprint, &self.cluster_view);
+        if self.deployment.is_none() {
+            self.coverage.call_ends(id, ending, footprint, &self.cluster_view);
+        }
         self.think(id);
         self.heal_when_quiescent();
     }

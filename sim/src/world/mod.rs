@@ -695,6 +695,7 @@ impl<S: System> World<S> {
             core.trace.transcript = checking(|| core.transcript()).map(Box::new);
         }
         core.trace.wrong_step = core.wrong_step;
+        core.trace.tally = std::mem::take(&mut core.sites.tally);
         core.trace.visits = std::mem::take(&mut core.sites.visits);
         core.trace.steps = std::mem::take(&mut core.sites.steps.visits);
         core.trace.own_with_data = core.checkers.own_with_data();

@@ -208,6 +208,9 @@ impl Workers<'_, '_> {
         if campaign.jobs > 1 {
             arguments.push("--shared".into());
         }
+        if campaign.stop_on_first {
+            arguments.push("--stop-on-first".into());
+        }
         let log = campaign.worker_log(self.target, number);
         let start = Start { arguments, log: &log, last_input };
         self.slots[number].process = Some(Process::start(start, number, self.events.clone())?);

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use sim::observers::coverage::{GOAL, Goal, MET, slot_of_waypoint};
-use sim::{Case, Verdict};
+use sim::{Case, Time, Verdict};
 
 use crate::base::error::Error;
 use crate::base::terminal;
@@ -27,7 +27,7 @@ use crate::search::fuzzing::last_input::{Hashes, LastInput, hash, read_hashes, s
 use crate::search::fuzzing::opening;
 use crate::search::fuzzing::{Driver, Harness, INPUT_BYTES_MAX, Message, Next, SAVED_OF_A_RULE, Said};
 use crate::search::idle::Fates;
-use crate::search::mutator::{MutateBytes, Mutator};
+use crate::search::mutator::{MutateBytes, Mutator, drop_waiting};
 use crate::search::past_known;
 use crate::search::sharing::inbox::Inbox;
 use crate::search::targets::Target;
@@ -108,6 +108,7 @@ struct Worker {
     runs_max: u64,
     deadline: Option<Instant>,
     stop: Arc<AtomicBool>,
+    stop_on_first: bool,
     runs: u64,
     violated: u64,
     /// The number of inputs in the corpus, which libFuzzer runs before it generates any.
@@ -143,6 +144,18 @@ pub fn work(options: &Options, judging: Judging, driver: Driver) -> Result<u8, E
 
 /// Runs a worker of a campaign that may share a store.
 pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, driver: Driver) -> Result<u8, Error> {
+    work_until(options, judging, inbox, false, driver)
+}
+
+/// The same. With `stop_on_first`, the worker ends at its first violation. If it waited to be told, the results would depend on
+/// how fast its parent is.
+pub(crate) fn work_until(
+    options: &Options,
+    judging: Judging,
+    inbox: Option<Inbox>,
+    stop_on_first: bool,
+    driver: Driver,
+) -> Result<u8, Error> {
     crate::process::crash::leave_no_core_file();
     // Ctrl-C reaches every process of the terminal, and `timeout` signals all of them. Only the parent handles it.
     ctrlc::set_handler(|| ()).map_err(|error| Error::Internal(format!("no handler for Ctrl-C: {error}")))?;
@@ -172,6 +185,7 @@ pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, d
         runs_max: options.runs.unwrap_or(u64::MAX),
         deadline: options.milliseconds.map(|span| Instant::now() + Duration::from_millis(span)),
         stop,
+        stop_on_first,
         runs: 0,
         violated: 0,
         seeds,
@@ -321,6 +335,7 @@ impl Harness for Worker {
             return Next::Leave(i32::from(crate::base::exit::IO));
         }
         let over = self.runs >= self.runs_max
+            || self.stop_on_first && self.violated > 0
             || self.stop.load(Ordering::Relaxed)
             || self.deadline.is_some_and(|deadline| Instant::now() >= deadline);
         let is_urgent = cut_off.is_some() || self.inbox.as_ref().is_some_and(Inbox::is_urgent);
@@ -421,9 +436,20 @@ impl Worker {
         let seen = self.seen.entry(broken).or_default();
         if seen.len() < SAVED_OF_A_RULE && !seen.contains(&case.scenario) {
             seen.push(case.scenario.clone());
-            send(Said { step, ..Message::Found(self.save(case, input, rule, outcome)?).into() });
+            let case = self.without_waiting_faults(case, outcome);
+            send(Said { step, ..Message::Found(self.save(&case, input, rule, outcome)?).into() });
         }
         Ok(())
+    }
+
+    /// Most faults of a batch never become due, and would only bury the others.
+    fn without_waiting_faults(&mut self, case: &Case, outcome: &Stepped) -> Case {
+        let mut short = case.clone();
+        if self.engine.system().is_described() {
+            drop_waiting(&mut short.actions, &self.engine.tally().hits, Time::MAX);
+        }
+        let is_same = short == *case || self.engine_past_known.run(&short, false).digest == outcome.digest;
+        if is_same { short } else { case.clone() }
     }
 
     /// The name of an earlier finding's file that shows this cause. It is replayed, since the system may have changed.

@@ -21,19 +21,16 @@ pub fn plan(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
     let (begin, lag, away) =
         (draw.between(FAILOVER / 8, FAILOVER), draw.between(FAILOVER / 2, 2 * FAILOVER), long(draw));
     let at = |time, what| Action { when: When::At(time), what };
-    let mut actions = vec![
-        at(begin, ActionKind::Partition { side: side(behind), duration: lag }),
-        // A server cuts off a damaged end of its log and fetches it again, so the older writes count as much.
-        at(begin + lag, damage(target, draw.below(64), draw)),
-        at(begin + lag, ActionKind::Crash { target, down: short(draw) }),
-        at(begin + lag, ActionKind::Partition { side: side(rest), duration: away }),
-    ];
+    let mut actions = vec![at(begin, ActionKind::Partition { side: side(behind), duration: lag })];
+    // Few of a node's writes are the only record of something, so several are damaged.
+    actions.extend((0..draw.magnitude(2, 2)).map(|_| at(begin + lag, damage(target, draw.magnitude(4, 4) - 4, draw))));
+    actions.push(at(begin + lag, ActionKind::Crash { target, down: short(draw) }));
+    actions.push(at(begin + lag, ActionKind::Partition { side: side(rest), duration: away }));
     let admitting = |actions: &[Action]| {
         choice.scenarios().iter().position(|it| it.file.is_none() && actions.iter().all(|at| admits(it, &at.what)))
     };
-    if admitting(&actions).is_none() || draw.chance(25) {
-        actions.remove(1);
-    }
+    let damages = draw.chance(75);
+    actions.retain(|action| !action.what.fault().damages() || damages && admitting(&[*action]).is_some());
     let scenario = choice.byte(admitting(&actions)?);
     actions.push(at(begin + lag + away, ActionKind::Heal));
     Some(Plan { scenario, seed: super::any_seed(draw), bare: true, actions, ..Plan::default() })

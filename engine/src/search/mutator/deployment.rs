@@ -2,8 +2,9 @@
 //! states are a poor guide. Most plans come from the table of sites and faults, and most others are random.
 //! A part of the time goes to costly plans (`traffic.rs`).
 
-use scenarios::__private::last_heal;
-use scenarios::{Draw, Scenario};
+use scenarios::__private::{last_heal, roster_of};
+use scenarios::{Choice, Draw, Scenario};
+use sim::__private::AtSite;
 use sim::{ActionKind, Plan};
 
 use super::pairs::Pairs;
@@ -12,15 +13,16 @@ use super::{Change, Mutator, any_seed, bare_majority, fresh, open_ended, traffic
 
 /// The most actions that one continuation adds to a plan. Each restart costs as much as many requests.
 pub const FURTHER_MAX: usize = 4;
-/// The percentage of plans that come from the table.
-const AT_SITES: u64 = 75;
+/// The percentage of batches in the scenario `idle`, besides its equal share, if the cluster has administrative commands.
+/// A later write hides much of what an interrupted command has lost.
+const IDLE: u64 = 20;
 /// The percentage of costly plans that try faults at a site which only a load has reached.
 const IN_LOADS: u64 = 40;
 
 impl Mutator {
     /// The next plan for servers.
     pub(super) fn of_deployment(&mut self, seed: u32, draw: &mut Draw) -> Plan {
-        let plan = self.next_classic(seed).or_else(|| self.costly(draw)).or_else(|| self.next_pair(AT_SITES, draw));
+        let plan = self.next_classic(seed).or_else(|| self.costly(draw)).or_else(|| self.guided(draw));
         let mut plan = plan.unwrap_or_else(|| self.random(draw));
         if plan.actions.iter().all(|action| action.what != ActionKind::Heal) {
             plan.actions.extend(last_heal(self.choice.pick(plan.scenario)));
@@ -30,7 +32,7 @@ impl Mutator {
 
     /// A plan that takes many times as long as the others, if such plans have had less than their share of the campaign.
     fn costly(&mut self, draw: &mut Draw) -> Option<Plan> {
-        let in_load = self.pairs.as_ref().is_some_and(Pairs::stays_in_load);
+        let in_load = self.pairs.as_ref().is_some_and(Pairs::stays_in_load) && !self.traffic.is_overdrawn();
         if !self.makes(Change::Fresh) || !in_load && !self.traffic.is_due() {
             return None;
         }
@@ -39,16 +41,34 @@ impl Mutator {
         at_site.or_else(|| self.traffic.is_due().then(|| self.traffic.costly(&self.choice, draw))?)
     }
 
-    fn random(&mut self, draw: &mut Draw) -> Plan {
-        let resumed = (self.makes(Change::Continue) && draw.chance(33)).then(|| self.resumed(draw)).flatten();
-        let is_bare = self.makes(Change::Fresh) && draw.chance(50);
-        let special = resumed.or_else(|| is_bare.then(|| bare_majority::plan(&self.choice, draw))?);
-        special.unwrap_or_else(|| {
-            let scenario = self.any_scenario(draw);
-            let mut plan = fresh::scripted(&Stage::whole(self.choice.pick(scenario)), usize::MAX, draw);
-            plan.actions.extend(traffic::varied(self.choice.pick(scenario), draw));
-            Plan { scenario, seed: any_seed(draw), ..plan }
-        })
+    /// `None` for one plan in ten, or if no site is known.
+    fn guided(&mut self, draw: &mut Draw) -> Option<Plan> {
+        let plan = match draw.below(10) {
+            0 => return None,
+            1 if self.makes(Change::Fresh) => bare_majority::plan(&self.choice, draw),
+            2 if self.makes(Change::Continue) => self.resumed(draw),
+            3 | 4 => self.next_pair(100, draw),
+            _ => None,
+        };
+        plan.or_else(|| self.batch(draw))
+    }
+
+    /// Many pairs, on top of the script of a scenario.
+    fn batch(&mut self, draw: &mut Draw) -> Option<Plan> {
+        let has_commands = roster_of(&self.choice.scenarios()[0]).is_some_and(|it| !it.commands.is_empty());
+        let idle = byte_of(&self.choice, "idle").filter(|_| has_commands && draw.chance(IDLE));
+        let (scenario, is_wanted) = (idle.unwrap_or_else(|| self.any_scenario(draw)), self.makes(Change::Continue));
+        let mut actions = self.pairs.as_mut().filter(|_| is_wanted)?.batch(self.choice.pick(scenario), draw);
+        actions.first()?;
+        actions.extend(traffic::varied(self.choice.pick(scenario), draw));
+        Some(Plan { scenario, seed: any_seed(draw), actions, ..Plan::default() })
+    }
+
+    fn random(&self, draw: &mut Draw) -> Plan {
+        let scenario = self.any_scenario(draw);
+        let mut plan = fresh::scripted(&Stage::whole(self.choice.pick(scenario)), usize::MAX, draw);
+        plan.actions.extend(traffic::varied(self.choice.pick(scenario), draw));
+        Plan { scenario, seed: any_seed(draw), ..plan }
     }
 
     /// A plan that resumes from progress that the user has named: a property of the servers, or a step toward the goal.
@@ -56,18 +76,17 @@ impl Mutator {
         let place = self.frontier.pick(|count| draw.below(count))?;
         // A branch, the new faults and an early heal phase have to fit behind the place.
         let actions = open_ended(&place.input).actions;
-        let has_room = actions.len() + FURTHER_MAX + 2 <= super::BRANCHED_MAX;
-        (has_room && !actions.iter().any(traffic::is_costly)).then(|| self.continued(&place, super::BRANCHED_MAX, draw))
+        let of_batch = actions.iter().take_while(|action| AtSite::of(&action.when).is_some()).count();
+        let most = super::BRANCHED_MAX + of_batch;
+        let has_room = actions.len() + FURTHER_MAX + 2 <= most;
+        (has_room && !actions.iter().any(traffic::is_costly)).then(|| self.continued(&place, most, draw))
     }
 
     /// The next of the [classic](Scenario::classics) plans, if the target has their scenarios. The faults that most often find
     /// something come first.
     fn next_classic(&mut self, seed: u32) -> Option<Plan> {
         let choice = &self.choice;
-        let plan = |(name, seed): (&str, u32)| {
-            let index = choice.scenarios().iter().position(|it| it.file.is_none() && it.name == name)?;
-            Some(Plan { scenario: choice.byte(index), seed, ..Plan::default() })
-        };
+        let plan = |(name, seed): (&str, u32)| Some(Plan { scenario: byte_of(choice, name)?, seed, ..Plan::default() });
         let all = || {
             let mut draw = Draw::new(seed.into(), "classics");
             let mut plans: Vec<_> = Scenario::classics(&mut draw).into_iter().filter_map(plan).collect();
@@ -76,4 +95,9 @@ impl Mutator {
         };
         self.classics.get_or_insert_with(all).pop().filter(|_| !self.without.contains(&Change::Fresh))
     }
+}
+
+/// The byte that selects a neutral scenario, if the target has it.
+fn byte_of(choice: &Choice, name: &str) -> Option<u8> {
+    choice.scenarios().iter().position(|it| it.file.is_none() && it.name == name).map(|index| choice.byte(index))
 }

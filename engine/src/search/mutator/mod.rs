@@ -33,6 +33,7 @@ use crate::systems::Engine;
 use focus::Focus;
 use frontier::{Frontier, Place};
 use pairs::Pairs;
+pub(crate) use pairs::drop_waiting;
 use stage::Stage;
 use traffic::Traffic;
 use ways::{Way, Ways};
@@ -270,8 +271,15 @@ impl Mutator {
             self.runs += 1;
             // A library's runs are so short that naming the steps of each would show in their rate.
             if self.has_layout || self.was_new || self.runs.is_multiple_of(SAMPLED) {
-                pairs.meet(&self.choice, input, engine.visits(), engine.has_passed());
+                pairs.meet(
+                    &self.choice,
+                    input,
+                    (engine.visits(), self.has_layout.then(|| engine.tally())),
+                    engine.has_passed(),
+                );
             }
+            // A violation may have come before the other faults of a batch could show theirs.
+            pairs.count_batch(engine.tally(), if engine.has_passed() { outcomes } else { &[] });
         }
     }
 

@@ -78,6 +78,11 @@ impl Traffic {
         OTHERS * self.spent.iter().sum::<u64>() < self.others
     }
 
+    /// Whether they have had more than twice their share.
+    pub fn is_overdrawn(&self) -> bool {
+        OTHERS * self.spent.iter().sum::<u64>() > 2 * self.others
+    }
+
     /// A plan of the costly kind that has had the fewest events; `None` if the target admits none.
     pub fn costly(&mut self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
         let (mut kinds, first) = (KINDS, &choice.scenarios()[0]);

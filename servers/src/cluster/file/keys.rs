@@ -21,13 +21,14 @@ pub(crate) enum Operation {
     Cas,
 }
 
-/// What a campaign watches in the nodes, to find the states from which it continues.
+/// What counts as a state of the nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Source {
     Logs,
     Elections,
     Files,
+    /// It is accepted, and has no effect.
     Calls,
     Edges,
 }

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use sim::__private::Label;
+
 use crate::functions::{Executable, Round, Table};
 use crate::process::{BREAKPOINT, Patch, Process};
 
@@ -17,6 +19,8 @@ pub(in crate::kernel) struct Breakpoints {
     pub round: Option<Round>,
     /// The slot of a thread that takes a single step, and the entry whose breakpoint is lifted meanwhile.
     stepping: Option<(usize, usize)>,
+    /// The sites that actions have last waited for, and the entries among them. Each turn asks for these.
+    awaited: (Vec<Label>, Vec<usize>),
 }
 
 fn lost(error: impl std::fmt::Display) -> String {
@@ -25,7 +29,15 @@ fn lost(error: impl std::fmt::Display) -> String {
 
 impl Breakpoints {
     pub fn new(executable: Executable, shift: u64) -> Breakpoints {
-        Breakpoints { executable, shift, table: None, planted: Vec::new(), round: None, stepping: None }
+        Breakpoints {
+            executable,
+            shift,
+            table: None,
+            planted: Vec::new(),
+            round: None,
+            stepping: None,
+            awaited: Default::default(),
+        }
     }
 
     pub fn table(&mut self) -> Arc<Table> {
@@ -55,6 +67,16 @@ impl Breakpoints {
             self.planted[entry] = wanted && is_applied;
         }
         Ok(())
+    }
+
+    /// Plants the breakpoints of those sites that are functions of its program.
+    pub fn plant_at(&mut self, process: &Process, sites: impl Iterator<Item = Label> + Clone) -> Result<(), String> {
+        if !sites.clone().eq(self.awaited.0.iter().copied()) {
+            let table = self.table();
+            self.awaited = (sites.clone().collect(), sites.flat_map(|site| table.entries_of(site)).collect());
+        }
+        let missing: Vec<_> = self.awaited.1.iter().copied().filter(|entry| !self.planted[*entry]).collect();
+        missing.into_iter().try_for_each(|entry| self.set(process, [(entry, true)]))
     }
 
     /// If a thread has just run into a breakpoint, puts it back to the entry, and returns that entry.

@@ -70,10 +70,8 @@ impl Machine {
         if breakpoints.round != Some(entries.round) {
             entries.begin_round(breakpoints, process);
         }
+        breakpoints.plant_at(process, entries.awaited.iter().map(|(site, _)| *site))?;
         let table = breakpoints.table();
-        for (site, _) in &entries.awaited {
-            breakpoints.set(process, table.entries_of(*site).map(|entry| (entry, true)))?;
-        }
         // The entry at which it has stopped was counted. A signal's handler may run before the thread goes on from there.
         match thread.entry.take_if(|entry| breakpoints.is_at(process, thread.slot, *entry)) {
             Some(entry) => breakpoints.pass(process, (thread.slot, entry), entries.awaits(table.entries[entry].site)),
@@ -105,7 +103,7 @@ impl Machine {
                 *left > 0
             });
             let name = Label::of(&table.words(entry));
-            if self.sites.arrive(Site { name, deed: Deed::Enter, is_before: true, line: None }) {
+            if self.sites.arrive(Site::new(name, Deed::Enter, true)) {
                 return Ok(Some(Event::Entered(entry)));
             }
         }

@@ -31,6 +31,15 @@ pub(in crate::kernel) struct Step {
     pub object: Object,
 }
 
+/// A log line of a thread.
+#[derive(Clone)]
+pub(in crate::kernel) struct Line {
+    site: Label,
+    words: String,
+    /// How many more steps belong to it.
+    steps: u8,
+}
+
 /// What a step is done to, as far as a fault has to know.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::kernel) enum Object {
@@ -58,7 +67,7 @@ impl Sites {
     pub(in crate::kernel) fn arrive(&mut self, site: Site) -> bool {
         self.visits.push(site);
         let is_over = |(awaited, left): &mut (Label, u8)| {
-            *left -= u8::from(*awaited == site.name);
+            *left -= u8::from(site.is_named(*awaited));
             *left == 0
         };
         self.stops.extract_if(.., is_over).count() > 0
@@ -106,15 +115,16 @@ impl Machine {
     }
 
     fn visit(&mut self, deed: Deed, is_before: bool, words: &str) -> bool {
-        let name = Label::of(&format!("{} {words}", if is_before { "before" } else { "after" }));
-        let last = self.thread().line;
-        self.thread().line = match last {
-            _ if deed == Deed::Line => Some((name, STEPS_OF_A_LINE)),
-            Some((line, left)) if !is_before => Some((line, left - 1)).filter(|_| left > 1),
-            unchanged => unchanged,
-        };
-        let line = last.filter(|_| deed != Deed::Line).map(|(line, _)| line);
-        let stops = self.sites.arrive(Site { name, deed, is_before, line });
+        let name = format!("{} {words}", if is_before { "before" } else { "after" });
+        let (mut site, last) = (Site::new(Label::of(&name), deed, is_before), &mut self.thread().line);
+        if deed == Deed::Line {
+            *last = Some(Line { site: site.name, words: words.into(), steps: STEPS_OF_A_LINE });
+        } else if let Some(line) = last.as_mut().filter(|line| line.steps > 0) {
+            site.line = Some(line.site);
+            site.name_with_line = Some(Label::of(&format!("{name} that follows {}", line.words)));
+            line.steps -= u8::from(!is_before);
+        }
+        let stops = self.sites.arrive(site);
         if stops {
             self.stop_at_site();
         }

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
 use crate::observers::triggers::Fired;
+use crate::plan::When;
 use crate::plan::at_site::AtSite;
 use crate::plan::detail::TIME_UNIT;
 use crate::plan::label::Label;
@@ -64,6 +65,20 @@ pub struct Site {
     pub is_before: bool,
     /// The site of the log line that its thread has just printed, which tells apart the uses of one step.
     pub line: Option<Label>,
+    /// A second name, which only the step behind that line has.
+    pub name_with_line: Option<Label>,
+}
+
+impl Site {
+    /// A site that follows no log line.
+    pub fn new(name: Label, deed: Deed, is_before: bool) -> Site {
+        Site { name, deed, is_before, line: None, name_with_line: None }
+    }
+
+    /// Whether a trigger with this name counts a visit to it.
+    pub fn is_named(&self, name: Label) -> bool {
+        self.name == name || self.name_with_line == Some(name)
+    }
 }
 
 /// A site in a role.
@@ -88,6 +103,28 @@ pub struct SiteVisit {
     pub faults: u16,
 }
 
+/// A visit at which an action has become due.
+#[derive(Clone, Copy, Debug)]
+pub struct SiteHit {
+    /// The place of the action in the case.
+    pub action: u16,
+    /// Its trigger.
+    pub when: When,
+    /// The time of the visit.
+    pub at: Time,
+    /// Where the node was.
+    pub situation: Situation,
+}
+
+/// What the servers of a run have done at their sites before the heal phase.
+#[derive(Clone, Debug, Default)]
+pub struct SiteTally {
+    /// The number of visits to each site, except to the entries of functions.
+    pub visits: BTreeMap<Site, u32>,
+    /// In the order of the run.
+    pub hits: Vec<SiteHit>,
+}
+
 /// The sites of a run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Sites {
@@ -107,6 +144,7 @@ pub(crate) struct Sites {
     entries: usize,
     /// How many branches of the plan have begun.
     pub branches: usize,
+    pub tally: SiteTally,
 }
 
 /// The last time before this one that an input can express. The set-up ends at time 0, and no branch comes before that.
@@ -143,9 +181,9 @@ impl Sites {
     }
 
     /// A node comes to a site. Returns the actions that have waited for that.
-    pub fn fire(&mut self, id: ReplicaId, name: Label) -> Vec<Fired> {
+    pub fn fire(&mut self, id: ReplicaId, visited: &Site) -> Vec<Fired> {
         let is_over = |(_, site): &mut (u16, AtSite)| {
-            site.count -= u8::from(site.name == name && site.replica.is_none_or(|replica| replica == id));
+            site.count -= u8::from(visited.is_named(site.name) && site.replica.is_none_or(|replica| replica == id));
             site.count == 0
         };
         let fired = self.armed.extract_if(.., is_over);
@@ -161,6 +199,7 @@ impl Sites {
         if site.deed == Deed::Enter {
             return self.note_entry((since, id), situation);
         }
+        *self.tally.visits.entry(site).or_default() += 1;
         if std::mem::replace(&mut self.recent.0, since) != since {
             self.recent.1.clear();
         }
@@ -229,10 +268,10 @@ mod tests {
         let (mut sites, name) = (Sites::default(), Label(5));
         sites.arm(9, AtSite { name, replica: Some(ONE), count: 2, delay: 0 });
         for (id, name) in [(ReplicaId(0), name), (ONE, Label(6)), (ONE, name)] {
-            assert_eq!(sites.fire(id, name), []);
+            assert_eq!(sites.fire(id, &Site::new(name, Deed::Write, true)), []);
         }
         assert_eq!((sites.stops_of(ReplicaId(0)), sites.stops_of(ONE)), (vec![], vec![(name, 1)]));
-        assert_eq!(sites.fire(ONE, name), [Fired { action: 9, delay: 0, subject: ONE }]);
+        assert_eq!(sites.fire(ONE, &Site::new(name, Deed::Write, true)), [Fired { action: 9, delay: 0, subject: ONE }]);
         assert!(sites.holds(ONE) && !sites.holds(ReplicaId(0)));
         sites.acts(9);
         assert!(!sites.holds(ONE) && sites.stops_of(ONE).is_empty());
@@ -240,8 +279,7 @@ mod tests {
 
     #[test]
     fn a_visit_counts_from_the_last_time_that_an_input_can_express() {
-        let (mut sites, site) =
-            (Sites::default(), Site { name: Label(5), deed: Deed::Write, is_before: false, line: None });
+        let (mut sites, site) = (Sites::default(), Site::new(Label(5), Deed::Write, false));
         for at in [0, 1, TIME_UNIT, TIME_UNIT + 1, TIME_UNIT + 2] {
             sites.note((at, ONE), site, Label(0));
         }
@@ -251,7 +289,7 @@ mod tests {
 
     #[test]
     fn entries_of_functions_leave_room_for_the_other_visits() {
-        let (mut sites, site) = (Sites::default(), |name, deed| Site { name, deed, is_before: true, line: None });
+        let (mut sites, site) = (Sites::default(), |name, deed| Site::new(name, deed, true));
         for name in 1..=2 * ENTRIES_MAX as u32 {
             sites.note((1, ONE), site(Label(name), Deed::Enter), Label(0));
         }

@@ -76,7 +76,7 @@ impl Taken {
         let deeds: Vec<_> = deeds.chain(sent().map(|kind| format!("sends {kind:?}"))).collect();
         let deeds = if deeds.is_empty() { String::new() } else { format!(" ({})", deeds.join(", ")) };
         let deed = Deed::Step { sends: sent().map(|kind| 1 << kind as u32).sum() };
-        Site { name: Label::of(&format!("after {}{deeds}", self.step)), deed, is_before: false, line: None }
+        Site::new(Label::of(&format!("after {}{deeds}", self.step)), deed, false)
     }
 }
 

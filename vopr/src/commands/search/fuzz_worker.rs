@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use engine::base::error::Error;
-use engine::search::fuzzing::worker::{self, Judging, Options};
+use engine::search::fuzzing::worker::{Judging, Options};
 use engine::search::sharing::inbox::Inbox;
 use sim::observers::coverage::Goal;
 
@@ -54,6 +54,9 @@ pub(crate) struct Arguments {
     /// Whether others add to the corpus at the same time
     #[arg(long)]
     shared: bool,
+    /// End at the first violation
+    #[arg(long)]
+    stop_on_first: bool,
     /// The file with the campaign's part of the search, if it shares a store
     #[arg(long)]
     focus: Option<PathBuf>,
@@ -97,5 +100,11 @@ pub(crate) fn run(arguments: Arguments) -> Result<u8, Error> {
         shared,
         known: Vec::new(),
     };
-    worker::work_sharing(&options, Judging { found, known, megabytes }, inbox, libfuzzer::drive)
+    engine::__private::work(
+        &options,
+        Judging { found, known, megabytes },
+        inbox,
+        arguments.stop_on_first,
+        libfuzzer::drive,
+    )
 }

@@ -1,11 +1,11 @@
 //! The faults that a search tries at a site: the columns of its table.
 
-use scenarios::__private::{admits, roster_of};
+use scenarios::__private::{admits, nodes_of, roster_of};
 use scenarios::{Draw, FAILOVER, Scenario};
-use sim::__private::{Deed, Named, Site};
-use sim::base::time::MILLISECOND;
+use sim::__private::{AtSite, Deed, Named, Site};
+use sim::base::time::{MICROSECOND, MILLISECOND};
 use sim::protocol::observation::Fault;
-use sim::{ActionKind, Lie, MessageKind, ReplicaSet, Target, Time};
+use sim::{Action, ActionKind, Lie, MessageKind, ReplicaSet, Target, Time};
 
 use super::super::aimed::shaped;
 
@@ -38,14 +38,30 @@ pub(super) struct Column {
     /// Among pairs that were tried equally often, those of this fault are chosen in proportion to this number.
     pub weight: u64,
     spot: Spot,
-    pub make: Make,
+    make: Make,
+    /// Whether its second action comes in the middle of the first.
+    is_staggered: bool,
     /// What the palette of a run's scenario has to allow. At the sites of servers, the palette does not count.
     needs: Option<ActionKind>,
 }
 
 impl Column {
     fn new(name: &str, weight: u64, spot: Spot, make: Make) -> Column {
-        Column { name: name.into(), weight, spot, make, needs: None }
+        Column { name: name.into(), weight, spot, make, is_staggered: false, needs: None }
+    }
+
+    /// Draws the fault for a visit to a site.
+    pub fn actions(&self, site: &Site, mut visit: AtSite, scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+        // A client on the node's machine would lose power before it has read its reply.
+        if site.deed == Deed::Local && !site.is_before && draw.chance(75) {
+            visit.delay = MICROSECOND;
+        }
+        let action = |what: ActionKind| {
+            let when = visit.into();
+            visit.delay += what.duration().filter(|_| self.is_staggered).unwrap_or(0) / 2;
+            Action { when, what }
+        };
+        (self.make)(draw, scenario).into_iter().map(action).collect()
     }
 
     /// Whether the fault has to begin before the step of its site.
@@ -92,8 +108,13 @@ pub fn damage(target: Target, record: u64, draw: &mut Draw) -> ActionKind {
     }
 }
 
-fn either(draw: &mut Draw) -> Time {
-    if draw.chance(50) { short(draw) } else { long(draw) }
+/// A short time, a long one, or one around the timeouts of the other nodes.
+fn any_time(draw: &mut Draw) -> Time {
+    match draw.below(5) {
+        0 | 1 => short(draw),
+        2 => draw.between(FAILOVER / 8, FAILOVER * 3 / 2),
+        _ => long(draw),
+    }
 }
 
 /// The faults that one of the scenarios admits.
@@ -160,7 +181,7 @@ fn of_library(scenarios: &[Scenario]) -> Vec<Column> {
     all
 }
 
-fn of_calls() -> [Column; 7] {
+fn of_calls() -> [Column; 8] {
     use Deed::{Change, Create, Enter, Local, Message, Open, Stream, Sync, Write};
     let before = Spot::Before;
     // On Linux, a write is mostly short because the disk has become full.
@@ -168,17 +189,38 @@ fn of_calls() -> [Column; 7] {
         let both = [Named::ShortWrite { target: NODE }, Named::NoSpace { target: NODE }].map(ActionKind::from);
         both[..draw.between(1, 2) as usize].to_vec()
     };
+    // The other threads need work in order to overtake it.
+    let held = |draw: &mut Draw, scenario: &Scenario| {
+        let rush = Named::Rush { target: NODE, count: draw.between(1, 4) as u32 }.into();
+        let mut all = vec![Named::HoldThread { target: NODE, duration: any_time(draw) }.into()];
+        all.extend((draw.chance(50) && admits(scenario, &rush)).then_some(rush));
+        all
+    };
+    // This shows what the other threads promise before the call is made.
+    let held_until_crash = |draw: &mut Draw, _: &Scenario| {
+        vec![
+            Named::HoldThread { target: NODE, duration: draw.magnitude(4 * MILLISECOND, 6) }.into(),
+            ActionKind::Crash { target: NODE, down: short(draw) },
+        ]
+    };
     [
         column("ENOSPC", 8, before(&[Write, Create]), |_| Named::NoSpace { target: NODE }.into()),
         column("EIO", 8, before(&[Write, Sync, Create, Change]), |_| Named::IoError { target: NODE }.into()),
         Column::new("short write", 8, before(&[Write]), Box::new(short_write)),
-        column("held thread", 4, before(&[Open, Write, Sync, Create, Change, Stream, Message, Local, Enter]), |draw| {
-            Named::HoldThread { target: NODE, duration: either(draw) }.into()
-        }),
+        Column::new(
+            "held thread",
+            4,
+            before(&[Open, Write, Sync, Create, Change, Stream, Message, Local, Enter]),
+            Box::new(held),
+        ),
+        Column {
+            is_staggered: true,
+            ..Column::new("held until a power failure", 6, before(&[Write, Sync, Change]), Box::new(held_until_crash))
+        },
         // TCP would only send it again.
         column("lost message", 4, before(&[Message]), |_| Named::DropMessage { target: NODE }.into()),
         column("late message", 4, before(&[Message, Stream]), |draw| {
-            Named::DelayMessage { target: NODE, duration: either(draw) }.into()
+            Named::DelayMessage { target: NODE, duration: any_time(draw) }.into()
         }),
         column("reset", 4, before(&[Stream]), |_| Named::ResetConnection { target: NODE }.into()),
     ]
@@ -186,8 +228,15 @@ fn of_calls() -> [Column; 7] {
 
 fn of_nodes() -> [Column; 12] {
     let (after, of_follower) = (Spot::After, Spot::AfterFollower);
+    // If no other node can notice, a long downtime only uses up the run.
+    let crash = |draw: &mut Draw, scenario: &Scenario| {
+        vec![ActionKind::Crash {
+            target: NODE,
+            down: if nodes_of(scenario) > 1 { any_time(draw) } else { short(draw) },
+        }]
+    };
     [
-        column("power failure", 8, Spot::Anywhere, |draw| ActionKind::Crash { target: NODE, down: either(draw) }),
+        Column::new("power failure", 8, Spot::Anywhere, Box::new(crash)),
         column("power failure of all", 2, after, |draw| ActionKind::PowerLoss { down: short(draw) }),
         column("kill", 2, after, |_| Named::Restart { target: NODE }.into()),
         column("SIGTERM", 1, after, |_| Named::Terminate { target: NODE }.into()),
@@ -207,7 +256,10 @@ fn of_nodes() -> [Column; 12] {
             target: NODE,
             micros: draw.pick(&[-1_000, 1_000]) * draw.magnitude(250, 7) as i32,
         }),
-        column("crash of the leader", 2, of_follower, |draw| ActionKind::Crash { target: LEADER, down: either(draw) }),
+        column("crash of the leader", 2, of_follower, |draw| ActionKind::Crash {
+            target: LEADER,
+            down: any_time(draw),
+        }),
         column("isolation of the leader", 2, of_follower, |draw| ActionKind::Isolate {
             target: LEADER,
             duration: long(draw),

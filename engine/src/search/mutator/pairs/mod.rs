@@ -1,21 +1,26 @@
 //! The table of sites and faults. The search takes a pair that it has tried least, returns to a run that came to the site, and
 //! injects that one fault there. The sites behind the fault join the table, and get their turn since they are untried.
+//! A run of servers can also try many pairs (`batch.rs`).
 
+mod batch;
+mod frequencies;
 pub(super) mod menu;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
-use sim::__private::{Deed, Named, Site, SiteVisit, Situation};
+use sim::__private::{AtSite, Deed, Named, Site, SiteHit, SiteTally, SiteVisit, Situation};
 use sim::base::time::MILLISECOND;
 use sim::observers::outcomes::ActionOutcome;
 use sim::plan::codec;
+use sim::plan::detail::TIME_UNIT;
 use sim::{Action, ActionKind, Plan, Target, Time, When};
 
 use super::focus::Focus;
-use super::{BRANCHED_MAX, by_weight, is_branch, open_ended};
+use super::{BRANCHED_MAX, by_weight, is_branch, open_ended, traffic};
 use crate::campaigns::pairs::{Ledger, Row};
+use frequencies::Frequencies;
 use menu::Column;
 
 /// A server may put anything into its log lines and file names, so the table is bounded. Functions get as many rows again.
@@ -33,16 +38,28 @@ const DOOMED: u16 = 100;
 /// The sample of a row's visits counts as at most so many, so that later runs still get into it.
 const MEMORY: u64 = 8;
 
+/// No more sites share the turns of one moment.
+const CROWD_MAX: u64 = 256;
+
 /// A visit in the run of an input.
 #[derive(Clone)]
 struct Place {
     input: Rc<[u8]>,
     visit: SiteVisit,
+    /// Where the actions of that run became due; `None` for a library.
+    hits: Option<Rc<[SiteHit]>>,
     /// Whether a load has begun before the visit.
     is_in_load: bool,
 }
 
 impl Place {
+    /// A plan that leads to the visit.
+    fn plan(&self) -> Plan {
+        let mut plan = open_ended(&self.input);
+        self.hits.iter().for_each(|hits| drop_waiting(&mut plan.actions, hits, self.visit.since + TIME_UNIT));
+        plan
+    }
+
     /// An early visit after few faults is preferred: its run is short, and a failure there is easy to read.
     fn weight(&self) -> u64 {
         let cost = (self.visit.since + FAILOVER * (1 + Time::from(self.visit.faults))) / MILLISECOND;
@@ -55,6 +72,8 @@ struct Known {
     /// A random one of its visits, and the sum of their weights.
     place: Place,
     weights: u64,
+    /// How many visits a node makes at the moment of a visit to it: their sum, and the number of such moments.
+    crowds: (u64, u64),
     /// The columns that fit, each with the tries that the ledger does not have.
     columns: BTreeMap<usize, u32>,
     /// All its tries, when the ledger was last asked.
@@ -94,36 +113,70 @@ pub(super) struct Pairs {
     pub ledger: Ledger,
     pub focus: Focus,
     last: Option<Attempt>,
+    /// The triggers of the batch that was made last, each with its column.
+    last_batch: Vec<(When, usize)>,
+    frequencies: Frequencies,
 }
 
 impl Pairs {
     /// `None` if no fault can be aimed at a site in these scenarios.
     pub fn new(choice: &Choice) -> Option<Pairs> {
         let columns = menu::columns(choice.scenarios());
-        let (known, ledger, focus) = Default::default();
-        (!columns.is_empty()).then_some(Pairs { columns, known, rows: [0; 2], ledger, focus, last: None })
+        let (known, ledger, focus, last, last_batch, frequencies) = Default::default();
+        (!columns.is_empty()).then_some(Pairs {
+            columns,
+            known,
+            rows: [0; 2],
+            ledger,
+            focus,
+            last,
+            last_batch,
+            frequencies,
+        })
     }
 
-    /// Takes in the visits of a run.
-    pub fn meet(&mut self, choice: &Choice, input: &[u8], visits: impl Iterator<Item = SiteVisit>, has_passed: bool) {
+    /// Takes in the visits of a run. Only a run of servers has a tally.
+    pub fn meet(
+        &mut self,
+        choice: &Choice,
+        input: &[u8],
+        (visits, tally): (impl Iterator<Item = SiteVisit>, Option<&SiteTally>),
+        has_passed: bool,
+    ) {
         let plan = open_ended(input);
+        let (hits, scenario) = (tally.map(|tally| Rc::from(&tally.hits[..])), choice.pick(plan.scenario));
+        // Runs with a branch share their first parts, and are shorter.
+        let of_whole_run = tally.filter(|_| !plan.actions.iter().any(|it| is_branch(it) || traffic::is_costly(it)));
+        of_whole_run.inspect(|tally| self.frequencies.add(scenario.name, tally));
         // A further branch would wait for one whose time is not known.
         let is_triggered = |action: &Action| is_branch(action) && !matches!(action.when, When::At(_));
         // After `Linger`, the times of visits are not those of the plan. Preemptions would make each later try costly.
         let is_costly = |it: &Action| matches!(Named::of(&it.what), Some(Named::Linger { .. } | Named::Preempt { .. }));
-        if plan.actions.len() + ADDED_MAX > BRANCHED_MAX
+        if of_whole_run.is_none() && plan.actions.len() + ADDED_MAX > BRANCHED_MAX
             || plan.actions.iter().any(|it| is_triggered(it) || is_costly(it))
         {
             return;
         }
         let loads = plan.actions.iter().filter(|action| Named::is_lengthy(&action.what));
         let load_at = loads.map(|load| if let When::At(at) = load.when { at } else { 0 }).min();
-        let heal_at = choice.pick(plan.scenario).drawn(plan.seed).config.heal_at;
+        let heal_at = scenario.drawn(plan.seed).config.heal_at;
         let mut draw = Draw::new(crc32fast::hash(input).into(), "places");
         let input = Rc::<[u8]>::from(input);
-        for visit in visits.filter(|visit| visit.since + AFTERMATH < heal_at) {
+        let visits: Vec<_> = visits.filter(|visit| visit.since + AFTERMATH < heal_at).collect();
+        let moment = |it: &SiteVisit| (it.since, it.at_site.replica, it.situation.site.deed == Deed::Enter);
+        let mut crowds = BTreeMap::new();
+        for visit in visits.iter().filter(|_| tally.is_some()) {
+            *crowds.entry(moment(visit)).or_default() += 1;
+        }
+        for visit in visits {
+            let crowd = crowds.get(&moment(&visit)).copied().unwrap_or(CROWD_MAX);
             let visit = SiteVisit { faults: visit.faults.saturating_add(if has_passed { 0 } else { DOOMED }), ..visit };
-            let place = Place { input: input.clone(), visit, is_in_load: load_at.is_some_and(|at| at <= visit.since) };
+            let place = Place {
+                input: input.clone(),
+                visit,
+                hits: hits.clone(),
+                is_in_load: load_at.is_some_and(|at| at <= visit.since),
+            };
             if let Some(known) = self.known.get_mut(&visit.situation) {
                 known.weights = known.weights.min(MEMORY * known.place.weight()) + place.weight();
                 if draw.below(known.weights) < place.weight() {
@@ -132,6 +185,7 @@ impl Pairs {
             } else if self.rows[usize::from(visit.situation.site.deed == Deed::Enter)] < ROWS_MAX {
                 self.add_row(place);
             }
+            self.known.entry(visit.situation).and_modify(|it| it.crowds = (it.crowds.0 + crowd, it.crowds.1 + 1));
         }
     }
 
@@ -142,7 +196,7 @@ impl Pairs {
         let columns: BTreeMap<_, _> = fitting().map(|(number, _)| (number, 0)).collect();
         if !columns.is_empty() {
             self.ledger.meet(Row::from(&situation), fitting().map(|(_, column)| column.name.clone()).collect());
-            self.known.insert(situation, Known { weights: place.weight(), place, columns, tries: 0 });
+            self.known.insert(situation, Known { weights: place.weight(), place, crowds: (0, 0), columns, tries: 0 });
             self.rows[usize::from(situation.site.deed == Deed::Enter)] += 1;
             self.tries_at(&situation);
         }
@@ -152,26 +206,34 @@ impl Pairs {
     /// for the next round.
     pub fn count_try(&mut self, input: &[u8], outcomes: &[ActionOutcome]) {
         let Some(last) = self.last.as_ref().filter(|last| last.input == input) else { return };
-        let situation = last.place.visit.situation;
-        let has_hit = matches!(outcomes.iter().nth_back(last.behind), Some(ActionOutcome::Done { .. }));
-        if !(has_hit && self.ledger.add_try(Row::from(&situation), &self.columns[last.column].name))
+        self.count(last.place.visit.situation, last.column, outcomes.iter().nth_back(last.behind));
+    }
+
+    fn count(&mut self, situation: Situation, column: usize, outcome: Option<&ActionOutcome>) {
+        let has_hit = matches!(outcome, Some(ActionOutcome::Done { .. }));
+        if !(has_hit && self.ledger.add_try(Row::from(&situation), &self.columns[column].name))
             && let Some(known) = self.known.get_mut(&situation)
         {
-            known.columns.entry(last.column).and_modify(|tries| *tries += 1);
+            known.columns.entry(column).and_modify(|tries| *tries += 1);
         }
         self.tries_at(&situation);
     }
 
     /// The tries of each column of a row, with those of other workers.
-    fn tries_at(&mut self, situation: &Situation) -> Vec<(usize, u32)> {
-        let Some(known) = self.known.get_mut(situation) else { return Vec::new() };
+    fn tries_of(&self, situation: &Situation) -> Vec<(usize, u32)> {
+        let Some(known) = self.known.get(situation) else { return Vec::new() };
         let counted = self.ledger.rows().get(&Row::from(situation));
         let all = |(column, own): (&usize, &u32)| {
             let counted = counted.and_then(|tries| tries.get(&self.columns[*column].name));
             (*column, own.saturating_add(*counted.unwrap_or(&0)))
         };
-        let tries: Vec<_> = known.columns.iter().map(all).collect();
-        known.tries = tries.iter().map(|(_, tries)| u64::from(*tries)).sum();
+        known.columns.iter().map(all).collect()
+    }
+
+    /// The same, and the row remembers their sum.
+    fn tries_at(&mut self, situation: &Situation) -> Vec<(usize, u32)> {
+        let tries = self.tries_of(situation);
+        self.known.entry(*situation).and_modify(|known| known.tries = tries.iter().map(|it| u64::from(it.1)).sum());
         tries
     }
 
@@ -209,7 +271,7 @@ impl Pairs {
                 }
                 continue;
             }
-            let mut plan = open_ended(&place.input);
+            let mut plan = place.plan();
             let scenario = choice.pick(plan.scenario).drawn(plan.seed);
             let allowed = || tries.iter().filter(|(column, _)| self.columns[*column].is_allowed_in(&scenario));
             let fewest = allowed().map(|(_, tries)| *tries).min();
@@ -235,8 +297,24 @@ impl Pairs {
         let kinds: BTreeSet<_> = open().map(|(situation, _)| kind_of(&situation.site)).collect();
         let kind = *kinds.iter().nth(draw.below(kinds.len() as u64) as usize)?;
         let rows = open().filter(|(situation, _)| kind_of(&situation.site) == kind);
-        by_weight(rows.map(|(at, known)| (known, known.left() * self.focus.weight_of_site(at.site.name))), draw)
+        by_weight(rows.map(|(_, known)| (known, known.left() * self.weight_of(known))), draw)
     }
+
+    /// The sites of one moment share their turns. A server that starts passes dozens at once, and a fault does much the same at each.
+    fn weight_of(&self, Known { place, crowds, .. }: &Known) -> u64 {
+        CROWD_MAX / (crowds.0 / crowds.1).clamp(4, CROWD_MAX)
+            * self.focus.weight_of_site(place.visit.situation.site.name)
+    }
+}
+
+/// Removes the actions that still wait at their sites at this time of a run of servers. The run stays the same until then.
+pub fn drop_waiting(actions: &mut Vec<Action>, hits: &[SiteHit], time: Time) {
+    let was_due = |when| hits.iter().any(|hit| hit.when == when && hit.at <= time);
+    actions.retain(|action| AtSite::of(&action.when).is_none() || was_due(action.when));
+}
+
+fn duration_of(fault: &[Action]) -> Time {
+    fault.iter().filter_map(|action| action.what.duration()).max().unwrap_or(FAILOVER)
 }
 
 fn kind_of(site: &Site) -> (Deed, bool) {
@@ -250,100 +328,22 @@ fn add_fault(plan: &mut Plan, scenario: &Scenario, place: &Place, column: &Colum
     let is_later = |action: &Action| is_branch(action) && matches!(action.when, When::At(at) if at > visit.since);
     plan.actions.truncate(plan.actions.iter().position(is_later).unwrap_or(usize::MAX));
     plan.actions.push(Action { when: When::At(visit.since), what: ActionKind::Branch { draws: 0 } });
-    let (first, faults) = (plan.actions.len(), (column.make)(draw, scenario));
-    for mut what in faults.iter().copied() {
-        let node = visit.at_site.replica.filter(|_| column.precedes());
-        what.target_mut().into_iter().zip(node).for_each(|(target, id)| *target = Target::Replica(id));
-        plan.actions
-            .push(Action { when: if node.is_some() { When::At(visit.since) } else { visit.at_site.into() }, what });
+    let (first, mut fault) = (plan.actions.len(), column.actions(&visit.situation.site, visit.at_site, scenario, draw));
+    if let Some(node) = visit.at_site.replica.filter(|_| column.precedes()) {
+        for Action { when, what } in &mut fault {
+            *when = When::At(visit.since);
+            what.target_mut().into_iter().for_each(|target| *target = Target::Replica(node));
+        }
     }
+    plan.actions.extend(&fault);
     // What is left of the load would cost as much as the way to the site.
     let no_load = Action { when: visit.at_site.into(), what: Named::Load { count: 0 }.into() };
     plan.actions.extend(place.is_in_load.then_some(no_load));
-    let lasts = faults.iter().filter_map(ActionKind::duration).max().unwrap_or(FAILOVER);
-    let heal = visit.since + lasts + draw.magnitude(AFTERMATH, 2);
+    let heal = visit.since + duration_of(&fault) + draw.magnitude(AFTERMATH, 2);
     let is_early = heal < scenario.config.heal_at;
     plan.actions.extend(is_early.then_some(Action { when: When::At(heal), what: ActionKind::Heal }));
     plan.actions.len().saturating_sub(first + 1)
 }
 
 #[cfg(test)]
-mod tests {
-    use scenarios::__private::{Roster, with_roster};
-    use scenarios::Layout;
-    use sim::__private::{AtSite, Label};
-    use sim::protocol::observation::Fault;
-
-    use super::*;
-
-    fn choice(lacks: &[Fault]) -> Choice {
-        let lacks = lacks.iter().map(|fault| (*fault, "")).collect();
-        let layout = &*Box::leak(Box::new(Layout { nodes: Some(3), lacks, ..Layout::default() }));
-        let roster = &*Box::leak(Box::new(Roster::default()));
-        Choice::of_neutral(|scenario| Some(with_roster(scenario.in_layout(layout), Some(roster)))).unwrap()
-    }
-
-    fn visit(name: u32, is_before: bool) -> SiteVisit {
-        let site = Site { name: Label(name), deed: Deed::Write, is_before, line: None };
-        let at_site = AtSite { name: site.name, replica: None, count: 1, delay: 0 };
-        SiteVisit { situation: Situation { site, role: Label(0) }, since: MILLISECOND, at_site, faults: 0 }
-    }
-
-    /// Makes a plan, and reports that its actions have ended so.
-    fn attempt(pairs: &mut Pairs, choice: &Choice, seed: u64, outcome: ActionOutcome) -> Plan {
-        let plan = pairs.plan(choice, &mut Draw::new(seed, "")).unwrap();
-        pairs.count_try(&codec::encode(&plan), &vec![outcome; plan.actions.len()]);
-        plan
-    }
-
-    const DONE: ActionOutcome = ActionOutcome::Done { at: 0, event: 0, target: None };
-
-    #[test]
-    fn no_pair_is_tried_twice_before_each_was_tried_and_new_sites_come_first() {
-        let choice = choice(&[]);
-        let mut pairs = Pairs::new(&choice).unwrap();
-        pairs.meet(&choice, &[], [visit(1, true), visit(2, false)].into_iter(), true);
-        let all = pairs.ledger.extent().all;
-        for tried in 1..=all {
-            attempt(&mut pairs, &choice, tried as u64, DONE);
-            assert_eq!(pairs.ledger.extent().tried, tried);
-        }
-        pairs.meet(&choice, &[], [visit(3, false)].into_iter(), true);
-        let plan = attempt(&mut pairs, &choice, 0, DONE);
-        assert_eq!(AtSite::of(&plan.actions[1].when).map(|site| site.name), Some(Label(3)));
-    }
-
-    #[test]
-    fn a_kind_of_site_with_few_rows_gets_as_many_turns_as_one_with_many() {
-        let choice = choice(&[]);
-        let mut pairs = Pairs::new(&choice).unwrap();
-        pairs.meet(&choice, &[], (1..=500).map(|name| visit(name, false)).chain([visit(0, true)]), true);
-        let is_rare =
-            |seed: &u64| pairs.next_row(false, &mut Draw::new(*seed, "")).unwrap().place.visit.situation.site.is_before;
-        assert!((30..70).contains(&(0..100).filter(is_rare).count()));
-    }
-
-    #[test]
-    fn a_fault_that_has_not_taken_place_is_not_counted_and_holds_up_no_other() {
-        let choice = choice(&[]);
-        let mut pairs = Pairs::new(&choice).unwrap();
-        pairs.meet(&choice, &[], [visit(1, true)].into_iter(), true);
-        let all = pairs.ledger.extent().all;
-        let faults =
-            (0..all as u64).map(|seed| attempt(&mut pairs, &choice, seed, ActionOutcome::NotDue).actions[1].what);
-        let kinds: Vec<_> = faults.map(|what| std::mem::discriminant(&Named::of(&what).unwrap())).collect();
-        assert!(all == 4 && (1..all).all(|place| !kinds[..place].contains(&kinds[place])));
-        assert_eq!(pairs.ledger.extent().tried, 0);
-    }
-
-    #[test]
-    fn only_faults_that_the_cluster_promises_and_the_target_has_are_columns() {
-        let names =
-            |choice: &Choice| menu::columns(choice.scenarios()).into_iter().map(|it| it.name).collect::<Vec<_>>();
-        let (all, fewer) = (choice(&[]), names(&choice(&[Fault::DiskError, Fault::DiskFull])));
-        let lost: Vec<_> = names(&all).into_iter().filter(|name| !fewer.contains(name)).collect();
-        assert_eq!(lost, ["ENOSPC", "EIO", "short write"]);
-        let kill = all.scenarios().iter().find(|scenario: &&Scenario| scenario.name == "kill").unwrap();
-        assert_eq!(names(&Choice::only(kill.clone())), ["late message", "kill", "SIGTERM"]);
-    }
-}
+mod tests;

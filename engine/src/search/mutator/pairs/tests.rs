@@ -1,0 +1,138 @@
+//! Tests of the table, on visits that are made up.
+
+use scenarios::__private::{Roster, with_roster};
+use scenarios::Layout;
+use sim::__private::{AtSite, Label};
+use sim::protocol::observation::Fault;
+
+use super::*;
+
+fn choice(lacks: &[Fault]) -> Choice {
+    let lacks = lacks.iter().map(|fault| (*fault, "")).collect();
+    let layout = &*Box::leak(Box::new(Layout { nodes: Some(3), lacks, ..Layout::default() }));
+    let roster = &*Box::leak(Box::new(Roster::default()));
+    Choice::of_neutral(|scenario| Some(with_roster(scenario.in_layout(layout), Some(roster)))).unwrap()
+}
+
+fn visit(name: u32, is_before: bool) -> SiteVisit {
+    let site = Site::new(Label(name), Deed::Write, is_before);
+    let at_site = AtSite { name: site.name, replica: None, count: 1, delay: 0 };
+    SiteVisit { situation: Situation { site, role: Label(0) }, since: MILLISECOND, at_site, faults: 0 }
+}
+
+/// Makes a plan, and reports that its actions have ended so.
+fn attempt(pairs: &mut Pairs, choice: &Choice, seed: u64, outcome: ActionOutcome) -> Plan {
+    let plan = pairs.plan(choice, &mut Draw::new(seed, "")).unwrap();
+    pairs.count_try(&codec::encode(&plan), &vec![outcome; plan.actions.len()]);
+    plan
+}
+
+const DONE: ActionOutcome = ActionOutcome::Done { at: 0, event: 0, target: None };
+
+#[test]
+fn no_pair_is_tried_twice_before_each_was_tried_and_new_sites_come_first() {
+    let choice = choice(&[]);
+    let mut pairs = Pairs::new(&choice).unwrap();
+    pairs.meet(&choice, &[], ([visit(1, true), visit(2, false)].into_iter(), None), true);
+    let all = pairs.ledger.extent().all;
+    for tried in 1..=all {
+        attempt(&mut pairs, &choice, tried as u64, DONE);
+        assert_eq!(pairs.ledger.extent().tried, tried);
+    }
+    pairs.meet(&choice, &[], ([visit(3, false)].into_iter(), None), true);
+    let plan = attempt(&mut pairs, &choice, 0, DONE);
+    assert_eq!(AtSite::of(&plan.actions[1].when).map(|site| site.name), Some(Label(3)));
+}
+
+#[test]
+fn a_kind_of_site_with_few_rows_gets_as_many_turns_as_one_with_many() {
+    let choice = choice(&[]);
+    let mut pairs = Pairs::new(&choice).unwrap();
+    pairs.meet(&choice, &[], ((1..=500).map(|name| visit(name, false)).chain([visit(0, true)]), None), true);
+    let is_rare =
+        |seed: &u64| pairs.next_row(false, &mut Draw::new(*seed, "")).unwrap().place.visit.situation.site.is_before;
+    assert!((30..70).contains(&(0..100).filter(is_rare).count()));
+}
+
+#[test]
+fn a_fault_that_has_not_taken_place_is_not_counted_and_holds_up_no_other() {
+    let choice = choice(&[]);
+    let mut pairs = Pairs::new(&choice).unwrap();
+    pairs.meet(&choice, &[], ([visit(1, true)].into_iter(), None), true);
+    let all = pairs.ledger.extent().all;
+    let mut columns = BTreeSet::new();
+    for seed in 0..all as u64 {
+        attempt(&mut pairs, &choice, seed, ActionOutcome::NotDue);
+        columns.insert(pairs.last.as_ref().unwrap().column);
+    }
+    assert_eq!((all, columns.len()), (5, 5));
+    assert_eq!(pairs.ledger.extent().tried, 0);
+}
+
+#[test]
+fn only_faults_that_the_cluster_promises_and_the_target_has_are_columns() {
+    let names = |choice: &Choice| menu::columns(choice.scenarios()).into_iter().map(|it| it.name).collect::<Vec<_>>();
+    let (all, fewer) = (choice(&[]), names(&choice(&[Fault::DiskError, Fault::DiskFull])));
+    let lost: Vec<_> = names(&all).into_iter().filter(|name| !fewer.contains(name)).collect();
+    assert_eq!(lost, ["ENOSPC", "EIO", "short write"]);
+    let kill = all.scenarios().iter().find(|scenario: &&Scenario| scenario.name == "kill").unwrap();
+    assert_eq!(names(&Choice::only(kill.clone())), ["late message", "kill", "SIGTERM"]);
+}
+
+/// A table after one run that has made these visits.
+fn table(choice: &Choice, visits: &[SiteVisit]) -> Pairs {
+    let mut pairs = Pairs::new(choice).unwrap();
+    let tally = SiteTally { visits: visits.iter().map(|it| (it.situation.site, 1)).collect(), hits: Vec::new() };
+    pairs.meet(choice, &[], (visits.iter().copied(), Some(&tally)), true);
+    pairs
+}
+
+fn at_own_moment(name: u32) -> SiteVisit {
+    SiteVisit { since: Time::from(1 + name) * MILLISECOND, ..visit(name, false) }
+}
+
+fn name_of(action: &Action) -> u32 {
+    AtSite::of(&action.when).unwrap().name.0
+}
+
+#[test]
+fn a_batch_counts_only_the_faults_that_have_taken_place() {
+    let choice = choice(&[]);
+    let mut pairs = table(&choice, &(1..50).map(at_own_moment).collect::<Vec<_>>());
+    let mut batches = (0..).map(|seed| pairs.batch(&choice.scenarios()[0], &mut Draw::new(seed, "")));
+    let mut actions = batches.find(|actions| actions.len() > 8).unwrap();
+    actions.dedup_by_key(|action| action.when);
+    let hit = |(action, it): (u16, &Action)| SiteHit {
+        action,
+        when: it.when,
+        at: action.into(),
+        situation: visit(name_of(it), false).situation,
+    };
+    let tally = SiteTally { hits: (0..3).zip(&actions).map(hit).collect(), ..SiteTally::default() };
+    pairs.count_batch(&tally, &[DONE, ActionOutcome::NotDue, DONE, DONE]);
+    assert_eq!(pairs.ledger.extent().tried, 2);
+    let first = actions[..2].to_vec();
+    drop_waiting(&mut actions, &tally.hits, 1);
+    assert_eq!(actions, first);
+}
+
+#[test]
+fn the_many_sites_of_one_moment_do_not_fill_the_batches() {
+    let choice = choice(&[]);
+    let visits: Vec<_> = (1..=4).map(at_own_moment).chain((5..200).map(|name| visit(name, false))).collect();
+    let mut pairs = table(&choice, &visits);
+    let batches = (0..100).map(|seed| pairs.batch(&choice.scenarios()[0], &mut Draw::new(seed, "")));
+    let count = batches.filter(|actions| actions.first().is_some_and(|first| name_of(first) <= 4)).count();
+    assert!((35..75).contains(&count), "{count} of 100");
+}
+
+#[test]
+fn a_site_is_expected_in_the_scenarios_that_have_come_to_it() {
+    let (mut frequencies, site) = (Frequencies::default(), visit(1, false).situation.site);
+    for _ in 0..9 {
+        frequencies.add("idle", &SiteTally { visits: [(site, 7)].into(), hits: Vec::new() });
+        frequencies.add("kill", &SiteTally::default());
+    }
+    let percent = |scenario| 100 * frequencies.expected(scenario, &site).chance / frequencies::CERTAIN;
+    assert_eq!((["idle", "kill", "pause"].map(percent), frequencies.expected("kill", &site).visits), ([95, 5, 52], 7));
+}
