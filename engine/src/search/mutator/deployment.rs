@@ -1,5 +1,5 @@
-//! The search of servers. Their runs take a thousand times as long as those of a library, and nearly each reaches a new state, so
-//! states are a poor guide. Most plans come from the table of sites and faults, and most others are random.
+//! The search of servers. Their runs take a thousand times as long as those of a library, so each has to try
+//! something new. Most plans come from the table of sites and faults, and most others are random.
 //! A part of the time goes to costly plans (`traffic.rs`).
 
 use scenarios::__private::{last_heal, roster_of};
@@ -41,16 +41,16 @@ impl Mutator {
         at_site.or_else(|| self.traffic.is_due().then(|| self.traffic.costly(&self.choice, draw))?)
     }
 
-    /// `None` for one plan in ten, or if no site is known.
+    /// `None` for one plan in ten, or if nothing is known yet.
     fn guided(&mut self, draw: &mut Draw) -> Option<Plan> {
         let plan = match draw.below(10) {
             0 => return None,
             1 if self.makes(Change::Fresh) => bare_majority::plan(&self.choice, draw),
-            2 if self.makes(Change::Continue) => self.resumed(draw),
+            2 => self.resumed(draw),
             3 | 4 => self.next_pair(100, draw),
             _ => None,
         };
-        plan.or_else(|| self.batch(draw))
+        plan.or_else(|| self.batch(draw)).or_else(|| self.resumed(draw))
     }
 
     /// Many pairs, on top of the script of a scenario.
@@ -73,6 +73,9 @@ impl Mutator {
 
     /// A plan that resumes from progress that the user has named: a property of the servers, or a step toward the goal.
     fn resumed(&mut self, draw: &mut Draw) -> Option<Plan> {
+        if !self.makes(Change::Continue) {
+            return None;
+        }
         let place = self.frontier.pick(|count| draw.below(count))?;
         // A branch, the new faults and an early heal phase have to fit behind the place.
         let actions = open_ended(&place.input).actions;

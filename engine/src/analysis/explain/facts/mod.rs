@@ -321,7 +321,8 @@ impl<'a> Facts<'a> {
                 let what = own.unwrap_or_else(|| format!("{what}{until}"));
                 let site = AtSite::of(&self.case.actions[usize::from(begun.action)].when);
                 let what = site.map(|site| format!("{what}, {}", format::at_site(site))).unwrap_or(what);
-                let weight = if self.begun_in_all() > 8 { 72 } else { 88 };
+                // Among many faults, one that was aimed at a site is more likely the cause.
+                let weight = if self.begun_in_all() > 8 { if site.is_some() { 73 } else { 72 } } else { 88 };
                 let (number, of) = (begun.action + 1, self.case.actions.len());
                 self.add_sentence(seen, weight, format!("fault, action {number} of {of}: {what}"));
             }

@@ -18,7 +18,7 @@ use sim::plan::detail::TIME_UNIT;
 use sim::{Action, ActionKind, Plan, Target, Time, When};
 
 use super::focus::Focus;
-use super::{BRANCHED_MAX, by_weight, is_branch, open_ended, traffic};
+use super::{BRANCHED_MAX, by_weight, is_branch, open_ended};
 use crate::campaigns::pairs::{Ledger, Row};
 use frequencies::Frequencies;
 use menu::Column;
@@ -145,13 +145,15 @@ impl Pairs {
     ) {
         let plan = open_ended(input);
         let (hits, scenario) = (tally.map(|tally| Rc::from(&tally.hits[..])), choice.pick(plan.scenario));
+        // After `Linger`, the times of visits are not those of the plan. Preemptions would make each later try costly.
+        let is_costly = |it: &Action| matches!(Named::of(&it.what), Some(Named::Linger { .. } | Named::Preempt { .. }));
         // Runs with a branch share their first parts, and are shorter.
-        let of_whole_run = tally.filter(|_| !plan.actions.iter().any(|it| is_branch(it) || traffic::is_costly(it)));
+        let of_whole_run = tally
+            .filter(|_| !plan.actions.iter().any(|it| is_branch(it) || Named::is_lengthy(&it.what) || is_costly(it)));
         of_whole_run.inspect(|tally| self.frequencies.add(scenario.name, tally));
         // A further branch would wait for one whose time is not known.
         let is_triggered = |action: &Action| is_branch(action) && !matches!(action.when, When::At(_));
-        // After `Linger`, the times of visits are not those of the plan. Preemptions would make each later try costly.
-        let is_costly = |it: &Action| matches!(Named::of(&it.what), Some(Named::Linger { .. } | Named::Preempt { .. }));
+
         if of_whole_run.is_none() && plan.actions.len() + ADDED_MAX > BRANCHED_MAX
             || plan.actions.iter().any(|it| is_triggered(it) || is_costly(it))
         {
