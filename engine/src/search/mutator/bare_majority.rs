@@ -22,7 +22,7 @@ pub fn plan(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
         (draw.between(FAILOVER / 8, FAILOVER), draw.between(FAILOVER / 2, 2 * FAILOVER), long(draw));
     let at = |time, what| Action { when: When::At(time), what };
     let mut actions = vec![at(begin, ActionKind::Partition { side: side(behind), duration: lag })];
-    // Few of a node's writes are the only record of something, so several are damaged.
+    // Damage to one write is mostly harmless, so several are damaged.
     actions.extend((0..draw.magnitude(2, 2)).map(|_| at(begin + lag, damage(target, draw.magnitude(4, 4) - 4, draw))));
     actions.push(at(begin + lag, ActionKind::Crash { target, down: short(draw) }));
     actions.push(at(begin + lag, ActionKind::Partition { side: side(rest), duration: away }));

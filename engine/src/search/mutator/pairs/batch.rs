@@ -37,7 +37,7 @@ impl Pairs {
         let percent = draw.pick(&[40, 100]);
         let kinds: Vec<bool> = self.columns.iter().map(|_| draw.chance(percent)).collect();
         let mut candidates = self.candidates(scenario, &kinds);
-        // The faults that are likely to come last from half as long as the run to four times as long, if one adds them up.
+        // A budget for the expected sum of the faults' durations: 0.5 to 4 times the length of the run.
         let mut time_left = CERTAIN * draw.magnitude(scenario.config.heal_at / 2, 3);
         let (mut actions, mut taken) = (Vec::new(), BTreeSet::new());
         while actions.len() < ACTIONS_MAX
@@ -51,7 +51,7 @@ impl Pairs {
             self.last_batch.extend(fault.last().map(|action| (action.when, column)));
             time_left = time_left.saturating_sub(expected.chance * (super::duration_of(&fault) + FAILOVER / 4));
             actions.extend(fault);
-            // A rare site is not to be missed.
+            // With the budget used up, only rarely reached sites still get a fault.
             if time_left == 0 {
                 candidates.retain(|it| it.expected.usual_chance < CERTAIN / 3);
             }
@@ -72,7 +72,7 @@ impl Pairs {
             weight *= expected.visits.min(u8::MAX.into()).isqrt();
             // What is special to this scenario cannot be tried in the others.
             weight = weight / expected.usual_chance * expected.chance;
-            // A fault there is mostly the same as at the next call.
+            // A fault at the entry of a function mostly has the same effect as at the next system call.
             weight /= if site.deed == Deed::Enter { 4 } else { 1 };
             all.push(Candidate { site, expected, weight, columns });
         }

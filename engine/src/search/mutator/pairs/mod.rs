@@ -38,7 +38,7 @@ const DOOMED: u16 = 100;
 /// The sample of a row's visits counts as at most so many, so that later runs still get into it.
 const MEMORY: u64 = 8;
 
-/// No more sites share the turns of one moment.
+/// A row's weight is divided by the number of sites that a node passes at the same moment, up to this number.
 const CROWD_MAX: u64 = 256;
 
 /// A visit in the run of an input.
@@ -72,7 +72,7 @@ struct Known {
     /// A random one of its visits, and the sum of their weights.
     place: Place,
     weights: u64,
-    /// How many visits a node makes at the moment of a visit to it: their sum, and the number of such moments.
+    /// The sum and the count for a mean: how many sites a node passes at the same moment as this one.
     crowds: (u64, u64),
     /// The columns that fit, each with the tries that the ledger does not have.
     columns: BTreeMap<usize, u32>,
