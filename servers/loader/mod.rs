@@ -2,7 +2,8 @@
 //!
 //! It has one real thread, which runs all threads of the program in turn. A seccomp filter turns each system call of the
 //! program into a signal, and Linux does the same for `rdtsc`. The handler saves the thread's registers, answers the call
-//! itself (`threads.rs`) or reports it to vopr, and loads the registers of the next thread.
+//! itself (`threads.rs`) or reports it to vopr, and loads the registers of the next thread. Frequent calls of some programs
+//! come without a signal (`direct.rs`).
 //!
 //! `build.rs` compiles it without a C library. All of it is unsafe by nature. It confines honest programs, and is no defence
 //! against hostile ones.
@@ -10,6 +11,7 @@
 #![allow(unsafe_code)]
 
 mod clocks;
+mod direct;
 mod linux;
 mod processor;
 #[allow(dead_code, reason = "some of it is for vopr")]

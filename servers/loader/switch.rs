@@ -1,7 +1,7 @@
 //! Leaving a thread of the program by a signal, and entering one again.
 
 use core::arch::{asm, naked_asm};
-use core::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
+use core::sync::atomic::{AtomicBool, AtomicPtr, AtomicU64, Ordering::SeqCst};
 
 use super::linux::{call, exit, must, return_from_signal, syscall};
 use super::protocol::register::{EXCEPTION, FLAGS, FS, GS, RAX, RCX, RDX, RIP};
@@ -17,6 +17,11 @@ const CAUGHT: [i32; 6] = [4, SIGTRAP, 7, 8, SIGSEGV, SIGSYS];
 /// The code of a general protection fault.
 const SI_KERNEL: i32 = 0x80;
 
+/// The state of x87, SSE, AVX, MPX, AVX-512 and APX, as far as the processor has them.
+pub const FEATURES: u32 = 0x8_00FF;
+
+/// The context of the thread that was entered last.
+pub static RUNNING: AtomicPtr<Context> = AtomicPtr::new(core::ptr::null_mut());
 /// Whether a thread of the program is running, as opposed to the loader.
 static IN_PROGRAM: AtomicBool = AtomicBool::new(false);
 /// Whether that thread runs only one instruction.
@@ -68,7 +73,6 @@ unsafe extern "C" fn tick(_: i32, _: &Info, frame: &Frame) {
     if LOADER.contains(&frame.registers[RIP]) || IS_STEPPING.load(SeqCst) {
         return;
     }
-    IN_PROGRAM.store(false, SeqCst);
     // SAFETY: only the running thread's context is referenced, and Linux has written the frame.
     unsafe { save(frame, &mut *context(threads::current())) };
     send([report::BUSY, threads::current() as u64, 0], &[]);
@@ -93,7 +97,7 @@ unsafe extern "C" fn trap(signal: i32, info: &Info, frame: &Frame) -> ! {
         LAST_EXCEPTION.iter().zip(EXCEPTION).for_each(|(last, place)| last.store(frame.registers[place], SeqCst));
     }
     // The loader has followed a bad pointer in a call's arguments. vopr will answer with EFAULT.
-    if !IN_PROGRAM.swap(false, SeqCst) {
+    if !IN_PROGRAM.load(SeqCst) {
         threads::ask_vopr();
     }
     // SAFETY: only the running thread's context is referenced, and Linux has written the frame.
@@ -136,7 +140,7 @@ unsafe extern "C" fn trap(signal: i32, info: &Info, frame: &Frame) -> ! {
 
 unsafe fn save<'a>(frame: &Frame, context: &'a mut Context) -> &'a mut [u64; 32] {
     context.registers[..23].copy_from_slice(&frame.registers);
-    LAST_EXCEPTION.iter().zip(EXCEPTION).for_each(|(last, place)| context.registers[place] = last.load(SeqCst));
+    leave(&mut context.registers);
     // SAFETY: Linux describes its `xsave` area in bytes 464 to 511 of it: a magic number, and 16 bytes later the size.
     unsafe {
         let word = |offset: usize| frame.extended.add(offset).cast::<[u8; 4]>().read();
@@ -145,14 +149,22 @@ unsafe fn save<'a>(frame: &Frame, context: &'a mut Context) -> &'a mut [u64; 32]
             exit(failure::PROCESSOR);
         }
         context.extended.as_mut_ptr().copy_from_nonoverlapping(frame.extended, bytes);
-        asm!("rdfsbase {}", "rdgsbase {}", out(reg) context.registers[FS], out(reg) context.registers[GS]);
     }
     &mut context.registers
 }
 
-/// Runs the thread of a slot until its next signal.
+/// Notes that the loader is running, and completes the general registers of the thread.
+pub fn leave(registers: &mut [u64; 32]) {
+    IN_PROGRAM.store(false, SeqCst);
+    LAST_EXCEPTION.iter().zip(EXCEPTION).for_each(|(last, place)| registers[place] = last.load(SeqCst));
+    // SAFETY: `start` has checked that the processor has these instructions.
+    unsafe { asm!("rdfsbase {}", "rdgsbase {}", out(reg) registers[FS], out(reg) registers[GS]) };
+}
+
+/// Runs the thread of a slot until its next signal or system call.
 pub fn enter(slot: usize) -> ! {
     IN_PROGRAM.store(true, SeqCst);
+    RUNNING.store(context(slot), SeqCst);
     // SAFETY: the loader never comes back to its stack.
     unsafe { load(context(slot)) }
 }
@@ -160,8 +172,7 @@ pub fn enter(slot: usize) -> ! {
 #[unsafe(naked)]
 unsafe extern "C" fn load(context: *const Context) -> ! {
     naked_asm!(
-        // The state of x87, SSE, AVX, MPX, AVX-512 and APX, as far as the processor has them.
-        "mov eax, 0x800FF; xor edx, edx; xrstor64 [rdi + 256]",
+        "mov eax, {features}; xor edx, edx; xrstor64 [rdi + 256]",
         "mov rax, [rdi + 8 * {fs}]; wrfsbase rax; mov rax, [rdi + 8 * {gs}]; wrgsbase rax",
         // `iretq` sets the stack, the flags and the instruction pointer at once, without touching the thread's stack.
         "push 0x2B; push [rdi + 120]; push [rdi + 136]; push 0x33; push [rdi + 128]",
@@ -170,6 +181,7 @@ unsafe extern "C" fn load(context: *const Context) -> ! {
         "mov rsi, [rdi + 72]; mov rbp, [rdi + 80]; mov rbx, [rdi + 88]; mov rdx, [rdi + 96]",
         "mov rax, [rdi + 104]; mov rcx, [rdi + 112]; mov rdi, [rdi + 64]",
         "iretq",
+        features = const FEATURES,
         fs = const FS,
         gs = const GS,
     )

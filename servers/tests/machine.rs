@@ -171,6 +171,15 @@ fn a_static_program_reads_a_processor_clock_that_follows_virtual_time() {
 }
 
 #[test]
+fn a_rewritten_call_site_keeps_the_registers_and_is_restarted_after_a_signal() {
+    let (folder, source) = (tempfile::tempdir().unwrap(), concat!(env!("CARGO_MANIFEST_DIR"), "/tests/call_sites.c"));
+    assert!(Command::new("cc").args(["-static", source]).current_dir(&folder).status().unwrap().success());
+    let program = folder.path().join("a.out");
+    assert_eq!(Command::new(&program).output().unwrap().stdout, b"rewritten: 0 0 0\n");
+    assert_eq!(to_its_end(&program, Vec::new(), 1).unwrap(), ["rewritten: 1 1 0", "exit code 0"]);
+}
+
+#[test]
 fn a_thread_may_spin_for_another_that_maps_memory_and_reads_clocks() {
     let folder = tempfile::tempdir().unwrap();
     let source = "#include <pthread.h>

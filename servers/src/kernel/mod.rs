@@ -34,6 +34,7 @@ use sim::Time;
 use sim::base::random::prf;
 use syscalls::Sysno;
 
+use crate::model::Table;
 use crate::model::files::{Files, Inode, Sync};
 use crate::model::network::{Network, Packet};
 use crate::model::timer::Timer;
@@ -339,8 +340,8 @@ pub struct Machine {
     /// The thread whose call is being carried out.
     current: Id,
     last_id: Id,
-    opens: BTreeMap<OpenId, Open>,
-    pipes: BTreeMap<u64, Pipe>,
+    opens: Table<OpenId, Open>,
+    pipes: Table<u64, Pipe>,
     /// Numbers open files and pipes.
     last_object: u64,
     files: Files,
@@ -397,8 +398,8 @@ impl Machine {
             threads: BTreeMap::new(),
             current: 0,
             last_id: FIRST_ID - 1,
-            opens: BTreeMap::new(),
-            pipes: BTreeMap::new(),
+            opens: Table::default(),
+            pipes: Table::default(),
             last_object: 0,
             files,
             has_seen_disk: Cell::new(false),

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use indexmap::map::Entry;
 use rustix::io::Errno;
 
 use super::{Answer, Id, Kind, Machine, Wait};
@@ -152,7 +153,10 @@ impl Machine {
         // Locks may end with it.
         self.retry_all();
         self.opens.entry(id).and_modify(|open| open.references -= 1);
-        let Some((_, open)) = self.opens.extract_if(id..=id, |_, open| open.references == 0).next() else { return };
+        let open = match self.opens.entry(id) {
+            Entry::Occupied(entry) if entry.get().references == 0 => entry.shift_remove(),
+            _ => return,
+        };
         for other in self.opens.values_mut() {
             if let Kind::Epoll(interests) = &mut other.kind {
                 interests.retain(|(_, watched), _| *watched != id);

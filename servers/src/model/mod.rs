@@ -23,3 +23,6 @@ pub(crate) mod ready {
         conditions.into_iter().filter(|(holds, _)| *holds).fold(0, |all, (_, bits)| all | bits)
     }
 }
+
+/// A map for the entries that each poll of an epoll looks up. They stay in the order in which they were added.
+pub(crate) type Table<K, V> = indexmap::IndexMap<K, V, rustc_hash::FxBuildHasher>;

@@ -10,6 +10,7 @@ use rustix::io::Errno;
 use sim::Time;
 use sim::base::random::prf;
 
+use super::Table;
 use super::tcp::{Connection, Phase, Segment, Tuning};
 
 /// The ports that the machine chooses from.
@@ -97,7 +98,7 @@ pub(crate) struct Network {
     ports: BTreeMap<PortId, Port>,
     bindings: u64,
     /// An end stays after it is closed, and answers segments that come late.
-    connections: BTreeMap<End, Connection>,
+    connections: Table<End, Connection>,
     /// The ends that have a deadline, by that deadline.
     timed: BTreeSet<(Time, End)>,
     last_port: u16,

@@ -1,6 +1,7 @@
 //! A real process that runs the loader (`loader/`). It computes only between an order and its report, so whoever waits for each
 //! report runs one thread at a time. It ends with its [`Process`], and with the thread that started it.
 
+mod call_sites;
 mod context;
 mod elf;
 mod maps;
@@ -183,17 +184,22 @@ impl Process {
     /// Reads its memory. The caller bounds the length.
     pub fn read(&self, address: u64, length: usize) -> Result<Vec<u8>, Errno> {
         let mut bytes = vec![0; length];
-        let is_whole = length == 0 || raw::read(self.id, address, &mut bytes).is_ok_and(|it| it == length);
-        if is_whole { Ok(bytes) } else { Err(Errno::FAULT) }
+        self.read_into(address, &mut bytes).map(|()| bytes)
+    }
+
+    pub fn read_into(&self, address: u64, bytes: &mut [u8]) -> Result<(), Errno> {
+        let is_whole = bytes.is_empty() || raw::read(self.id, address, bytes).is_ok_and(|it| it == bytes.len());
+        if is_whole { Ok(()) } else { Err(Errno::FAULT) }
     }
 
     pub fn words<const N: usize>(&self, address: u64) -> Result<[u64; N], Errno> {
-        let bytes = self.read(address, 8 * N)?;
-        Ok(std::array::from_fn(|index| u64::from_le_bytes(bytes.as_chunks().0[index])))
+        let mut bytes = [[0; 8]; N];
+        self.read_into(address, bytes.as_flattened_mut()).map(|()| bytes.map(u64::from_le_bytes))
     }
 
     pub fn integer(&self, address: u64) -> Result<u32, Errno> {
-        Ok(u32::from_le_bytes(self.read(address, 4)?.as_chunks().0[0]))
+        let mut bytes = [0; 4];
+        self.read_into(address, &mut bytes).map(|()| u32::from_le_bytes(bytes))
     }
 
     /// Reads a path, which ends at a zero.

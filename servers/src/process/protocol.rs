@@ -5,6 +5,11 @@
 
 /// The loader's memory, as in `loader/layout.ld`. It begins with the vDSO.
 pub const LOADER: core::ops::Range<u64> = 0x7000_0000..0x7200_0000;
+/// Room for the code to which rewritten call sites jump (`call_sites.rs`). The first stub is the loader's own. It takes the
+/// place of `syscall`, and expects the address behind that instruction in `rcx`.
+pub const STUBS: u64 = 0x7000_1000;
+pub const STUB_BYTES: u64 = 16;
+pub const STUBS_MAX: u64 = 64;
 /// The most threads of a process at one time. Each has a slot, which is its index in the two tables below.
 pub const SLOTS: usize = 4096;
 /// The address of a table with a [`Waiter`] for each slot.

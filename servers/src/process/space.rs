@@ -15,6 +15,7 @@ use libc::{MREMAP_FIXED, MREMAP_MAYMOVE, PROT_READ, PROT_WRITE};
 use rustix::io::Errno;
 
 use super::Process;
+use super::call_sites::CallSites;
 use super::protocol::LOADER;
 
 pub(crate) const PAGE: u64 = 4096;
@@ -83,6 +84,7 @@ pub(crate) struct Space {
     regions: BTreeMap<u64, Region>,
     /// What `brk` has allocated.
     pub heap: Range<u64>,
+    pub call_sites: CallSites,
 }
 
 /// The whole pages from an address on, if a program may map them.
@@ -98,11 +100,16 @@ fn pages(address: u64, length: u64) -> Result<Range<u64>, Errno> {
 
 impl Space {
     pub fn new() -> Result<Space, String> {
-        Ok(Space { process: Process::spawn()?, regions: BTreeMap::new(), heap: 0..0 })
+        Ok(Space { process: Process::spawn()?, regions: BTreeMap::new(), heap: 0..0, call_sites: CallSites::default() })
     }
 
     pub fn fork(&self) -> Result<Space, String> {
-        Ok(Space { process: self.process.fork()?, regions: self.regions.clone(), heap: self.heap.clone() })
+        Ok(Space {
+            process: self.process.fork()?,
+            regions: self.regions.clone(),
+            heap: self.heap.clone(),
+            call_sites: self.call_sites.clone(),
+        })
     }
 
     /// Maps other objects with the same contents in the place of those that are mapped now.

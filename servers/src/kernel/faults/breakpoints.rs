@@ -1,5 +1,6 @@
 //! The breakpoints at the functions of one real process. A copy of the process has the same ones.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use sim::__private::Label;
@@ -89,6 +90,12 @@ impl Breakpoints {
     /// Whether the next instruction of a thread is this entry.
     pub fn is_at(&self, process: &Process, slot: usize, entry: usize) -> bool {
         process.instruction(slot).is_ok_and(|address| self.entry_at(address) == Some(entry))
+    }
+
+    /// Whether a function begins at one of these addresses.
+    pub fn has_entry_in(&mut self, mut range: Range<u64>) -> bool {
+        self.table();
+        range.any(|address| self.entry_at(address).is_some())
     }
 
     fn entry_at(&self, address: u64) -> Option<usize> {

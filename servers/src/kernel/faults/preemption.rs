@@ -29,7 +29,7 @@ pub(in crate::kernel) struct Preemption {
     stepped: Option<(Id, usize)>,
     held: Vec<Id>,
     /// Whether any thread was ever stepped. A program may have saved the trap flag then, and restore it later.
-    has_stepped: bool,
+    pub has_stepped: bool,
 }
 
 impl Machine {
@@ -69,6 +69,8 @@ impl Machine {
             let least = STEPS_MIN << self.draw(31, DOUBLINGS);
             self.preemption.countdowns.push((id, least + self.draw(32, least)));
         }
+        let space = &mut self.image().space;
+        space.call_sites.restore(&space.process).map_err(lost)?;
         let slot = self.thread().slot;
         (self.preemption.stepped, self.preemption.has_stepped) = (Some((id, slot)), true);
         self.memory().set_stepping(slot, true).map_err(lost)
@@ -129,6 +131,6 @@ impl Machine {
     }
 }
 
-fn lost(error: rustix::io::Errno) -> String {
+fn lost(error: impl std::fmt::Display) -> String {
     format!("vopr cannot step a thread of its child process ({error})")
 }

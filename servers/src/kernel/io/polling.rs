@@ -92,8 +92,8 @@ impl Machine {
         }
         let id = self.id_of(epoll)?;
         let (Kind::Epoll(interests), 1..) = (&self.opens[&id].kind, most) else { return Err(Errno::INVAL.into()) };
-        let mut due: Vec<_> = interests.iter().map(|(key, interest)| (*key, self.due(key.1, interest))).collect();
-        due.retain(|(_, (bits, _))| *bits != 0);
+        let all = interests.iter().map(|(key, interest)| (*key, self.due(key.1, interest)));
+        let mut due: Vec<_> = all.filter(|(_, (bits, _))| *bits != 0).collect();
         if due.is_empty() {
             return self.wait(Wait::Ready(vec![(id, IN)]), span).map(|()| 0);
         }
@@ -101,7 +101,7 @@ impl Machine {
         let first = self.draw(3, due.len() as u64) as usize;
         due.rotate_left(first);
         due.truncate(most as usize);
-        let mut events = Vec::new();
+        let mut events = Vec::with_capacity(12 * due.len());
         for (key, (bits, edges)) in &due {
             self.interests(epoll)?.entry(*key).and_modify(|interest| {
                 (interest.reported, interest.is_spent) = (Some(*edges), interest.bits & libc::EPOLLONESHOT as u32 != 0);

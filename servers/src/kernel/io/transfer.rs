@@ -230,7 +230,9 @@ impl Machine {
             }
             let mut bytes = Vec::new();
             for part in transfer.window(before, TRANSFER_MAX) {
-                bytes.extend(self.memory().read(part.address, part.length)?);
+                let start = bytes.len();
+                bytes.resize(start + part.length, 0);
+                self.memory().read_into(part.address, &mut bytes[start..])?;
             }
             let count = match self.put(fd, transfer, &bytes) {
                 Err(Stop::Error(Errno::AGAIN)) => self.block(fd, OUT, transfer.must_not_wait()),

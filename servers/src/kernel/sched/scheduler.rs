@@ -5,7 +5,7 @@ use syscalls::Sysno;
 use super::effort::Effort;
 use super::spinning::Spins;
 use super::threads::IDLE_MAX;
-use crate::kernel::{Effect, Halt, Id, Machine, Returned, Stop, Wait, name_of};
+use crate::kernel::{Effect, Halt, Id, Image, Machine, Returned, Stop, Wait, name_of};
 use crate::process::{Event, Report, Turn};
 
 impl Machine {
@@ -44,7 +44,8 @@ impl Machine {
             self.effects.extend(self.network.out.drain(..).map(|(target, packet)| Effect::Send(target, packet)));
         }
         self.effects.extend(self.network.out.drain(..).map(|(target, packet)| Effect::Send(target, packet)));
-        Ok(std::mem::take(&mut self.effects))
+        // A vector that grows anew for each event costs more than this copy.
+        Ok(self.effects.split_off(0))
     }
 
     fn can_go_on_from_site(&self, id: Id) -> bool {
@@ -146,6 +147,9 @@ impl Machine {
             self.readings = readings;
             self.end_single_step()?;
             self.end_stepping()?;
+            if let (Some(&(slot, Event::Call(call) | Event::Parked(call, _))), None) = (events.last(), last) {
+                self.note_call_site(slot, call.number);
+            }
             for (slot, event) in events.into_iter().chain(last) {
                 let thread = self.images[&image].threads.get(slot).copied().flatten();
                 self.note(
@@ -154,6 +158,15 @@ impl Machine {
                 );
             }
             return Ok(self.check_memory_at_times()?);
+        }
+    }
+
+    fn note_call_site(&mut self, slot: usize, number: i64) {
+        // A preempted thread may stand within the instructions that a jump would replace.
+        if !self.preemption.has_stepped {
+            let Image { space, breakpoints, .. } = self.image();
+            let is_free = |code| !breakpoints.as_mut().is_some_and(|it| it.has_entry_in(code));
+            space.call_sites.note(&space.process, (slot, number), is_free);
         }
     }
 
