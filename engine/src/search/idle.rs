@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use scenarios::Scenario;
 use serde::{Deserialize, Serialize};
+use sim::__private::Named;
 use sim::observers::outcomes::ActionOutcome;
 use sim::{ActionKind, Case, Mark};
 
@@ -84,6 +85,10 @@ pub fn ignored_settings(scenario: &Scenario, cases: &[Case], engine: &mut Engine
     // The heal phase belongs to the simulator, and most runs end before its limits.
     let mut open: Vec<_> =
         given.filter(|(own, base)| own != base && own.name.contains('.')).map(|(_, base)| base).collect();
+    // Each setting would take another such run.
+    if cases.iter().flat_map(|case| &case.actions).any(|action| Named::is_lengthy(&action.what)) {
+        return Vec::new();
+    }
     for case in cases {
         if open.is_empty() {
             break;

@@ -19,13 +19,13 @@ const EVENTS_OF_PREEMPTING: u64 = 2_000;
 /// The requests of the first load. Most servers compact or rotate something within a few thousand.
 const LOAD_MIN: u32 = 1_500;
 /// So many loads are plain. They are the first of each size.
-const GROWING: u32 = 4;
+const GROWING: u32 = 3;
 /// The seconds of the first long fault. Leases and sessions of ten seconds are common.
 const SECONDS_MIN: u32 = 15;
 /// The most bytes that the values of a load have together.
 const LOAD_BYTES_MAX: u32 = 8 << 20;
-/// A request of a load takes about this long, so a load of the most requests and clients ends before the faults have to.
-const REQUEST_TIME: Time = 2 * MILLISECOND;
+/// A request of a load takes at most about this long.
+const REQUEST_TIME: Time = 4 * MILLISECOND;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Costly {
@@ -96,7 +96,8 @@ impl Traffic {
                 Costly::Linger => long_fault(target, self.seconds(bounds.seconds, made, draw), made, draw),
                 Costly::Preempt => preemptions(target, draw),
                 Costly::Load => {
-                    let count = grown((LOAD_MIN, bounds.requests), made, draw);
+                    // A load repeats all that a smaller one does, so every other size is left out at first.
+                    let count = grown((LOAD_MIN, bounds.requests), 2 * made, draw);
                     load((node, nodes), count, made < GROWING, draw)
                 }
             };
@@ -170,23 +171,29 @@ fn preemptions(target: Target, draw: &mut Draw) -> Vec<Action> {
 
 /// Many requests, while a node may fall behind by all of them. A plain load has no other fault, and no large values.
 fn load((node, nodes): (Target, u8), count: u32, is_plain: bool, draw: &mut Draw) -> Vec<Action> {
-    let clients = (count / 400).clamp(8, 32);
-    let begin = draw.between(FAILOVER / 8, FAILOVER / 2);
-    let lasts = (FAILOVER / 2 + Time::from(count / clients) * REQUEST_TIME).min(5 * FAILOVER);
+    let clients = (count / 200).clamp(8, 32);
+    let begin = draw.between(FAILOVER / 8, FAILOVER / 4);
+    // An election may interrupt it.
+    let lasts = (2 * FAILOVER + Time::from(count / clients) * REQUEST_TIME).min(9 * FAILOVER / 2);
     let mut actions = vec![at(begin, Named::Clients { count: clients }), at(begin, Named::Load { count })];
     if !is_plain && draw.chance(25) {
         actions.insert(0, at(begin, Named::LargeValues { bytes: LOAD_BYTES_MAX / count.max(1) }));
     }
-    let (end, down) = (begin + lasts, short(draw));
+    // By then, the new clients have their sessions at the node.
+    let lag = begin + FAILOVER / 8;
+    let (end, down) = (lag + lasts, short(draw));
+    let amid = draw.between(lag, end - FAILOVER);
     match if is_plain { 0 } else { draw.below(4) } {
         // The others have to be a majority. The node then has to catch up by a snapshot.
         0 | 1 if nodes < 3 => {}
-        0 => actions.push(at(begin, ActionKind::Isolate { target: node, duration: lasts })),
-        1 => actions.push(at(begin, ActionKind::Crash { target: node, down: lasts })),
-        2 => actions.push(at(draw.between(begin + lasts / 2, end), ActionKind::PowerLoss { down })),
-        _ => actions.push(at(draw.between(begin + lasts / 2, end), ActionKind::Crash { target: node, down })),
+        0 => actions.push(at(lag, ActionKind::Isolate { target: node, duration: lasts })),
+        1 => actions.push(at(lag, ActionKind::Crash { target: node, down: lasts })),
+        2 => actions.push(at(amid, ActionKind::PowerLoss { down })),
+        _ => actions.push(at(amid, ActionKind::Crash { target: node, down })),
     }
-    actions.push(at(end + FAILOVER * 3 / 2, ActionKind::Heal));
+    // The clients have left the node, and return when it has caught up.
+    actions.push(at(end + 2 * FAILOVER, Named::Rush { target: node, count: 4 }));
+    actions.push(at(end + FAILOVER * 5 / 2, ActionKind::Heal));
     actions
 }
 

@@ -17,6 +17,8 @@ use crate::history::import::{Entry, Importable, Names};
 use crate::history::{Footprint, FromJson, History, Model, StateMachine, Turn, Verdict, Workload};
 
 const KEYS: u64 = 3;
+/// Only a load comes to this revision. Frequent compactions would discard the long history that it is to build.
+const LONG: u64 = 128;
 /// The watcher of the final reads.
 const FINAL_WATCHER: u64 = 0;
 
@@ -139,6 +141,12 @@ pub(crate) struct Watch {
     latest: u64,
 }
 
+impl Watch {
+    fn may_compact(&self, compactions: u64, turn: &mut Turn<'_>) -> bool {
+        (1..LONG).contains(&self.latest) || self.latest > 0 && compactions > 1 && turn.below(self.latest) < LONG / 8
+    }
+}
+
 impl Workload for Watch {
     type Operation = Operation;
     type Output = Output;
@@ -155,18 +163,19 @@ impl Workload for Watch {
             0..5 => return Operation::Put { keys: [key].into(), value: turn.unique() },
             5..7 => return Operation::Put { keys: [key, (key + 1) % KEYS].into(), value: turn.unique() },
             7..10 => return Operation::Delete { key },
-            draw if draw < 10 + compactions && self.latest > 0 => {
+            draw if draw < 10 + compactions && self.may_compact(compactions, turn) => {
                 return Operation::Compact { revision: self.latest.saturating_sub(turn.below(4)).max(1) };
             }
             _ => {}
         }
-        let (watcher, after) = self.watchers.entry(turn.client()).or_insert_with(|| (turn.unique(), 0));
+        // A new watcher is kept once it has been answered, since a load discards most of the watches that it draws.
+        let (mut watcher, mut after) = *self.watchers.entry(turn.client()).or_insert_with(|| (turn.unique(), 0));
         if turn.below(8) < renewals {
             // One past the latest write is a revision that may not exist yet.
             let back = if turn.below(2) == 0 { turn.below(6) } else { turn.below(self.latest.saturating_add(2)) };
-            (*watcher, *after) = (turn.unique(), self.latest.saturating_add(1).saturating_sub(back));
+            (watcher, after) = (turn.unique(), self.latest.saturating_add(1).saturating_sub(back));
         }
-        Operation::Watch { watcher: *watcher, after: *after, catch_up: false }
+        Operation::Watch { watcher, after, catch_up: false }
     }
 
     fn succeeded(&mut self, client: ClientId, operation: &Operation, output: &Output) {
@@ -285,5 +294,32 @@ impl Importable for Watch {
 
     fn returns_a_value(operation: &Operation) -> bool {
         !matches!(operation, Operation::Compact { .. })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// What one client is to ask in a run whose store has this revision. Nothing is answered.
+    fn drawn(run: u64, latest: u64) -> Vec<Operation> {
+        let (mut watch, mut values) = (Watch { latest, ..Watch::default() }, 0);
+        (0..1_000).map(|turn| watch.generate(&mut Turn::new(ClientId(0), 1, [turn, run], &mut values))).collect()
+    }
+
+    #[test]
+    fn a_long_history_is_seldom_compacted() {
+        let [short, long] = [50, 2_000].map(|latest| {
+            (0..30).flat_map(|run| drawn(run, latest)).filter(|it| matches!(it, Operation::Compact { .. })).count()
+        });
+        assert!(long > 0 && short > 50 * long, "{short} and {long}");
+    }
+
+    #[test]
+    fn a_watch_that_is_never_sent_does_not_replace_the_watcher() {
+        for run in 0..10 {
+            let from_start = drawn(run, 50).into_iter().filter(|it| matches!(it, Operation::Watch { after: 0, .. }));
+            assert!(from_start.count() > 200, "run {run}");
+        }
     }
 }
