@@ -324,3 +324,11 @@ fn an_installed_program_has_the_seeds_of_the_checkout() {
     assert_eq!(installed, states(&crate::repository::tidy::root(), ""));
     assert!(installed > states(directory().path(), "--no-seeds"));
 }
+
+#[test]
+fn a_worker_makes_no_run_after_the_failure_at_which_it_is_to_stop() {
+    let here = directory();
+    let fuzz = "fuzz combined --bug commit-quorum-minus-one --seed 1 --stop-on-first --no-minimize --format json";
+    let report = json(&mut vopr(here.path(), fuzz), 1);
+    assert_eq!((&report["runs"], report["violated"].as_u64()), (&report["findings"][0]["runs"], Some(1)));
+}

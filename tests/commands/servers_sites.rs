@@ -162,4 +162,14 @@ fn a_campaign_tries_more_pairs_than_it_makes_runs_and_finds_a_bug_of_a_recovery(
     let file = kmb_files(&here.path().join("failures")).remove(0);
     let text = stdout(&mut vopr(here.path(), &format!("repro {} --system cluster.toml", file.display())), 1);
     assert!(text.contains("the same violation and the same digest"), "{text}");
+    let run =
+        |command| json(vopr(here.path(), &format!("{command} --system cluster.toml --format json")).arg(&file), 0);
+    let (shown, timeline) = (run("show"), run("timeline"));
+    let faults = timeline["timeline"]["faults"].as_array().expect("a list");
+    for (action, fault) in shown["actions"].as_array().expect("a list").iter().zip(faults) {
+        assert!(
+            fault["at"].is_u64() || !action.to_string().contains("(visit "),
+            "the file has {action}, which never came"
+        );
+    }
 }

@@ -32,34 +32,6 @@ pub fn from(begin: Time, subject: Option<ReplicaId>, scenario: &Stage<'_>, draw:
     actions
 }
 
-/// A replica comes back after a long time with a slow disk, and faults hit while it catches up. Its writes then last as long as
-/// elections do.
-pub fn straggler(scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
-    const STEPS: [Trigger; 4] =
-        [Trigger::StateTransferStarted, Trigger::StateTransferStarted, Trigger::StateInstalled, Trigger::Truncated];
-    let config = &scenario.config;
-    let timeout = config.cluster.view_change_timeout;
-    let replica = ReplicaId(draw.below(config.cluster.replicas.into()) as u8);
-    let target = Target::Replica(replica);
-    let after = |watch| When::After { watch, replica: Some(replica), count: 1, delay: 0 };
-    let (begin, down) = (draw.between(timeout, 3 * timeout), draw.between(2 * timeout, 5 * timeout));
-    let slow = ActionKind::DiskSlow { target, extra: draw.magnitude(timeout, 3), duration: 3 * timeout };
-    let mut actions = vec![
-        Action { when: When::At(begin), what: ActionKind::Crash { target, down } },
-        Action { when: When::At(begin + down + draw.between(MILLISECOND, timeout / 8)), what: slow },
-    ];
-    let when = after(draw.pick(&STEPS));
-    let hit = draw.pick(&[target, Target::Primary]);
-    if draw.chance(50) {
-        actions
-            .push(Action { when, what: ActionKind::Isolate { target: hit, duration: draw.magnitude(2 * timeout, 2) } });
-    } else {
-        actions.extend(together(when, hit, scenario, draw));
-    }
-    actions.retain(|action| scenario.palette.allows(&action.what));
-    actions
-}
-
 /// Each replica is hit when it has just begun to lead, so that the entries of several leaders are left uncommitted in different
 /// logs. Figure 8 of the Raft paper is such a history.
 pub fn chase(scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
@@ -213,30 +185,6 @@ mod tests {
         let both = |pair: &[Action]| at_once(&pair[0], Fault::BitFlip) && at_once(&pair[1], Fault::Crash);
         let count = plans(&[Fault::BitFlip, Fault::Crash]).iter().filter(|plan| plan.windows(2).any(both)).count();
         assert!(count > 60, "{count} of 1,000");
-    }
-
-    #[test]
-    fn a_straggler_gets_its_state_while_its_disk_is_slow() {
-        let mut scenario = ScenarioType::RepairSyncTimeout.create_scenario();
-        scenario.palette = ScenarioType::Combined.create_scenario().palette;
-        let mut world = sim::World::<vsr::Vsr>::new();
-        let hits = |seed: &u32| {
-            let actions = straggler(&Stage::whole(&scenario), &mut Draw::new((*seed).into(), "straggler"));
-            let When::At(slow) = actions[1].when else { panic!("{actions:?}") };
-            let slow = slow..slow + actions[1].what.duration().expect("the disk is slow for a time");
-            world.run(
-                &scenario.planned_case(
-                    "vsr",
-                    &[],
-                    &sim::Plan { bare: true, seed: *seed, actions, ..Default::default() },
-                ),
-                true,
-            );
-            let begins = |seen: &sim::Seen| matches!(seen.what, sim::Observation::StateTransferStarted { .. });
-            world.trace().recorded().iter().any(|seen| begins(seen) && slow.contains(&seen.at))
-        };
-        let count = (0..40).filter(hits).count();
-        assert!(count >= 5, "{count} of 40");
     }
 
     #[test]

@@ -24,8 +24,6 @@ const COHERENT: u64 = 50;
 /// The percentages of the first two ways, among the plans whose faults are not aimed.
 const MIXED: u64 = 40;
 const REPEATED: u64 = 30;
-/// The percentage of aimed plans in which a replica of a Raft or a Paxos catches up slowly. For other systems, no gain is measured.
-const STRAGGLING: u64 = 20;
 /// The percentage of plans of `swarm` in which each new leader is hit.
 const CHASING: u64 = 35;
 /// The same for those in which messages are held over several changes of the leader.
@@ -56,15 +54,7 @@ pub fn plan(scenario: &Stage<'_>, is_aimed: bool, actions_max: usize, draw: &mut
     let way = draw.below(if scenario.is_narrow() { MIXED + REPEATED } else { 100 });
     let count = draw.below(if way < MIXED + REPEATED { ACTIONS_MAX } else { ADDED_MAX }).min(actions_max as u64);
     let (bare, liar) = (way < MIXED + REPEATED && draw.chance(50), draw.below(256) as u8);
-    let straggling = if scenario.is_narrow() { STRAGGLING / 4 } else { STRAGGLING };
     let actions = match way {
-        _ if way < straggling
-            && is_aimed
-            && scenario.is_of_a_family()
-            && scenario.palette.faults.contains(&Fault::DiskSlow) =>
-        {
-            aimed::straggler(scenario, draw)
-        }
         _ if scenario.is_narrow() && draw.chance(ECHOING) => aimed::echo(scenario, draw),
         _ if scenario.is_narrow() && draw.chance(INTERRUPTING) => aimed::interruption(scenario, draw),
         _ if scenario.is_narrow() && draw.chance(CHASING) => aimed::chase(scenario, draw),

@@ -180,25 +180,26 @@ impl Pairs {
                 is_in_load: load_at.is_some_and(|at| at <= visit.since),
             };
             if let Some(known) = self.known.get_mut(&visit.situation) {
+                known.crowds = (known.crowds.0 + crowd, known.crowds.1 + 1);
                 known.weights = known.weights.min(MEMORY * known.place.weight()) + place.weight();
                 if draw.below(known.weights) < place.weight() {
                     known.place = place;
                 }
             } else if self.rows[usize::from(visit.situation.site.deed == Deed::Enter)] < ROWS_MAX {
-                self.add_row(place);
+                self.add_row(place, crowd);
             }
-            self.known.entry(visit.situation).and_modify(|it| it.crowds = (it.crowds.0 + crowd, it.crowds.1 + 1));
         }
     }
 
-    fn add_row(&mut self, place: Place) {
+    fn add_row(&mut self, place: Place, crowd: u64) {
         let situation = place.visit.situation;
         let role = situation.role.to_string();
         let fitting = || self.columns.iter().enumerate().filter(|(_, column)| column.fits(&situation.site, &role));
         let columns: BTreeMap<_, _> = fitting().map(|(number, _)| (number, 0)).collect();
         if !columns.is_empty() {
             self.ledger.meet(Row::from(&situation), fitting().map(|(_, column)| column.name.clone()).collect());
-            self.known.insert(situation, Known { weights: place.weight(), place, crowds: (0, 0), columns, tries: 0 });
+            self.known
+                .insert(situation, Known { weights: place.weight(), place, crowds: (crowd, 1), columns, tries: 0 });
             self.rows[usize::from(situation.site.deed == Deed::Enter)] += 1;
             self.tries_at(&situation);
         }
