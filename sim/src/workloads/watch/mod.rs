@@ -169,8 +169,10 @@ impl Workload for Watch {
             _ => {}
         }
         // A new watcher is kept once it has been answered, since a load discards most of the watches that it draws.
-        let (mut watcher, mut after) = *self.watchers.entry(turn.client()).or_insert_with(|| (turn.unique(), 0));
-        if turn.below(8) < renewals {
+        let known = self.watchers.get(&turn.client()).copied();
+        let (mut watcher, mut after) = known.unwrap_or_else(|| (turn.unique(), self.latest));
+        // Every other client keeps its streams through all faults, as a cache does.
+        if turn.client().0 % 2 == 1 && turn.below(4) < renewals {
             // One past the latest write is a revision that may not exist yet.
             let back = if turn.below(2) == 0 { turn.below(6) } else { turn.below(self.latest.saturating_add(2)) };
             (watcher, after) = (turn.unique(), self.latest.saturating_add(1).saturating_sub(back));
@@ -301,10 +303,10 @@ impl Importable for Watch {
 mod tests {
     use super::*;
 
-    /// What one client is to ask in a run whose store has this revision. Nothing is answered.
+    /// What a client whose watcher is at the start is to ask, if the store has this revision. Nothing is answered.
     fn drawn(run: u64, latest: u64) -> Vec<Operation> {
-        let (mut watch, mut values) = (Watch { latest, ..Watch::default() }, 0);
-        (0..1_000).map(|turn| watch.generate(&mut Turn::new(ClientId(0), 1, [turn, run], &mut values))).collect()
+        let (mut watch, mut values) = (Watch { latest, watchers: [(ClientId(1), (1, 0))].into() }, 0);
+        (0..1_000).map(|turn| watch.generate(&mut Turn::new(ClientId(1), 2, [turn, run], &mut values))).collect()
     }
 
     #[test]
@@ -319,7 +321,7 @@ mod tests {
     fn a_watch_that_is_never_sent_does_not_replace_the_watcher() {
         for run in 0..10 {
             let from_start = drawn(run, 50).into_iter().filter(|it| matches!(it, Operation::Watch { after: 0, .. }));
-            assert!(from_start.count() > 200, "run {run}");
+            assert!(from_start.count() > 100, "run {run}");
         }
     }
 }
