@@ -16,8 +16,6 @@ pub const FURTHER_MAX: usize = 4;
 /// The percentage of batches in the scenario `idle`, besides its equal share, if the cluster has administrative commands.
 /// A later write hides much of what an interrupted command has lost.
 const IDLE: u64 = 20;
-/// The percentage of costly plans that try faults at a site which only a load has reached.
-const IN_LOADS: u64 = 40;
 
 impl Mutator {
     /// The next plan for servers.
@@ -36,7 +34,7 @@ impl Mutator {
         if !self.makes(Change::Fresh) || !in_load && !self.traffic.is_due() {
             return None;
         }
-        let pairs = self.pairs.as_mut().filter(|_| in_load || draw.chance(IN_LOADS));
+        let pairs = self.pairs.as_mut().filter(|_| in_load || self.traffic.is_turn_of_sites());
         let at_site = pairs.and_then(|pairs| pairs.plan_in_load(&self.choice, draw));
         at_site.or_else(|| self.traffic.is_due().then(|| self.traffic.costly(&self.choice, draw))?)
     }

@@ -57,6 +57,8 @@ pub(super) struct Traffic {
     /// The events of the plans that are not costly, and of each costly kind.
     others: u64,
     spent: [u64; KINDS.len()],
+    /// The events of the plans that try a fault within a load. If they counted as loads, no larger load would get its turn.
+    at_sites: u64,
     /// How many plans of each kind were made.
     made: [u32; KINDS.len()],
     timers: BTreeSet<u32>,
@@ -68,19 +70,29 @@ impl Traffic {
         self.timers.extend(&timing.timers);
         match plan.actions.iter().find_map(Costly::of) {
             Some(Costly::Preempt) => self.spent[Costly::Preempt as usize] += events + EVENTS_OF_PREEMPTING,
+            Some(Costly::Load) if plan.actions.iter().any(super::is_branch) => self.at_sites += events,
             Some(kind) => self.spent[kind as usize] += events,
             None => self.others += events,
         }
     }
 
+    fn all_spent(&self) -> u64 {
+        self.at_sites + self.spent.iter().sum::<u64>()
+    }
+
+    /// Whether the faults within loads have had fewer events than the loads themselves.
+    pub fn is_turn_of_sites(&self) -> bool {
+        self.at_sites < self.spent[Costly::Load as usize]
+    }
+
     /// Whether the costly plans have had less than their share.
     pub fn is_due(&self) -> bool {
-        OTHERS * self.spent.iter().sum::<u64>() < self.others
+        OTHERS * self.all_spent() < self.others
     }
 
     /// Whether they have had more than twice their share.
     pub fn is_overdrawn(&self) -> bool {
-        OTHERS * self.spent.iter().sum::<u64>() > 2 * self.others
+        OTHERS * self.all_spent() > 2 * self.others
     }
 
     /// A plan of the costly kind that has had the fewest events; `None` if the target admits none.
@@ -265,6 +277,17 @@ mod tests {
             costly_actions(Bounds::default(), timers).into_iter().filter(|it| *it == Named::Linger { seconds: 6 })
         };
         assert!(outlasting(&[4]).count() > 20 && outlasting(&[]).count() == 0);
+    }
+
+    #[test]
+    fn faults_within_a_load_get_as_many_events_as_the_loads() {
+        let (mut traffic, load) = (Traffic::default(), at(0, Named::Load { count: 1 }));
+        let within = vec![load, at(1, ActionKind::Branch { draws: 0 })];
+        let turns = [vec![load], within, vec![load]].map(|actions| {
+            traffic.saw(&Plan { actions, ..Plan::default() }, 1_000, &Timing::default());
+            traffic.is_turn_of_sites()
+        });
+        assert_eq!(turns, [true, false, true]);
     }
 
     #[test]
