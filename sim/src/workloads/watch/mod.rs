@@ -306,7 +306,9 @@ mod tests {
     /// What a client whose watcher is at the start is to ask, if the store has this revision. Nothing is answered.
     fn drawn(run: u64, latest: u64) -> Vec<Operation> {
         let (mut watch, mut values) = (Watch { latest, watchers: [(ClientId(1), (1, 0))].into() }, 0);
-        (0..1_000).map(|turn| watch.generate(&mut Turn::new(ClientId(1), 2, [turn, run], &mut values))).collect()
+        (0..1_000)
+            .map(|turn| watch.generate(&mut Turn::new(ClientId(1), 2, [run << 32 | turn, run], &mut values)))
+            .collect()
     }
 
     #[test]
