@@ -326,9 +326,14 @@ fn an_installed_program_has_the_seeds_of_the_checkout() {
 }
 
 #[test]
-fn a_worker_makes_no_run_after_the_failure_at_which_it_is_to_stop() {
+fn a_worker_ends_at_its_first_failure_without_being_told() {
     let here = directory();
-    let fuzz = "fuzz combined --bug commit-quorum-minus-one --seed 1 --stop-on-first --no-minimize --format json";
-    let report = json(&mut vopr(here.path(), fuzz), 1);
-    assert_eq!((&report["runs"], report["violated"].as_u64()), (&report["findings"][0]["runs"], Some(1)));
+    std::fs::create_dir(here.path().join("corpus")).expect("a folder");
+    let arguments = "worker-fuzz combined --system vsr --bug commit-quorum-minus-one --seed 1 --runs 50 --stop-on-first
+        --output-dir . --corpus corpus --last-input last --shut-out none";
+    // The end of its input would tell it to stop.
+    let (input, _open) = std::io::pipe().expect("a pipe");
+    let mut worker = std::process::Command::new(env!("CARGO_BIN_EXE_vopr"));
+    let output = worker.args(arguments.split_whitespace()).current_dir(here.path()).stdin(input).output();
+    assert_eq!(kmb_files(here.path()).len(), 1, "{output:?}");
 }
