@@ -329,8 +329,9 @@ fn an_installed_program_has_the_seeds_of_the_checkout() {
 fn a_worker_ends_at_its_first_failure_without_being_told() {
     let here = directory();
     std::fs::create_dir(here.path().join("corpus")).expect("a folder");
+    std::fs::write(here.path().join("known"), r#"{"entries":[],"untested":{}}"#).expect("a file");
     let arguments = "worker-fuzz combined --system vsr --bug commit-quorum-minus-one --seed 1 --runs 50 --stop-on-first
-        --output-dir . --corpus corpus --last-input last --shut-out none";
+        --output-dir . --corpus corpus --last-input last --shut-out none --causes known --megabytes 2048";
     // The end of its input would tell it to stop.
     let (input, _open) = std::io::pipe().expect("a pipe");
     let mut worker = std::process::Command::new(env!("CARGO_BIN_EXE_vopr"));
