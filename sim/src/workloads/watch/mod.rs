@@ -17,7 +17,7 @@ use crate::history::import::{Entry, Importable, Names};
 use crate::history::{Footprint, FromJson, History, Model, StateMachine, Turn, Verdict, Workload};
 
 const KEYS: u64 = 3;
-/// Only a load comes to this revision. Frequent compactions would discard the long history that it is to build.
+/// Only a load has so many writes. Frequent compactions would discard the long history that it is to build.
 const LONG: u64 = 128;
 /// The watcher of the final reads.
 const FINAL_WATCHER: u64 = 0;
@@ -139,11 +139,13 @@ pub(crate) struct Watch {
     watchers: BTreeMap<ClientId, (u64, u64)>,
     /// The highest revision of an acknowledged write.
     latest: u64,
+    /// The number of acknowledged writes. Revisions may have gaps.
+    writes: u64,
 }
 
 impl Watch {
     fn may_compact(&self, compactions: u64, turn: &mut Turn<'_>) -> bool {
-        (1..LONG).contains(&self.latest) || self.latest > 0 && compactions > 1 && turn.below(self.latest) < LONG / 8
+        self.latest > 0 && (self.writes < LONG || compactions > 1 && turn.below(self.writes) < LONG / 8)
     }
 }
 
@@ -184,6 +186,7 @@ impl Workload for Watch {
         match (operation, output) {
             (_, Output::Put { revision } | Output::Deleted { revision: Some(revision) }) => {
                 self.latest = self.latest.max(*revision);
+                self.writes += 1;
             }
             (Operation::Watch { watcher, after, catch_up: false }, Output::Watched(batch)) => {
                 self.watchers.insert(client, (*watcher, batch.position(*after)));
@@ -303,9 +306,9 @@ impl Importable for Watch {
 mod tests {
     use super::*;
 
-    /// What a client whose watcher is at the start is to ask, if the store has this revision. Nothing is answered.
-    fn drawn(run: u64, latest: u64) -> Vec<Operation> {
-        let (mut watch, mut values) = (Watch { latest, watchers: [(ClientId(1), (1, 0))].into() }, 0);
+    /// What a client whose watcher is at the start is to ask, after so many writes. Nothing is answered.
+    fn drawn(run: u64, writes: u64) -> Vec<Operation> {
+        let (mut watch, mut values) = (Watch { latest: 1 << 40, writes, watchers: [(ClientId(1), (1, 0))].into() }, 0);
         (0..1_000)
             .map(|turn| watch.generate(&mut Turn::new(ClientId(1), 2, [run << 32 | turn, run], &mut values)))
             .collect()
@@ -313,8 +316,8 @@ mod tests {
 
     #[test]
     fn a_long_history_is_seldom_compacted() {
-        let [short, long] = [50, 2_000].map(|latest| {
-            (0..30).flat_map(|run| drawn(run, latest)).filter(|it| matches!(it, Operation::Compact { .. })).count()
+        let [short, long] = [50, 2_000].map(|writes| {
+            (0..30).flat_map(|run| drawn(run, writes)).filter(|it| matches!(it, Operation::Compact { .. })).count()
         });
         assert!(long > 0 && short > 50 * long, "{short} and {long}");
     }
