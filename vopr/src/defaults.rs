@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use clap::parser::ValueSource;
 use clap::{Arg, Command};
 
-use crate::subject::Checkout;
+use crate::subject::{Checkout, shares_list};
 use engine::base::error::Error;
 use engine::base::project::{self, Project};
 use engine::base::terminal::{DOUBTFUL, styled};
@@ -85,7 +85,7 @@ pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result
     NAMED.store(is_own || named.is_some(), Ordering::Relaxed);
     // The known causes of one system would hide the bugs of another.
     let built_in = default_system().name;
-    let is_its_system = named.unwrap_or(built_in) == project.system.as_deref().unwrap_or(built_in);
+    let is_its_system = shares_list(project.system.as_deref().unwrap_or(built_in), named.unwrap_or(built_in));
     let of_checkout = Checkout::of(&project).zip(named).and_then(|(checkout, system)| checkout.known(system));
     let leaked = |path: &Path| -> &'static OsStr { path.as_os_str().to_os_string().leak() };
     let (limits, are_own) = (Limits::usual(), Limits::usual() != Limits::OF_A_RUN);

@@ -1,4 +1,4 @@
-//! The three parts of a checkout of Kimberlite that vopr tests, and which scenarios each of them runs.
+//! The parts of a checkout of Kimberlite that vopr tests, and which scenarios each of them runs.
 
 use std::path::{Path, PathBuf};
 
@@ -9,11 +9,12 @@ use engine::base::system_file;
 use engine::systems::SystemEntry;
 
 const REPLICA: &str = "kimberlite";
+const KERNEL: &str = "kimberlite+kernel";
 const MODULES: &str = "kimberlite+parts";
 const CLUSTER: &str = "vopr/server/gate.toml";
 const TENANTS: &str = "multi_tenant_isolation";
 
-/// The scenarios that are about files or tenants. The replica has neither.
+/// The scenarios that are about files or tenants. The replica has no files, and cannot be queried.
 const OF_THE_SERVER: [&str; 5] = [
     "corruption_bit_flip",
     "corruption_checksum_validation",
@@ -23,10 +24,13 @@ const OF_THE_SERVER: [&str; 5] = [
 ];
 /// What `all` means for the server, besides those.
 const MORE_OF_THE_SERVER: [&str; 4] = ["baseline", "power_loss", "kill", "mixed"];
+/// The same for the kernel: replicas apply its commands as leaders, as backups, in new views and after repairs.
+const MORE_OF_THE_KERNEL: [&str; 3] = ["baseline", "swizzle_clogging", "crash_during_commit"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Subject {
     Replica,
+    Kernel,
     Modules,
     Server,
 }
@@ -35,6 +39,7 @@ impl Subject {
     pub fn words(self) -> &'static str {
         match self {
             Subject::Replica => "replica",
+            Subject::Kernel => "kernel",
             Subject::Modules => "modules",
             Subject::Server => "server",
         }
@@ -44,6 +49,7 @@ impl Subject {
     pub fn limit(self) -> &'static str {
         match self {
             Subject::Replica => "which has no disk",
+            Subject::Kernel => "behind the replica",
             Subject::Modules => "inside vopr's reference protocol, since Kimberlite's replica does not offer this",
             Subject::Server => "as one node, which has to notice damage and has no peer to repair it",
         }
@@ -52,6 +58,7 @@ impl Subject {
     /// The subject of a system's name, as a failure file has it.
     pub fn of_system(name: &str) -> Subject {
         match name {
+            KERNEL => Subject::Kernel,
             MODULES => Subject::Modules,
             system_file::SYSTEM => Subject::Server,
             _ => Subject::Replica,
@@ -73,14 +80,30 @@ impl Subject {
         }
     }
 
-    /// The runs that `all` has besides one subject for each scenario.
-    pub fn more_of_all() -> impl Iterator<Item = (Subject, &'static str)> {
-        let of_server = MORE_OF_THE_SERVER.map(|name| (Subject::Server, name));
-        [(Subject::Replica, TENANTS)].into_iter().chain(of_server)
+    /// The runs besides one subject for each of these scenarios.
+    pub fn more(selection: &[Scenario], is_all: bool) -> Vec<(Subject, &'static str)> {
+        let mut more =
+            Vec::from_iter(selection.iter().any(|it| it.name == TENANTS).then_some((Subject::Kernel, TENANTS)));
+        if is_all {
+            more.push((Subject::Replica, TENANTS));
+            more.extend(MORE_OF_THE_KERNEL.map(|name| (Subject::Kernel, name)));
+            more.extend(MORE_OF_THE_SERVER.map(|name| (Subject::Server, name)));
+        }
+        more
+    }
+
+    /// Whether it has a list of known causes other than the replica's.
+    pub fn has_own_list(self) -> bool {
+        matches!(self, Subject::Modules | Subject::Server)
     }
 }
 
-/// A checkout in which `vopr init` has set all three up.
+/// Whether a project's known causes, which are for `own`, also apply to this system.
+pub(crate) fn shares_list(own: &str, system: &str) -> bool {
+    own == system || (own, system) == (REPLICA, KERNEL)
+}
+
+/// A checkout in which `vopr init` has set all subjects up.
 #[derive(Default)]
 pub(crate) struct Checkout {
     /// Relative to the current directory.
@@ -105,6 +128,7 @@ impl Checkout {
     pub fn system(&self, subject: Subject) -> PathBuf {
         match subject {
             Subject::Replica => REPLICA.into(),
+            Subject::Kernel => KERNEL.into(),
             Subject::Modules => MODULES.into(),
             Subject::Server => self.cluster(),
         }
@@ -145,7 +169,7 @@ mod tests {
     #[test]
     fn each_scenario_goes_to_a_subject_that_runs_it() {
         let replica = SystemEntry::find(REPLICA).unwrap();
-        let mut counts = [0; 3];
+        let mut counts = [0; 4];
         for scenario in Scenario::all() {
             let (name, subject) = (scenario.name, Subject::of_scenario(scenario.name));
             assert!(
@@ -154,6 +178,6 @@ mod tests {
             );
             counts[subject as usize] += 1;
         }
-        assert_eq!(counts, [34, 7, 5]);
+        assert_eq!(counts, [34, 0, 7, 5]);
     }
 }

@@ -13,6 +13,7 @@ const LISTS: &[(&str, &str)] =
 pub(super) fn list(system: &str) -> &'static str {
     // These variants differ only in how they use the library.
     let library = match system {
+        "kimberlite+kernel" => "kimberlite",
         "omnipaxos-strict" => "omnipaxos",
         _ if system.starts_with("raft+") => "raft",
         _ => system,

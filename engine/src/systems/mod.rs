@@ -261,6 +261,13 @@ pub const SYSTEMS: &[SystemEntry] = &[
         supported: kimberlite::supported,
         ..SystemEntry::built_in::<vsr::Vsr<kimberlite::KimberliteParts>>(kimberlite::parts_world)
     },
+    #[cfg(feature = "kimberlite")]
+    SystemEntry {
+        name: "kimberlite+kernel",
+        local_rules: kimberlite::__private::LOCAL_TO_KERNEL,
+        supported: kimberlite::supported,
+        ..SystemEntry::built_in::<kimberlite::Kimberlite>(kimberlite::__private::kernel_world)
+    },
     #[cfg(feature = "primary-backup")]
     SystemEntry::built_in::<primary_backup::PrimaryBackup>(primary_backup::world),
     #[cfg(feature = "textbook-raft")]

@@ -8,6 +8,9 @@ use kimberlite_types::{DataClass, Placement, StreamName};
 use kimberlite_vsr::{ClientId as SessionId, LogEntry};
 use sim::{ClientId, Request};
 
+/// The crate logs a change of the members as an append to this stream.
+pub const MEMBERS_STREAM: u64 = 0;
+
 /// The kernel command of a request.
 pub fn command(request: &Request) -> Command {
     let digit = |half: u8| char::from_digit(half.into(), 16).expect("half of a byte");
@@ -37,15 +40,23 @@ pub fn of_entry(entry: &LogEntry) -> Option<Request> {
     request(name(entry)?)
 }
 
-/// Whether the entry stands for a change of the members. The crate logs an append for that, which no client asks for.
+/// Whether the entry stands for a change of the members.
 pub fn is_change_of_members(entry: &LogEntry) -> bool {
-    matches!(entry.command, Command::AppendBatch { .. })
+    matches!(entry.command, Command::AppendBatch { stream_id, .. } if stream_id == MEMBERS_STREAM.into())
 }
 
-/// The name of the stream that the kernel has created, if this effect shows one.
+pub fn creates_stream(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::CreateStreamWithAutoId { .. } | Command::CreateStream { .. } | Command::CreateTable { .. }
+    )
+}
+
+/// The name of the stream that the kernel has created for a request, if this effect shows one.
 pub fn created(effect: &Effect) -> Option<&str> {
     let Effect::StreamMetadataWrite(stream) = effect else { return None };
-    Some(stream.stream_name.as_str())
+    // The streams of tables and tenants have such names.
+    Some(stream.stream_name.as_str()).filter(|name| !name.starts_with("__"))
 }
 
 fn request(name: &str) -> Option<Request> {

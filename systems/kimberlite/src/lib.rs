@@ -5,7 +5,7 @@
 //! (`replica.rs`). It reports observations by reading the crate's public state after each step (`observe.rs`). Requests
 //! of the simulated workload are encoded in kernel commands (`command.rs`), and what the crate's kernel has applied is
 //! executed by the model of the store. `steps` judges each step by the messages that the replica had received.
-//! `tamper.rs` and `own_lies.rs` have the lies.
+//! `tamper.rs` and `own_lies.rs` have the lies. `kernel` adds the other commands of the kernel.
 //!
 //! After a crash, a replica keeps what `ReplicaEvent::Crash` keeps: the committed log and nothing else. It gets the
 //! rest from the others (`ReplicaState::start_recovery`), so at most a minority may be down or recovering at a time.
@@ -17,6 +17,7 @@
 
 mod applicable;
 mod command;
+mod kernel;
 mod marker;
 mod marks;
 mod members;
@@ -39,3 +40,9 @@ pub use hermetic::supported;
 pub use parts::KimberliteParts;
 pub use replica::Kimberlite;
 pub use world::{parts_world, world};
+
+#[doc(hidden)]
+pub mod __private {
+    pub use crate::steps::rules::LOCAL_TO_KERNEL;
+    pub use crate::world::kernel_world;
+}

@@ -27,6 +27,7 @@ use sim::{
     System, Time, TimerId, Zone,
 };
 
+use crate::kernel::{self, Kernel};
 use crate::observe::Seen;
 use crate::repairs::Repairs;
 use crate::steps::contradiction::{contradiction, is_leaders};
@@ -98,6 +99,8 @@ pub struct Kimberlite {
     /// The state machine, which executes what the kernel has applied.
     store: Store,
     applied: Vec<Applied>,
+    /// Only in `kimberlite+kernel`.
+    kernel: Option<Kernel>,
     /// The number of its crashes.
     crashes: u64,
 }
@@ -120,6 +123,7 @@ pub struct Left {
     state: Option<Box<ReplicaState>>,
     applied: Vec<Applied>,
     crashes: u64,
+    kernel: Option<Kernel>,
     seen: Seen,
     duties: Duties,
     broken: Option<Observation>,
@@ -206,6 +210,10 @@ impl Kimberlite {
         self.judge(env, &step);
         self.seen.step(env, state, kept);
         self.seen.commit_to(env, state);
+        let kernel = self.kernel.as_ref().filter(|_| after.commit > before.commit);
+        if let Some(hash) = kernel.and_then(|kernel| kernel.state_hash(state)) {
+            env.observe(hash);
+        }
         let view = state.is_acting_leader().then_some(after.view);
         let mut reply = |request: &Request, answer: Answer| {
             let Request { client, session, number, .. } = *request;
@@ -247,7 +255,8 @@ impl Kimberlite {
     fn judge(&mut self, env: &mut Env<'_, Self>, step: &Step<'_>) {
         let has_duties = self.cluster.byzantine == 0 && !self.cluster.reconfigures();
         let neglected = self.duties.neglected(step).filter(|_| has_duties);
-        let broken = self.evidence.judge(step).or_else(|| self.keeps_members(step)).or(neglected);
+        let of_kernel = self.kernel.as_mut().and_then(|kernel| kernel.judge(step));
+        let broken = self.evidence.judge(step).or_else(|| self.keeps_members(step)).or(of_kernel).or(neglected);
         self.wrong_steps.begin(&Facts { step, duties: &self.duties, told: self.evidence.told, broken });
         if let Some(rule) = broken {
             self.breaks(env, rule, step.state);
@@ -302,6 +311,25 @@ impl Kimberlite {
             let least = u64::from(request.number) + u64::from(!uncommitted);
             entry.client_id == Some(session) && entry.request_number >= Some(least)
         })
+    }
+
+    fn is_stuck(&self) -> bool {
+        self.kernel.as_ref().is_some_and(|kernel| kernel.is_stuck)
+    }
+
+    /// Gives the leader a valid command of a tenant, and tries an invalid one on a copy of its kernel.
+    fn command_kernel(&mut self, env: &mut Env<'_, Self>) {
+        let state = self.state();
+        let Some(kernel) = self.kernel.as_ref().filter(|_| state.can_accept_requests()) else { return };
+        if kernel.accepts_invalid(state.kernel_state(), state.log_len() as u64 + 1, env.random()) {
+            env.observe(rules::ACCEPTS_INVALID.broken(state));
+        }
+        if let Some(command) = kernel.next_command(state, env.random()) {
+            self.step(
+                env,
+                ReplicaEvent::ClientRequest { command, idempotency_id: None, client_id: None, request_number: None },
+            );
+        }
     }
 
     fn is_from_leader(&self, message: &Message) -> bool {
@@ -498,6 +526,7 @@ impl System for Kimberlite {
             made_with: ReplicaSet::default(),
             store: Store::default(),
             applied: left.applied,
+            kernel: left.kernel.or_else(|| kernel::IS_TESTED.get().then(Kernel::default)),
             crashes: left.crashes,
         };
         if waits {
@@ -526,6 +555,7 @@ impl System for Kimberlite {
             state: Some(Box::new(state)),
             applied,
             crashes: crashes + 1,
+            kernel: self.kernel,
             seen: self.seen.after_crash(),
             duties: self.duties.after_crash(),
             broken,
@@ -537,7 +567,7 @@ impl System for Kimberlite {
         if let MessagePayload::Hello(hello) = &message.payload {
             return self.greeted(env, from, ReplicaSet(hello.cluster_hash as u8));
         }
-        if self.waits {
+        if self.waits || self.is_stuck() && matches!(message.payload, MessagePayload::PrepareOk(_)) {
             return;
         }
         // Before the message is processed, as in the crate's event loop.
@@ -578,8 +608,14 @@ impl System for Kimberlite {
         let mut open = (before.commit + 1..=before.entries).filter_map(|op| state.log_entry(OpNumber::new(op)));
         // The crate logs a change as an append to stream 0, and hangs if there is none (docs/findings, 14). The first
         // request creates it.
-        let is_ready = state.can_accept_requests() && state.kernel_state().stream_exists(&StreamId::new(0));
-        if self.waits || !is_ready || members == before.members || open.any(command::is_change_of_members) {
+        let is_ready =
+            state.can_accept_requests() && state.kernel_state().stream_exists(&StreamId::new(command::MEMBERS_STREAM));
+        if self.waits
+            || self.is_stuck()
+            || !is_ready
+            || members == before.members
+            || open.any(command::is_change_of_members)
+        {
             return;
         }
         self.step(env, ReplicaEvent::ReconfigCommand(members::change(before.members, members)));
@@ -591,7 +627,7 @@ impl System for Kimberlite {
     }
 
     fn request(&mut self, env: &mut Env<'_, Self>, request: Request) {
-        if self.waits || !self.state().can_accept_requests() || self.is_under_way(&request) {
+        if self.waits || self.is_stuck() || !self.state().can_accept_requests() || self.is_under_way(&request) {
             return;
         }
         let event = ReplicaEvent::ClientRequest {
@@ -601,6 +637,7 @@ impl System for Kimberlite {
             request_number: Some(request.number.into()),
         };
         self.step(env, event);
+        self.command_kernel(env);
     }
 
     fn timer(&mut self, env: &mut Env<'_, Self>, timer: TimerId) {

@@ -6,16 +6,19 @@ use sim::runner::{Isolation, isolated};
 use sim::{Case, Runner, Time};
 use vsr::Vsr;
 
-use crate::{Kimberlite, KimberliteParts, applicable};
+use crate::{Kimberlite, KimberliteParts, applicable, kernel};
 
-/// `WHOLE`: the crate's replica runs, and not only its parts.
-struct Hermetic<const WHOLE: bool>;
+/// `WHOLE`: the crate's replica runs, and not only its parts. `KERNEL`: it gets all commands of the kernel.
+struct Hermetic<const WHOLE: bool, const KERNEL: bool = false>;
 
-impl<const WHOLE: bool> Isolation for Hermetic<WHOLE> {
+impl<const WHOLE: bool, const KERNEL: bool> Isolation for Hermetic<WHOLE, KERNEL> {
     const SET_CLOCKS: Option<fn(Time, Time)> = None;
 
     fn run<T: Send>(seed: u64, body: impl FnOnce() -> T + Send) -> T {
-        hermetic::run(seed, body)
+        hermetic::run(seed, || {
+            kernel::IS_TESTED.set(KERNEL);
+            body()
+        })
     }
 
     fn adapt(case: &Case) -> Cow<'_, Case> {
@@ -30,6 +33,11 @@ impl<const WHOLE: bool> Isolation for Hermetic<WHOLE> {
 /// A world of [`Kimberlite`].
 pub fn world() -> Box<dyn Runner> {
     isolated::<Kimberlite, Hermetic<true>>()
+}
+
+/// A world of `kimberlite+kernel`.
+pub fn kernel_world() -> Box<dyn Runner> {
+    isolated::<Kimberlite, Hermetic<true, true>>()
 }
 
 /// A world of the reference protocol with [`KimberliteParts`].

@@ -3,7 +3,7 @@
 use kimberlite::Kimberlite;
 use scenarios::Scenario;
 use sim::invariants::diagnosis;
-use sim::{Case, Verdict};
+use sim::{Case, Observation, Verdict};
 
 fn case(scenario: &str, seed: u64) -> Case {
     Scenario::find(scenario).expect("a scenario").of_system::<Kimberlite>().random_case("kimberlite", &[], seed)
@@ -84,4 +84,17 @@ fn the_crates_own_marks_are_properties_of_a_run() {
         world.properties().iter().any(|met| met.reached && met.property.message == "mark vsr.view_change_initiated")
     };
     assert!((1..=10).any(reaches_it));
+}
+
+#[test]
+fn only_the_system_with_the_kernel_has_commands_of_tenants_and_state_hashes() {
+    let hashes = |mut world: Box<dyn sim::Runner>| {
+        assert_eq!(world.run(&case("baseline", 1), None, true).verdict, Verdict::Passed);
+        let count =
+            |is_it: fn(&Observation) -> bool| world.trace().recorded().iter().filter(|it| is_it(&it.what)).count();
+        let commands = count(|it| matches!(it, Observation::Executed { operation: None, .. }));
+        [commands, count(|it| matches!(it, Observation::Custom { what } if what.name == "has a state hash"))]
+    };
+    assert_eq!(hashes(kimberlite::world()), [0, 0]);
+    assert!(hashes(kimberlite::__private::kernel_world()).iter().all(|count| *count > 100));
 }

@@ -1,5 +1,5 @@
-//! In a checkout of Kimberlite, a command without `--system` is about the replica, the modules and the server. A process
-//! tests one system, so this starts vopr again for each subject that has something to do.
+//! In a checkout of Kimberlite, a command without `--system` is about the replica, the kernel, the modules and the
+//! server. A process tests one system, so this starts vopr again for each subject that has something to do.
 
 mod server;
 mod shares;
@@ -78,7 +78,7 @@ fn run_all(checkout: &Checkout, shares: &[Share], is_json: bool) -> Result<u8, E
                 return Err(cannot_start(vopr.exec()));
             }
         }
-        if share.subject != Subject::Replica && std::env::var_os("VOPR_KNOWN").is_some_and(|it| !it.is_empty()) {
+        if share.subject.has_own_list() && std::env::var_os("VOPR_KNOWN").is_some_and(|it| !it.is_empty()) {
             vopr.env_remove("VOPR_KNOWN");
         }
         vopr.stdout(if is_json { Stdio::piped() } else { Stdio::inherit() }).stderr(Stdio::inherit());

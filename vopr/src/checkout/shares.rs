@@ -65,7 +65,7 @@ impl<'a> Line<'a> {
         let selection = ScenarioArguments::from_arg_matches(self.matches).ok()?.resolve(replica).ok()?;
         let is_all = !self.has("scenarios") && !self.has("phase") || self.values("scenarios").contains(&"all".as_ref());
         let selected = selection.iter().map(|scenario| (Subject::of_scenario(scenario.name), scenario.name));
-        let groups = grouped(selected.chain(Subject::more_of_all().filter(|_| is_all)));
+        let groups = grouped(selected.chain(Subject::more(&selection, is_all)));
         let is_divided = groups.len() > 1;
         let share = |(subject, names): (Subject, Vec<&str>)| {
             let mut arguments = self.options(subject, is_divided, &["scenarios", "phase", "iterations", "runs"]);
@@ -116,7 +116,8 @@ impl<'a> Line<'a> {
                 words.push(if id == "faults" { "--no-faults".into() } else { format!("--{long}").into() });
             }
             // The known causes of one subject would hide the bugs of another.
-            for value in values.into_iter().filter(|value| !(is_further && id == "known" && !value.is_empty())) {
+            let is_foreign = is_divided && subject.has_own_list() && id == "known";
+            for value in values.into_iter().filter(|value| !is_foreign || value.is_empty()) {
                 let mut word = OsString::from(format!("--{long}="));
                 word.push(if is_further && id.ends_with("_output") { report_of(subject, value) } else { value.into() });
                 words.push(word);
@@ -174,8 +175,19 @@ mod tests {
     }
 
     #[test]
+    fn tenants_are_tested_behind_the_replica_and_on_the_server() {
+        assert_eq!(
+            divided("vopr run --scenario multi-tenant --iterations 25 --known k"),
+            [
+                "Kernel: run --known=k --scenario=multi_tenant_isolation --iterations=25",
+                "Server: run --scenario-file=vopr/server/tenants.toml --iterations=3"
+            ]
+        );
+    }
+
+    #[test]
     fn all_means_all_subjects_and_a_mistake_is_left_to_the_command() {
         let counts = ["vopr run", "vopr run --scenario all", "vopr run --scenario nothing"].map(|it| divided(it).len());
-        assert_eq!(counts, [3, 3, 0]);
+        assert_eq!(counts, [4, 4, 0]);
     }
 }

@@ -1,4 +1,4 @@
-  # The first job runs the scenarios of the replica, the modules and the server, but searches only the replica.
+  # The first job runs the scenarios of all subjects, but searches only the replica.
   search:
     runs-on: ubuntu-latest
     timeout-minutes: 120
@@ -6,6 +6,7 @@
       fail-fast: false
       matrix:
         include:
+          - { name: kernel, system: kimberlite+kernel, runs: 1000 }
           - { name: modules, system: kimberlite+parts, runs: 1000 }
           - { name: server, system: vopr/server/gate.toml, runs: 300 }
     env:

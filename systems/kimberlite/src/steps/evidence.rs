@@ -341,11 +341,10 @@ impl Evidence {
                 return Some(&rules::UNTOLD_COMMIT);
             }
         }
-        let committed = || step.entries(before.commit, after.commit);
-        let changes = committed().filter(|entry| command::is_change_of_members(entry)).count();
+        let creating =
+            step.entries(before.commit, after.commit).filter(|entry| command::creates_stream(&entry.command));
         let is_creation = |effect: &&Effect| matches!(effect, Effect::StreamMetadataWrite(_));
-        (step.output.effects.iter().filter(is_creation).count() < committed().count() - changes)
-            .then_some(&rules::NOT_EXECUTED)
+        (step.output.effects.iter().filter(is_creation).count() < creating.count()).then_some(&rules::NOT_EXECUTED)
     }
 
     /// Whether the leader has the acknowledgements for its commit number.

@@ -3,6 +3,8 @@
 //! Each rule is a stricter form of an invariant of all systems, and a violation has the name of that invariant. Source:
 //! "Viewstamped Replication Revisited", section 4, and the checks that the crate documents for its messages.
 
+use std::collections::BTreeMap;
+
 use kimberlite_vsr::ReplicaState;
 use sim::base::ids::REPLICAS_MAX;
 use sim::{Config, Context, CustomKind, Invariant, Observation, ReplicaSet, Violation, kinds};
@@ -162,6 +164,19 @@ rules! {
     NO_JOINING steps "does not join a view that has started",
         "becomes normal at the StartView of its view";
 
+    // The kernel, in `kimberlite+kernel`.
+    REFUSES_VALID kernel_command_validation "its kernel refuses a valid command", "can apply each command of its log";
+    ACCEPTS_INVALID kernel_command_validation "its kernel accepts an invalid command",
+        "refuses a command of a sealed tenant, at a wrong offset, on what is missing, or with a name that is taken";
+    OTHER_TENANT tenant_isolation "a command changes what another tenant sees",
+        "keeps the tables, indexes, masks and seal of a tenant that the command does not name";
+    OTHER_STATE steps "the state of its kernel does not follow from its commands",
+        "has the streams, tables, indexes, masks and seals that its committed commands make";
+    OTHER_EVENTS applied_position_monotonic "its kernel stores or projects other events than it has committed",
+        "stores each committed event at the next offset of its stream, and advances the projection past that event";
+    OTHER_HASH vsr_agreement "has another state hash after the same commands",
+        "has the state hash that another replica had after the same commands";
+
     // The crate keeps its state across a crash, even of a step that nobody has seen.
     BEFORE_CRASH steps "has broken a rule in the step in which it crashed", "follows the rules of `steps` to its crash";
 }
@@ -212,6 +227,20 @@ pub const LOCAL: &[&str] = &[
     "view_monotonic: a view was left for itself",
 ];
 
+/// The same for `kimberlite+kernel`. There, a known bug can also leave a command in a log that the kernel refuses. The replica
+/// then stops committing, and so seems to break the other local rules.
+pub const LOCAL_TO_KERNEL: &[&str] = &[
+    REFUSES_VALID.name,
+    ACCEPTS_INVALID.name,
+    OTHER_TENANT.name,
+    OTHER_STATE.name,
+    OTHER_EVENTS.name,
+    OTHER_HASH.name,
+];
+
+/// A replica's state hash after an op, with a hash of the commands up to that op.
+pub static STATE_HASH: CustomKind<3> = CustomKind::new("has a state hash", ["op", "commands", "hash"]);
+
 /// The rule that an observation is about, and its numbers.
 fn read(observation: Observation) -> Option<(&'static Rule, &'static str, [u64; 4])> {
     let Observation::Custom { what } = observation else { return None };
@@ -229,6 +258,17 @@ pub fn before_crash(broken: Observation) -> Option<Observation> {
 pub struct Steps {
     /// The numbers of the last step in which each replica was seen to break a rule.
     last: [Option<[u64; 4]>; REPLICAS_MAX],
+    /// The first state hash for each op and history of commands.
+    hashes: BTreeMap<(u64, u64), u64>,
+}
+
+impl Steps {
+    fn compare_hash(&mut self, context: &Context<'_>, [op, history, hash]: [u64; 3]) -> Option<Box<Violation>> {
+        let first = *self.hashes.entry((op, history)).or_insert(hash);
+        let (invariant, words) = OTHER_HASH.name.split_once(": ").filter(|_| hash != first)?;
+        let expected = format!("{} {}, {first:016x} at op {op}", context.id, OTHER_HASH.expected);
+        context.violation(invariant, words, expected, format!("it has {hash:016x}"))
+    }
 }
 
 impl Invariant for Steps {
@@ -244,6 +284,11 @@ impl Invariant for Steps {
     }
 
     fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+        if let Observation::Custom { what } = context.seen.what
+            && let Some(numbers) = STATE_HASH.numbers(&what)
+        {
+            return self.compare_hash(context, numbers);
+        }
         let (rule, words, numbers @ [view, op, commit, entries]) = read(context.seen.what)?;
         if self.last[context.id.index()].replace(numbers) == Some(numbers) && rule.is(&BEFORE_CRASH) {
             return None;
