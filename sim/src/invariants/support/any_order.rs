@@ -4,7 +4,10 @@
 //! wait. When an answer arrives, the pasts remain in which its operation has taken effect by now, with this result. There
 //! are at most as many as orders of the operations that are open at once, and equal ones count once. Beyond a bound the search
 //! ends, and nothing is decided. Independent keys are searched one by one. Source: Wing and Gong, "Testing and Verifying Concurrent Objects" (1993); Lowe, "Testing for
-//! Linearizability" (2017), section 4. `second_opinion.rs` compares it with another checker.
+//! Linearizability" (2017), section 4. `porcupine_tests.rs` compares it with another checker.
+//!
+//! `history/linearizable.rs` needs a whole history. This search decides at each answer, which is the event that the failure
+//! files of such systems have stored.
 //!
 //! A request that was given up stays open for ever, and never has to take effect. So a past is dropped if an otherwise equal one
 //! has spent only some of the same such requests: that one explains whatever it does.

@@ -6,9 +6,9 @@ pub(in crate::invariants) mod context;
 pub(in crate::invariants) mod disk_excuses;
 pub(in crate::invariants) mod history;
 mod nearness;
-pub(in crate::invariants) mod scrub_conditions;
 #[cfg(test)]
-mod second_opinion;
+mod porcupine_tests;
+pub(in crate::invariants) mod scrub_conditions;
 pub(in crate::invariants) mod session_history;
 mod syncs;
 pub(in crate::invariants) mod violation;

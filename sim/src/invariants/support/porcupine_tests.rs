@@ -1,4 +1,4 @@
-//! Compares the search for an order (`any_order.rs`) with the crate `porcupine-rs`, on random histories.
+//! Compares both searches for an order (`any_order.rs`, `history/linearizable.rs`) with `porcupine-rs`, on random histories.
 //!
 //! Clients use a store that executes each request at a random moment. Some give up, and their request takes effect later or
 //! never. In most histories some answers are stale or made up, which another order may or may not explain.
@@ -11,6 +11,8 @@ use crate::base::ids::ClientId;
 use crate::base::random::{below, prf};
 use crate::config::own_workload::{Model, OwnWorkload, Workload};
 use crate::config::workload::{Code, Operation, OperationKind};
+use crate::history::budget::Budget;
+use crate::history::linearizable::{self, Found, Item, Overwrite};
 
 const HISTORIES: u64 = 2000;
 /// Few values, so that different writes explain the same read.
@@ -23,7 +25,7 @@ const SWAP: Code = Code(*b"swap");
 const BUMP: Code = Code(*b"bump");
 
 /// Two registers. `APART` says whether the search may take them one by one.
-#[derive(Clone, Debug, Default, Hash, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, Hash, PartialEq, Eq, PartialOrd, Ord)]
 struct Registers<const APART: bool>([u64; 2]);
 
 impl<const APART: bool> Workload for Registers<APART> {
@@ -64,6 +66,20 @@ impl porcupine_rs::Model for Registers<false> {
         let mut next = state.clone();
         let result = next.execute(operation);
         (answer.is_none_or(|answer| answer == result), next)
+    }
+}
+
+impl crate::history::Model for Registers<false> {
+    type Operation = OperationKind;
+    type Output = u64;
+
+    fn step(&self, operation: &OperationKind) -> impl IntoIterator<Item = (u64, Self)> {
+        let mut next = self.clone();
+        [(next.execute(operation), next)]
+    }
+
+    fn only_reads(operation: &OperationKind, _: Option<&u64>) -> bool {
+        matches!(operation, OperationKind::Own { code: READ, .. })
     }
 }
 
@@ -136,6 +152,37 @@ fn search<W: Workload>(events: &[Event]) -> (usize, Explained) {
     (events.len(), Explained::Yes)
 }
 
+/// What the search of whole histories says.
+fn search_whole(events: &[Event]) -> Explained {
+    let mut items = Vec::new();
+    for (invoked, event) in (0..).zip(events) {
+        match event {
+            Event::Asks(_, operation) => {
+                let index = items.len();
+                items.push(Item {
+                    index,
+                    operation,
+                    output: None,
+                    invoked,
+                    ended: None,
+                    repeats: false,
+                    overwrite: Overwrite::No,
+                });
+            }
+            Event::Hears { request, answer } => {
+                items[*request].output = Some(answer);
+                items[*request].ended = Some(invoked);
+            }
+            Event::GivesUp(_) => {}
+        }
+    }
+    match linearizable::search(&items, &[Registers::<false>::default()], 1 << 20, &mut Budget::of(1 << 20)) {
+        Found::Order => Explained::Yes,
+        Found::Refuted { .. } => Explained::No,
+        Found::GaveUp { .. } => Explained::Undecided,
+    }
+}
+
 /// A request without an answer ends after all others. So it may also take effect last, where nobody sees it.
 fn porcupine_accepts(events: &[Event]) -> bool {
     let mut operations = Vec::<porcupine_rs::Operation<Registers<false>>>::new();
@@ -191,4 +238,13 @@ fn porcupine_rejects_the_same_histories_at_the_same_answer() {
 #[test]
 fn porcupine_agrees_with_the_search_by_keys() {
     compare::<Registers<true>>();
+}
+
+#[test]
+fn porcupine_agrees_with_the_search_of_whole_histories() {
+    for seed in 0..HISTORIES {
+        let (events, _) = history(seed);
+        let expected = if porcupine_accepts(&events) { Explained::Yes } else { Explained::No };
+        assert_eq!(search_whole(&events), expected, "seed {seed}: {events:?}");
+    }
 }
