@@ -40,6 +40,7 @@ pub mod __private {
     pub use crate::campaigns::functions::{PackageReach, ProgramReach};
     pub use crate::campaigns::pairs::{Extent, Ledger, Row};
     pub use crate::measure::bench::canaries::{Canaries, CanaryReport};
+    pub use crate::process::report::report_on;
     use crate::search::fuzzing::{Driver, worker};
     pub use crate::search::judgement::check_scenario;
     pub use crate::search::regress::failures::compare_failures;

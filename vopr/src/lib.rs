@@ -55,6 +55,9 @@
 mod arguments;
 #[cfg(not(fuzzing))]
 mod checkout;
+#[cfg(all(not(fuzzing), any(feature = "dashboard", feature = "tui")))]
+#[cfg_attr(not(feature = "tui"), allow(dead_code, reason = "the dashboard reads the log, not the output"))]
+mod child_campaign;
 #[cfg(not(fuzzing))]
 mod cli;
 #[cfg(not(fuzzing))]
@@ -72,10 +75,10 @@ mod offered;
 #[cfg(not(fuzzing))]
 mod reports;
 #[cfg(not(fuzzing))]
-#[cfg(not(fuzzing))]
 mod spellings;
 #[cfg(not(fuzzing))]
 mod subject;
+#[cfg(not(fuzzing))]
 mod system_option;
 #[cfg(all(feature = "tui", not(fuzzing)))]
 mod tui;

@@ -7,7 +7,7 @@
 use std::fmt;
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::time::Duration;
 
@@ -17,12 +17,11 @@ use sim::observers::coverage::Moment;
 use sim::{Branch, Case, Onward};
 
 use crate::base::error::Error;
-use crate::base::run_time::RunTime;
 use crate::base::{exit, format, terminal};
 use crate::cases::cause::{Cause, Stepped};
 use crate::cases::violation::Violation;
 use crate::process::crash::{CrashFile, leave_no_core_file};
-use crate::process::subprocess::{Excess, Limits};
+use crate::process::subprocess::{Excess, Limits, Supervised};
 use crate::stored::kmb::{Kmb, KmbFile, Origin};
 use crate::systems::Engine;
 
@@ -128,7 +127,7 @@ struct Answer {
 pub struct Judge {
     program: PathBuf,
     limits: Limits,
-    process: Option<(Child, Receiver<Vec<u8>>, CrashFile)>,
+    process: Option<(Supervised, Receiver<Vec<u8>>, CrashFile)>,
     /// The frame of the current case, for a second try.
     order: Vec<u8>,
     /// Whether a run that exceeds the time limit is tried again before that counts.
@@ -175,7 +174,7 @@ impl Judge {
         if let Some(mut stdout) = child.stdout.take() {
             std::thread::spawn(move || while read_frame(&mut stdout).is_ok_and(|frame| sender.send(frame).is_ok()) {});
         }
-        self.process = Some((child, frames, crash));
+        self.process = Some((Supervised::new(child), frames, crash));
         // The time of a run may be too short for a start.
         if self.frame(Limits::OF_A_RUN).is_ok_and(|frame| frame == GREETING) {
             return Ok(());
@@ -224,7 +223,7 @@ impl Judge {
         if self.process.is_none() {
             self.start()?;
         }
-        if let Some(stdin) = self.process.as_mut().and_then(|(child, ..)| child.stdin.as_mut()) {
+        if let Some(stdin) = self.process.as_mut().and_then(|(process, ..)| process.child.stdin.as_mut()) {
             // An error means that the process is gone, which `finish` notices.
             let _ = stdin.write_all(&self.order);
         }
@@ -256,34 +255,20 @@ impl Judge {
 
     /// The next frame of the process, or how it died.
     fn frame(&mut self, limits: Limits) -> Result<Vec<u8>, String> {
-        let (child, frames, _) = self.process.as_mut().ok_or("no process")?;
-        let mut time = RunTime::start(child.id());
-        let excess = loop {
+        let (process, frames, crash) = self.process.as_mut().ok_or("no process")?;
+        process.time.restart();
+        loop {
             match frames.recv_timeout(LOOK_EVERY) {
                 Ok(frame) => return Ok(frame),
-                Err(RecvTimeoutError::Disconnected) => break None,
-                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Timeout) if process.enforce(limits).is_none() => {}
+                Err(_) => break,
             }
-            if let Some(excess) = limits.exceeded(child, time.elapsed()) {
-                break Some(excess);
-            }
-        };
-        let (status, crash) = self.end().ok_or("no process")?;
-        self.has_timed_out = matches!(excess, Some(Excess::Time(_)));
-        Err(excess.map_or_else(|| crash.words(status), |excess| excess.to_string()))
-    }
-
-    /// Ends the process. Returns its exit status in words, and the file of its crash.
-    fn end(&mut self) -> Option<(String, CrashFile)> {
-        let (mut child, _, crash) = self.process.take()?;
-        let _ = child.kill();
-        Some((child.wait().map_or_else(|error| error.to_string(), |status| status.to_string()), crash))
-    }
-}
-
-impl Drop for Judge {
-    fn drop(&mut self) {
-        self.end();
+        }
+        let status = process.end().map_or_else(|error| error.to_string(), |status| status.to_string());
+        let how = process.exceeded.map_or_else(|| crash.words(status), |excess| excess.to_string());
+        self.has_timed_out = matches!(process.exceeded, Some(Excess::Time(_)));
+        self.process = None;
+        Err(how)
     }
 }
 

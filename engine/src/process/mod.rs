@@ -3,4 +3,5 @@
 pub mod crash;
 pub mod judge;
 pub(crate) mod pool;
+pub(crate) mod report;
 pub mod subprocess;

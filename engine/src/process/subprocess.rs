@@ -171,25 +171,62 @@ pub fn start(command: &mut Command, kmb: &[u8]) -> io::Result<Child> {
 }
 
 /// Waits for the end of a process, or ends it at a limit. When `stop` is set, the process is asked to end by itself.
-pub fn wait(mut child: Child, limits: Limits, stop: &AtomicBool) -> io::Result<Ending> {
-    let mut time = RunTime::start(child.id());
+pub fn wait(child: Child, limits: Limits, stop: &AtomicBool) -> io::Result<Ending> {
     // A process builds its output in memory before it prints it.
-    let mut output = Output::read(child.stdout.take(), limits.megabytes.saturating_mul(1 << 20));
-    let status = loop {
-        if let Some(status) = child.try_wait()? {
-            break status;
+    Supervised::new(child).finish(limits, limits.megabytes.saturating_mul(1 << 20), stop)
+}
+
+/// A child process under limits of time and memory. Dropping it kills the process.
+pub(crate) struct Supervised {
+    pub child: Child,
+    /// The time of its present task.
+    pub time: RunTime,
+    /// The limit for which it was killed.
+    pub exceeded: Option<Excess>,
+}
+
+impl Supervised {
+    pub fn new(child: Child) -> Self {
+        Supervised { time: RunTime::start(child.id()), child, exceeded: None }
+    }
+
+    /// Kills the process if it has exceeded a limit, and returns that limit. Call this several times a second.
+    pub fn enforce(&mut self, limits: Limits) -> Option<Excess> {
+        if self.exceeded.is_none() {
+            self.exceeded = Some(limits.exceeded(&self.child, self.time.elapsed())?);
+            let _ = self.child.kill();
         }
-        if let Some(excess) = limits.exceeded(&child, time.elapsed()) {
-            child.kill()?;
-            child.wait()?;
-            return Ok(Ending::Exceeded(excess));
+        self.exceeded
+    }
+
+    /// [`wait`], which reads at most so many bytes of the output.
+    pub fn finish(mut self, limits: Limits, bytes_max: u64, stop: &AtomicBool) -> io::Result<Ending> {
+        let mut output = Output::read(self.child.stdout.take(), bytes_max);
+        loop {
+            if let Some(status) = self.child.try_wait()? {
+                return Ok(exit_code(status).map_or(Ending::Died(status), |code| Ending::Exited(code, output.whole())));
+            }
+            if let Some(excess) = self.enforce(limits) {
+                return Ok(Ending::Exceeded(excess));
+            }
+            if stop.load(Ordering::Relaxed) {
+                self.child.stdin = None;
+            }
+            output.pause();
         }
-        if stop.load(Ordering::Relaxed) {
-            child.stdin = None;
-        }
-        output.pause();
-    };
-    Ok(exit_code(status).map_or(Ending::Died(status), |code| Ending::Exited(code, output.whole())))
+    }
+
+    /// Kills the process unless it has ended, and returns its status.
+    pub fn end(&mut self) -> io::Result<ExitStatus> {
+        let _ = self.child.kill();
+        self.child.wait()
+    }
+}
+
+impl Drop for Supervised {
+    fn drop(&mut self) {
+        let _ = self.end();
+    }
 }
 
 /// What a process prints. Another thread reads it, so that the process does not block.

@@ -12,16 +12,15 @@ use ratatui::DefaultTerminal;
 use ratatui::crossterm::event::{self, Event, KeyEventKind};
 
 use self::app::{App, Effect};
-use self::child::Campaign;
 use self::draw::Theme;
 use self::follow::Read;
 use self::steps::Recorder;
+use crate::child_campaign::Campaign;
 use engine::base::error::Error;
 use engine::base::exit;
 use engine::campaigns::campaign_log::fresh_name;
 
 mod app;
-mod child;
 mod draw;
 mod failures;
 mod follow;
@@ -174,10 +173,7 @@ impl Session {
                 }
             }
             Effect::Stop => self.campaign.iter_mut().for_each(Campaign::stop),
-            Effect::Record(file) => match Recorder::start(&self.app.directory.join(file)) {
-                Ok(recorder) => self.recorder = Some(recorder),
-                Err(error) => self.app.recorded(Err(error.to_string())),
-            },
+            Effect::Record(file) => self.recorder = Some(Recorder::start(self.app.directory.join(file))),
             Effect::Forget => self.recorder = None,
         }
         false

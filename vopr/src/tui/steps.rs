@@ -4,31 +4,26 @@
 //! A separate process records it (`vopr worker-tui FILE`), because the system under test may hang or die. It returns
 //! JSON with bounds on size and time.
 
-use std::io::{BufReader, Read};
-use std::path::Path;
-use std::process::{Child, Stdio};
-use std::sync::mpsc::{Receiver, TryRecvError, channel};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{Receiver, channel};
 
 use serde::{Deserialize, Serialize};
 use sim::observers::cluster_view::{ClusterView, ReplicaView};
 use sim::protocol::reason::Status;
 use sim::{Observation, Seen, Verdict, Who};
 
+use engine::__private::report_on;
 use engine::base::error::Error;
 use engine::base::format;
-use engine::base::run_time::RunTime;
 use engine::cases::cause::Stepped;
 use engine::cases::observed::with_all_replicas;
-use engine::process::subprocess::{self, Limits};
-use engine::stored::kmb::{KmbFile, read_stored};
+use engine::stored::kmb::KmbFile;
 use engine::systems::Engine;
 
 /// The number of steps that are kept. Of a longer run, these are the last ones.
 const STEPS_MAX: usize = 200_000;
-/// The maximum number of bytes read from the recording process.
-const BYTES_MAX: u64 = 256 << 20;
-/// The error message for a process whose output is truncated.
-const DIED: &str = "the process that ran it died";
 
 /// An observation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -272,65 +267,29 @@ fn kind(what: &Observation) -> Kind {
 
 /// A recording in progress, in a separate process that ends when this value is dropped.
 pub struct Recorder {
-    child: Child,
     result: Receiver<Result<Recording, String>>,
-    time: RunTime,
-    /// Whether its output was truncated.
-    died: bool,
+    stop: Arc<AtomicBool>,
 }
 
 impl Recorder {
     /// Starts recording the run of a file.
-    pub fn start(file: &Path) -> std::io::Result<Recorder> {
-        let mut command = subprocess::command(None)?;
-        command.args(["worker-tui", "--color", "never"]).stderr(Stdio::piped());
-        let mut child = subprocess::start(&mut command, &read_stored(file)?)?;
+    pub fn start(file: PathBuf) -> Recorder {
         let (sender, result) = channel();
-        let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
-        let errors = std::thread::spawn(move || {
-            let mut text = Vec::new();
-            let _ = stderr.map(|stderr| stderr.take(1 << 16).read_to_end(&mut text));
-            let text = String::from_utf8_lossy(&text);
-            format::printable(text.lines().last().unwrap_or_default().trim_start_matches("error: "))
-        });
-        std::thread::spawn(move || {
-            let Some(stdout) = stdout else { return };
-            let read = serde_json::from_reader(BufReader::new(stdout.take(BYTES_MAX)));
-            let read = read.map_err(|error: serde_json::Error| match errors.join() {
-                Ok(line) if !line.is_empty() => line,
-                _ if error.is_eof() => DIED.to_string(),
-                _ => format!("what its process said was not understood: {error}"),
-            });
-            let _ = sender.send(read);
-        });
-        Ok(Recorder { time: RunTime::start(child.id()), child, result, died: false })
+        let stop = Arc::new(AtomicBool::new(false));
+        let recorder = Recorder { result, stop: stop.clone() };
+        std::thread::spawn(move || drop(sender.send(report_on(&file, |command| command.arg("worker-tui"), &stop))));
+        recorder
     }
 
     /// The recording, or the reason why there is none, once it is known.
     pub fn poll(&mut self) -> Option<Result<Recording, String>> {
-        match self.result.try_recv() {
-            // The output has ended, so the process has exited or is about to. The exit status is still needed.
-            Ok(Err(why)) if why == DIED => self.died = true,
-            Ok(result) => return Some(result),
-            Err(TryRecvError::Disconnected) if !self.died => {
-                return Some(Err("the recording process ended without a result".to_string()));
-            }
-            Err(_) => {}
-        }
-        if self.died
-            && let Ok(Some(status)) = self.child.try_wait()
-        {
-            return Some(Err(format!("{DIED} ({status})")));
-        }
-        let why = Limits::usual().exceeded(&self.child, self.time.elapsed())?;
-        Some(Err(format!("its run was ended: {why}")))
+        self.result.try_recv().ok()
     }
 }
 
 impl Drop for Recorder {
     fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
+        self.stop.store(true, Ordering::Relaxed);
     }
 }
 
@@ -380,7 +339,7 @@ mod tests {
 
     #[test]
     fn a_regression_is_recorded_with_its_violation_and_the_states_of_the_end() {
-        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../corpus/regressions/view-led-twice.kmb");
+        let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../corpus/regressions/view-led-twice.kmb");
         let kmb = KmbFile::read(&file).unwrap();
         let recording = Recording::of(&kmb).unwrap();
         let bytes = serde_json::to_vec(&recording).unwrap();

@@ -3,15 +3,14 @@
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
-use std::process::{Child, ChildStdin, Stdio};
+use std::process::Stdio;
 use std::sync::mpsc::Sender;
 use std::time::Duration;
 
 use crate::base::error::Error;
 use crate::base::files::append_to;
-use crate::base::run_time::RunTime;
 use crate::process::crash::CrashFile;
-use crate::process::subprocess::{Excess, Limits, this_program};
+use crate::process::subprocess::{Excess, Limits, Supervised, this_program};
 use crate::search::fuzzing::Said;
 use crate::search::fuzzing::last_input::Left;
 use crate::search::fuzzing::worker::STATUS_EVERY;
@@ -38,14 +37,10 @@ pub struct Start<'a> {
 
 /// A running worker.
 pub struct Process {
-    child: Child,
-    stdin: Option<ChildStdin>,
+    /// Its time is that since it last said something. It does so between runs only.
+    worker: Supervised,
     last_input: PathBuf,
     crash: CrashFile,
-    /// The time since the worker last said something. It does so between runs only.
-    silent: RunTime,
-    /// The limit for which it was killed.
-    exceeded: Option<Excess>,
 }
 
 impl Process {
@@ -64,7 +59,6 @@ impl Process {
             .stderr(log)
             .spawn()
             .map_err(cannot)?;
-        let stdin = child.stdin.take();
         if let Some(stdout) = child.stdout.take() {
             std::thread::spawn(move || {
                 for line in BufReader::new(stdout).lines().map_while(Result::ok) {
@@ -78,50 +72,43 @@ impl Process {
                 let _ = events.send((number, Event::Ended));
             });
         }
-        let silent = RunTime::start(child.id());
-        Ok(Process { child, stdin, last_input: start.last_input, crash, silent, exceeded: None })
+        Ok(Process { worker: Supervised::new(child), last_input: start.last_input, crash })
     }
 
     /// Notes that the worker has said something.
     pub fn hear(&mut self) {
-        self.silent.restart();
+        self.worker.time.restart();
     }
 
     /// Kills the worker if a run takes too long, or the process too much memory.
     pub fn enforce_limits(&mut self, limits: Limits) {
-        let limits = Limits { time: limits.time.map(|time| time + STATUS_EVERY), ..limits };
-        if self.exceeded.is_none()
-            && let Some(excess) = limits.exceeded(&self.child, self.silent.elapsed())
-        {
-            self.exceeded = Some(excess);
-            self.kill();
-        }
+        self.worker.enforce(Limits { time: limits.time.map(|time| time + STATUS_EVERY), ..limits });
     }
 
     /// Whether the worker was killed because a run took too long.
     pub fn has_timed_out(&self) -> bool {
-        matches!(self.exceeded, Some(Excess::Time(_)))
+        matches!(self.worker.exceeded, Some(Excess::Time(_)))
     }
 
     /// Asks the worker to exit after the current input.
     pub fn ask_to_leave(&mut self) {
-        self.stdin = None;
+        self.worker.child.stdin = None;
     }
 
     /// Kills a worker that does not exit.
     pub fn kill(&mut self) {
-        let _ = self.child.kill();
+        let _ = self.worker.child.kill();
     }
 
     /// Waits for a worker whose output has ended.
     pub fn wait(&mut self) {
-        let _ = self.child.wait();
+        let _ = self.worker.child.wait();
     }
 
     /// How it ended, in words that follow "a worker died". This reads the symbols of the program, which is slow.
     pub fn death(&mut self) -> String {
-        let status = self.child.wait();
-        match (self.exceeded, status) {
+        let status = self.worker.child.wait();
+        match (self.worker.exceeded, status) {
             (Some(Excess::Time(time)), _) => format!("in a run without an end after {} s", time.as_secs()),
             (Some(excess @ Excess::Memory(_)), _) => format!("with {excess}"),
             (None, Ok(status)) => format!("with {}", self.crash.words(status)),
@@ -132,13 +119,6 @@ impl Process {
     /// What the worker was doing when it died.
     pub fn left(&self) -> Left {
         Left::read(&self.last_input)
-    }
-}
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        self.kill();
-        let _ = self.child.wait();
     }
 }
 

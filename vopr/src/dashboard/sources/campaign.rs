@@ -1,10 +1,10 @@
 //! The campaign that the overview page starts and stops: `vopr fuzz` in a process of its own, one at a time. It ends with the
 //! dashboard, as at Ctrl-C.
 
-use std::path::{Path, PathBuf};
-use std::process::{Child, Stdio};
+use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 
+use crate::child_campaign::Campaign;
 use engine::base::error::Error;
 use engine::base::project;
 use engine::search::targets::Target;
@@ -16,7 +16,7 @@ pub const MINUTES_MAX: u32 = 24 * 60;
 /// The campaign of this dashboard.
 pub struct Campaigns {
     directory: PathBuf,
-    running: Mutex<Option<(String, Child)>>,
+    running: Mutex<Option<(String, Campaign)>>,
 }
 
 impl Campaigns {
@@ -28,7 +28,7 @@ impl Campaigns {
     /// The target of the running campaign.
     pub fn running(&self) -> Option<String> {
         let mut running = self.running.lock().unwrap_or_else(PoisonError::into_inner);
-        running.take_if(|(_, child)| child.try_wait().is_ok_and(|status| status.is_some()));
+        running.take_if(|(_, child)| child.ended().is_some());
         running.as_ref().map(|(target, _)| target.clone())
     }
 
@@ -47,7 +47,8 @@ impl Campaigns {
         if let Some(target) = self.running() {
             return Err(Error::usage(format!("a campaign of {target} is running; stop it first")));
         }
-        let child = spawn(&self.directory, &target, minutes)
+        let arguments = ["fuzz", &target, "--stop-at-eof", "--time", &format!("{minutes}m")].map(String::from);
+        let child = Campaign::start(&arguments, &self.directory)
             .map_err(|error| Error::Io(format!("cannot start a campaign: {error}; try again")))?;
         *self.running.lock().unwrap_or_else(PoisonError::into_inner) = Some((target, child));
         Ok(())
@@ -56,14 +57,7 @@ impl Campaigns {
     /// Asks the campaign to end, which takes a moment.
     pub fn stop(&self) {
         if let Some((_, child)) = &mut *self.running.lock().unwrap_or_else(PoisonError::into_inner) {
-            // Its standard input closes.
-            drop(child.stdin.take());
+            child.stop();
         }
     }
-}
-
-fn spawn(directory: &Path, target: &str, minutes: u32) -> std::io::Result<Child> {
-    let mut command = engine::process::subprocess::this_program()?;
-    command.args(["fuzz", target, "--stop-at-eof", "--time", &format!("{minutes}m"), "--output-dir"]).arg(directory);
-    command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn()
 }

@@ -3,33 +3,28 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sim::Verdict;
 use tokio::sync::{Semaphore, watch};
 
 use super::progress;
-use engine::__private::{MachineNames, explain_run};
+use engine::__private::{MachineNames, explain_run, report_on};
 use engine::analysis::timeline;
 use engine::base::error::Error;
-use engine::base::run_time::RunTime;
-use engine::base::{exit, format, printed};
+use engine::base::{format, printed};
 use engine::campaigns::data_dir::Failure;
-use engine::process::subprocess::{self, Limits, Output};
 use engine::stored::comparison::Comparison;
 use engine::stored::description;
-use engine::stored::kmb::{KmbFile, read_stored};
+use engine::stored::kmb::KmbFile;
 use engine::stored::known::Known;
 use engine::stored::replay::{Replayed, Replayer};
 use engine::systems::Engine;
 
 /// The maximum number of concurrent replays.
 const AT_ONCE: usize = 2;
-/// The maximum number of bytes read from a process.
-const OUTPUT_BYTES_MAX: u64 = 16 << 20;
 /// The maximum number of cached results.
 const KEPT: usize = 64;
 /// The number of observations shown up to the violation.
@@ -190,72 +185,6 @@ impl Replays {
 }
 
 fn in_another_process(path: &Path, progress: Option<&Path>) -> Result<Replay, String> {
-    let kmb = read_stored(path).map_err(|error| format!("{error}; it may be gone: load the page again"))?;
     let variable = progress.map(|file| (progress::VARIABLE, file));
-    json_output(command()?.arg("worker-dashboard").envs(variable), &kmb, Limits::usual())
-}
-
-fn command() -> Result<Command, String> {
-    subprocess::command(None).map_err(|error| no_process(&error))
-}
-
-fn no_process(error: &std::io::Error) -> String {
-    format!("no process to replay it in: {error}")
-}
-
-/// The JSON output of a process, if it ends in time.
-fn json_output<T: DeserializeOwned>(process: &mut Command, kmb: &[u8], limits: Limits) -> Result<T, String> {
-    let mut child = subprocess::start(process.stderr(Stdio::piped()), kmb).map_err(|error| no_process(&error))?;
-    let mut output = Output::read(child.stdout.take(), OUTPUT_BYTES_MAX);
-    let errors = Output::read(child.stderr.take(), OUTPUT_BYTES_MAX);
-    let mut time = RunTime::start(child.id());
-    let status = loop {
-        if let Some(status) = child.try_wait().map_err(|error| no_process(&error))? {
-            break Ok(status);
-        }
-        if let Some(why) = limits.exceeded(&child, time.elapsed()) {
-            let _ = child.kill();
-            let _ = child.wait();
-            break Err(why);
-        }
-        output.pause();
-    };
-    let (output, errors) = (output.whole(), errors.whole());
-    match status {
-        Err(why) => Err(format!("the replay was ended: {why}")),
-        Ok(status) if status.success() || subprocess::exit_code(status) == Some(exit::CLEAN) => {
-            serde_json::from_slice(&output)
-                .map_err(|error| format!("the replay said nothing that is understood: {error}"))
-        }
-        Ok(status) => {
-            let errors = String::from_utf8_lossy(&errors);
-            let line = errors.lines().rev().find_map(|line| line.strip_prefix("error: "));
-            Err(line.map_or_else(|| format!("the replay died ({status})"), ToString::to_string))
-        }
-    }
-}
-
-#[cfg(all(test, unix))]
-mod tests {
-    use std::time::Duration;
-
-    use super::*;
-
-    fn json_output_of_script(script: &str) -> Result<serde_json::Value, String> {
-        let limits = Limits { time: Some(Duration::from_secs(1)), ..Limits::OF_A_RUN };
-        json_output(Command::new("sh").args(["-c", script]), &[], limits)
-    }
-
-    #[test]
-    fn every_process_gives_a_result_or_an_error() {
-        assert_eq!(json_output_of_script("echo '{\"a\": 1}'").unwrap()["a"], 1);
-        assert!(json_output_of_script("exec sleep 60").unwrap_err().contains("no end after 1 s"));
-        assert!(json_output_of_script("exec yes").is_err(), "what it says is bounded");
-        assert!(json_output_of_script("kill -SEGV $$").unwrap_err().contains("died (signal: 11"));
-        assert_eq!(
-            json_output_of_script("echo note; echo 'error: unknown system' >&2; exit 2").unwrap_err(),
-            "unknown system"
-        );
-        assert!(json_output_of_script("echo nonsense").unwrap_err().contains("understood"));
-    }
+    report_on(path, |command| command.arg("worker-dashboard").envs(variable), &AtomicBool::new(false))
 }

@@ -1,5 +1,5 @@
-//! The campaign that the interface starts: `vopr fuzz` in a child process. It ends, as after Ctrl-C, when its standard
-//! input closes, so it never outlives this process.
+//! The campaign that the dashboard or the terminal interface starts: `vopr fuzz` in a child process. It ends, as after
+//! Ctrl-C, when its standard input closes, so it never outlives this process.
 
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader, Read};
@@ -8,8 +8,10 @@ use std::process::{Child, ChildStdin, Stdio};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::time::{Duration, Instant};
 
-/// A campaign that has not ended this long after it was asked to stop is killed.
-const PATIENCE: Duration = Duration::from_secs(15);
+use engine::process::subprocess::{Limits, this_program};
+
+/// A campaign that was asked to stop is killed after the time of a run and this time.
+const PATIENCE: Duration = Duration::from_secs(5);
 /// The maximum length of a line.
 const LINE_BYTES_MAX: u64 = 1 << 12;
 
@@ -27,7 +29,7 @@ impl Campaign {
         // In one argument, a name that begins with `-` is not mistaken for another option.
         let mut output = OsString::from("--output-dir=");
         output.push(directory);
-        let mut child = engine::process::subprocess::this_program()?
+        let mut child = this_program()?
             .args(arguments)
             .arg(output)
             .stdin(Stdio::piped())
@@ -54,7 +56,7 @@ impl Campaign {
 
     /// How it ended, once it has ended.
     pub fn ended(&mut self) -> Option<String> {
-        if self.asked.is_some_and(|asked| asked.elapsed() > PATIENCE) {
+        if self.asked.is_some_and(|asked| asked.elapsed() > PATIENCE + Limits::usual().time_of_a_run()) {
             let _ = self.child.kill();
         }
         let status = self.child.try_wait().ok()??;
