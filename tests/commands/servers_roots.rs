@@ -32,6 +32,25 @@ fn each_machine_writes_to_the_usual_paths_and_roles_are_host_names() {
 }
 
 #[test]
+fn a_node_may_reserve_a_large_file_and_each_limit_is_named() {
+    let socket = |call: &str| format!("/usr/bin/python3 -S -c 'from socket import *; {call}'");
+    for (nodes, start, code, words) in [
+        (1, "fallocate -l 1G log && echo end >> log && sync log".to_string(), 0, ""),
+        // IP_FREEBIND
+        (1, socket("socket().setsockopt(SOL_IP, 15, 1)"), 0, ""),
+        (1, socket("socket(AF_INET6)"), 2, "no IPv6"),
+        (9, "true".to_string(), 2, "between 1 and 8"),
+    ] {
+        let here = directory();
+        cluster(
+            here.path(),
+            &format!("nodes = {nodes}\nwarm_up = '5s'\ntest = 'true'\nnode = \"{start} && exec sleep 9999\""),
+        );
+        vopr(here.path(), &format!("{RUN} baseline")).assert().code(code).stderr(contains(words));
+    }
+}
+
+#[test]
 fn a_power_failure_treats_other_folders_like_the_data_folder() {
     for (sync, code) in [("sync $f", 0), (":", 1)] {
         let here = directory();

@@ -36,7 +36,7 @@ impl Ended {
     fn report(&self, env: &mut World<'_>, (invariant, expected): (&'static str, &str), subject: &str, now: Time) {
         match self.failed_assertion() {
             Some(text) => {
-                env.violate((invariant, rule_of(text)), expected.into(), format!("{subject} fail with `{text}`"));
+                env.violate((invariant, rule_of(text)), expected.into(), format!("{subject} failed with `{text}`"));
             }
             None => report_exit(env, (invariant, expected), [subject; 2], self, now),
         }
