@@ -13,6 +13,12 @@ use crate::stored::known::Known;
 use crate::stored::named;
 use crate::systems::{Engine, SystemEntry};
 
+/// Whether a search runs this input past its known cause. Such a run takes several times as long, so of the inputs that reach
+/// no new state, only one in eight gets it.
+pub(crate) fn is_worth_it(input: &[u8], is_new: bool) -> bool {
+    is_new || blake3::hash(input).as_bytes()[0].is_multiple_of(8)
+}
+
 /// If a run ended at a known cause, runs its case past that cause. Returns the violation of a local rule that follows, with a case
 /// that shows this violation without the list of known causes.
 pub fn violation_behind(engine: &mut Engine, case: &Case, outcome: &Stepped, known: &Known) -> Option<(Case, Stepped)> {

@@ -110,6 +110,10 @@ fn step_in<'a>(entry: &'a str, violation: &Violation) -> Option<&'a str> {
 
 /// Whether an entry is about this rule of this invariant.
 pub fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
+    // A run past a known bug asks this for each entry at each of its many violations.
+    if [invariant, diagnosis::NAME].iter().all(|name| name.bytes().next() != entry.bytes().next()) {
+        return false;
+    }
     let (symptom, found) = diagnosis::split(rule);
     match entry.split_once(": ") {
         None => entry == invariant,

@@ -77,6 +77,8 @@ struct Entry {
     /// The input that libFuzzer minimizes, and its cause. No other cause is a crash then.
     minimized: Option<(Vec<u8>, Option<Cause>)>,
     unchecked: Unchecked,
+    /// Whether libFuzzer has asked for a mutation. Until then it replays inputs, and each of them gets all checks.
+    is_searching: bool,
 }
 
 thread_local! {
@@ -89,13 +91,7 @@ thread_local! {
 /// # Panics
 /// If the input breaks an invariant that is owed, or if the target or an environment variable has an unknown name.
 pub fn run(target: &str, input: &[u8]) {
-    let ran = with_entry(target, |entry| {
-        let is_known = entry.run(input, counters::publish);
-        let Entry { engine, mutator, opening, .. } = entry;
-        opening.ran(input);
-        mutator.saw_run(input, engine, is_known);
-    });
-    ran.unwrap_or_else(|error| panic!("{error}"));
+    with_entry(target, |entry| entry.run(input, counters::publish)).unwrap_or_else(|error| panic!("{error}"));
 }
 
 /// Runs one input of a target or of a format, and passes the reached slots of the coverage map to `publish`. For
@@ -155,6 +151,7 @@ pub fn mutate(target: &str, data: &mut [u8], size: usize, max_size: usize, seed:
         if let Some((input, _)) = &entry.minimized {
             return shrinking::shorter(input, data, max_size, seed);
         }
+        entry.is_searching = true;
         let max_size = entry.opening.limit(max_size);
         let next = entry.opening.next(&mut data[..max_size]);
         next.unwrap_or_else(|| entry.mutator.mutate(data, size.min(max_size), max_size, seed, Some(bytes)))
@@ -215,6 +212,7 @@ impl Entry {
             opening: Opening::default(),
             minimized: None,
             unchecked: Unchecked::default(),
+            is_searching: false,
         })
     }
 
@@ -241,37 +239,47 @@ impl Entry {
     }
 
     fn minimize(&mut self, input: Vec<u8>) {
-        let (_, outcome) = self.run_past_known(&input, |_| ());
+        let first = self.first_run(&input, |_| ());
+        let (_, outcome) = self.past_known(first);
         self.minimized = Some((input, Cause::of(&outcome)));
     }
 
-    /// Runs an input, and once more past the known cause at which it may end. Only the first run steers the fuzzer.
-    fn run_past_known(&mut self, input: &[u8], publish: fn(&[u32])) -> (Case, Stepped) {
+    fn first_run(&mut self, input: &[u8], publish: fn(&[u32])) -> (Case, Stepped) {
         let case = self.target.case(&self.settings.bugs, input);
         let outcome = self.engine.run_with_step(&case, false);
         publish(self.engine.reached());
+        (case, outcome)
+    }
+
+    /// Runs a case once more, past the known cause at which it may have ended.
+    fn past_known(&mut self, (case, outcome): (Case, Stepped)) -> (Case, Stepped) {
         past_known::violation_behind(&mut self.engine, &case, &outcome, &self.settings.known).unwrap_or((case, outcome))
     }
 
-    /// Returns whether the run ended at a cause that is no crash.
-    fn run(&mut self, input: &[u8], publish: fn(&[u32])) -> bool {
-        let (case, outcome) = self.run_past_known(input, publish);
-        let Some(broken) = Cause::of(&outcome) else {
-            self.note_cut_off(input, case, &outcome);
-            return false;
-        };
+    /// Runs an input of libFuzzer. Only the states of its first run steer the search.
+    fn run(&mut self, input: &[u8], publish: fn(&[u32])) {
+        let first = self.first_run(input, publish);
+        self.opening.ran(input);
+        self.mutator.saw_run(input, &self.engine, self.settings.known.is_met_by(&first.1));
+        let goes_past = !self.is_searching || past_known::is_worth_it(input, self.mutator.was_new());
+        self.judge(input, first, goes_past);
+    }
+
+    /// Panics if the input counts as a crash.
+    fn judge(&mut self, input: &[u8], first: (Case, Stepped), goes_past: bool) {
+        let (case, outcome) = if goes_past { self.past_known(first) } else { first };
+        let Some(broken) = Cause::of(&outcome) else { return self.note_cut_off(input, case, &outcome) };
         let is_another = self.minimized.as_ref().is_some_and(|(_, wanted)| wanted.as_ref() != Some(&broken));
-        if is_another || self.settings.known.ends(&outcome).is_some() {
-            return true;
-        }
-        panic!("{}", self.report(input, case, &outcome, &broken))
+        let is_excused = is_another || self.settings.known.ends(&outcome).is_some();
+        assert!(is_excused, "{}", self.report(input, case, &outcome, &broken));
     }
 
     /// Runs an input in a new engine. A used engine skips the events before a snapshot, has grown its buffers already, and drops
     /// the replicas of its last run, all of which shows in the edges.
     fn run_alone(&mut self, input: &[u8], publish: fn(&[u32])) {
         let kept = std::mem::replace(&mut self.engine, Engine::new(self.settings.system));
-        self.run(input, publish);
+        let first = self.first_run(input, publish);
+        self.judge(input, first, true);
         self.engine = kept;
     }
 
@@ -378,6 +386,23 @@ mod tests {
         entry.minimized = None;
         entry.settings.known.add(known::Entry::of(&cause.unwrap(), "planted"));
         assert_eq!(crash_of(&mut entry), None);
+    }
+
+    #[cfg(all(feature = "kimberlite", target_os = "linux"))]
+    #[test]
+    fn a_replay_always_goes_past_a_known_cause_and_a_search_only_for_some_inputs() {
+        let system = SystemEntry::find("kimberlite").unwrap();
+        let known = Known::parse(system, include_str!("../../../known/kimberlite.toml"), "known.toml").unwrap();
+        let settings = Settings { system, is_named: true, bugs: Vec::new(), known, directory: PathBuf::new() };
+        let mut entry = Entry::new("byzantine_dvc", settings).unwrap();
+        assert!(!past_known::is_worth_it(&[], false));
+        // The engine has the states of its last run.
+        let [new, old, replayed] = [true, true, false].map(|is_searching| {
+            entry.is_searching = is_searching;
+            entry.run(&[], |_| ());
+            entry.engine.reached().len()
+        });
+        assert!(old < new && replayed == new, "{new} {old} {replayed}");
     }
 
     #[test]

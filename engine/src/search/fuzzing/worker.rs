@@ -37,8 +37,6 @@ use crate::systems::{Engine, SystemEntry, runs_ended};
 
 /// The interval at which the worker reports its progress to the parent.
 pub(super) const STATUS_EVERY: Duration = Duration::from_millis(500);
-/// Of the inputs that reach no new state, one in so many is run past its known cause. Such a run takes several times as long.
-const PAST_KNOWN_ONE_IN: u8 = 8;
 /// The default memory limit of a worker. An engine takes about ten megabytes, and so does libFuzzer with its corpus.
 pub const MEMORY_MEGABYTES_MAX: u64 = 2048;
 
@@ -315,7 +313,7 @@ impl Harness for Worker {
             self.goal_open = false;
             self.save_goal(&case, input, &outcome);
         }
-        let goes_past = self.mutator.was_new() || hash(input)[0].is_multiple_of(PAST_KNOWN_ONE_IN);
+        let goes_past = past_known::is_worth_it(input, self.mutator.was_new());
         let engine = &mut self.engine_past_known;
         let behind = goes_past.then(|| past_known::violation_behind(engine, &case, &outcome, &self.known));
         let (case, outcome) = behind.flatten().unwrap_or((case, outcome));
