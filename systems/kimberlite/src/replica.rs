@@ -256,6 +256,9 @@ impl Kimberlite {
         let has_duties = self.cluster.byzantine == 0 && !self.cluster.reconfigures();
         let neglected = self.duties.neglected(step).filter(|_| has_duties);
         let of_kernel = self.kernel.as_mut().and_then(|kernel| kernel.judge(step));
+        if of_kernel.is_some_and(|rule| !rule.is(&rules::NOT_EXECUTED)) {
+            kernel::remarks(step).for_each(|remark| env.print(&remark));
+        }
         let broken = self.evidence.judge(step).or_else(|| self.keeps_members(step)).or(of_kernel).or(neglected);
         self.wrong_steps.begin(&Facts { step, duties: &self.duties, told: self.evidence.told, broken });
         if let Some(rule) = broken {
@@ -321,7 +324,8 @@ impl Kimberlite {
     fn command_kernel(&mut self, env: &mut Env<'_, Self>) {
         let state = self.state();
         let Some(kernel) = self.kernel.as_ref().filter(|_| state.can_accept_requests()) else { return };
-        if kernel.accepts_invalid(state.kernel_state(), state.log_len() as u64 + 1, env.random()) {
+        if let Some(command) = kernel.accepted_invalid(state.kernel_state(), state.log_len() as u64 + 1, env.random()) {
+            env.print(&format!("vopr: a copy of the kernel accepts {command:?}"));
             env.observe(rules::ACCEPTS_INVALID.broken(state));
         }
         if let Some(command) = kernel.next_command(state, env.random()) {

@@ -50,6 +50,13 @@ fn uncommitted(state: &ReplicaState) -> impl Iterator<Item = &Command> {
     commands(state, state.commit_number().as_u64(), u64::MAX).map(|entry| &entry.command)
 }
 
+/// Remarks for `vopr explain`: the commands that a step has committed, or else appended.
+pub fn remarks(step: &Step<'_>) -> impl Iterator<Item = String> {
+    let Step { before, after, kept, state, .. } = *step;
+    let (from, to) = if after.commit > before.commit { (before.commit, after.commit) } else { (kept, after.entries) };
+    commands(state, from, to).map(|entry| format!("vopr: op {} is {:?}", entry.op_number.as_u64(), entry.command))
+}
+
 impl Kernel {
     /// The model after the whole log. `None` if the log has an invalid command.
     fn at_end_of_log(&self, state: &ReplicaState) -> Option<Model> {
@@ -112,10 +119,11 @@ impl Kernel {
         }
     }
 
-    /// Whether a copy of the kernel accepts a random invalid command. No such command can go through the log.
-    pub fn accepts_invalid(&self, state: &State, op: u64, seed: u64) -> bool {
+    /// A random invalid command, if a copy of the kernel accepts it. No such command can go through the log.
+    pub fn accepted_invalid(&self, state: &State, op: u64, seed: u64) -> Option<Command> {
         let command = commands::random(&self.model, op, seed);
-        !self.is_lost && self.model.clone().apply(&command).is_err() && apply_committed(state.clone(), command).is_ok()
+        let is_invalid = !self.is_lost && self.model.clone().apply(&command).is_err();
+        (is_invalid && apply_committed(state.clone(), command.clone()).is_ok()).then_some(command)
     }
 
     /// The observation of the kernel's state hash.

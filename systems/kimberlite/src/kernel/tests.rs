@@ -70,6 +70,6 @@ fn a_kernel_that_ignores_a_seal_accepts_an_invalid_command() {
     let mut kernel = Kernel::default();
     assert!(kernel.model.apply(&seal).is_ok());
     let (sealed, _) = apply_committed(State::new(), seal).unwrap();
-    let accepts = |state: State| (0..200).any(|seed| kernel.accepts_invalid(&state, 2, seed));
+    let accepts = |state: State| (0..200).any(|seed| kernel.accepted_invalid(&state, 2, seed).is_some());
     assert_eq!([sealed, State::new()].map(accepts), [false, true]);
 }
