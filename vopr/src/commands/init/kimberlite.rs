@@ -28,7 +28,7 @@ const LAUNCHER: &str = "crates/vopr-launcher";
 
 /// Makes the recipes of their justfile start the launcher. Its other programs, such as `vopr-dpor`, stay in `kimberlite-sim`.
 /// Their `vopr-quick` runs only `baseline`, which would leave out the modules and the server.
-const RECIPES: &str = r"sed -i -E 's/-p kimberlite-sim( .*--bin vopr( |$))/-p vopr-launcher\1/; /^vopr-quick:/{n;s/--scenario baseline/--scenario all/}' justfile";
+const RECIPES: &str = r"sed -i -E '/^vopr-quick:/{n;s/--scenario baseline/--scenario all/}; s/-p kimberlite-sim( .*--bin vopr( |$))/-p vopr-launcher\1/' justfile";
 
 macro_rules! template {
     ($file:literal) => {
@@ -177,4 +177,25 @@ pub(super) fn with_launcher(manifest: &str, path: &Path) -> Result<Option<String
         longer.insert_str(*place, &entry);
     }
     Ok((!places.is_empty()).then_some(longer))
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_printed_command_makes_each_recipe_start_the_launcher() {
+        let recipes = |package: &str, quick: &str| {
+            format!(
+                "vopr-quick:\n    cargo run -p {package} --bin vopr -- --scenario {quick}\n\
+                 other:\n    cargo run -p {package} --bin vopr -- --scenario baseline\n    \
+                 cargo run -p kimberlite-sim --bin vopr-dpor\n"
+            )
+        };
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("justfile");
+        fs::write(&file, recipes("kimberlite-sim", "baseline")).unwrap();
+        std::process::Command::new("sh").args(["-c", RECIPES]).current_dir(&folder).status().unwrap();
+        assert_eq!(fs::read_to_string(file).unwrap(), recipes("vopr-launcher", "all"));
+    }
 }
