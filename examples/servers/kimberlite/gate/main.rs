@@ -5,6 +5,7 @@
 
 mod access;
 mod catalog;
+mod damage;
 mod grammar;
 mod kernel;
 mod log_host;
@@ -28,7 +29,7 @@ fn test(host: IpAddr) {
     let (subject, result) = match fastrand::u8(..5) {
         0 | 1 => ("tables", tables::run(&mut session)),
         2 | 3 => ("streams", streams::run(&mut session)),
-        _ => ("segments", segments::run(&mut session)),
+        _ => ("segments", damage::run().and_then(|()| segments::run(&mut session))),
     };
     verdict::conclude(subject, session.troubles, result);
 }

@@ -55,8 +55,8 @@ pub(super) fn files() -> Files {
         ("vopr/server/tenants.toml", template!("tenants.toml")),
     ];
     let sources = sources!(
-        "access", "catalog", "grammar", "kernel", "log_host", "main", "node", "segments", "session", "streams",
-        "tables", "verdict"
+        "access", "catalog", "damage", "grammar", "kernel", "log_host", "main", "node", "segments", "session",
+        "streams", "tables", "verdict"
     );
     others.into_iter().chain(sources).map(|(name, text)| (name.into(), text.into())).collect()
 }
