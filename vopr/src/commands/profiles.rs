@@ -1,5 +1,5 @@
 //! The Cargo profiles of what `vopr new` and `vopr init` write. Optimizing takes most of a first build, so they optimize only the
-//! code in which runs spend their time. docs/reference/measurements.md has the figures.
+//! code in which runs spend their time.
 
 use std::fmt::Write;
 
