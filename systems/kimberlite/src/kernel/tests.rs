@@ -1,3 +1,5 @@
+//! The real kernel agrees with the model, and planted bugs do not.
+
 use std::mem::discriminant;
 
 use kimberlite_types::SealReason;
