@@ -128,9 +128,12 @@ impl Kernel {
 
     /// The observation of the kernel's state hash.
     pub fn state_hash(&self, state: &ReplicaState) -> Option<Observation> {
+        if self.is_lost {
+            return None;
+        }
         let hash = u64::from_le_bytes(*state.kernel_state().compute_state_hash().first_chunk()?);
         let what = rules::STATE_HASH.with([state.commit_number().as_u64(), self.history, hash]);
-        (!self.is_lost).then_some(Observation::Custom { what })
+        Some(Observation::Custom { what })
     }
 }
 
