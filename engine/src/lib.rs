@@ -86,8 +86,12 @@ pub mod __private {
         worker::work_until(options, judging, inbox, stop_on_first, driver)
     }
 
-    /// Explains the engine's last run, which was recorded.
-    pub fn explain_run(case: &sim::Case, engine: &Engine, violation: &sim::Violation) -> explain::Explanation {
+    /// Explains the engine's last run, which was recorded. The numbers are those of the omissions to mark before each step.
+    pub fn explain_run(
+        case: &sim::Case,
+        engine: &Engine,
+        violation: &sim::Violation,
+    ) -> (explain::Explanation, Vec<usize>) {
         explain::explain_run(case, engine, violation)
     }
 

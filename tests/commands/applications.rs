@@ -97,6 +97,25 @@ fn exiting(last_words: &str) -> TempDir {
 }
 
 #[test]
+fn a_story_says_where_it_leaves_lines_out() {
+    let folder = exiting("echo Error: early; seq 100");
+    let here = folder.path();
+    says(here, &format!("{RUN} --scenario kill -n 2"), 1, &[]);
+    let story = says(here, &format!("explain {} --output story.md", failure(here)), 0, &["`Error: early`", "`100`"]);
+    let (mut next, mut gaps) = (1, Vec::new());
+    for line in story.lines().skip_while(|line| !line.contains("logs `Error")).skip(1) {
+        if let Some(gap) = line.trim().strip_prefix("\u{2026} ") {
+            next += gap.trim_end_matches(" left out").parse::<u32>().expect("a number");
+            gaps.push(gap);
+        } else if line.contains(" logs ") {
+            assert!(line.ends_with(&format!("logs `{next}`.")), "{story}");
+            next += 1;
+        }
+    }
+    assert!(fs::read_to_string(here.join("story.md")).expect("a file").contains(gaps[0]));
+}
+
+#[test]
 fn one_bug_has_one_cause_whichever_ids_it_names() {
     let here = exiting("echo Error: lost '['$(od -An -tx8 -N8 /dev/urandom | tr -d ' ')]");
     says(

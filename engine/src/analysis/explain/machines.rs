@@ -1,6 +1,6 @@
 //! The steps that the [story](crate::analysis::story) of a cluster of servers adds to an explanation.
 
-use super::{REMARKS_MAX, Step};
+use super::{OfMachines, REMARKS_MAX, Step};
 use crate::analysis::picture::shortened;
 use crate::analysis::story::{Entry, Kind, Story};
 use crate::systems::Wording;
@@ -11,9 +11,8 @@ const CHANGES_MAX: usize = 4;
 const EXCHANGE_MAX: usize = 18;
 const TEXT_MAX: usize = 300;
 
-/// The steps, and the number of relevant entries that are left out. With a witness, the calls of the clients take the place of
-/// messages and ordinary lines.
-pub(super) fn steps(story: &Story, wording: Wording, has_witness: bool) -> (Vec<Step>, usize) {
+/// With a witness, the calls of the clients take the place of messages and ordinary lines.
+pub(super) fn steps(story: &Story, wording: Wording, has_witness: bool) -> OfMachines {
     let best = |most, is_wanted: fn(&Entry) -> bool| story.heaviest(most, |entry| entry.weight > 0 && is_wanted(entry));
     let mut places = best(REMARKS_MAX, |entry| matches!(entry.kind, Kind::Remark | Kind::Loss));
     places.extend(best(ERRORS_MAX, |entry| entry.kind == Kind::Error));
@@ -22,8 +21,11 @@ pub(super) fn steps(story: &Story, wording: Wording, has_witness: bool) -> (Vec<
         places.extend(best(EXCHANGE_MAX, |entry| matches!(entry.kind, Kind::Line | Kind::Packet(_))));
     }
     places.sort_unstable();
-    let left_out = story.entries.iter().filter(|entry| entry.kind != Kind::Stop).count() - places.len();
-    (places.into_iter().map(|place| step(&story.entries[place], wording)).collect(), left_out)
+    let entries = story.entries.iter().enumerate().filter(|(_, entry)| entry.kind != Kind::Stop);
+    let omitted: Vec<_> =
+        entries.filter_map(|(place, entry)| Some((entry.event, places.binary_search(&place).err()?))).collect();
+    let steps = places.into_iter().map(|place| step(&story.entries[place], wording)).collect();
+    OfMachines { steps, left_out: omitted.len(), omitted: if has_witness { Vec::new() } else { omitted } }
 }
 
 fn step(entry: &Entry, wording: Wording) -> Step {

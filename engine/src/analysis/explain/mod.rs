@@ -67,6 +67,15 @@ pub struct Explanation {
     pub left_out: usize,
 }
 
+/// What the machines of servers add to an explanation.
+struct OfMachines {
+    steps: Vec<Step>,
+    left_out: usize,
+    /// The omissions to mark: the event of each, and the number of `steps` before it. Without a mark, a request whose reply
+    /// is left out would look unanswered.
+    omitted: Vec<(u64, usize)>,
+}
+
 /// Explains a run that broke an invariant. `recorded` has all observations of the run.
 pub fn explain(case: &Case, recorded: &[Seen], begun: &[Begun], violation: &Violation) -> Explanation {
     explain_with(case, recorded, begun, violation, None, &[])
@@ -82,11 +91,12 @@ pub fn explain_with(
     transcript: Option<&Transcript>,
     notes: &[Note],
 ) -> Explanation {
-    tell(case, recorded, begun, violation, transcript, |last| remarks(notes, last))
+    tell(case, recorded, begun, violation, transcript, |last| remarks(notes, last)).0
 }
 
 /// Explains the engine's last run, which was recorded. For servers, the steps include what they sent and logged.
-pub(crate) fn explain_run(case: &Case, engine: &Engine, violation: &Violation) -> Explanation {
+/// Also returns, for each step, how many of their messages and lines are left out just before it.
+pub(crate) fn explain_run(case: &Case, engine: &Engine, violation: &Violation) -> (Explanation, Vec<usize>) {
     tell(case, engine.recorded(), &engine.outcomes().begun(), violation, engine.transcript(), |last| {
         if !engine.system().is_described() {
             return remarks(engine.notes(), last);
@@ -96,15 +106,15 @@ pub(crate) fn explain_run(case: &Case, engine: &Engine, violation: &Violation) -
     })
 }
 
-/// `of_machines` returns further steps up to an event, and how many it has left out.
+/// `of_machines` returns further steps up to an event.
 fn tell(
     case: &Case,
     recorded: &[Seen],
     begun: &[Begun],
     violation: &Violation,
     transcript: Option<&Transcript>,
-    of_machines: impl FnOnce(u64) -> (Vec<Step>, usize),
-) -> Explanation {
+    of_machines: impl FnOnce(u64) -> OfMachines,
+) -> (Explanation, Vec<usize>) {
     let case = &*with_all_replicas(case, recorded);
     let wording = systems::wording(&case.system);
     let past = Past::of(recorded);
@@ -129,21 +139,22 @@ fn tell(
     }
     let mut steps: Vec<Step> = facts.into_iter().map(|fact| fact.told(wording)).collect();
     let (calls, calls_left_out) = of_witness(&steps);
-    let (remarks, remarks_left_out) = of_machines(last);
+    let machines = of_machines(last);
     // A property is checked after the lines of its event.
     let is_verdict = |step: &mut Step| step.event == violation.event && violation.invariant == property::NAME;
     let verdict = steps.pop_if(is_verdict);
-    for call in remarks.into_iter().chain(calls) {
-        let place = steps.iter().rposition(|step| step.event <= call.event).map_or(0, |last| last + 1);
-        steps.insert(place, call);
+    let behind = |steps: &[Step], event| steps.iter().rposition(|step| step.event <= event).map_or(0, |last| last + 1);
+    let omitted: Vec<_> = machines.omitted.iter().map(|(event, before)| behind(&steps, *event) + before).collect();
+    for call in machines.steps.into_iter().chain(calls) {
+        steps.insert(behind(&steps, call.event), call);
     }
     steps.extend(verdict);
-    Explanation { steps, left_out: left_out + calls_left_out + remarks_left_out }
+    let gaps = (0..steps.len()).map(|step| omitted.iter().filter(|place| **place == step).count()).collect();
+    (Explanation { steps, left_out: left_out + calls_left_out + machines.left_out }, gaps)
 }
 
-/// What the simulated machines of servers remarked up to the event `last`, such as the bytes that a power failure dropped. Also
-/// returns the number of earlier remarks that are left out.
-fn remarks(notes: &[Note], last: u64) -> (Vec<Step>, usize) {
+/// What the simulated machines of servers remarked up to the event `last`, such as the bytes that a power failure dropped.
+fn remarks(notes: &[Note], last: u64) -> OfMachines {
     let step = |note: &Note| {
         let words = shortened(note.line.strip_prefix("vopr: ")?.trim_end_matches('.'), 300);
         let text = format!("At node {}: {words}.", note.replica.0);
@@ -151,7 +162,7 @@ fn remarks(notes: &[Note], last: u64) -> (Vec<Step>, usize) {
     };
     let mut steps: Vec<_> = notes.iter().filter(|note| note.event <= last).filter_map(step).collect();
     let left_out = steps.len().saturating_sub(REMARKS_MAX);
-    (steps.split_off(left_out), left_out)
+    OfMachines { steps: steps.split_off(left_out), left_out, omitted: Vec::new() }
 }
 
 #[cfg(test)]

@@ -57,6 +57,8 @@ pub(super) struct Report<'a> {
     /// The number of replicas in the run. The adapter of a system may run more than the file names.
     replicas: u8,
     explanation: Explanation,
+    /// For each step, the number of messages and log lines that are left out just before it.
+    gaps: Vec<usize>,
     witness: Option<&'a Witness>,
 }
 
@@ -64,6 +66,9 @@ impl Printed for Report<'_> {
     fn human(&self) -> String {
         let mut text = format!("{}\n\n", self.about());
         for (number, step) in (1..).zip(&self.explanation.steps) {
+            if let Some(gap) = self.gap_before(number) {
+                let _ = writeln!(text, "                   {gap}");
+            }
             let _ = writeln!(text, "{number:>3}. {:>12}  {}", format::moment(step.at), step.text);
         }
         if let Some(left_out) = self.left_out() {
@@ -113,9 +118,18 @@ impl<'a> Report<'a> {
             let path = format::path(file);
             return Err(Error::usage(format!("{path}: no invariant breaks, so there is nothing to explain")));
         };
-        let explanation = explain_run(&kmb.case, engine, violation);
+        let (explanation, gaps) = explain_run(&kmb.case, engine, violation);
         let replicas = with_all_replicas(&kmb.case, engine.recorded()).config.cluster.replicas;
-        Ok(Report { kmb, system: engine.system(), file, violation, replicas, explanation, witness: engine.witness() })
+        Ok(Report {
+            kmb,
+            system: engine.system(),
+            file,
+            violation,
+            replicas,
+            explanation,
+            gaps,
+            witness: engine.witness(),
+        })
     }
 
     /// The violation in the words of its system.
@@ -159,6 +173,10 @@ impl<'a> Report<'a> {
         bugs.map(|bug| (bug.name, bug.breaks))
     }
 
+    fn gap_before(&self, number: usize) -> Option<String> {
+        self.gaps.get(number - 1).filter(|gap| **gap > 0).map(|gap| format!("\u{2026} {gap} left out"))
+    }
+
     fn left_out(&self) -> Option<String> {
         match self.explanation.left_out {
             0 => None,
@@ -184,6 +202,9 @@ impl<'a> Report<'a> {
         let mut text =
             format!("# `{}`: {}\n\n{}\n\n", violation.invariant, escaped(&violation.rule), escaped(&self.about()));
         for (number, step) in (1..).zip(&self.explanation.steps) {
+            if let Some(gap) = self.gap_before(number).filter(|_| number > 1) {
+                let _ = writeln!(text, "    *{gap}*");
+            }
             let _ = writeln!(text, "{number}. ({}) {}", format::moment(step.at), escaped(&step.text));
         }
         if let Some(left_out) = self.left_out() {

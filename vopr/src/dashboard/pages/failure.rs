@@ -244,6 +244,7 @@ fn explained(explanation: &Explanation) -> Markup {
         h2 { "What happened" }
         ol.plan.steps {
             @for step in &explanation.steps {
+                @if step.gap > 0 { li.gap.muted { "\u{2026} " (step.gap) " left out" } }
                 li { span.at { (format::moment(step.at)) } " " (format::printable(&step.text)) }
             }
         }

@@ -81,6 +81,8 @@ pub struct Step {
     pub at: u64,
     /// The sentence.
     pub text: String,
+    /// The number of messages and log lines that are left out just before it.
+    pub gap: usize,
 }
 
 impl Replay {
@@ -98,8 +100,13 @@ impl Replay {
         let mut drawings = timeline::Drawings::of(kmb, &engine, outcome);
         drawings.timeline.thin(timeline::downsample::TOLD_APART);
         let explanation = if let Verdict::Violated(violation) = &outcome.verdict {
-            let told = explain_run(&replay.case, &engine, violation);
-            let steps = told.steps.into_iter().map(|step| Step { at: step.at, text: step.text }).collect();
+            let (told, gaps) = explain_run(&replay.case, &engine, violation);
+            let steps = told
+                .steps
+                .into_iter()
+                .zip(gaps)
+                .map(|(step, gap)| Step { at: step.at, text: step.text, gap })
+                .collect();
             Some(Explanation { steps, left_out: told.left_out })
         } else {
             None
