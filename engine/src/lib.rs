@@ -49,6 +49,8 @@ pub mod __private {
     pub use crate::stored::only::only_entry;
     pub use crate::stored::replay::recheck::{Recheck, Recorded};
     pub use crate::stored::stalls::{UNMARKED_STALL, is_unmarked_stall};
+    pub use crate::systems::lines::{RunLine, run_lines};
+    pub use crate::systems::names::system_title;
     use crate::systems::{Engine, Wording};
 
     /// Offers the names of machines to the crate `vopr`, without making them part of the API of [`Wording`].

@@ -93,6 +93,11 @@ pub fn nodes_of(scenario: &Scenario) -> u8 {
     scenario.nodes()
 }
 
+/// Whether the world sends requests to the deployment.
+pub fn has_clients(layout: &crate::Layout) -> bool {
+    layout.has_clients()
+}
+
 /// Whether a search of this scenario may try this action on its deployment.
 pub fn admits(scenario: &Scenario, what: &ActionKind) -> bool {
     let (Some(layout), Some(roster)) = (scenario.layout, scenario.roster) else { return false };

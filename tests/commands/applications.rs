@@ -40,7 +40,7 @@ pub fn says(here: &Path, command: &str, code: i32, words: &[&str]) -> String {
     text
 }
 
-fn failure(here: &Path) -> String {
+pub fn failure(here: &Path) -> String {
     kmb_files(&here.join("failures"))[0].display().to_string()
 }
 
@@ -61,6 +61,38 @@ fn roles_name_the_machines_and_harmless_losses_are_left_out() {
         assert!(!name.starts_with("timeline") || !text.contains("<b>"), "{text}");
     }
     assert!(here.join("report/logs/worker.log").exists());
+}
+
+/// A saved failure in which the driver sends one packet, and `db` fails after a kill that aims at the primary. The clocks
+/// run four times as fast as virtual time.
+pub fn killed_database() -> TempDir {
+    let folder = cluster(
+        r#"speed = 4
+driver = "bash -c 'echo hello > /dev/udp/db/7000; sleep 9999'"
+final = "true"
+[roles.db]
+node = "test -e a && echo ERROR: again && echo vopr always 0 it starts once; : > a; sleep 9999""#,
+    );
+    let kill = "name = 'once'\ndescription = 'A kill.'\n\
+                [[actions]]\nwhen = { At = '500ms' }\nwhat = { Restart = { target = 'Primary' } }";
+    fs::write(folder.path().join("once.toml"), kill).expect("a file");
+    says(folder.path(), &format!("{RUN} --scenario-file once.toml -n 1"), 1, &[]);
+    folder
+}
+
+#[test]
+fn no_command_tells_of_servers_in_the_words_of_consensus() {
+    let folder = killed_database();
+    let (here, file) = (folder.path(), failure(folder.path()));
+    let packet = ["sent to db, ", "hello", "received from driver, ", "hello"];
+    for (command, code, words) in
+        [("show --events", 0, &packet[..]), ("repro -v", 1, &[]), ("bisect", 0, &[]), ("minimize", 0, &[])]
+    {
+        let text = says(here, &format!("{command} {file}"), code, words);
+        for word in ["primary", "replica", "liars", "committed", "Other"] {
+            assert!(text.contains("db") && !text.contains(word), "`{command}` has `{word}`:\n{text}");
+        }
+    }
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::path::Path;
 use super::browser::Browser;
 use super::dashboard::Dashboard;
 use super::tui::Terminal;
-use crate::commands::applications::{ROLES, cluster, says};
+use crate::commands::applications::{ROLES, cluster, failure, killed_database, says};
 
 const VOPR: &str = env!("CARGO_BIN_EXE_vopr");
 
@@ -41,6 +41,24 @@ fn the_terminal_interface_offers_the_scenarios_of_the_cluster() {
     let terminal = Terminal::of(Path::new(VOPR), here.path(), "--system cluster.toml", 30, 100);
     terminal.wait_for("swarm, a target of");
     terminal.wait_for("power_loss");
+    terminal.press("q");
+    terminal.ended_with(0);
+}
+
+#[test]
+fn the_terminal_interface_has_the_logs_and_the_clocks_of_the_machines() {
+    let here = killed_database();
+    let shown = says(here.path(), &format!("show {}", failure(here.path())), 0, &[]);
+    let moment = shown.lines().find_map(|line| Some(line.strip_prefix("    at ")?.split_once(',')?.0)).expect("a time");
+    let terminal = Terminal::of(Path::new(VOPR), here.path(), "--system cluster.toml", 30, 130);
+    terminal.wait_for("Failures (1)");
+    terminal.press("3");
+    terminal.wait_for(&format!("at {moment}, event"));
+    terminal.press("\r");
+    terminal.wait_for("Step 1 of");
+    terminal.press("x");
+    terminal.wait_for("| ERROR: again");
+    terminal.wait_for(&format!("at {moment} "));
     terminal.press("q");
     terminal.ended_with(0);
 }

@@ -4,7 +4,8 @@ mod described;
 #[cfg(vopr_edges)]
 pub mod edges;
 mod isolation;
-mod names;
+pub(crate) mod lines;
+pub(crate) mod names;
 mod narrator;
 pub(crate) mod rules;
 mod running;
@@ -206,12 +207,7 @@ impl SystemEntry {
 
     /// Its name and its version, for a heading.
     pub fn title(&self) -> String {
-        // The version of a cluster is that of vopr's model, and says nothing about the programs.
-        if self.is_described() {
-            format!("unmodified {}", self.name)
-        } else {
-            format!("{} {}", self.name, self.version)
-        }
+        names::system_title(self.name, self.version)
     }
 
     /// Its words.

@@ -1,6 +1,13 @@
-//! Puts the names of machines into the simulator's sentences, which only know numbered replicas.
+//! Names servers and their machines. The simulator's sentences only know numbered replicas.
 
 use scenarios::__private::Roster;
+
+use crate::base::system_file;
+
+/// A system with its version. The version of a cluster is that of vopr's model, and says nothing about the programs.
+pub fn system_title(name: &str, version: &str) -> String {
+    if name == system_file::SYSTEM { format!("unmodified {name}") } else { format!("{name} {version}") }
+}
 
 /// Replaces `replica 1` and `replicas 0, 1 and 2` by names, and any other `replica` by `node`. Quoted text is the user's, and
 /// stays.

@@ -46,7 +46,7 @@ impl<'a> Narrator<'a> {
 
     /// What an observation says.
     pub fn happening(&self, seen: &Seen) -> String {
-        let Some(call) = self.call(seen) else { return self.wording.about(&seen.what, format::happening(&seen.what)) };
+        let Some(call) = self.call(seen) else { return self.wording.happening(&seen.what) };
         let (index, asked, words) = (call.index, format::clipped(&call.asked), format::clipped(&call.words));
         let node = |word| call.node.map_or_else(String::new, |node| format!(" {word} {}", self.wording.node(node)));
         match (seen.what, call.outcome) {

@@ -1,6 +1,5 @@
 //! The engine: runs a case of any system. Every command goes through it.
 
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, channel};
 
@@ -16,6 +15,7 @@ use sim::{Action, ActionKind, Branch, Case, Observation, Outcome, Runner, Seen, 
 
 #[cfg(vopr_edges)]
 use super::edges;
+use super::lines::{RunLine, run_lines};
 use super::{Narrator, SystemEntry};
 use crate::base::error::Error;
 use crate::base::{checking, format, printed};
@@ -286,26 +286,12 @@ impl Engine {
 
     /// The observations and the notes of the last run as lines; only observations that are `wanted`.
     pub fn story(&self, wanted: fn(&Observation) -> bool) -> Vec<String> {
-        let mut notes = self.notes().iter().peekable();
-        let (narrator, mut lines) = (self.narrator(), Vec::new());
-        let wording = self.system.wording();
-        let printed = |note: &Note| format::note_of(note, &wording.machine(note.replica.0));
-        let contents: BTreeMap<_, _> =
-            self.packet_notes().map(|note| (note.place, &note.line[PACKET.len()..])).collect();
-        let line = |place, seen: &Seen| match (seen.what, contents.get(&place).and_then(|line| line.split_once('\t'))) {
-            (Observation::Sent { to, .. }, Some((_, content))) => {
-                let (start, content) =
-                    (format::when_and_who(seen, |id| wording.machine(id.0)), content.replace('\t', ": "));
-                format!("{start}sent to {}, {}", wording.machine(to.0), format::printable(&content))
-            }
-            _ => narrator.line(seen),
+        let name = |id: sim::ReplicaId| self.system.wording().machine(id.0);
+        let line = |line| match line {
+            RunLine::Observed(seen, text) => format::when_and_who(seen, name) + &text,
+            RunLine::Printed(note) => format::note_of(note, &name(note.replica)),
         };
-        for (place, seen) in self.recorded().iter().enumerate() {
-            lines.extend(std::iter::from_fn(|| notes.next_if(|note| note.place <= place)).map(printed));
-            lines.extend(wanted(&seen.what).then(|| line(place, seen)));
-        }
-        lines.extend(notes.map(printed));
-        lines
+        run_lines(self, wanted).into_iter().map(line).collect()
     }
 
     /// What became of the last run's actions and, if it was recorded, of its messages.

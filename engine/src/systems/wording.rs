@@ -1,7 +1,7 @@
 //! Describes runs and violations in the words of their system. What the system itself wrote stays as it is: the message of a
 //! panic, a property, an invariant of its own.
 
-use scenarios::__private::Roster;
+use scenarios::__private::{Roster, has_clients};
 use scenarios::described::Description;
 use sim::invariants::diagnosis;
 use sim::invariants::process::{no_panic, property};
@@ -128,7 +128,14 @@ impl Wording {
             Some(own) => format::action(action).replace(&action.what.to_string(), &own),
             None => self.text(&format::action(action)),
         });
-        if self.description.is_some() { words.replace("'s Delivered Other ", "'s incoming packet ") } else { words }
+        let Some(description) = self.description else { return words };
+        let primary = match self.roster() {
+            Some(roster) if roster.has_leader => "the leader".into(),
+            _ if has_clients(description.layout()) => "the node that replied last".into(),
+            // Without a reply, the simulator aims at the first node.
+            _ => self.machine(0),
+        };
+        words.replace("'s Delivered Other ", "'s incoming packet ").replace("the primary", &primary)
     }
 
     /// The system's own words for an action that has a meaning of its own there.
@@ -156,7 +163,20 @@ impl Wording {
 
     /// An observation as a line.
     pub fn observation(self, seen: &Seen) -> String {
-        self.about(&seen.what, format::observation(seen))
+        format::when_and_who(seen, |id| self.machine(id.0)) + &self.happening(&seen.what)
+    }
+
+    /// What an observation says. The packets of servers have no kind.
+    pub(super) fn happening(self, what: &Observation) -> String {
+        match (self.roster(), *what) {
+            (Some(roster), Observation::Sent { to, .. }) => format!("sent to {}", roster.name(to.0)),
+            (Some(roster), Observation::Delivered { from, .. }) => format!("received from {}", roster.name(from.0)),
+            (Some(roster), Observation::Dropped { to, why, .. }) => {
+                let why = format::spaced(&format!("{why:?}"));
+                format!("dropped ({why}) on the way to {}", roster.name(to.0))
+            }
+            _ => self.about(what, format::happening(what)),
+        }
     }
 
     /// A text about an observation.

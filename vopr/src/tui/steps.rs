@@ -14,9 +14,9 @@ use sim::observers::cluster_view::{ClusterView, ReplicaView};
 use sim::protocol::reason::Status;
 use sim::{Observation, Seen, Verdict, Who};
 
-use engine::__private::report_on;
+use engine::__private::{RunLine, report_on, run_lines};
 use engine::base::error::Error;
-use engine::base::format;
+use engine::base::{format, printed};
 use engine::cases::cause::Stepped;
 use engine::cases::observed::with_all_replicas;
 use engine::stored::kmb::KmbFile;
@@ -134,16 +134,20 @@ pub struct Recording {
     pub violation: Option<(String, String)>,
     /// Whether the result is the one that the file expects, as text.
     pub comparison: String,
+    /// How many times as fast as virtual time the clocks of the machines run.
+    pub speed: u64,
 }
 
 impl Recording {
     /// Runs a case and records it.
     pub fn of(kmb: &KmbFile) -> Result<Recording, Error> {
         let mut engine = Engine::for_case(&kmb.case)?;
-        let outcome = engine.run_with_step(&kmb.case, true);
+        let has_logs = engine.system().is_described();
+        let mut run = || engine.run_with_step(&kmb.case, true);
+        let outcome = if has_logs { printed::recorded(run)? } else { run() };
         let mut shadow = ClusterView::default();
         shadow.reset(&with_all_replicas(&kmb.case, engine.recorded()).config, kmb.case.liars);
-        let (narrator, is_silent) = (engine.narrator(), !format::reports_a_status(engine.recorded()));
+        let is_silent = !format::reports_a_status(engine.recorded());
         let reported = |state: State| match state.condition {
             Condition::Recovering if is_silent => State { condition: Condition::Up, ..state },
             _ => state,
@@ -151,7 +155,15 @@ impl Recording {
         let initial = vec![reported(State::default()); shadow.replicas.len()];
         let mut states = initial.clone();
         let mut steps = Vec::new();
-        for seen in engine.recorded() {
+        for line in run_lines(&engine, |_| true) {
+            let (seen, text) = match line {
+                RunLine::Observed(seen, text) => (seen, text),
+                RunLine::Printed(note) => {
+                    let (who, text) = (Who::Replica(note.replica), format!("| {}", format::clipped(&note.line)));
+                    steps.push(Step { at: note.at, event: note.event, who, text, kind: Kind::Notable, state: None });
+                    continue;
+                }
+            };
             shadow.apply(seen);
             let mut state = None;
             if let Some(index) = seen.who.replica().map(sim::ReplicaId::index).filter(|index| *index < states.len()) {
@@ -160,7 +172,7 @@ impl Recording {
                 states[index] = now;
             }
             let Seen { at, event, who, what } = *seen;
-            steps.push(Step { at, event, who, text: narrator.happening(seen), kind: kind(&what), state });
+            steps.push(Step { at, event, who, text, kind: kind(&what), state });
         }
         let violation = match &outcome.verdict {
             Verdict::Violated(violation) => Some(engine.system().wording().violation(&violation.into())),
@@ -185,6 +197,7 @@ impl Recording {
             left_out: 0,
             violation: violation.map(|it| (it.invariant, it.rule)),
             comparison: comparison(kmb, &outcome).to_string(),
+            speed: sim::__private::shown(1),
         };
         recording.keep_the_last(STEPS_MAX);
         Ok(recording)
@@ -306,6 +319,7 @@ mod tests {
 
     fn recording() -> Recording {
         Recording {
+            speed: 1,
             initial: vec![State::default(); 3],
             liars: Vec::new(),
             steps: vec![step(0, 1), step(1, 5), Step { state: None, ..step(1, 0) }, step(0, 2)],

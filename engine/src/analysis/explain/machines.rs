@@ -18,7 +18,11 @@ pub(super) fn steps(story: &Story, wording: Wording, has_witness: bool) -> OfMac
     places.extend(best(ERRORS_MAX, |entry| entry.kind == Kind::Error));
     if !has_witness {
         places.extend(best(CHANGES_MAX, |entry| entry.kind == Kind::Return));
-        places.extend(best(EXCHANGE_MAX, |entry| matches!(entry.kind, Kind::Line | Kind::Packet(_))));
+        places.extend(best(EXCHANGE_MAX, is_exchange));
+        // A single entry takes no more room than the mark of a gap.
+        let is_alone = |place: &usize| !places.contains(place) && places.contains(&(place + 1));
+        let alone = places.iter().map(|place| place + 1).filter(is_alone);
+        places.extend(alone.filter(|place| is_exchange(&story.entries[*place])).collect::<Vec<_>>());
     }
     places.sort_unstable();
     let entries = story.entries.iter().enumerate().filter(|(_, entry)| entry.kind != Kind::Stop);
@@ -26,6 +30,10 @@ pub(super) fn steps(story: &Story, wording: Wording, has_witness: bool) -> OfMac
         entries.filter_map(|(place, entry)| Some((entry.event, places.binary_search(&place).err()?))).collect();
     let steps = places.into_iter().map(|place| step(&story.entries[place], wording)).collect();
     OfMachines { steps, left_out: omitted.len(), omitted: if has_witness { Vec::new() } else { omitted } }
+}
+
+fn is_exchange(entry: &Entry) -> bool {
+    matches!(entry.kind, Kind::Line | Kind::Packet(_))
 }
 
 fn step(entry: &Entry, wording: Wording) -> Step {

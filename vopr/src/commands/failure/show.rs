@@ -114,7 +114,7 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
     };
     line("name", kmb.name());
     line("scenario", case.scenario.clone());
-    line("system", format!("{} {}", case.system, kmb.system_version));
+    line("system", engine::__private::system_title(&case.system, &kmb.system_version));
     if !case.bugs.is_empty() {
         line("bugs", case.bugs.join(", "));
     }
@@ -128,7 +128,8 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
     };
     let wording = engine::systems::wording(&case.system);
     let replicas = wording.cluster(cluster.replicas);
-    let cluster = format!("{replicas}{members}{}, liars: {liars}", description::quorums(case));
+    let liars = if case.system == system_file::SYSTEM { String::new() } else { format!(", liars: {liars}") };
+    let cluster = format!("{replicas}{members}{}{liars}", description::quorums(case));
     line("cluster", wording.text(&cluster));
     let workload = &case.config.workload;
     line("workload", format::workload(workload));

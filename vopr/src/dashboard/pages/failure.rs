@@ -249,7 +249,7 @@ fn explained(explanation: &Explanation) -> Markup {
             }
         }
         @if explanation.left_out > 0 {
-            p.muted { (count(explanation.left_out, "fact that bears", "facts that bear")) " on it less " (if explanation.left_out == 1 { "is" } else { "are" }) " left out." }
+            p.muted { (count(explanation.left_out, "less relevant step is", "less relevant steps are")) " left out." }
         }
     }
 }
@@ -305,7 +305,7 @@ fn case(failure: &Failure) -> Markup {
         dl.facts {
             dt { "Name" } dd { span.name { (failure.kmb.name()) } @if failure.minimized.is_some() { ", minimized " span.name { (kmb.name()) } } }
             dt { "Scenario" } dd { (frame::scenario(&case.scenario)) }
-            dt { "System" } dd { (case.system) " " (kmb.system_version) }
+            dt { "System" } dd { (engine::__private::system_title(&case.system, &kmb.system_version)) }
             @if !case.bugs.is_empty() { dt { "Planted bugs" } dd { (frame::names(case.bugs.iter().map(String::as_str))) } }
             dt { "Cluster" } dd {
                 (engine::systems::wording(&case.system).cluster(cluster.replicas)) (engine::systems::wording(&case.system).text(&description::quorums(case)))

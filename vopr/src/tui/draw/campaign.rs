@@ -61,8 +61,12 @@ fn heading(app: &App, past: &Past, theme: Theme) -> Vec<Line<'static>> {
     };
     let name = past.name.as_ref().map_or(String::new(), |_| format!("   campaign {}", past.called()));
     let bugs = if started.bugs.is_empty() { "no bugs".to_string() } else { started.bugs.join(", ") };
-    let about =
-        format!("{} {}, {bugs}, jobs {}, seed {}", started.system, started.system_version, started.jobs, started.seed);
+    let about = format!(
+        "{}, {bugs}, jobs {}, seed {}",
+        engine::__private::system_title(&started.system, &started.system_version),
+        started.jobs,
+        started.seed
+    );
     let found = format!("   {} found", grouped(past.found as u64));
     let found = Span::styled(found, if past.found > 0 { theme.bad() } else { theme.faint() });
     let died = match past.deaths() {

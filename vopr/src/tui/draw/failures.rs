@@ -4,14 +4,16 @@ use ratatui::Frame;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Paragraph, Wrap};
+use sim::__private::show_times_at;
 
 use crate::tui::app::App;
 use crate::tui::draw::{Theme, boxed, rows, split_in_two};
 use crate::tui::failures::Row;
-use engine::__private::MachineNames;
-use engine::base::format;
+use engine::__private::{MachineNames, system_title};
 use engine::base::format::printable;
+use engine::base::{format, system_file};
 use engine::campaigns::data_dir::Failure;
+use engine::stored::kmb::KmbFile;
 
 /// The length at which a text is truncated.
 const TEXT_MAX: usize = 2_000;
@@ -69,6 +71,11 @@ fn describe(app: &App, failure: &Failure, theme: Theme) -> Vec<Line<'static>> {
     let kmb = failure.smallest();
     let case = &kmb.case;
     let mut lines = Vec::new();
+    let file = app.directory.join(failure.smallest_file());
+    // Reading a file sets this thread to the clocks of its servers.
+    if case.system != system_file::SYSTEM || KmbFile::read_stored(&file).is_err() {
+        show_times_at(1);
+    }
     let wording = engine::systems::wording(&case.system);
     if let Some(violation) = kmb.expected.as_ref().map(|expected| wording.violation(expected)) {
         let rule = format!("{}: {}", violation.invariant, violation.rule);
@@ -81,12 +88,11 @@ fn describe(app: &App, failure: &Failure, theme: Theme) -> Vec<Line<'static>> {
         lines.push(Line::styled("the process died at this input: the system under test, or vopr", theme.bad()));
     }
     let bugs = if case.bugs.is_empty() { String::new() } else { format!(", bugs: {}", case.bugs.join(", ")) };
-    let about = format!("{} in {} {}{bugs}", case.scenario, case.system, kmb.system_version);
+    let about = format!("{} in {}{bugs}", case.scenario, system_title(&case.system, &kmb.system_version));
     lines.push(Line::styled(clip(&printable(&about)), theme.faint()));
     for (number, action) in (1..).zip(&case.actions) {
         lines.push(Line::from(format!("{number:>3}. {}", wording.action(action))));
     }
-    let file = app.directory.join(failure.smallest_file());
     let replay = format::replay(&file);
     lines.push(Line::styled(clip(&printable(&replay)), theme.strong()));
     lines

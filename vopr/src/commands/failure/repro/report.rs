@@ -228,12 +228,16 @@ fn versions(kmb: &KmbFile, engine: &Engine, text: &mut String) {
 }
 
 fn describe(kmb: &KmbFile, outcome: &Outcome, text: &mut String) {
+    let committed = if kmb.case.system == engine::base::system_file::SYSTEM {
+        String::new()
+    } else {
+        format!("{} committed, ", count(outcome.committed as usize, "request", "requests"))
+    };
     let _ = writeln!(
         text,
-        "{} events, {} of virtual time, {} committed, {} actions done, {} skipped, digest {:016x}",
+        "{} events, {} of virtual time, {committed}{} actions done, {} skipped, digest {:016x}",
         outcome.events,
         format::time(outcome.time),
-        count(outcome.committed as usize, "request", "requests"),
         outcome.actions_done,
         outcome.actions_skipped,
         outcome.digest
