@@ -128,22 +128,21 @@ pub fn observation(seen: &Seen) -> String {
 
 /// The columns before the text of an observation.
 pub(crate) fn when_and_who(seen: &Seen, name: impl Fn(ReplicaId) -> String) -> String {
-    let who = match seen.who {
+    columns(seen.at, seen.event, seen.who, name)
+}
+
+pub(crate) fn columns(at: Time, event: u64, who: Who, name: impl Fn(ReplicaId) -> String) -> String {
+    let who = match who {
         Who::World => "world".to_string(),
         Who::Replica(replica) => name(replica),
         Who::Client(client) => format!("client {}", client.0),
     };
-    format!("{:>14}  {:>7}  {who:<10}  ", moment(seen.at), seen.event)
+    format!("{:>14}  {event:>7}  {who:<10}  ", moment(at))
 }
 
 /// Formats what a replica printed: when, who, what.
 pub fn note(note: &Note) -> String {
-    note_of(note, &note.replica.to_string())
-}
-
-pub(crate) fn note_of(note: &Note, who: &str) -> String {
-    let at = moment(note.at);
-    format!("{at:>14}  {:>7}  {who:<10}  | {}", note.event, printable(&note.line))
+    columns(note.at, note.event, Who::Replica(note.replica), |id| id.to_string()) + "| " + &printable(&note.line)
 }
 
 /// Formats the request of a client.

@@ -4,17 +4,28 @@ use std::collections::BTreeMap;
 
 use scenarios::__private::PACKET;
 use sim::observers::trace::Note;
-use sim::{Observation, Seen};
+use sim::{Observation, Seen, Time, Who};
 
 use super::Engine;
 use crate::base::format;
 
 /// A line of a recorded run.
-pub enum RunLine<'a> {
-    /// An observation, and what it says.
-    Observed(&'a Seen, String),
-    /// What a replica printed.
-    Printed(&'a Note),
+pub struct RunLine<'a> {
+    /// The virtual time.
+    pub at: Time,
+    /// The number of the event.
+    pub event: u64,
+    /// Whom it is about.
+    pub who: Who,
+    /// What the observation says, or `| ` and what the replica printed.
+    pub text: String,
+    /// `None` for a printed line.
+    pub seen: Option<&'a Seen>,
+}
+
+fn printed(note: &Note) -> RunLine<'_> {
+    let text = format!("| {}", format::printable(&note.line));
+    RunLine { at: note.at, event: note.event, who: Who::Replica(note.replica), text, seen: None }
 }
 
 /// The lines of the engine's last run, with only the observations that are `wanted`.
@@ -22,14 +33,14 @@ pub fn run_lines(engine: &Engine, wanted: fn(&Observation) -> bool) -> Vec<RunLi
     let (narrator, contents) = (engine.narrator(), contents(engine));
     let (mut notes, mut lines) = (engine.notes().iter().peekable(), Vec::new());
     for (place, seen) in engine.recorded().iter().enumerate().filter(|(_, seen)| wanted(&seen.what)) {
-        lines.extend(std::iter::from_fn(|| notes.next_if(|note| note.place <= place)).map(RunLine::Printed));
+        lines.extend(std::iter::from_fn(|| notes.next_if(|note| note.place <= place)).map(printed));
         let mut text = narrator.happening(seen);
         if let Some(content) = contents.get(&place) {
             text.extend([", ", &format::printable(&content.replace('\t', ": "))]);
         }
-        lines.push(RunLine::Observed(seen, text));
+        lines.push(RunLine { at: seen.at, event: seen.event, who: seen.who, text, seen: Some(seen) });
     }
-    lines.extend(notes.map(RunLine::Printed));
+    lines.extend(notes.map(printed));
     lines
 }
 

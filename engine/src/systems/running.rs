@@ -287,10 +287,7 @@ impl Engine {
     /// The observations and the notes of the last run as lines; only observations that are `wanted`.
     pub fn story(&self, wanted: fn(&Observation) -> bool) -> Vec<String> {
         let name = |id: sim::ReplicaId| self.system.wording().machine(id.0);
-        let line = |line| match line {
-            RunLine::Observed(seen, text) => format::when_and_who(seen, name) + &text,
-            RunLine::Printed(note) => format::note_of(note, &name(note.replica)),
-        };
+        let line = |line: RunLine<'_>| format::columns(line.at, line.event, line.who, name) + &line.text;
         run_lines(self, wanted).into_iter().map(line).collect()
     }
 

@@ -135,7 +135,12 @@ impl Wording {
             // Without a reply, the simulator aims at the first node.
             _ => self.machine(0),
         };
-        words.replace("'s Delivered Other ", "'s incoming packet ").replace("the primary", &primary)
+        let reworded = |(index, part): (usize, &str)| match index % 2 {
+            0 => part.replace("'s Delivered Other ", "'s incoming packet ").replace("the primary", &primary),
+            // Quoted text is the user's.
+            _ => part.into(),
+        };
+        words.split('`').enumerate().map(reworded).collect::<Vec<_>>().join("`")
     }
 
     /// The system's own words for an action that has a meaning of its own there.

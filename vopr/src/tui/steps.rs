@@ -12,7 +12,7 @@ use std::sync::mpsc::{Receiver, channel};
 use serde::{Deserialize, Serialize};
 use sim::observers::cluster_view::{ClusterView, ReplicaView};
 use sim::protocol::reason::Status;
-use sim::{Observation, Seen, Verdict, Who};
+use sim::{Observation, Verdict, Who};
 
 use engine::__private::{RunLine, report_on, run_lines};
 use engine::base::error::Error;
@@ -155,14 +155,10 @@ impl Recording {
         let initial = vec![reported(State::default()); shadow.replicas.len()];
         let mut states = initial.clone();
         let mut steps = Vec::new();
-        for line in run_lines(&engine, |_| true) {
-            let (seen, text) = match line {
-                RunLine::Observed(seen, text) => (seen, text),
-                RunLine::Printed(note) => {
-                    let (who, text) = (Who::Replica(note.replica), format!("| {}", format::clipped(&note.line)));
-                    steps.push(Step { at: note.at, event: note.event, who, text, kind: Kind::Notable, state: None });
-                    continue;
-                }
+        for RunLine { at, event, who, text, seen } in run_lines(&engine, |_| true) {
+            let Some(seen) = seen else {
+                steps.push(Step { at, event, who, text: format::clipped(&text), kind: Kind::Notable, state: None });
+                continue;
             };
             shadow.apply(seen);
             let mut state = None;
@@ -171,8 +167,7 @@ impl Recording {
                 state = (states[index] != now).then_some(now);
                 states[index] = now;
             }
-            let Seen { at, event, who, what } = *seen;
-            steps.push(Step { at, event, who, text, kind: kind(&what), state });
+            steps.push(Step { at, event, who, text, kind: kind(&seen.what), state });
         }
         let violation = match &outcome.verdict {
             Verdict::Violated(violation) => Some(engine.system().wording().violation(&violation.into())),
