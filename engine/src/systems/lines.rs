@@ -46,15 +46,10 @@ pub fn run_lines(engine: &Engine, wanted: fn(&Observation) -> bool) -> Vec<RunLi
 
 /// The port and the payload of each packet of servers, by the places of the observations that send, deliver or drop it.
 fn contents(engine: &Engine) -> BTreeMap<usize, &str> {
-    let (passages, mut contents) = (engine.outcomes().passages(), BTreeMap::new());
-    for note in engine.packet_notes() {
+    let mut contents = BTreeMap::new();
+    for (note, passage) in engine.packets() {
         let Some((_, content)) = note.line[PACKET.len()..].split_once('\t') else { continue };
-        let Ok(index) = passages.binary_search_by_key(&note.place, |passage| passage.sent) else { continue };
-        // A machine that has crashed in the middle of an event sends nothing more.
-        if engine.recorded().get(note.place).is_some_and(|sent| sent.event == note.event) {
-            let places = passages[index].ends.iter().flatten().chain([&note.place]);
-            contents.extend(places.map(|place| (*place, content)));
-        }
+        contents.extend(passage.ends.iter().flatten().chain([&passage.sent]).map(|place| (*place, content)));
     }
     contents
 }

@@ -8,7 +8,7 @@ use scenarios::described::Inspection;
 use sim::__private::{Exercised, Named, SiteTally, SiteVisit, Timing, show_times_at};
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::cut_off::CutOff;
-use sim::observers::outcomes::{ActionOutcome, Outcomes};
+use sim::observers::outcomes::{ActionOutcome, Outcomes, Passage};
 use sim::observers::trace::Note;
 use sim::protocol::property::Met;
 use sim::{Action, ActionKind, Branch, Case, Observation, Outcome, Runner, Seen, Verdict};
@@ -270,9 +270,15 @@ impl Engine {
         &self.notes
     }
 
-    /// The lines that describe the messages of servers. Each comes just before the observation that its message is sent.
-    pub(crate) fn packet_notes(&self) -> impl Iterator<Item = &Note> {
-        self.runner.trace().notes().iter().filter(|note| self.is_packet(note))
+    /// The packets that servers sent: the line that describes each, and what became of it. The line comes just before the
+    /// observation that its packet is sent.
+    pub(crate) fn packets(&self) -> impl Iterator<Item = (&Note, &Passage)> {
+        let passages = self.outcomes().passages();
+        self.runner.trace().notes().iter().filter(|note| self.is_packet(note)).filter_map(move |note| {
+            // A machine that has crashed in the middle of an event sends nothing more.
+            self.recorded().get(note.place).filter(|sent| sent.event == note.event)?;
+            Some((note, &passages[passages.binary_search_by_key(&note.place, |passage| passage.sent).ok()?]))
+        })
     }
 
     fn is_packet(&self, note: &Note) -> bool {

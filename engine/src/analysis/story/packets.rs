@@ -48,15 +48,12 @@ struct Sent<'a> {
 }
 
 fn transmissions(engine: &Engine) -> impl Iterator<Item = Sent<'_>> {
-    let (recorded, passages) = (engine.recorded(), engine.outcomes().passages());
-    engine.packet_notes().filter_map(move |note| {
+    let recorded = engine.recorded();
+    engine.packets().filter_map(move |(note, passage)| {
         let [identity, channel, words] = note.line.strip_prefix(PACKET)?.splitn(3, '\t').collect::<Vec<_>>()[..] else {
             return None;
         };
-        // A machine that has crashed in the middle of an event sends nothing more.
-        let sent = recorded.get(note.place).filter(|seen| seen.event == note.event)?;
-        let Observation::Sent { to, .. } = sent.what else { return None };
-        let passage = &passages[passages.binary_search_by_key(&note.place, |passage| passage.sent).ok()?];
+        let Observation::Sent { to, .. } = recorded[passage.sent].what else { return None };
         let ends = || passage.ends.iter().filter_map(|end| recorded.get((*end)?));
         let arrivals = ends().filter(|end| matches!(end.what, Observation::Delivered { .. }));
         let took = arrivals.map(|end| end.at - note.at).min();
