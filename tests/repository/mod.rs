@@ -3,6 +3,7 @@
 mod crates;
 mod dependencies;
 mod examples;
+mod findings;
 mod fuzzing_page;
 mod layers;
 mod links;
