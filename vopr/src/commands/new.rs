@@ -45,7 +45,7 @@ pub(crate) enum Kind {
     Library,
     /// An async library that asks for a runtime, a network and a storage. The example is openraft
     Async,
-    /// BFT consensus: validators that sign votes and bear liars. The example is malachite
+    /// Byzantine fault tolerant consensus. The example is malachite
     Bft,
     /// A server as it is, described by a cluster file. The example is a key-value server in Python
     Server,
