@@ -85,7 +85,7 @@ pub struct Start<'a> {
 ///
 /// Each method lists its acts in the order in which the invariants expect them. Names such as `Appended` are variants of
 /// [`Observation`], pushed as [`Act::Observe`]. A view is a term or ballot, and an op is a log index from 1.
-/// docs/guides/test-your-system.md says which event of a Raft is which observation.
+/// docs/reference/adapters.md says which event of a Raft is which observation.
 pub trait Library: Sized + 'static {
     /// A message between replicas.
     type Message: Clone + 'static;
