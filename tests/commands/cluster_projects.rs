@@ -12,6 +12,8 @@ fn gate(root: &Path, code: i32) -> String {
     let workflow = fs::read_to_string(root.join(".github/workflows/vopr.yml")).expect("a workflow");
     assert!(workflow.contains("REPOSITORY: \"https://example.com/vopr\"\n  COMMIT: \"0a1b\""), "{workflow}");
     let lines = || workflow.lines().filter_map(|line| line.trim().split_once(": "));
+    let cached = lines().filter(|line| *line == ("path", "failures")).count();
+    assert_eq!(cached, 2, "the night restores and saves the whole data directory, which has the table of pairs");
     let search = lines().find_map(|(_, command)| command.strip_prefix("vopr fuzz --runs")).expect("a search");
     let mut command = vopr(root, &format!("fuzz --runs {search} --jobs 1 --stop-on-first --no-minimize"));
     stdout(command.envs(lines().filter(|(name, _)| name.starts_with("VOPR_"))), code)

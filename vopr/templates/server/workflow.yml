@@ -1,7 +1,8 @@
 # vopr as a gate. It fails at a cause that @FOLDER@known.toml does not list.
 #
 # A change gets a fixed seed and a fixed number of runs, so the same programs always get the same verdict. The search at night
-# has a fresh seed, and continues from the corpus of the night before. Put the files of fixed failures into @FOLDER@regressions/.
+# has a fresh seed, and continues from the corpus and the tried pairs of the night before.
+# Put the files of fixed failures into @FOLDER@regressions/.
 name: vopr
 on:
   push:
@@ -61,7 +62,7 @@ jobs:
       - if: env.NIGHT == 'true'
         uses: actions/cache/restore@v5
         with:
-          path: failures/corpus
+          path: failures
           key: vopr-corpus-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: vopr-corpus-
       - name: Search for an hour
@@ -71,7 +72,7 @@ jobs:
       - if: always() && env.NIGHT == 'true'
         uses: actions/cache/save@v5
         with:
-          path: failures/corpus
+          path: failures
           key: vopr-corpus-${{ github.run_id }}-${{ github.run_attempt }}
       - if: failure()
         uses: actions/upload-artifact@v7
