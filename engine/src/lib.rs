@@ -5,15 +5,15 @@
 //! - [`cases`]: seeds, limits, violations and their causes.
 //! - [`systems`]: the systems under test behind one type.
 //! - [`stored`]: `.kmb` files, packed corpora, known causes.
-//! - [`process`]: runs in a process that may die.
 //! - [`campaigns`]: findings, the log of a campaign, data directories.
+//! - `execute`: the one way from a case to its verdict.
+//! - [`process`]: runs in a process that may die.
 //! - [`analysis`]: minimizing, bisecting, explaining and drawing a failure.
 //! - [`search`]: random and guided search.
 //! - [`entry`]: the entry points for tests and other fuzzers.
 //! - [`measure`]: measurements of vopr itself.
 //!
-//! Each imports only those before it. Every way to run something is the same: a [`sim::Case`] (drawn from a seed, decoded from
-//! a fuzzer's bytes, or read from a `.kmb` file) goes into a [`systems::Engine`], and a [`sim::Outcome`] comes out.
+//! Each imports only those before it.
 #![deny(unsafe_code)]
 
 pub mod analysis;
@@ -21,6 +21,7 @@ pub mod base;
 pub mod campaigns;
 pub mod cases;
 pub mod entry;
+mod execute;
 pub mod measure;
 pub mod process;
 mod released;
@@ -32,22 +33,22 @@ pub mod systems;
 #[doc(hidden)]
 pub mod __private {
     use crate::analysis::explain;
-    use crate::base::error::Error;
     pub use crate::base::lock_file::check_one_copy_of_properties;
     pub use crate::base::verdict::{Asker, Check, Doubt};
     pub use crate::base::version::VERSION;
     pub use crate::campaigns::evidence::Evidence;
     pub use crate::campaigns::functions::{PackageReach, ProgramReach};
     pub use crate::campaigns::pairs::{Extent, Ledger, Row};
+    pub use crate::execute::policy::Policy;
+    pub use crate::execute::replay::recheck::{Recheck, Recorded};
     pub use crate::measure::bench::canaries::{Canaries, CanaryReport};
     pub use crate::process::report::report_on;
-    use crate::search::fuzzing::{Driver, worker};
-    pub use crate::search::judgement::check_scenario;
+    pub use crate::search::batches::child::serve as serve_batches;
+    pub use crate::search::corpus_runs::CorpusRuns;
     pub use crate::search::regress::failures::compare_failures;
-    use crate::search::sharing::inbox::Inbox;
+    pub use crate::search::regress::outcome::Compared;
     pub use crate::stored::kmb::provenance::check_folder;
     pub use crate::stored::only::only_entry;
-    pub use crate::stored::replay::recheck::{Recheck, Recorded};
     pub use crate::stored::stalls::{UNMARKED_STALL, is_unmarked_stall};
     pub use crate::systems::lines::{RunLine, run_lines};
     pub use crate::systems::names::system_title;
@@ -77,15 +78,18 @@ pub mod __private {
         }
     }
 
-    /// Runs a worker of a campaign.
-    pub fn work(
-        options: &worker::Options,
-        judging: worker::Judging,
-        inbox: Option<Inbox>,
-        stop_on_first: bool,
-        driver: Driver,
-    ) -> Result<u8, Error> {
-        worker::work_until(options, judging, inbox, stop_on_first, driver)
+    /// Runs a worker of a campaign, whose order arrives at the standard input.
+    pub fn serve_search(driver: crate::search::fuzzing::Driver) -> Result<u8, crate::base::error::Error> {
+        crate::search::fuzzing::worker::serve(driver)
+    }
+
+    /// Runs all cells of a matrix, and returns each with its tally.
+    pub fn run_matrix(
+        matrix: &crate::measure::matrix::Matrix,
+        stop: &std::sync::atomic::AtomicBool,
+        progress: &(dyn Fn(usize, usize) + Sync),
+    ) -> Vec<(crate::measure::matrix::Cell, crate::execute::tally::Tally)> {
+        matrix.run_cells(stop, progress)
     }
 
     /// Explains the engine's last run, which was recorded. The numbers are those of the omissions to mark before each step.
@@ -98,8 +102,8 @@ pub mod __private {
     }
 
     /// What became of the actions of a scenario file in a campaign.
-    pub fn fates(share: &crate::search::fuzzing::campaign::Share) -> &crate::search::idle::Fates {
-        &share.fates
+    pub fn fates(share: &crate::search::fuzzing::campaign::Share) -> &crate::execute::idle::Fates {
+        &share.tally.fates
     }
 
     /// What a list says that the bug of this entry keeps from ever working.

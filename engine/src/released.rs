@@ -2,28 +2,41 @@
 
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::time::Duration;
 
 use scenarios::Scenario;
+use serde::{Deserialize, Serialize};
 use sim::Outcome;
+use sim::observers::coverage::Goal;
 use sim::observers::outcomes::Outcomes;
 
 use crate::base::error::Error;
 use crate::campaigns::causes::{Group, groups_by, shape};
+use crate::campaigns::counts::Counts;
 use crate::campaigns::data_dir::{Data, Directory};
 use crate::campaigns::finding::Finding;
+use crate::campaigns::unchecked::Unchecked;
 use crate::cases::cause::Stepped;
+use crate::cases::violation::BrokenRule;
+use crate::execute::result::RunResult;
+use crate::execute::tally::Tally;
+use crate::measure::matrix::{Cell, Matrix};
 use crate::process::subprocess::Limits;
 use crate::search::explore::{Exploration, Explored};
 use crate::search::explore_process::Death;
 use crate::search::fuzzing::Driver;
 use crate::search::fuzzing::campaign::{Campaign, Summary};
-use crate::search::fuzzing::worker::{self, Judging, MEMORY_MEGABYTES_MAX, Options};
+use crate::search::fuzzing::last_input::read_hashes;
+use crate::search::fuzzing::worker::{self, MEMORY_MEGABYTES_MAX, Search};
+use crate::search::sharing::inbox::Inbox;
+use crate::search::targets::Target;
 use crate::search::tolerance::Tolerance;
 use crate::stored::comparison::Comparison;
 use crate::stored::kmb::{Kmb, KmbError, KmbFile};
 use crate::stored::known::Known;
-use crate::systems::Engine;
+use crate::systems::{Engine, SystemEntry};
 
 #[doc(hidden)]
 impl Kmb {
@@ -78,10 +91,127 @@ impl Campaign {
     }
 }
 
+#[doc(hidden)]
+impl Tally {
+    pub fn add(&mut self, iteration: u64, seed: u64, outcome: Outcome) {
+        self.add_unless_known(iteration, seed, Stepped { outcome, step: None }, &Known::default());
+    }
+
+    #[allow(clippy::needless_pass_by_value, reason = "the signature is released")]
+    pub fn add_unless_known(&mut self, iteration: u64, seed: u64, outcome: Stepped, known: &Known) {
+        self.service.merge(&outcome.service);
+        self.add_result(iteration, seed, &outcome, &RunResult::of(&outcome, None, known));
+    }
+}
+
+#[doc(hidden)]
+impl Matrix {
+    pub fn run(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Result<Vec<Cell>, Error> {
+        Ok(self.run_cells(stop, progress).into_iter().map(|(cell, _)| cell).collect())
+    }
+
+    pub fn run_with_unchecked(
+        &self,
+        stop: &AtomicBool,
+        progress: &(dyn Fn(usize, usize) + Sync),
+    ) -> Result<Vec<(Cell, Unchecked)>, Error> {
+        Ok(self.run_cells(stop, progress).into_iter().map(|(cell, tally)| (cell, tally.unchecked)).collect())
+    }
+}
+
+/// Runs a worker of `vopr run`.
+pub fn explore(_: &Arc<AtomicBool>) -> Result<u8, Error> {
+    crate::search::batches::child::serve()
+}
+
+#[doc(hidden)]
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+pub enum Message {
+    Status {
+        runs: u64,
+        violated: u64,
+        slots: Vec<u32>,
+        slots_of_corpus: Vec<u32>,
+        checks: Vec<u64>,
+        ignored: Counts,
+        properties: Counts,
+    },
+    Found(Finding),
+    Again(BrokenRule),
+    NotSaved {
+        error: String,
+    },
+    Met {
+        file: PathBuf,
+        runs: u64,
+    },
+    Done,
+}
+
+#[doc(hidden)]
+#[derive(Clone)]
+pub struct Options {
+    pub target: String,
+    pub scenario_file: Option<PathBuf>,
+    pub system: &'static SystemEntry,
+    pub bugs: Vec<String>,
+    pub ignored: Vec<String>,
+    pub toward: Option<Goal>,
+    pub output_dir: PathBuf,
+    pub corpus: PathBuf,
+    pub seeds: Vec<PathBuf>,
+    pub last_input: PathBuf,
+    pub shut_out: PathBuf,
+    pub seed: u32,
+    pub runs: Option<u64>,
+    pub milliseconds: Option<u64>,
+    pub shared: bool,
+    pub known: Vec<BrokenRule>,
+}
+
+#[doc(hidden)]
+#[derive(Clone)]
+pub struct Judging {
+    pub found: Vec<PathBuf>,
+    pub known: Known,
+    pub megabytes: u64,
+}
+
+/// Runs a worker of a campaign that may share a store.
+pub fn work_sharing(options: &Options, judging: Judging, inbox: Option<Inbox>, driver: Driver) -> Result<u8, Error> {
+    let options = options.clone();
+    let target = match &options.scenario_file {
+        Some(path) => Target::of_file(options.system, path)?,
+        None => Target::find(options.system, &options.target, None)?,
+    };
+    let search = Search {
+        toward: options.toward.map(|goal| goal.to_string()),
+        output_dir: options.output_dir.into(),
+        corpora: [options.corpus].into_iter().chain(options.seeds).map(Into::into).collect(),
+        shared: options.shared,
+        last_input: options.last_input.into(),
+        shut_out: read_hashes(&options.shut_out),
+        seed: options.seed,
+        runs: options.runs,
+        time: options.milliseconds.map(Duration::from_millis),
+        megabytes: judging.megabytes,
+        found: judging.found.into_iter().map(Into::into).collect(),
+        not_saved: options.known,
+        ..Search::default()
+    };
+    worker::start(Target { ignored: options.ignored, ..target }, options.bugs, judging.known, search, inbox, driver)
+}
+
+/// Runs a worker without a store.
+pub fn work(options: &Options, judging: Judging, driver: Driver) -> Result<u8, Error> {
+    work_sharing(options, judging, None, driver)
+}
+
 /// Runs a worker.
 pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
     let judging = Judging { found: Vec::new(), known: Known::default(), megabytes: MEMORY_MEGABYTES_MAX };
-    worker::work(options, judging, driver)
+    work(options, judging, driver)
 }
 
 /// The findings by invariant and shape; where there is no shape, by invariant and rule.

@@ -328,13 +328,9 @@ fn an_installed_program_has_the_seeds_of_the_checkout() {
 #[test]
 fn a_worker_ends_at_its_first_failure_without_being_told() {
     let here = directory();
-    std::fs::create_dir(here.path().join("corpus")).expect("a folder");
-    std::fs::write(here.path().join("known"), r#"{"entries":[],"untested":{}}"#).expect("a file");
-    let arguments = "worker-fuzz combined --system vsr --bug commit-quorum-minus-one --seed 1 --runs 50 --stop-on-first
-        --output-dir . --corpus corpus --last-input last --shut-out none --causes known --megabytes 2048";
-    // The end of its input would tell it to stop.
-    let (input, _open) = std::io::pipe().expect("a pipe");
-    let mut worker = std::process::Command::new(env!("CARGO_BIN_EXE_vopr"));
-    let output = worker.args(arguments.split_whitespace()).current_dir(here.path()).stdin(input).output();
-    assert_eq!(kmb_files(here.path()).len(), 1, "{output:?}");
+    let fuzz = "fuzz combined --bug commit-quorum-minus-one --seed 1 --runs 50 --stop-on-first --no-minimize";
+    let value = json(&mut vopr(here.path(), &format!("{fuzz} --output-dir . --format json")), 1);
+    // A worker that waited for its parent would have begun another run by then.
+    assert_eq!(value["runs"], value["findings"][0]["runs"], "{value}");
+    assert_eq!(kmb_files(here.path()).len(), 1, "{value}");
 }

@@ -62,6 +62,20 @@ fn code_inside_a_run_uses_nothing_nondeterministic() {
     }
 }
 
+/// The simulator's own verdict knows nothing of cut-off runs or known causes, so a command that read it would disagree
+/// with the others.
+#[test]
+fn only_the_executor_decides_what_a_run_has_shown() {
+    let folders = ["engine/src/search", "engine/src/entry", "engine/src/measure", "engine/src/process", "vopr/src"];
+    for file in folders.into_iter().flat_map(rust_files) {
+        let text = fs::read_to_string(&file).expect("text").replace("ScenarioVerdict", "");
+        // The mutator asks only whether a fault has had its try.
+        let is_mutator = file.iter().any(|part| part == "mutator");
+        let decides = text.contains("Verdict::Passed") || text.contains("engine.cut_off()") && !is_mutator;
+        assert!(!decides, "{}: use the `RunResult` of the executor", file.display());
+    }
+}
+
 /// A file that no other file declares is not compiled. A module with a folder is its `mod.rs`.
 #[test]
 fn every_file_is_a_module() {

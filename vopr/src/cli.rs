@@ -8,13 +8,12 @@ use std::sync::Arc;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
-use crate::arguments::{Common, Format, stop_at_interrupt};
+use crate::arguments::{Common, Format};
 use crate::commands::{check, failure, init, known, new, overview, search};
 use crate::{defaults, help, spellings};
 use engine::base::error::Error;
 use engine::base::{exit, files, terminal, text};
 use engine::process::subprocess::exit_code_here;
-use engine::search::explore_process;
 use engine::systems::{self, SystemEntry};
 use sim::System;
 
@@ -118,7 +117,7 @@ enum Command {
     WorkerJudge,
     /// One process of `vopr fuzz`
     #[command(hide = true)]
-    WorkerFuzz(search::fuzz_worker::Arguments),
+    WorkerFuzz,
     /// One search of `vopr bench bugs`
     #[command(hide = true)]
     WorkerBench(search::bench_trial::Arguments),
@@ -285,9 +284,9 @@ fn run(arguments: Arguments) -> Result<u8, Error> {
         Command::Digests(arguments) => search::digests::run(&arguments),
         #[cfg(feature = "tui")]
         Command::WorkerTui => overview::tui::steps(),
-        Command::WorkerExplore => explore_process::work(&stop_at_interrupt()?),
+        Command::WorkerExplore => engine::__private::serve_batches(),
         Command::WorkerJudge => engine::process::judge::serve(),
-        Command::WorkerFuzz(arguments) => search::fuzz_worker::run(arguments),
+        Command::WorkerFuzz => engine::__private::serve_search(crate::libfuzzer::drive),
         Command::WorkerBench(arguments) => search::bench_trial::run(arguments),
     }
 }

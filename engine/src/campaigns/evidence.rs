@@ -1,7 +1,6 @@
 //! What the runs that passed have examined. A green summary prints these totals.
 
 use serde::{Deserialize, Serialize};
-use sim::{Outcome, Verdict};
 
 use crate::base::format;
 use crate::base::terminal::{count, grouped};
@@ -19,11 +18,8 @@ pub struct Evidence {
 }
 
 impl Evidence {
-    /// Adds the last run of an engine, if it passed.
-    pub(crate) fn add(&mut self, engine: &Engine, outcome: &Outcome) {
-        if outcome.verdict != Verdict::Passed || engine.cut_off().is_some() {
-            return;
-        }
+    /// Adds the last run of an engine, which has passed.
+    pub(crate) fn add(&mut self, engine: &Engine) {
         self.runs += 1;
         self.faults += engine.faults();
         for (number, things) in &engine.exercised().examined {
@@ -35,10 +31,6 @@ impl Evidence {
         self.runs += other.runs;
         self.faults += other.faults;
         counts::add(&mut self.examined, &other.examined);
-    }
-
-    pub(crate) fn runs(&self) -> u64 {
-        self.runs
     }
 
     /// Whether no run passed.

@@ -65,7 +65,7 @@ impl CutOffRuns {
 /// One of the runs with a reason, by which a command finds it again.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Example {
-    /// The seed from which the case was drawn, if it was.
+    /// The seed from which the case was drawn, or else the number of its input.
     pub seed: u64,
     /// The digest of its trace.
     pub digest: u64,
@@ -116,12 +116,12 @@ impl Unchecked {
         first
     }
 
-    /// Counts a run of a campaign that missed a mark. `vopr run` counts its own, for each mark.
+    /// Counts a run that missed a mark.
     pub fn add_vacuous(&mut self) {
         self.vacuous += 1;
     }
 
-    /// How many runs of a campaign missed a mark.
+    /// How many runs missed a mark.
     pub fn vacuous(&self) -> u64 {
         self.vacuous
     }

@@ -8,14 +8,19 @@ use std::path::{Path, PathBuf};
 
 use scenarios::Scenario;
 use sim::protocol::terms::stored_name;
-use sim::{Action, ActionKind, System, Verdict, Violation, When};
+use sim::{Action, ActionKind, System, When};
 
+use crate::base::verdict::{Check, Doubt};
 use crate::base::{lock_file, terminal, text};
-use crate::campaigns::unchecked::{Example, Unchecked};
+use crate::campaigns::unchecked::Unchecked;
 use crate::cases::seeds;
-use crate::search::{past_known, vacuity};
+use crate::cases::violation::Violation;
+use crate::execute::executor::Executor;
+use crate::execute::policy::Policy;
+use crate::execute::tally::Tally;
+use crate::search::explore::Exploration;
 use crate::stored::ignored;
-use crate::stored::kmb::{KmbFile, Origin};
+use crate::stored::kmb::KmbFile;
 use crate::stored::known::Known;
 use crate::systems::{Engine, SystemEntry};
 
@@ -41,53 +46,20 @@ fn applicable(system: &SystemEntry) -> Vec<Scenario> {
     all.filter(|scenario| system.not_applicable(scenario).is_none()).collect()
 }
 
-/// Runs scenarios of one system with these planted bugs, and counts those of the last scenario that show nothing.
-struct Runs<'a> {
-    engine: Engine,
-    bugs: &'a [String],
-    ignored: Vec<String>,
-    known: Known,
-    vacuous: u64,
-    /// How many runs of all scenarios passed or ended at a known cause.
-    shown: u64,
-    unchecked: Unchecked,
-}
-
-impl Runs<'_> {
-    /// The first violation among so many runs of a scenario, with a failure file of it.
-    fn first_violation(&mut self, scenario: &Scenario, runs: u64) -> Option<(Violation, KmbFile)> {
-        self.vacuous = 0;
-        let base = setting("VOPR_SEED", 1);
-        (0..runs).find_map(|iteration| {
-            let system = self.engine.system();
-            let seed = seeds::of_iteration(base, scenario.name, iteration);
-            let mut case = scenario.random_case(system.name, self.bugs, seed);
-            case.ignored.clone_from(&self.ignored);
-            let outcome = self.engine.run_with_step(&case, false);
-            let (cut_off, is_cut_off) =
-                (self.unchecked.add(&self.engine, Example::default()), self.engine.cut_off().is_some());
-            self.shown += u64::from(!is_cut_off && !matches!(outcome.verdict, Verdict::Vacuous(_)));
-            let behind = past_known::violation_behind(&mut self.engine, &case, &outcome, &self.known);
-            let (case, outcome) = behind.unwrap_or((case, outcome));
-            if self.known.ends(&outcome).is_some() {
-                return None;
-            }
-            let origin = Origin::Run { seed, scenario: scenario.name.to_string() };
-            let kmb = KmbFile::new(case, system.version, origin, Some(&outcome));
+/// Runs a scenario up to its first violation, whose file is the error.
+fn explore(executor: &mut Executor, exploration: &Exploration, scenario: &Scenario) -> Result<Tally, Box<KmbFile>> {
+    let mut tally = Tally::default();
+    for number in 0..exploration.iterations {
+        let run = executor.run(exploration.numbered(scenario, number));
+        if let Some(reason) = tally.add_run(number, &run, Some(scenario)) {
             // The report names the file only if it is there.
-            if let Some(runs) = cut_off {
-                let _ = runs.save(&kmb, Path::new(FAILURES));
-            }
-            match outcome.outcome.verdict {
-                Verdict::Violated(violation) => Some((violation, kmb)),
-                Verdict::Vacuous(_) => {
-                    self.vacuous += 1;
-                    None
-                }
-                Verdict::Passed => None,
-            }
-        })
+            let _ = reason.save(&run.kmb(), Path::new(FAILURES));
+        }
+        if tally.violated > 0 {
+            return Err(Box::new(run.kmb()));
+        }
     }
+    Ok(tally)
 }
 
 /// Runs a case from its boot, and again from copies of the replicas in the middle of the run, if they can be copied. Returns
@@ -131,14 +103,16 @@ pub fn check_ignoring<S: System>(file: impl AsRef<Path>) {
 
 fn check_all(system: &'static SystemEntry, ignored: Vec<String>, file: Option<&Path>) {
     lock_file::check_one_copy_of_properties().unwrap_or_else(|error| panic!("{error}"));
-    let runs = setting("VOPR_ITERATIONS", 100);
+    let iterations = setting("VOPR_ITERATIONS", 100);
+    let exploration = Exploration { ignored, iterations, ..Exploration::new(system, setting("VOPR_SEED", 1)) };
     let scenarios = applicable(system);
     assert!(!scenarios.is_empty(), "no scenario applies to {}", system.name);
-    let (engine, known) = (Engine::without_coverage(system), known(system, file));
-    let mut checked = Runs { engine, bugs: &[], ignored, known, vacuous: 0, shown: 0, unchecked: Unchecked::default() };
+    let mut executor = Executor::new(Engine::without_coverage(system), known(system, file));
+    let mut all = Tally::default();
+    let mut checks = Vec::new();
     for scenario in &scenarios {
-        if let Some((violation, kmb)) = checked.first_violation(scenario, runs) {
-            let (Violation { expected, seen, .. }, cause) = (violation, kmb.cause().expect("it has a violation"));
+        let tally = explore(&mut executor, &exploration, scenario).unwrap_or_else(|kmb| {
+            let (Violation { expected, seen, .. }, cause) = kmb.expected.clone().zip(kmb.cause()).expect("a violation");
             let [expected, seen] = [expected, seen].map(|text| system.wording().of(&cause.invariant, &text));
             let cause = system.wording().cause(&cause);
             let replay = match kmb.write_new(Path::new(FAILURES)) {
@@ -146,17 +120,20 @@ fn check_all(system: &'static SystemEntry, ignored: Vec<String>, file: Option<&P
                 Err(error) => format!("no failure file: {error}"),
             };
             panic!("{cause}, in {}\n  expected {expected}\n  saw {seen}\n  {replay}", scenario.name);
-        }
+        });
         assert!(
             goes_on_from_copies(system, scenario),
             "{}: a run differs when it is repeated from the middle, with copies of the replicas: what does `System::copy` leave out?",
             scenario.name
         );
-        let (name, vacuous) = (scenario.name, checked.vacuous);
-        assert!(!vacuity::is_too_many(vacuous, runs), "{vacuous} of {runs} runs of {name} do not show what it is for");
+        let check = Policy::Scenario.check(&tally);
+        let name = scenario.name;
+        assert!(check != Check::Undecided(Doubt::Vacuous), "the runs of {name} do not show what it is for; {tally}");
+        checks.push(check);
+        all.merge(tally);
     }
-    let unchecked = report(system, &checked.unchecked);
-    assert!(checked.shown > 0, "no run shows what its scenario is for{unchecked}");
+    let unchecked = report(system, &all.unchecked);
+    assert!(Check::all(checks).is_green(), "the runs do not show that {} is correct; {all}{unchecked}", system.name);
     if !unchecked.is_empty() {
         // The test harness would hide what `println!` prints in a test that passes.
         terminal::tell(&format!("vopr: no violation in {}, but:{unchecked}", system.name));
@@ -188,22 +165,14 @@ pub fn check_bugs<S: System>() {
     let system: &'static SystemEntry = const { &SystemEntry::of::<S>() };
     let runs = 20 * setting("VOPR_ITERATIONS", 100);
     for bug in S::BUGS.iter().filter(|bug| !bug.scenarios.is_empty()) {
-        let bugs = [bug.name.to_string()];
-        let (engine, known) = (Engine::without_coverage(system), known(system, None));
-        let mut planted = Runs {
-            engine,
-            bugs: &bugs,
-            ignored: Vec::new(),
-            known,
-            vacuous: 0,
-            shown: 0,
-            unchecked: Unchecked::default(),
-        };
+        let bugs = vec![bug.name.to_string()];
+        let exploration = Exploration { bugs, iterations: runs, ..Exploration::new(system, setting("VOPR_SEED", 1)) };
+        let mut executor = Executor::new(Engine::without_coverage(system), known(system, None));
         let mut scenarios = applicable(system);
         scenarios.retain(|scenario| bug.scenarios.contains(&scenario.name));
         assert!(!scenarios.is_empty(), "{}: none of {:?} applies to {}", bug.name, bug.scenarios, system.name);
         let found: Vec<_> =
-            scenarios.iter().filter_map(|it| planted.first_violation(it, runs)).map(|(it, _)| it).collect();
+            scenarios.iter().filter_map(|it| explore(&mut executor, &exploration, it).err()?.kmb.expected).collect();
         assert!(!found.is_empty(), "{}: not found in {runs} runs of {:?}", bug.name, bug.scenarios);
         for Violation { invariant, rule, .. } in found {
             assert!(

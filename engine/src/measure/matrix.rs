@@ -6,17 +6,18 @@
 //! invariant which the bug names. A cell without a bug executes all of its runs. The result does not depend on the
 //! number of threads.
 
-use std::sync::Mutex;
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use scenarios::Scenario;
 use serde::Serialize;
-use sim::{Bug, Verdict};
+use sim::Bug;
 
-use crate::base::error::Error;
-use crate::campaigns::unchecked::{Example, Unchecked};
 use crate::cases::seeds;
+use crate::execute::executor::Executor;
+use crate::execute::tally::Tally;
 use crate::search::explore::Exploration;
+use crate::stored::known::Known;
 use crate::systems::{Engine, SystemEntry};
 
 /// The parameters of the matrix.
@@ -95,47 +96,34 @@ impl Matrix {
 
     /// Runs all cells, or those that are done before `stop` is set. Calls `progress` with the number of completed cells
     /// and the total.
-    pub fn run(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Result<Vec<Cell>, Error> {
-        Ok(self.run_with_unchecked(stop, progress)?.into_iter().map(|(cell, _)| cell).collect())
-    }
-
-    /// The same, with what the runs of each cell have left unchecked.
-    pub fn run_with_unchecked(
-        &self,
-        stop: &AtomicBool,
-        progress: &(dyn Fn(usize, usize) + Sync),
-    ) -> Result<Vec<(Cell, Unchecked)>, Error> {
+    pub(crate) fn run_cells(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Vec<(Cell, Tally)> {
         let cells = self.cells();
         let (next, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
-        let results = Mutex::new(vec![None; cells.len()]);
+        let results = vec![OnceLock::new(); cells.len()];
         std::thread::scope(|scope| {
             for _ in 0..self.jobs.clamp(1, cells.len().max(1)) {
                 scope.spawn(|| {
-                    let mut engine = Engine::without_coverage(self.system);
+                    let mut executor = Executor::new(Engine::without_coverage(self.system), Known::default());
                     while !stop.load(Ordering::Relaxed) {
                         let index = next.fetch_add(1, Ordering::Relaxed);
                         let Some((scenario, bug)) = cells.get(index) else { break };
-                        let cell = self.cell(&mut engine, scenario, *bug, stop);
-                        if let Ok(mut results) = results.lock() {
-                            results[index] = cell;
-                        }
+                        results[index].get_or_init(|| self.cell(&mut executor, scenario, *bug, stop));
                         progress(done.fetch_add(1, Ordering::Relaxed) + 1, cells.len());
                     }
                 });
             }
         });
-        let results = results.into_inner().map_err(|_| Error::Internal("a thread panicked".to_string()))?;
-        Ok(results.into_iter().flatten().collect())
+        results.into_iter().filter_map(|result| result.into_inner()?).collect()
     }
 
     /// Runs one cell. Returns `None` if it was interrupted.
     fn cell(
         &self,
-        engine: &mut Engine,
+        executor: &mut Executor,
         scenario: &Scenario,
         bug: Option<&'static Bug>,
         stop: &AtomicBool,
-    ) -> Option<(Cell, Unchecked)> {
+    ) -> Option<(Cell, Tally)> {
         let exploration = Exploration {
             bugs: bug.iter().map(|bug| bug.name.to_string()).collect(),
             ..Exploration::new(self.system, self.seed)
@@ -150,30 +138,21 @@ impl Matrix {
             caught: None,
             otherwise: None,
         };
-        let mut unchecked = Unchecked::default();
-        while cell.runs < runs_max && (bug.is_none() || cell.caught.is_none()) {
+        let mut tally = Tally::default();
+        while tally.runs < runs_max && (bug.is_none() || cell.caught.is_none()) {
             if stop.load(Ordering::Relaxed) {
                 return None;
             }
-            let seed = seeds::of_iteration(self.seed, scenario.name, cell.runs);
-            let outcome = engine.run(&exploration.case(scenario, seed), false);
-            cell.runs += 1;
-            unchecked.add(engine, Example { seed, digest: outcome.digest });
-            match outcome.verdict {
-                Verdict::Passed if engine.cut_off().is_none() => {}
-                Verdict::Passed | Verdict::Vacuous(_) => cell.vacuous += 1,
-                Verdict::Violated(violation) => {
-                    let expected = bug.is_none_or(|bug| bug.caught_by.contains(&violation.invariant));
-                    let place = if expected { &mut cell.caught } else { &mut cell.otherwise };
-                    place.get_or_insert(Caught {
-                        invariant: violation.invariant,
-                        rule: violation.rule,
-                        run: cell.runs,
-                        seed: seed.to_string(),
-                    });
-                }
+            let number = tally.runs;
+            let run = executor.run(exploration.numbered(scenario, number));
+            tally.add_run(number, &run, Some(scenario));
+            if let Some(&sim::Violation { invariant, rule, .. }) = run.violation() {
+                let expected = bug.is_none_or(|bug| bug.caught_by.contains(&invariant));
+                let place = if expected { &mut cell.caught } else { &mut cell.otherwise };
+                let seed = seeds::of_iteration(self.seed, scenario.name, number).to_string();
+                place.get_or_insert(Caught { invariant, rule, run: tally.runs, seed });
             }
         }
-        Some((cell, unchecked))
+        Some((Cell { runs: tally.runs, vacuous: tally.runs - tally.passed - tally.violated, ..cell }, tally))
     }
 }

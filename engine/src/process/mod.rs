@@ -5,3 +5,4 @@ pub mod judge;
 pub(crate) mod pool;
 pub(crate) mod report;
 pub mod subprocess;
+pub(crate) mod worker;

@@ -7,8 +7,10 @@ use std::time::{Duration, Instant};
 use sim::{Branch, Case};
 
 use crate::base::error::Error;
+use crate::execute::executor::Executor;
 use crate::process::judge::{Judge, Judged};
 use crate::process::subprocess::Limits;
+use crate::stored::known::Known;
 use crate::systems::{Engine, SystemEntry};
 
 /// A variant is taken to hang when it has run so many times as long as the case itself,
@@ -29,10 +31,11 @@ pub(crate) struct Pool {
 impl Pool {
     /// Runs the case, and returns its result with a pool of `jobs` threads. With `limits`, all runs are in other processes.
     pub fn start(case: &Case, jobs: usize, limits: Option<Limits>) -> Result<(Pool, Judged), Error> {
-        let mut engine = Engine::for_case(case)?;
-        let (system, threads) = (engine.system(), 0..jobs.max(1));
+        let mut executor = Executor::new(Engine::for_case(case)?, Known::default());
+        let (system, threads) = (executor.engine.system(), 0..jobs.max(1));
         let Some(limits) = limits else {
-            return Ok((Pool { system, judges: threads.map(|_| None).collect() }, Judged::of(&mut engine, case, None)));
+            let first = Judged::of(&mut executor, case, None);
+            return Ok((Pool { system, judges: threads.map(|_| None).collect() }, first));
         };
         let mut judge = Judge::of_this_program(limits)?;
         let started = Instant::now();
@@ -51,10 +54,11 @@ impl Pool {
     ) -> Result<Vec<(usize, T)>, Error> {
         let (next, system) = (AtomicUsize::new(0), self.system);
         let work = |judge: &mut Option<Judge>| {
-            let (mut engine, mut results) = (None, Vec::new());
+            let (mut executor, mut results) = (None, Vec::new());
+            let new = || Executor::new(Engine::for_variants(system), Known::default());
             let mut run = |case: &Case, branch| match judge {
                 Some(judge) => judge.run_branch(case, branch),
-                None => Ok(Judged::of(engine.get_or_insert_with(|| Engine::for_variants(system)), case, branch)),
+                None => Ok(Judged::of(executor.get_or_insert_with(new), case, branch)),
             };
             while let number = next.fetch_add(1, Ordering::Relaxed)
                 && number < count

@@ -11,7 +11,7 @@ use sim::{Case, Plan, Verdict, plan::codec};
 
 use crate::base::error::Error;
 use crate::base::files;
-use crate::search::summary::Slots;
+use crate::execute::tally::Slots;
 use crate::search::targets::Target;
 use crate::stored::kmb::{FILE_BYTES_MAX, Kmb, Origin, read_bounded};
 use crate::stored::packed::{self, Packed, is_packed};

@@ -12,6 +12,7 @@ use crate::base::error::{Error, suggestion};
 use crate::base::{files, format};
 use crate::cases::limits;
 use crate::search::formats;
+use crate::stored::kmb::Origin;
 use crate::systems::{SYSTEMS, SystemEntry};
 
 /// The scenario with this name.
@@ -214,6 +215,16 @@ impl Target {
         let plan = codec::decode(input);
         let case = self.choice.pick(plan.scenario).planned_case(self.system.name, bugs, &plan);
         Case { ignored: self.ignored.clone(), ..case }
+    }
+
+    /// The same, with its origin.
+    pub(crate) fn decoded(&self, bugs: &[String], input: &[u8]) -> (Case, Origin) {
+        (self.case(bugs, input), Origin::Fuzz { target: self.name.clone(), input: input.to_vec() })
+    }
+
+    /// Its only scenario, if that was read from a file.
+    pub(crate) fn scenario_of_file(&self) -> Option<&Scenario> {
+        if let [scenario @ Scenario { file: Some(_), .. }] = self.choice.scenarios() { Some(scenario) } else { None }
     }
 
     /// Decodes an input as an earlier release did.

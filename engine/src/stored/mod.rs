@@ -9,5 +9,8 @@ pub mod known;
 pub mod named;
 pub(crate) mod only;
 pub mod packed;
-pub mod replay;
 pub(crate) mod stalls;
+
+// Paths of earlier releases.
+#[doc(hidden)]
+pub use crate::execute::replay;

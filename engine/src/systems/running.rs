@@ -227,7 +227,7 @@ impl Engine {
     }
 
     /// The programs and the functions that runs have come to for the first time, since the last call.
-    pub(crate) fn take_entered(&mut self) -> Vec<Entered> {
+    pub(crate) fn take_entered(&self) -> Vec<Entered> {
         self.entered.iter().flat_map(Receiver::try_iter).collect()
     }
 

@@ -14,7 +14,7 @@ use engine::search::fuzzing::campaign::{Campaign, Share, Summary};
 use engine::search::targets::Target;
 use engine::stored::kmb::Kmb;
 use engine::stored::known::Known;
-use engine::systems::system_option;
+use engine::systems::{SystemEntry, system_option};
 
 impl<'a> Results<'a> {
     /// The results of a campaign.
@@ -81,7 +81,7 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
     for death in summary.deaths.iter().filter(|death| death.target == target.name) {
         let replay = match (&death.file, &death.input) {
             (Some(file), _) => Some(format::replay(file)),
-            (None, Some(input)) => Some(replay_input(input, &death.target, campaign)),
+            (None, Some(input)) => Some(replay_input(input, &death.target, campaign.system, &campaign.bugs)),
             (None, None) => None,
         };
         let _ = writeln!(why, "a worker died {}", death.how());
@@ -156,9 +156,10 @@ fn vacuous(target: &Target, share: &Share) -> String {
     }
 }
 
-/// The verdict on runs without a violation, of which so many were cut off.
+/// The verdict on runs without a saved finding, of which so many were cut off.
 fn without_findings(check: Check, cut_off: u64, runs: u64) -> String {
     match check {
+        Check::Violated => "VIOLATED".to_string(),
         Check::Held(_) | Check::Excused if cut_off == 0 => "nothing found".to_string(),
         Check::Held(_) | Check::Excused => format!("no violation, {cut_off} cut off"),
         Check::Undecided(Doubt::NotRun) => "not run".to_string(),
@@ -167,10 +168,10 @@ fn without_findings(check: Check, cut_off: u64, runs: u64) -> String {
     }
 }
 
-/// The command that runs a raw input of a campaign, which names neither its target nor its system.
-pub(super) fn replay_input(input: &std::path::Path, target: &str, campaign: &Campaign) -> String {
-    let (replay, system) = (format::replay(input), system_option(campaign.system.name));
+/// The command that runs a raw input, which names neither its target nor its system.
+pub(crate) fn replay_input(input: &Path, target: &str, system: &SystemEntry, bugs: &[String]) -> String {
+    let (replay, system) = (format::replay(input), system_option(system.name));
     // The file of a system is in every command.
     let replay = replay.strip_suffix(&system).unwrap_or(&replay);
-    format!("{replay} --target {target}{system}{}", format::bug_options(&campaign.bugs))
+    format!("{replay} --target {target}{system}{}", format::bug_options(bugs))
 }

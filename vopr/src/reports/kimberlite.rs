@@ -66,10 +66,11 @@ impl Coverage {
         let (mut coverage, mut planned, mut injected) = (Coverage::default(), BTreeSet::new(), BTreeSet::new());
         let (system, mut engine) = (exploration.system, Engine::without_coverage(exploration.system));
         // These runs are in this process, so only those are repeated that are known to end.
-        let has_ended =
-            |report: &ScenarioReport| report.runs == exploration.iterations && report.verdict != ScenarioVerdict::Died;
+        let has_ended = |report: &ScenarioReport| {
+            report.tally.runs == exploration.iterations && report.verdict != ScenarioVerdict::Died
+        };
         for (scenario, report) in selection.iter().zip(reports).filter(|(_, report)| has_ended(report)) {
-            for iteration in 0..report.runs.min(SAMPLE) {
+            for iteration in 0..report.tally.runs.min(SAMPLE) {
                 let case = exploration.case(scenario, seeds::of_iteration(exploration.seed, scenario.name, iteration));
                 engine.run(&case, true);
                 let mut views = BTreeSet::new();

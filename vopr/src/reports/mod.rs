@@ -18,7 +18,7 @@ use engine::base::terminal;
 use engine::base::terminal::{DOUBTFUL, styled, tell};
 use results::Results;
 
-mod campaign;
+pub(crate) mod campaign;
 mod compact;
 pub(crate) mod functions;
 mod human;

@@ -14,7 +14,6 @@ use crate::reports::{known, notes};
 use engine::__private::{Check, Doubt};
 use engine::base::format;
 use engine::base::terminal::{BAD, DOUBTFUL, styled};
-use engine::campaigns::counts::{self, Counts};
 use engine::cases::fault_classes::FaultClass;
 use engine::process::subprocess::Limits;
 use engine::search::explore::Exploration;
@@ -32,14 +31,10 @@ impl<'a> Results<'a> {
         interrupted: bool,
         directory: Option<&Path>,
     ) -> Results<'a> {
-        let mut known = Counts::new();
-        for scenario in scenarios {
-            counts::add(&mut known, &scenario.known);
-        }
         let interruption = interrupted.then_some(Check::Undecided(Doubt::Interrupted));
         let check = Check::all(scenarios.iter().map(|scenario| scenario.check).chain(interruption));
         let verdict = whole(check, scenarios);
-        let parts = scenarios.iter().map(|report| (report.name, &report.unchecked));
+        let parts = scenarios.iter().map(|report| (report.name, &report.tally.unchecked));
         let unchecked = UncheckedReport::new(exploration.system, parts, directory, |number, example| {
             Some(
                 command(exploration, tolerance.limits, &selection[number], &example.seed.to_string())
@@ -62,7 +57,7 @@ impl<'a> Results<'a> {
                 .map(|(scenario, report)| part(exploration, tolerance.limits, scenario, report))
                 .collect(),
             own: Own::Run { iterations: exploration.iterations, verdict, scenarios, ignored: &exploration.ignored },
-            known: known::reports(&tolerance.known, &known, directory),
+            known: known::reports(&tolerance.known, &scenario::total(scenarios).known, directory),
         }
     }
 }
@@ -72,7 +67,7 @@ fn whole(check: Check, scenarios: &[ScenarioReport]) -> ScenarioVerdict {
     let any = |verdict: &ScenarioVerdict| scenarios.iter().any(|scenario| scenario.verdict == *verdict);
     let violated = [ScenarioVerdict::Violated, ScenarioVerdict::Died].into_iter().find(any);
     match ScenarioVerdict::of(check, violated.unwrap_or(ScenarioVerdict::Unstable)) {
-        ScenarioVerdict::Inconclusive if scenarios.iter().any(|it| it.vacuous > 0) => ScenarioVerdict::Vacuous,
+        ScenarioVerdict::Inconclusive if scenarios.iter().any(|it| it.tally.vacuous > 0) => ScenarioVerdict::Vacuous,
         ScenarioVerdict::Inconclusive => ScenarioVerdict::CutOff,
         verdict => verdict,
     }
@@ -100,7 +95,7 @@ fn part(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: 
     Part {
         name: report.name.to_string(),
         class: format!("vopr.phase{}", report.phase),
-        runs: report.runs,
+        runs: report.tally.runs,
         elapsed: report.elapsed,
         ending: match report.verdict {
             ScenarioVerdict::Passed | ScenarioVerdict::Known => Ending::Passed,
@@ -133,28 +128,29 @@ fn remarks(exploration: &Exploration, limits: Limits, scenario: &Scenario, repor
             (None, None) => writeln!(text, "    none of the runs that were under way died when it was repeated"),
         };
     }
-    for seed in &report.unstable_seeds {
+    for (seed, _) in &report.tally.unstable {
+        let seed = &seed.to_string();
         let line = format!("the same case gave two traces: {}", command(exploration, limits, scenario, seed));
         let _ = writeln!(text, "{name}: {line} --check-determinism");
     }
-    if let Some(difference) = &report.first_difference {
+    if let Some((_, difference)) = report.tally.unstable.first() {
         let _ = writeln!(text, "    {}", format::printable(difference));
     }
     let file = scenario.file.as_ref().map_or(String::new(), |file| format::path(&file.path));
-    text.push_str(&notes::idle_actions(&file, &report.actions_never_done));
-    for setting in &report.settings_without_effect {
+    text.push_str(&notes::idle_actions(&file, &report.tally.fates.never()));
+    for setting in &report.tally.ignored_settings {
         let (words, system) = (styled(DOUBTFUL, "changed none of the first runs"), exploration.system.name);
         let _ = writeln!(text, "{file}: {setting} {words}; {system} may ignore it");
     }
-    if report.verdict.proves_nothing() && report.vacuous > 0 {
-        let why = if report.committed == 0 {
+    if report.verdict.proves_nothing() && report.tally.vacuous > 0 {
+        let why = if report.tally.committed == 0 {
             "no request was committed".to_string()
         } else {
             format!(
                 "{} of {} runs missed a mark (runs that missed {})",
-                report.vacuous,
-                report.runs,
-                scenario::counts(&report.missing_marks)
+                report.tally.vacuous,
+                report.tally.runs,
+                scenario::counts(&report.tally.missing)
             )
         };
         let _ = writeln!(

@@ -1,20 +1,17 @@
-//! The report of a scenario of `vopr run`: its verdict, its counts, and the runs that failed. The JSON format has the same
-//! fields.
+//! The report of a scenario of `vopr run`: its verdict, its tally, and the runs that failed.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use serde::ser::SerializeMap;
 use serde::{Serialize, Serializer};
-use sim::Time;
 
-use engine::__private::{Check, Doubt, check_scenario};
+use engine::__private::{Check, Doubt, Policy};
 use engine::base::terminal::rate;
 use engine::base::text;
-use engine::campaigns::counts::Counts;
 use engine::campaigns::finding::Smaller;
-use engine::campaigns::unchecked::Unchecked;
 use engine::cases::cause::Cause;
 use engine::cases::violation::Violation;
 use engine::search::explore::Exploration;
@@ -142,158 +139,102 @@ pub(crate) struct VacuousRun {
 }
 
 /// A scenario.
-#[derive(Serialize)]
 pub(crate) struct ScenarioReport {
-    /// Its name.
     pub name: &'static str,
-    /// Its phase.
     pub phase: u8,
-    /// Its verdict.
     pub verdict: ScenarioVerdict,
     /// The result that the verdict names.
-    #[serde(skip)]
     pub check: Check,
     /// Why it is not applicable.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<&'static str>,
-    /// How many runs there were.
-    pub runs: u64,
-    /// How many passed.
-    pub passed: u64,
-    /// How many proved nothing.
-    pub vacuous: u64,
-    /// How many were cut off. Those that missed a mark are also vacuous.
-    #[serde(skip_serializing_if = "is_zero")]
-    pub cut_off: u64,
-    /// Why, and which invariants saw data. The whole document has that.
-    #[serde(skip)]
-    pub unchecked: Unchecked,
-    /// How many broke an invariant.
-    pub violated: u64,
-    /// How many reached the situation that the scenario tests, however they ended.
-    pub reached_situation: u64,
-    /// How many runs broke each invariant.
-    pub violations: BTreeMap<String, u64>,
-    /// How often each mark was missing.
-    pub missing_marks: BTreeMap<String, u64>,
+    pub tally: Tally,
     /// A run that proved nothing, if there were too many.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub vacuous_run: Option<VacuousRun>,
     /// For each mark, the share of the runs that showed it, from 0 to 1. Runs that broke an invariant do not count.
     pub marks: BTreeMap<String, f64>,
-    /// How many runs broke an invariant that is not owed.
-    pub beyond_the_promise: BTreeMap<String, u64>,
-    /// How many runs saw each known violation that they ignore.
-    #[serde(skip_serializing_if = "Counts::is_empty")]
-    pub ignored: Counts,
-    /// How many runs ended at each known cause.
-    #[serde(skip_serializing_if = "Counts::is_empty")]
-    pub known: Counts,
-    /// How many runs reached each property of the system.
-    #[serde(skip_serializing_if = "Counts::is_empty")]
-    pub properties: Counts,
-    /// The actions of its file that took place in no run: their lines, and why.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub actions_never_done: BTreeMap<usize, String>,
-    /// The settings of its file that changed none of the first runs.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub settings_without_effect: Vec<String>,
-    /// How many events were simulated.
-    pub events: u64,
-    /// How many requests were committed.
-    pub committed: u64,
-    /// Answered requests per second of virtual time.
-    pub requests_per_second: u64,
-    /// Half of the requests were answered within this time, in virtual nanoseconds.
-    pub latency_median: Time,
-    /// 99 % of the requests were answered within this time.
-    pub latency_p99: Time,
-    /// In half of the runs, clients never waited for longer than this without an answer to any of them.
-    pub outage_median: Time,
-    /// How long it took.
-    #[serde(rename = "seconds", serialize_with = "seconds")]
     pub elapsed: Duration,
-    /// Runs in a second.
-    pub runs_per_second: u64,
-    /// Events in a second.
-    pub events_per_second: u64,
-    /// Coverage slots reached.
-    #[serde(skip_serializing_if = "Option::is_none")]
+    /// How many coverage slots were reached, if they were counted.
     pub states: Option<usize>,
-    /// A digest of all digests.
-    pub digest: String,
-    /// The seeds whose case gave two different traces.
-    pub unstable_seeds: Vec<String>,
-    /// Where the first of their pairs of traces parts.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub first_difference: Option<String>,
     /// The first few failed runs of each kind.
     pub failures: Vec<FailureReport>,
     /// How the process died that ran it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub death: Option<DeathReport>,
 }
 
-#[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
-fn is_zero(count: &u64) -> bool {
-    *count == 0
-}
-
-fn seconds<S: Serializer>(time: &Duration, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.serialize_f64(time.as_secs_f64())
+impl Serialize for ScenarioReport {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let ScenarioReport { tally, elapsed, .. } = self;
+        let mut map = serializer.serialize_map(None)?;
+        macro_rules! keys {
+            ($($key:literal: $value:expr $(, if $is_there:expr)?;)*) => {
+                $(if true $(&& $is_there)? { map.serialize_entry($key, &$value)?; })*
+            };
+        }
+        keys! {
+            "name": self.name;
+            "phase": self.phase;
+            "verdict": self.verdict;
+            "reason": self.reason, if self.reason.is_some();
+            "runs": tally.runs;
+            "passed": tally.passed;
+            "vacuous": tally.vacuous;
+            "cut_off": tally.unchecked.runs(), if tally.unchecked.runs() > 0;
+            "violated": tally.violated;
+            "reached_situation": tally.reached_situation;
+            "violations": tally.violations;
+            "missing_marks": tally.missing;
+            "vacuous_run": self.vacuous_run, if self.vacuous_run.is_some();
+            "marks": self.marks;
+            "beyond_the_promise": tally.beyond;
+            "ignored": tally.ignored, if !tally.ignored.is_empty();
+            "known": tally.known, if !tally.known.is_empty();
+            "properties": tally.properties, if !tally.properties.is_empty();
+            "actions_never_done": tally.fates.never(), if !tally.fates.never().is_empty();
+            "settings_without_effect": tally.ignored_settings, if !tally.ignored_settings.is_empty();
+            "events": tally.events;
+            "committed": tally.committed;
+            "requests_per_second": tally.service.rate();
+            "latency_median": tally.service.latencies.percentile(50);
+            "latency_p99": tally.service.latencies.percentile(99);
+            "outage_median": tally.service.outages.percentile(50);
+            "seconds": elapsed.as_secs_f64();
+            "runs_per_second": rate(tally.runs, *elapsed);
+            "events_per_second": rate(tally.events, *elapsed);
+            "states": self.states, if self.states.is_some();
+            "digest": format!("{:016x}", tally.digest);
+            "unstable_seeds": tally.unstable.iter().map(|(seed, _)| seed.to_string()).collect::<Vec<_>>();
+            "first_difference": tally.unstable[0].1, if !tally.unstable.is_empty();
+            "failures": self.failures;
+            "death": self.death, if self.death.is_some();
+        }
+        map.end()
+    }
 }
 
 impl ScenarioReport {
     /// A report of these sums.
     pub fn new(
         scenario: &scenarios::Scenario,
-        tally: Tally,
+        mut tally: Tally,
         elapsed: Duration,
         exploration: &Exploration,
         failures: Vec<FailureReport>,
     ) -> Self {
-        let check = check_scenario(&tally, exploration.faults.is_some());
+        let check = if exploration.faults.is_some() { Policy::SomeFaults } else { Policy::Scenario }.check(&tally);
         let violated = if tally.violated > 0 { ScenarioVerdict::Violated } else { ScenarioVerdict::Unstable };
+        let runs_of = |entry: &String| (entry.clone(), tally.ignored.get(entry).copied().unwrap_or(0));
+        tally.ignored = exploration.ignored.iter().map(runs_of).collect();
         ScenarioReport {
             name: scenario.name,
             phase: scenario.phase,
             verdict: ScenarioVerdict::of(check, violated),
             check,
             reason: None,
-            runs: tally.runs,
-            passed: tally.passed,
-            vacuous: tally.vacuous,
-            violated: tally.violated,
-            reached_situation: tally.reached_situation,
             vacuous_run: None,
             marks: shares(&scenario.marks, &tally),
-            cut_off: tally.unchecked.runs(),
-            unchecked: tally.unchecked,
-            violations: tally.violations,
-            missing_marks: tally.missing,
-            beyond_the_promise: tally.beyond,
-            ignored: exploration
-                .ignored
-                .iter()
-                .map(|entry| (entry.clone(), tally.ignored.get(entry).copied().unwrap_or(0)))
-                .collect(),
-            known: tally.known,
-            properties: tally.properties,
-            actions_never_done: tally.fates.never(),
-            settings_without_effect: tally.ignored_settings,
-            events: tally.events,
-            committed: tally.committed,
-            requests_per_second: tally.service.rate(),
-            latency_median: tally.service.latencies.percentile(50),
-            latency_p99: tally.service.latencies.percentile(99),
-            outage_median: tally.service.outages.percentile(50),
-            elapsed,
-            runs_per_second: rate(tally.runs, elapsed),
-            events_per_second: rate(tally.events, elapsed),
             states: exploration.coverage.then(|| tally.slots.count()),
-            digest: format!("{:016x}", tally.digest),
-            unstable_seeds: tally.unstable.iter().map(|(seed, _)| seed.to_string()).collect(),
-            first_difference: tally.unstable.into_iter().next().map(|(_, difference)| difference),
+            tally,
+            elapsed,
             failures,
             death: None,
         }
@@ -307,6 +248,15 @@ impl ScenarioReport {
             ..ScenarioReport::new(scenario, Tally::default(), Duration::ZERO, exploration, Vec::new())
         }
     }
+}
+
+/// The tally of all scenarios together.
+pub(super) fn total(scenarios: &[ScenarioReport]) -> Tally {
+    let mut total = Tally::default();
+    for scenario in scenarios {
+        total.merge(scenario.tally.clone());
+    }
+    total
 }
 
 /// The share of the runs that showed each mark.

@@ -5,10 +5,16 @@ use std::ffi::{CStr, c_char, c_int};
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
-use super::{Setup, opening::Opening, run, start, test, with_entry};
+use super::{Setup, opening::Opening, run, start, test, verdict, with_entry};
 use crate::base::error::Error;
-use crate::base::terminal;
+use crate::base::{exit, terminal};
 use crate::search::counters;
+
+// SAFETY: these are the signatures of the C library, and neither function has a condition on its argument.
+unsafe extern "C" {
+    safe fn atexit(handler: extern "C" fn()) -> c_int;
+    safe fn _exit(code: c_int) -> !;
+}
 
 /// They come before those of the user, and of two flags the later one counts.
 const FLAGS: [&CStr; 2] = [
@@ -41,6 +47,8 @@ pub unsafe fn initialize(target: &str, setup: Setup, count: *mut c_int, argument
     start(target, setup);
     let opening = Opening::of(target, std::env::args_os());
     or_exit(opening.and_then(|opening| with_entry(target, |entry| entry.opening = opening)));
+    // libFuzzer has no hook for the end of its runs.
+    atexit(conclude_at_exit);
     // SAFETY: the caller's promise: there are so many pointers, the program's name first, and then a null pointer.
     unsafe {
         let mut all = std::slice::from_raw_parts(*arguments, *count as usize + 1).to_vec();
@@ -58,12 +66,25 @@ pub fn test_input(target: &str, input: &[u8]) -> i32 {
             test(target, input, counters::publish);
         } else {
             run(target, input);
+            conclude(false);
         }
         return 0;
     };
     let plan = or_exit(with_entry(target, |entry| entry.plan(input)));
     or_exit(std::fs::write(file, plan + "\n").map_err(|error| Error::io("write", file, &error, "make room for it")));
     -1
+}
+
+extern "C" fn conclude_at_exit() {
+    conclude(true);
+}
+
+/// Ends the process with a failure if its runs prove nothing. libFuzzer would take a plain `exit` for a crash at the
+/// last input, and would start a merge again.
+fn conclude(is_end: bool) {
+    if verdict::conclude(is_end) && !*IS_MERGING {
+        _exit(exit::VIOLATION.into());
+    }
 }
 
 fn or_exit<T>(result: Result<T, Error>) -> T {

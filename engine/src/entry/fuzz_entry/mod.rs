@@ -11,6 +11,7 @@ pub mod hooks;
 mod opening;
 mod setup;
 mod shrinking;
+mod verdict;
 
 use std::cell::{Cell, RefCell};
 use std::fmt::{self, Write};
@@ -21,11 +22,12 @@ use sim::invariants::process::no_panic;
 
 use crate::base::error::Error;
 use crate::base::{format, terminal};
-use crate::campaigns::unchecked::{Example, Unchecked};
-use crate::cases::cause::{Cause, Stepped};
+use crate::cases::cause::Cause;
+use crate::execute::executor::{Executor, Run};
+use crate::execute::past_known;
+use crate::execute::result::RunResult;
 use crate::search::fuzzing::SAVED_OF_A_RULE;
 use crate::search::mutator::{MutateBytes, Mutator};
-use crate::search::past_known;
 use crate::search::targets::Target;
 use crate::search::{counters, formats};
 use crate::stored::description;
@@ -69,14 +71,13 @@ macro_rules! fuzz_target {
 }
 
 struct Entry {
-    engine: Engine,
+    executor: Executor,
     target: Target,
     settings: Settings,
     mutator: Mutator,
     opening: Opening,
     /// The input that libFuzzer minimizes, and its cause. No other cause is a crash then.
     minimized: Option<(Vec<u8>, Option<Cause>)>,
-    unchecked: Unchecked,
     /// Whether libFuzzer has asked for a mutation. Until then it replays inputs, and each of them gets all checks.
     is_searching: bool,
 }
@@ -203,15 +204,13 @@ fn group(cause: &Cause) -> String {
 impl Entry {
     fn new(target: &str, settings: Settings) -> Result<Self, Error> {
         let target = Target::find(settings.system, target, None)?;
-        let (engine, mutator) = (Engine::for_search(settings.system), Mutator::new(&target.choice));
         Ok(Entry {
-            engine,
+            executor: Executor::new(Engine::for_search(settings.system), settings.known.clone()),
+            mutator: Mutator::new(&target.choice),
             target,
             settings,
-            mutator,
             opening: Opening::default(),
             minimized: None,
-            unchecked: Unchecked::default(),
             is_searching: false,
         })
     }
@@ -239,78 +238,66 @@ impl Entry {
     }
 
     fn minimize(&mut self, input: Vec<u8>) {
-        let first = self.first_run(&input, |_| ());
-        let (_, outcome) = self.past_known(first);
-        self.minimized = Some((input, Cause::of(&outcome)));
+        let cause = self.executor.run(self.target.decoded(&self.settings.bugs, &input)).result.cause().cloned();
+        self.minimized = Some((input, cause));
     }
 
-    fn first_run(&mut self, input: &[u8], publish: fn(&[u32])) -> (Case, Stepped) {
-        let case = self.target.case(&self.settings.bugs, input);
-        let outcome = self.engine.run_with_step(&case, false);
-        publish(self.engine.reached());
-        (case, outcome)
-    }
-
-    /// Runs a case once more, past the known cause at which it may have ended.
-    fn past_known(&mut self, (case, outcome): (Case, Stepped)) -> (Case, Stepped) {
-        past_known::violation_behind(&mut self.engine, &case, &outcome, &self.settings.known).unwrap_or((case, outcome))
-    }
-
-    /// Runs an input of libFuzzer. Only the states of its first run steer the search.
+    /// Runs an input of libFuzzer.
     fn run(&mut self, input: &[u8], publish: fn(&[u32])) {
-        let first = self.first_run(input, publish);
+        let run = self.executor.run_once(self.target.decoded(&self.settings.bugs, input), None);
+        publish(run.engine.reached());
         self.opening.ran(input);
-        self.mutator.saw_run(input, &self.engine, self.settings.known.is_met_by(&first.1));
+        self.mutator.saw_run(input, run.engine, run.has_met_known());
         let goes_past = !self.is_searching || past_known::is_worth_it(input, self.mutator.was_new());
-        self.judge(input, first, goes_past);
-    }
-
-    /// Panics if the input counts as a crash.
-    fn judge(&mut self, input: &[u8], first: (Case, Stepped), goes_past: bool) {
-        let (case, outcome) = if goes_past { self.past_known(first) } else { first };
-        let Some(broken) = Cause::of(&outcome) else { return self.note_cut_off(input, case, &outcome) };
-        let is_another = self.minimized.as_ref().is_some_and(|(_, wanted)| wanted.as_ref() != Some(&broken));
-        let is_excused = is_another || self.settings.known.ends(&outcome).is_some();
-        assert!(is_excused, "{}", self.report(input, case, &outcome, &broken));
+        let run = if goes_past { run.past_known() } else { run };
+        match &self.minimized {
+            Some((_, wanted)) if wanted.as_ref() != run.result.cause() => {}
+            Some(_) => self.settings.crash_if_failed(&self.target.name, &run),
+            None => self.settings.count(&self.target.name, &run),
+        }
     }
 
     /// Runs an input in a new engine. A used engine skips the events before a snapshot, has grown its buffers already, and drops
     /// the replicas of its last run, all of which shows in the edges.
-    fn run_alone(&mut self, input: &[u8], publish: fn(&[u32])) {
-        let kept = std::mem::replace(&mut self.engine, Engine::new(self.settings.system));
-        let first = self.first_run(input, publish);
-        self.judge(input, first, true);
-        self.engine = kept;
+    fn run_alone(&self, input: &[u8], publish: fn(&[u32])) {
+        let mut executor = Executor::new(Engine::new(self.settings.system), self.settings.known.clone());
+        let run = executor.run(self.target.decoded(&self.settings.bugs, input));
+        publish(run.engine.reached());
+        self.settings.count(&self.target.name, &run);
+    }
+}
+
+impl Settings {
+    /// Adds a run to the verdict, and saves and announces the first one that is cut off for each reason.
+    fn count(&self, target: &str, run: &Run<'_>) {
+        if let Some(reason) = verdict::add(run) {
+            let file = reason.save(&run.kmb(), &self.directory);
+            let file = file.map_or_else(|error| format!("not saved: {error}"), |file| format::path(&file));
+            terminal::tell(&format!("vopr: {} ({file})", reason.words()));
+        }
+        self.crash_if_failed(target, run);
     }
 
-    /// Saves and announces the first run that is cut off for each reason. A reason that fails a search is a crash.
-    fn note_cut_off(&mut self, input: &[u8], case: Case, outcome: &Stepped) {
-        let Some(cut_off) = self.engine.cut_off() else { return };
-        if let Some(runs) = self.unchecked.add_cut_off(cut_off, Example::default()) {
-            let origin = Origin::Fuzz { target: self.target.name.clone(), input: input.to_vec() };
-            let kmb = KmbFile::new(case, self.settings.system.version, origin, Some(outcome));
-            let file = runs.save(&kmb, &self.settings.directory);
-            let file = file.map_or_else(|error| format!("not saved: {error}"), |file| format::path(&file));
-            terminal::tell(&format!("vopr: {} ({file})", runs.words()));
+    fn crash_if_failed(&self, target: &str, run: &Run<'_>) {
+        if let RunResult::Violated(cause) = &run.result {
+            panic!("{}", self.report(target, run, cause));
+        } else if let Some(cut_off) = run.result.failing_cut_off() {
+            panic!("the run was cut off: {}", format::clipped(&cut_off.to_string()));
         }
-        // While libFuzzer minimizes a violation, nothing else is a crash.
-        let is_another = self.minimized.as_ref().is_some_and(|(_, wanted)| wanted.is_some());
-        assert!(!cut_off.kind.fails() || is_another, "the run was cut off: {}", format::clipped(&cut_off.to_string()));
     }
 
     /// Saves a violation, unless it is saved already, and says how to replay it.
-    fn report(&self, input: &[u8], case: Case, outcome: &Stepped, broken: &Cause) -> String {
-        let Settings { system, bugs, directory, .. } = &self.settings;
-        let file = if let Some(file) = self.equivalent(&case, broken) {
+    fn report(&self, target: &str, run: &Run<'_>, broken: &Cause) -> String {
+        let Settings { system, bugs, directory, .. } = self;
+        let file = if let Some(file) = self.equivalent(&run.case, broken) {
             format!(", as in {}", format::path(&file))
         } else {
-            let origin = Origin::Fuzz { target: self.target.name.clone(), input: input.to_vec() };
-            match KmbFile::new(case, system.version, origin, Some(outcome)).write_new(directory) {
+            match run.kmb().write_new(directory) {
                 Ok(file) => format!(": {}", format::path(&file)),
                 Err(error) => format!(": not saved: {error}"),
             }
         };
-        let (target, bugs) = (&self.target.name, format::bug_options(bugs));
+        let bugs = format::bug_options(bugs);
         let mut replay =
             format!("to replay the input: vopr repro INPUT --target {target} --system {}{bugs}", system.name);
         if cfg!(debug_assertions) && broken.invariant == no_panic::NAME {
@@ -329,10 +316,10 @@ impl Entry {
     fn equivalent(&self, case: &Case, broken: &Cause) -> Option<PathBuf> {
         let is_same = |kmb: &KmbFile| {
             (&kmb.case.system, &kmb.case.bugs) == (&case.system, &case.bugs)
-                && kmb.system_version == self.settings.system.version
+                && kmb.system_version == self.system.version
                 && kmb.cause().as_ref() == Some(broken)
         };
-        let same = saved(&self.settings.directory).filter(|(_, kmb)| is_same(kmb));
+        let same = saved(&self.directory).filter(|(_, kmb)| is_same(kmb));
         let mut same: Vec<_> = same.map(|(path, kmb)| (kmb.case.scenario != case.scenario, path)).collect();
         // A file of the same scenario is sorted first.
         same.sort();
@@ -384,7 +371,7 @@ mod tests {
         let (_, cause) = entry.minimized.replace((Vec::new(), Some(Cause::new("liveness", "other", None)))).unwrap();
         assert_eq!(crash_of(&mut entry), None);
         entry.minimized = None;
-        entry.settings.known.add(known::Entry::of(&cause.unwrap(), "planted"));
+        entry.executor.known.add(known::Entry::of(&cause.unwrap(), "planted"));
         assert_eq!(crash_of(&mut entry), None);
     }
 
@@ -396,13 +383,13 @@ mod tests {
         let settings = Settings { system, is_named: true, bugs: Vec::new(), known, directory: PathBuf::new() };
         let mut entry = Entry::new("byzantine_dvc", settings).unwrap();
         assert!(!past_known::is_worth_it(&[], false));
-        // The engine has the states of its last run.
         let [new, old, replayed] = [true, true, false].map(|is_searching| {
             entry.is_searching = is_searching;
+            entry.executor.engine_past_known = None;
             entry.run(&[], |_| ());
-            entry.engine.reached().len()
+            entry.executor.engine_past_known.is_some()
         });
-        assert!(old < new && replayed == new, "{new} {old} {replayed}");
+        assert!(new && !old && replayed, "{new} {old} {replayed}");
     }
 
     #[test]

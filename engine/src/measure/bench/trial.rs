@@ -8,13 +8,14 @@ use cpu_time::ProcessTime;
 use scenarios::__private::CANARY;
 use scenarios::Draw;
 use serde::{Deserialize, Serialize};
+use sim::Case;
 use sim::plan::RECORD_BYTES;
-use sim::{Case, Verdict};
 
 use crate::base::error::Error;
 use crate::base::{descendants, exit, terminal};
-use crate::cases::cause::Stepped;
 use crate::cases::seeds;
+use crate::execute::executor::{Executor, Run};
+use crate::execute::tally::Slots;
 use crate::measure::bench::needles;
 use crate::process::subprocess::Limits;
 use crate::search::counters;
@@ -22,9 +23,8 @@ use crate::search::fuzzing::opening;
 use crate::search::fuzzing::worker::libfuzzer_flags;
 use crate::search::fuzzing::{Driver, Harness, Next};
 use crate::search::mutator::{Change, MutateBytes, Mutator};
-use crate::search::summary::Slots;
 use crate::search::targets::Target;
-use crate::stored::kmb::{KmbFile, Origin};
+use crate::stored::kmb::Origin;
 use crate::stored::known::{Entry, Known};
 use crate::systems::{Engine, SystemEntry};
 
@@ -118,23 +118,27 @@ pub(super) struct WithCanaries {
 }
 
 struct Trial {
-    engine: Engine,
+    executor: Executor,
     target: Target,
-    bugs: Vec<String>,
-    caught_by: Vec<&'static str>,
-    /// The cause that is looked for in a system without a planted bug.
-    wanted: Known,
-    /// Whether the last run ended at another cause, which the user would know.
-    met_another: bool,
+    wanted: Wanted,
     runs_max: u64,
     time_max: Duration,
     mutator: Mutator,
     slots: Slots,
     runs: u64,
+    canaries: BTreeMap<String, Option<f64>>,
+}
+
+/// What a trial looks for.
+struct Wanted {
+    bugs: Vec<String>,
+    /// The cause that is looked for in a system without a planted bug.
+    cause: Known,
+    /// Whether the last run ended at another cause, which the user would know.
+    met_another: bool,
     failures: PathBuf,
     /// The invariants and rules that were broken without the planted bug.
     unplanted: BTreeSet<(&'static str, &'static str)>,
-    canaries: BTreeMap<String, Option<f64>>,
 }
 
 /// Runs a trial and prints its result as a line of JSON.
@@ -146,7 +150,7 @@ pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
 pub fn run_until(options: &Options, wanted: Option<Entry>, driver: Driver) -> Result<u8, Error> {
     let mut trial = Trial::new(options)?;
     if let Some(wanted) = wanted {
-        trial.wanted.add(wanted);
+        trial.wanted.cause.add(wanted);
     }
     if options.arm.is_guided() {
         let seed = seeds::mix(options.seed, "guided", 0) as u32;
@@ -165,8 +169,9 @@ pub fn run_until(options: &Options, wanted: Option<Entry>, driver: Driver) -> Re
         let next = if options.arm == Arm::Baselines {
             let scenarios = trial.target.choice.scenarios();
             let picked = Draw::new(seed, "scenario").below(scenarios.len() as u64) as usize;
-            let case = scenarios[picked].random_case(options.system.name, &trial.bugs, seed);
-            trial.run(&case, |_| Origin::Run { seed, scenario: case.scenario.clone() })
+            let case = scenarios[picked].random_case(options.system.name, &trial.wanted.bugs, seed);
+            let origin = Origin::Run { seed, scenario: case.scenario.clone() };
+            trial.run((case, origin))
         } else {
             trial.run_input(&random_input(seed))
         };
@@ -189,95 +194,74 @@ fn random_input(seed: u64) -> Vec<u8> {
     (0..records * RECORD_BYTES).map(|_| draw.below(256) as u8).collect()
 }
 
+impl Wanted {
+    /// The broken invariant, if the run is a find. Saves the first run of each other kind of failure.
+    fn found_by(&mut self, run: &Run<'_>) -> std::io::Result<Option<&'static str>> {
+        let system = run.engine.system();
+        let broken = |run: &Run<'_>| run.violation().map(|violation| (violation.invariant, violation.rule));
+        let wanted = self.cause.entries().first();
+        let is_another = |wanted: &Entry| wanted.rule != ANY_RULE && self.cause.ends(&run.outcome).is_none();
+        self.met_another = broken(run).is_some() && wanted.is_some_and(is_another);
+        let found = broken(run).filter(|_| !self.met_another).map(|(invariant, _)| invariant);
+        if found.is_some() && wanted.is_none() {
+            // A case that also fails without the planted bug shows a fault of the system itself, or a false alarm.
+            let mut correct = run.case.clone();
+            correct.bugs.retain(|bug| !self.bugs.contains(bug));
+            let mut executor = Executor::new(Engine::new(system), Known::default());
+            let control = executor.run((correct, run.origin.clone()));
+            let Some(ending) = broken(&control) else { return Ok(found) };
+            if self.unplanted.insert(ending) {
+                control.kmb().write_new(&self.failures)?;
+            }
+            return Ok(None);
+        }
+        // Several bugs of a server may break one rule, so somebody has to look at the run.
+        let ending = broken(run).or(run.result.failing_cut_off().map(|_| ("", "cut off")));
+        if system.is_described() && ending.is_some_and(|ending| found.is_some() || self.unplanted.insert(ending)) {
+            run.kmb().write_new(&self.failures)?;
+        }
+        Ok(found)
+    }
+}
+
 impl Trial {
     fn new(options: &Options) -> Result<Self, Error> {
-        let (system, bugs) = (options.system, options.bugs.clone());
-        let known = system.bugs.iter().filter(|bug| bugs.iter().any(|name| name == bug.name));
+        let system = options.system;
         let target = needles::target(system, &options.target)?;
+        // A search without guidance must not pay for coverage and snapshots, which it does not use.
+        let engine = if options.arm.is_guided() { Engine::for_search } else { Engine::without_coverage };
         Ok(Trial {
-            // A search without guidance must not pay for coverage and snapshots, which it does not use.
-            engine: if options.arm.is_guided() { Engine::for_search(system) } else { Engine::without_coverage(system) },
+            executor: Executor::new(engine(system), Known::default()),
             mutator: Mutator::new(&target.choice).without(&options.without),
             target,
-            caught_by: known.flat_map(|bug| bug.caught_by.iter().copied()).collect(),
-            bugs,
-            wanted: Known::default(),
-            met_another: false,
+            wanted: Wanted {
+                bugs: options.bugs.clone(),
+                cause: Known::default(),
+                met_another: false,
+                failures: options.failures.clone(),
+                unplanted: BTreeSet::new(),
+            },
             runs_max: options.runs.unwrap_or(u64::MAX),
             time_max: options.cpu_milliseconds.map_or(Duration::MAX, Duration::from_millis),
             slots: Slots::default(),
             runs: 0,
-            failures: options.failures.clone(),
-            unplanted: BTreeSet::new(),
             canaries: BTreeMap::new(),
         })
     }
 
-    /// Whether the case passes without the planted bug. Otherwise, the search has found a fault of the system itself or a false
-    /// alarm, and the first case of each rule is saved.
-    fn needs_the_bug(&mut self, case: &Case, origin: Origin) -> std::io::Result<bool> {
-        let (system, mut correct) = (self.engine.system(), case.clone());
-        correct.bugs.retain(|bug| !self.bugs.contains(bug));
-        let outcome = Engine::new(system).run_with_step(&correct, false);
-        let Verdict::Violated(violation) = &outcome.verdict else { return Ok(true) };
-        if self.unplanted.insert((violation.invariant, violation.rule)) {
-            KmbFile::new(correct, system.version, origin, Some(&outcome)).write_new(&self.failures)?;
-        }
-        Ok(false)
-    }
-
-    /// Saves the first case of each kind of ending, if a file describes the system. One rule may be broken by several bugs,
-    /// so somebody has to look at the run.
-    fn keep(
-        &mut self,
-        case: &Case,
-        outcome: &Stepped,
-        ending: (&'static str, &'static str),
-        origin: impl FnOnce(&Target) -> Origin,
-    ) -> std::io::Result<()> {
-        let system = self.engine.system();
-        let is_wanted = matches!(outcome.verdict, Verdict::Violated(_)) && !self.met_another;
-        if system.is_described() && (is_wanted || self.unplanted.insert(ending)) {
-            KmbFile::new(case.clone(), system.version, origin(&self.target), Some(outcome))
-                .write_new(&self.failures)?;
-        }
-        Ok(())
-    }
-
     fn run_input(&mut self, input: &[u8]) -> Next {
-        let case = self.target.case(&self.bugs, input);
-        self.run(&case, |target| Origin::Fuzz { target: target.name.clone(), input: input.to_vec() })
+        self.run(self.target.decoded(&self.wanted.bugs, input))
     }
 
-    fn run(&mut self, case: &Case, origin: impl FnOnce(&Target) -> Origin) -> Next {
-        let outcome = self.engine.run_with_step(case, false);
+    fn run(&mut self, case: (Case, Origin)) -> Next {
+        let run = self.executor.run(case);
         self.runs += 1;
-        for slot in self.engine.reached() {
+        for slot in run.engine.reached() {
             self.slots.insert(*slot);
         }
-        self.met_another = false;
-        let invariant = match &outcome.verdict {
-            Verdict::Violated(violation) if !self.wanted.entries().is_empty() => {
-                self.met_another = self.wanted.entries()[0].rule != ANY_RULE && self.wanted.ends(&outcome).is_none();
-                if self.keep(case, &outcome, (violation.invariant, violation.rule), origin).is_err() {
-                    return Next::Leave(exit::IO.into());
-                }
-                (!self.met_another).then_some(violation.invariant)
-            }
-            Verdict::Violated(violation) => match self.needs_the_bug(case, origin(&self.target)) {
-                Ok(needs_it) => Some(violation.invariant).filter(|name| needs_it && self.caught_by.contains(name)),
-                Err(_) => return Next::Leave(exit::IO.into()),
-            },
-            _ if self.engine.cut_off().is_some_and(|cut_off| cut_off.kind.fails()) => {
-                if self.keep(case, &outcome, ("", "cut off"), origin).is_err() {
-                    return Next::Leave(exit::IO.into());
-                }
-                None
-            }
-            _ => None,
-        };
+        let Ok(invariant) = self.wanted.found_by(&run) else { return Next::Leave(exit::IO.into()) };
         let time = cpu_time();
-        for met in self.engine.properties() {
+        for met in run.engine.properties() {
             if let Some(name) = met.property.message.strip_prefix(CANARY) {
                 let first = self.canaries.entry(name.into()).or_default();
                 *first = first.or(met.reached.then_some(time.as_secs_f64()));
@@ -291,7 +275,7 @@ impl Trial {
             seconds: time.as_secs_f64(),
             invariant: invariant.map(str::to_string),
             states: self.slots.count(),
-            unplanted: self.unplanted.len(),
+            unplanted: self.wanted.unplanted.len(),
         };
         match terminal::print_json(&WithCanaries { found, canaries: std::mem::take(&mut self.canaries) }) {
             Ok(()) => Next::Leave(0),
@@ -303,15 +287,15 @@ impl Trial {
 impl Harness for Trial {
     fn test(&mut self, input: &[u8]) -> Next {
         let next = self.run_input(input);
-        self.mutator.saw_run(input, &self.engine, self.met_another);
+        self.mutator.saw_run(input, &self.executor.engine, self.wanted.met_another);
         if self.mutator.was_new() {
-            counters::publish(self.engine.reached());
+            counters::publish(self.executor.engine.reached());
         }
         next
     }
 
     fn reached(&self) -> &[u32] {
-        self.engine.reached()
+        self.executor.engine.reached()
     }
 
     fn mutate(&mut self, data: &mut [u8], size: usize, max: usize, seed: u32, bytes: Option<MutateBytes>) -> usize {
@@ -322,6 +306,7 @@ impl Harness for Trial {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::stored::kmb::KmbFile;
     use crate::systems::default_system;
 
     #[test]
@@ -340,13 +325,12 @@ mod tests {
             without: Vec::new(),
         };
         let mut trial = Trial::new(&options).expect("a trial");
-        trial.caught_by = sim::invariants::NAMES.to_vec();
         // Another bug stands for a fault of the system itself.
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../corpus/needles/view-led-twice.kmb");
         let faulty = KmbFile::read(path.as_ref()).expect("a failure").kmb.case;
         let case = Case { bugs: [options.bugs, faulty.bugs.clone()].concat(), ..faulty.clone() };
         for _ in 0..2 {
-            let next = trial.run(&case, |target| Origin::Run { seed: 0, scenario: target.name.clone() });
+            let next = trial.run((case.clone(), Origin::Run { seed: 0, scenario: case.scenario.clone() }));
             assert!(matches!(next, Next::Continue));
         }
         let files = failures.path().read_dir().expect("a folder").flatten();

@@ -22,15 +22,14 @@ use crate::campaigns::reached::States;
 use crate::campaigns::unchecked::Unchecked;
 use crate::cases::cause::Cause;
 use crate::cases::violation::BrokenRule;
+use crate::execute::policy::Policy;
+use crate::execute::tally::Tally;
 use crate::search::fuzzing::last_input::Hashes;
 use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
-use crate::search::idle::Fates;
-use crate::search::judgement::Totals;
 use crate::search::sharing::Sharing;
 use crate::search::targets::Target;
 use crate::search::tolerance::Tolerance;
-use crate::search::vacuity;
 use crate::stored::kmb::Kmb;
 use crate::stored::named;
 use crate::systems::SystemEntry;
@@ -100,8 +99,8 @@ pub struct Share {
     pub(super) ended: usize,
     /// The step of each finding that has one, by its file.
     pub(super) steps: BTreeMap<PathBuf, String>,
-    /// What became of the actions of a scenario file.
-    pub(crate) fates: Fates,
+    /// The totals of its runs. The public counts are copies, see [`Share::add`].
+    pub(crate) tally: Tally,
 }
 
 /// The results of all targets.
@@ -140,20 +139,27 @@ pub struct Known {
 }
 
 impl Share {
+    pub(super) fn add(&mut self, runs: Tally) {
+        self.tally.merge(runs);
+        let Share { tally, runs, violated, checks, ignored, known, undecided, unchecked, properties, .. } = self;
+        (*runs, *violated, *undecided) = (tally.runs, tally.violated, tally.undecided);
+        checks.clone_from(&tally.checks);
+        ignored.clone_from(&tally.ignored);
+        known.clone_from(&tally.known);
+        unchecked.clone_from(&tally.unchecked);
+        properties.clone_from(&tally.properties);
+    }
+
     /// Whether its last turn found no new state.
     pub fn saturated(&self) -> bool {
         self.turns > 0 && self.last_turn.0 == 0
     }
 }
 
-/// The result of a target's runs, apart from their findings.
+/// The result of a target's runs.
 impl From<&Share> for Check {
     fn from(share: &Share) -> Self {
-        let Share { runs, undecided, ref known, ref unchecked, ref fates, .. } = *share;
-        // A fuzzer's plan need not reach the situation of its scenario, as long as some plans do.
-        let is_too_vacuous = unchecked.vacuous() == runs && vacuity::is_too_many(runs, runs)
-            || vacuity::are_too_many_undecided(undecided, runs);
-        Totals { runs, passed: unchecked.evidence.runs(), is_too_vacuous, known, unchecked, fates }.check()
+        Policy::Search.check(&share.tally)
     }
 }
 

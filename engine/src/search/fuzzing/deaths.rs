@@ -8,11 +8,12 @@ use sim::observers::cut_off::{CutOff, CutOffKind};
 use crate::base::files;
 use crate::campaigns::campaign_log::Record;
 use crate::campaigns::unchecked::Example;
+use crate::execute::tally::Tally;
 use crate::search::fuzzing::campaign::{Running, files_in};
 use crate::search::fuzzing::last_input::{Left, hash};
 use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
 use crate::search::targets::Target;
-use crate::stored::kmb::{KmbFile, Origin};
+use crate::stored::kmb::KmbFile;
 
 impl Running<'_> {
     /// How many workers have died, also at known crashes.
@@ -27,9 +28,11 @@ impl Running<'_> {
         let target = &self.campaign.targets[index];
         self.known_crashes += 1;
         self.shut_out.extend(left.of_corpus.then(|| hash(input)));
-        let runs = self.summary.shares[index].known.entry(entry.to_string()).or_default();
-        *runs += 1;
-        if let Some(kmb) = (*runs == 1).then(|| self.rebuild(target, input)).flatten() {
+        let is_first = !self.summary.shares[index].known.contains_key(&entry.to_string());
+        let mut tally = Tally::default();
+        tally.known.insert(entry.to_string(), 1);
+        self.summary.shares[index].add(tally);
+        if let Some(kmb) = is_first.then(|| self.rebuild(target, input)).flatten() {
             // The report names the file only if it is there.
             let _ = entry.save(&kmb, &self.campaign.output_directory);
         }
@@ -74,16 +77,17 @@ impl Running<'_> {
         let input = left.input.as_deref();
         let Some(kmb) = input.and_then(|input| self.rebuild(&self.campaign.targets[index], input)) else { return };
         let cut_off = CutOff::new(CutOffKind::Unfinished, "");
-        if let Some(runs) = self.summary.shares[index].unchecked.add_cut_off(&cut_off, Example::default()) {
+        let mut tally = Tally::default();
+        if let Some(runs) = tally.unchecked.add_cut_off(&cut_off, Example::default()) {
             // The report names the file only if it is there.
             let _ = runs.save(&kmb, &self.campaign.output_directory);
         }
+        self.summary.shares[index].add(tally);
     }
 
     /// The failure file of the input at which a worker died. This does not run the case, because that would kill the parent.
     fn rebuild(&self, target: &Target, input: &[u8]) -> Option<KmbFile> {
-        let case = std::panic::catch_unwind(|| target.case(&self.campaign.bugs, input)).ok()?;
-        let origin = Origin::Fuzz { target: target.name.clone(), input: input.to_vec() };
+        let (case, origin) = std::panic::catch_unwind(|| target.decoded(&self.campaign.bugs, input)).ok()?;
         Some(KmbFile::new(case, self.campaign.system.version, origin, None))
     }
 }

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{self, Seek, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// The file from the view of the worker.
 pub struct LastInput {
@@ -57,11 +57,6 @@ impl Left {
         let input = rest.get(..usize::try_from(number(24)?).ok()?).map(<[u8]>::to_vec);
         Some(Left { runs: number(0)?, violated: number(8)?, of_corpus: number(16)? == 1, input })
     }
-}
-
-/// The file beside a worker's last input with an input that the worker has to run before all others.
-pub(super) fn second_try(last_input: &Path) -> PathBuf {
-    last_input.with_extension("again")
 }
 
 /// The hashes of the inputs of corpora at which workers died. No later worker runs them.

@@ -10,16 +10,15 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 
 use crate::base::text;
-use crate::campaigns::counts::Counts;
 use crate::campaigns::finding::Finding;
-use crate::campaigns::unchecked::Unchecked;
-use crate::cases::violation::BrokenRule;
-use crate::search::idle::Fates;
+use crate::cases::cause::Cause;
+use crate::execute::tally::Tally;
 use crate::search::mutator::MutateBytes;
 use crate::search::sharing::inbox::News;
 
 pub mod campaign;
 mod deaths;
+mod findings;
 pub mod last_input;
 pub mod opening;
 mod process;
@@ -53,84 +52,36 @@ pub trait Harness {
 /// the process.
 pub type Driver = fn(&[OsString], Box<dyn Harness>) -> i32;
 
-/// A message from a worker to its parent.
-#[derive(Debug, Serialize, Deserialize)]
-#[serde(tag = "kind", rename_all = "snake_case")]
-pub enum Message {
-    /// The progress of the worker.
-    Status {
-        /// The number of inputs run.
-        runs: u64,
-        /// How many of them broke an invariant.
-        violated: u64,
-        /// The coverage slots reached since the last status. A slot is reported only by the first few runs that reach
-        /// it, see [`HITS_MAX`](crate::campaigns::reached::HITS_MAX).
-        slots: Vec<u32>,
-        /// The slots reached by inputs that were in the corpus before. An earlier campaign has already counted their
-        /// runs.
-        slots_of_corpus: Vec<u32>,
-        /// How often each invariant was checked since the last status, in the order of `sim::invariants::NAMES`: both are
-        /// processes of the same binary.
-        checks: Vec<u64>,
-        /// How many runs since the last status saw each known violation that they ignore.
-        ignored: Counts,
-        /// How many runs reached each property of the system since the last status.
-        properties: Counts,
-    },
+// Paths of earlier releases.
+#[doc(hidden)]
+pub use crate::released::Message;
+
+/// A line from a worker to its parent.
+#[derive(Serialize, Deserialize)]
+enum Report {
+    Status(Box<Status>),
     /// A violation that is saved on the disk.
-    Found(Finding),
-    /// A cause that was found before. It is sent the first time that this worker finds it.
-    Again(BrokenRule),
-    /// A violation that could not be saved.
-    NotSaved {
-        /// The error, in one line.
-        error: String,
-    },
-    /// A run that met the goal of the search, saved in `goals` below the output directory. It is sent once.
-    Met {
-        /// The name of the file.
-        file: PathBuf,
-        /// How many runs the worker had done.
-        runs: u64,
-    },
-    /// The worker is done. No message follows.
+    Found(Cause, Finding),
+    /// A cause that was found before, and the name of a file that still shows it. It is sent once.
+    Again(Cause, PathBuf),
+    /// The error with which a file could not be saved.
+    NotSaved(String),
+    /// The name of a run in `goals` that met the goal, and how many runs the worker had made. It is sent once.
+    Met(PathBuf, u64),
+    /// The worker is done. No line follows.
     Done,
 }
 
-/// A line from a worker to its parent: a message, and what it says about causes.
-#[derive(Serialize, Deserialize)]
-struct Said {
-    #[serde(flatten)]
-    message: Message,
-    /// With a status: how many runs since the last one ended at each known cause.
-    known: Counts,
-    /// And in how many linearizability was not decided.
-    undecided: u64,
-    /// And which were cut off.
-    unchecked: Unchecked,
-    /// And what became of the actions of a scenario file.
-    fates: Fates,
-    /// With a finding, old or new: the step that broke its rule.
-    step: Option<String>,
-    /// With a finding that was made before: the name of a file that still shows it.
-    earlier: Option<PathBuf>,
-    /// With a status of a campaign that shares a store: which inputs reached which states.
+/// What a worker has done since its last status.
+#[derive(Default, Serialize, Deserialize)]
+struct Status {
+    tally: Tally,
+    /// A slot is reported only by the first [few runs](crate::campaigns::reached::HITS_MAX) that reach it.
+    slots: Vec<u32>,
+    /// The slots of inputs that were in the corpus before. An earlier campaign has already counted their runs.
+    slots_of_corpus: Vec<u32>,
+    /// If the campaign shares a store: which inputs reached which states.
     news: Option<News>,
-}
-
-impl From<Message> for Said {
-    fn from(message: Message) -> Self {
-        Said {
-            message,
-            known: Counts::new(),
-            undecided: 0,
-            unchecked: Unchecked::default(),
-            fates: Fates::default(),
-            step: None,
-            earlier: None,
-            news: None,
-        }
-    }
 }
 
 /// The size of a header and 127 actions. Plans that find a violation have a handful of actions.

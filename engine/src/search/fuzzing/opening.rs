@@ -12,11 +12,11 @@ use std::time::Duration;
 
 use crate::base::stopwatch::Stopwatch;
 use crate::cases::seeds;
+use crate::execute::tally::Slots;
 use crate::search::corpus::hash_name;
 use crate::search::counters;
 use crate::search::fuzzing::{Driver, Harness, INPUT_BYTES_MAX, Next};
 use crate::search::mutator::MutateBytes;
-use crate::search::summary::Slots;
 
 /// The number of runs of an opening.
 const RUNS: u64 = 1_000;

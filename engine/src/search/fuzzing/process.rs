@@ -1,7 +1,6 @@
 //! A worker from the view of its parent: a child process, its messages, its limits, and what it leaves when it dies.
 
-use std::ffi::OsString;
-use std::io::{BufRead, BufReader};
+use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::sync::mpsc::Sender;
@@ -11,14 +10,15 @@ use crate::base::error::Error;
 use crate::base::files::append_to;
 use crate::process::crash::CrashFile;
 use crate::process::subprocess::{Excess, Limits, Supervised, this_program};
-use crate::search::fuzzing::Said;
+use crate::process::worker::framed;
+use crate::search::fuzzing::Report;
 use crate::search::fuzzing::last_input::Left;
 use crate::search::fuzzing::worker::STATUS_EVERY;
 
 /// An event from a worker.
 pub enum Event {
     /// The worker sent a message.
-    Said(Box<Said>),
+    Said(Box<Report>),
     /// A run of the worker has ended.
     Heartbeat,
     /// The worker's output ended, so it has exited or is about to exit.
@@ -27,8 +27,8 @@ pub enum Event {
 
 /// The parameters of a worker process.
 pub struct Start<'a> {
-    /// The arguments after `worker-fuzz`.
-    pub arguments: Vec<OsString>,
+    /// Its order and its search, encoded.
+    pub order: Vec<u8>,
     /// The log file for libFuzzer's output.
     pub log: &'a Path,
     /// The file in which the worker notes its input.
@@ -53,7 +53,6 @@ impl Process {
         let crash = CrashFile::of(&mut command);
         let mut child = command
             .arg("worker-fuzz")
-            .args(&start.arguments)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(log)
@@ -72,6 +71,8 @@ impl Process {
                 let _ = events.send((number, Event::Ended));
             });
         }
+        // An error means that the process is gone, which the end of its output tells.
+        child.stdin.iter_mut().for_each(|stdin| _ = stdin.write_all(&framed(&start.order)));
         Ok(Process { worker: Supervised::new(child), last_input: start.last_input, crash })
     }
 

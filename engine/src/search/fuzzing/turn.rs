@@ -1,6 +1,6 @@
 //! One turn of a target in a campaign: starts the workers, adds up their results, and ends the turn.
 
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -10,16 +10,16 @@ use crate::base::error::Error;
 use crate::base::files::try_to_write;
 use crate::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, grouped, shown_rate, styled};
 use crate::base::text;
-use crate::campaigns::counts;
 use crate::campaigns::finding::Finding;
 use crate::campaigns::unchecked::Unchecked;
-use crate::cases::cause::Cause;
 use crate::cases::crash;
 use crate::cases::violation::BrokenRule;
+use crate::execute::tally::Tally;
 use crate::search::fuzzing::campaign::{Campaign, Known, Running, files_in};
-use crate::search::fuzzing::last_input::second_try;
 use crate::search::fuzzing::process::{Event, PATIENCE, Process, Start};
-use crate::search::fuzzing::{Death, Message, Said};
+use crate::search::fuzzing::worker::Search;
+use crate::search::fuzzing::{Death, Report, Status};
+use crate::search::order::{self, Order};
 use crate::search::targets::Target;
 use crate::systems::Wording;
 
@@ -45,13 +45,14 @@ pub struct Turn {
     pub runs: Option<u64>,
 }
 
+#[derive(Default)]
 struct Slot {
     process: Option<Process>,
-    /// The totals of the earlier processes of this slot.
+    /// The runs of the earlier processes of this slot.
     runs_before: u64,
-    violated_before: u64,
     /// The runs that are added to its share, since they repeat the corpus after a known crash.
     repeated: u64,
+    /// What its present process has reported.
     runs: u64,
     violated: u64,
     done: bool,
@@ -65,8 +66,8 @@ struct Workers<'r, 'c> {
     target: &'c Target,
     corpus: PathBuf,
     started: Instant,
-    /// The totals of the target at the start of the turn.
-    before: (Duration, u64, u64),
+    /// The time of the target's earlier turns.
+    before: Duration,
     slots: Vec<Slot>,
     events: Sender<(usize, Event)>,
     last_new: Instant,
@@ -88,8 +89,7 @@ impl Turn {
         let target = &campaign.targets[self.index];
         let (events, received) = channel();
         let started = Instant::now();
-        let share = &running.summary.shares[self.index];
-        let before = (share.elapsed, share.runs, share.violated);
+        let before = running.summary.shares[self.index].elapsed;
         let mut workers = Workers {
             turn: self,
             running,
@@ -108,16 +108,7 @@ impl Turn {
             fruitless: 0,
         };
         for number in 0..campaign.jobs.max(1) {
-            workers.slots.push(Slot {
-                process: None,
-                runs_before: 0,
-                violated_before: 0,
-                repeated: 0,
-                runs: 0,
-                violated: 0,
-                done: false,
-                second_try: None,
-            });
+            workers.slots.push(Slot::default());
             workers.start(number)?;
         }
         workers.follow(&received, stop)
@@ -144,75 +135,34 @@ impl Workers<'_, '_> {
         }
         let process = (self.turn.number as u64 * 1_000 + self.running.deaths()) * 1_000 + number as u64;
         let seed = crate::cases::seeds::mix(campaign.seed, &self.target.name, process) as u32;
-        let scratch = self.running.scratch.path();
-        let (last_input, shut_out) = (scratch.join(format!("last-{number}")), scratch.join("shut-out"));
-        if let Some(input) = &self.slots[number].second_try {
-            let file = second_try(&last_input);
-            std::fs::write(&file, input)
-                .map_err(|error| Error::io("write", &file, &error, "make room for temporary files"))?;
-        }
-        // Without the file a deadly input of the corpus kills again, which is counted.
-        let _ = std::fs::write(&shut_out, self.running.shut_out.iter().flatten().copied().collect::<Vec<u8>>());
-        // The user's file may change while the campaign runs, and it may be a pipe.
-        let causes = scratch.join(format!("known-{number}"));
-        std::fs::write(&causes, serde_json::to_vec(&self.running.tolerance.known).unwrap_or_default())
-            .map_err(|error| Error::io("write", &causes, &error, "make room for temporary files"))?;
-        let mut arguments = vec![OsString::from(&self.target.name)];
-        // A value that begins with `-` is not mistaken for another option.
-        let mut option = |name: &str, value: &OsStr| {
-            let mut argument = OsString::from(format!("--{name}="));
-            argument.push(value);
-            arguments.push(argument);
-        };
-        option("system", campaign.system.name.as_ref());
-        for bug in &campaign.bugs {
-            option("bug", bug.as_ref());
-        }
-        for entry in &self.target.ignored {
-            option("ignore", entry.as_ref());
-        }
-        if let Some(file) = &campaign.scenario_file {
-            option("scenario-file", file.as_ref());
-        }
-        if let Some(goal) = &self.target.toward {
-            option("toward", goal.to_string().as_ref());
-        }
-        option("output-dir", campaign.output_directory.as_ref());
-        option("corpus", self.corpus.as_ref());
-        for folder in self.running.seeds[self.turn.index].folders() {
-            option("seeds", folder.as_ref());
-        }
-        option("last-input", last_input.as_ref());
-        option("shut-out", shut_out.as_ref());
-        // libFuzzer chooses a seed itself if the seed is 0.
-        option("seed", seed.max(1).to_string().as_ref());
-        if let Some(runs) = left {
-            option("runs", runs.to_string().as_ref());
-        }
-        if let Some(time) = time_left {
-            option("milliseconds", time.as_millis().to_string().as_ref());
-        }
-        let found = self.running.summary.findings.iter().map(|finding| &finding.file);
-        for file in found.chain(self.running.known.iter().map(|known| &known.file)) {
-            option("found", file.as_ref());
-        }
-        option("causes", causes.as_ref());
-        option("megabytes", self.running.tolerance.limits.megabytes.to_string().as_ref());
-        if let Some(sharing) = self.running.sharing {
+        let Running { scratch, seeds, summary, known, tolerance, sharing, shut_out, .. } = &*self.running;
+        let last_input = scratch.path().join(format!("last-{number}"));
+        let found = summary.findings.iter().map(|finding| &finding.file).chain(known.iter().map(|known| &known.file));
+        let mut corpora = vec![OsString::from(&self.corpus)];
+        corpora.extend(seeds[self.turn.index].folders().iter().map(OsString::from));
+        let search = Search {
+            toward: self.target.toward.as_ref().map(ToString::to_string),
+            output_dir: campaign.output_directory.clone().into(),
+            corpora,
+            shared: campaign.jobs > 1,
+            last_input: last_input.clone().into(),
+            shut_out: shut_out.clone(),
+            second_try: self.slots[number].second_try.clone(),
+            // libFuzzer chooses a seed itself if the seed is 0.
+            seed: seed.max(1),
+            runs: left,
+            time: time_left,
+            megabytes: tolerance.limits.megabytes,
+            stop_on_first: campaign.stop_on_first,
+            found: found.map(OsString::from).collect(),
+            not_saved: Vec::new(),
+            focus: sharing.map(|sharing| sharing.focus().into()),
             // One worker runs what arrives, and the others get what it keeps in the corpus.
-            if number == 0 {
-                option("inbox", sharing.inbox(self.turn.index).as_ref());
-            }
-            option("focus", sharing.focus().as_ref());
-        }
-        if campaign.jobs > 1 {
-            arguments.push("--shared".into());
-        }
-        if campaign.stop_on_first {
-            arguments.push("--stop-on-first".into());
-        }
+            inbox: sharing.filter(|_| number == 0).map(|sharing| sharing.inbox(self.turn.index).into()),
+        };
+        let order = order::encode(&(Order::of_target(self.target, &campaign.bugs, &tolerance.known), search))?;
         let log = campaign.worker_log(self.target, number);
-        let start = Start { arguments, log: &log, last_input };
+        let start = Start { order, log: &log, last_input };
         self.slots[number].process = Some(Process::start(start, number, self.events.clone())?);
         Ok(())
     }
@@ -265,41 +215,37 @@ impl Workers<'_, '_> {
         Ok(())
     }
 
-    fn handle_message(&mut self, number: usize, said: Said, progress: &Progress) {
-        let Said { message, known, undecided, unchecked, fates, step, earlier, news } = said;
+    fn add_status(&mut self, number: usize, status: Status, progress: &Progress) {
+        let Status { tally, slots, slots_of_corpus, news } = status;
         if let Some((sharing, news)) = self.running.sharing.zip(news) {
             sharing.hear(self.turn.index, news);
         }
-        self.add_unchecked(&unchecked, progress);
+        self.announce_cut_off(&tally.unchecked, progress);
         let worker = &mut self.slots[number];
-        match message {
-            Message::Status { runs, violated, slots, slots_of_corpus, checks, ignored, properties } => {
-                (worker.runs, worker.violated) = (runs, violated);
-                worker.second_try = None;
-                let share = &mut self.running.summary.shares[self.turn.index];
-                let before = share.states.count();
-                for slot in slots_of_corpus {
-                    if !share.states.has(slot) {
-                        share.states.hit(slot);
-                    }
-                }
-                for slot in slots {
-                    share.states.hit(slot);
-                }
-                if share.states.count() > before {
-                    self.last_new = Instant::now();
-                }
-                counts::add(&mut share.ignored, &ignored);
-                counts::add(&mut share.known, &known);
-                share.fates.merge(fates);
-                share.undecided += undecided;
-                counts::add(&mut share.properties, &properties);
-                share.checks.resize(sim::invariants::NAMES.len(), 0);
-                for (sum, checks) in share.checks.iter_mut().zip(checks) {
-                    *sum += checks;
-                }
+        worker.runs += tally.runs;
+        worker.violated += tally.violated;
+        worker.second_try = None;
+        let share = &mut self.running.summary.shares[self.turn.index];
+        let before = share.states.count();
+        for slot in slots_of_corpus {
+            if !share.states.has(slot) {
+                share.states.hit(slot);
             }
-            Message::Met { file, runs } => {
+        }
+        for slot in slots {
+            share.states.hit(slot);
+        }
+        if share.states.count() > before {
+            self.last_new = Instant::now();
+        }
+        share.add(tally);
+    }
+
+    fn handle_message(&mut self, number: usize, report: Report, progress: &Progress) {
+        let worker = &mut self.slots[number];
+        match report {
+            Report::Status(status) => self.add_status(number, *status, progress),
+            Report::Met(file, runs) => {
                 let file =
                     self.running.campaign.output_directory.join("goals").join(file.file_name().unwrap_or_default());
                 let met = &mut self.running.summary.shares[self.turn.index].met;
@@ -308,14 +254,13 @@ impl Workers<'_, '_> {
                     *met = Some(file);
                 }
             }
-            Message::Found(mut finding) => {
+            Report::Found(cause, mut finding) => {
                 // A message is text, and a path need not be.
                 finding.file =
                     self.running.campaign.output_directory.join(finding.file.file_name().unwrap_or_default());
-                let cause = Cause::new(&finding.rule.invariant, &finding.rule.rule, step.clone());
                 let wanted = self.running.campaign.stops_on(&cause);
-                let line = announcement(&finding, step.as_deref(), self.target.system.wording());
-                self.note_step(&finding.file, step);
+                let line = announcement(&finding, cause.step.as_deref(), self.target.system.wording());
+                self.note_step(&finding.file, cause.step);
                 if self.running.found(finding) {
                     progress.tell(&line);
                 }
@@ -325,12 +270,11 @@ impl Workers<'_, '_> {
                     progress.tell("the search goes on; --stop-on-first would end it here");
                 }
             }
-            Message::Again(rule) => {
-                let cause = Cause::new(&rule.invariant, &rule.rule, step);
+            Report::Again(cause, earlier) => {
                 let wanted = self.running.campaign.stops_on(&cause);
                 let told =
                     self.running.summary.again.iter().any(|known| self.running.summary.cause_again(known) == cause);
-                let file = self.running.campaign.output_directory.join(earlier.unwrap_or_default());
+                let file = self.running.campaign.output_directory.join(earlier);
                 // A finding of this campaign is not news.
                 let is_received = self.running.sharing.is_some_and(|sharing| sharing.has_received(&file));
                 if !told && (is_received || self.running.known.iter().any(|known| known.file == file)) {
@@ -344,26 +288,25 @@ impl Workers<'_, '_> {
                     }
                 }
             }
-            Message::NotSaved { error } => {
+            Report::NotSaved(error) => {
                 worker.done = true;
                 let error = Error::Io(format!("{error}; make room or choose another --output-dir"));
                 self.running.summary.failed.get_or_insert(error);
                 self.ask_to_leave();
             }
-            Message::Done => worker.done = true,
+            Report::Done => worker.done = true,
         }
     }
 
-    /// Counts the runs that were cut off. A new reason that fails the campaign is announced like a finding.
-    fn add_unchecked(&mut self, unchecked: &Unchecked, progress: &Progress) {
-        let (campaign, sums) = (self.running.campaign, &mut self.running.summary.shares[self.turn.index].unchecked);
+    /// A new reason for cut-off runs is announced like a finding, if it fails the campaign.
+    fn announce_cut_off(&mut self, unchecked: &Unchecked, progress: &Progress) {
+        let (campaign, sums) = (self.running.campaign, &self.running.summary.shares[self.turn.index].unchecked);
         for (runs, _) in unchecked.cut_off().filter(|(runs, _)| runs.fails) {
             if !sums.cut_off().any(|(other, _)| other.is_like(runs)) {
                 let replay = text::replay(&runs.file(&campaign.output_directory));
                 progress.tell(&format!("{}: {replay}", styled(BAD, runs.words())));
             }
         }
-        sums.merge(unchecked);
         if campaign.stop_on_first && unchecked.fails() {
             self.ask_to_leave();
         }
@@ -376,9 +319,6 @@ impl Workers<'_, '_> {
         let Some(mut process) = worker.process.take() else { return Ok(()) };
         process.wait();
         let left = process.left();
-        // The runs since the last status are known from what the worker left.
-        worker.runs_before += std::mem::take(&mut worker.runs).max(left.runs);
-        worker.violated_before += std::mem::take(&mut worker.violated).max(left.violated);
         if worker.done {
             return Ok(());
         }
@@ -387,13 +327,20 @@ impl Workers<'_, '_> {
         let is_confirmed = worker.second_try.take().is_some()
             || self.running.summary.deaths.iter().any(|death| death.status == status);
         let is_doubtful = process.has_timed_out() && !is_confirmed;
-        if self.leaving.is_some_and(|asked| is_doubtful || asked.elapsed() > PATIENCE) {
+        let is_unfinished = self.leaving.is_some_and(|asked| is_doubtful || asked.elapsed() > PATIENCE);
+        // The runs since the last status are known from what the worker left. One that is tried again counts then.
+        let begun = left.runs.saturating_sub((is_doubtful && !is_unfinished).into());
+        let mut untold = Tally::default();
+        untold.runs = begun.saturating_sub(worker.runs);
+        untold.violated = left.violated.saturating_sub(std::mem::take(&mut worker.violated));
+        worker.runs_before += std::mem::take(&mut worker.runs) + untold.runs;
+        self.running.summary.shares[self.turn.index].add(untold);
+        if is_unfinished {
             self.running.unfinished(self.turn.index, &left);
             return Ok(());
         }
         if is_doubtful {
             progress.tell("a run exceeded the time limit; a new process tries it again");
-            worker.runs_before = worker.runs_before.saturating_sub(left.input.is_some().into());
             worker.second_try = Some(left.input.unwrap_or_default());
             return self.start(number);
         }
@@ -423,13 +370,10 @@ impl Workers<'_, '_> {
         self.slots.iter_mut().filter_map(|worker| worker.process.as_mut()).for_each(Process::ask_to_leave);
     }
 
-    /// Updates the totals of the target, and counts the files of its corpus if `count_every` has passed.
+    /// Updates the time of the target, and counts the files of its corpus if `count_every` has passed.
     fn add_up(&mut self, count_every: Duration) {
         let share = &mut self.running.summary.shares[self.turn.index];
-        let sum = |of: fn(&Slot) -> u64| self.slots.iter().map(of).sum::<u64>();
-        share.elapsed = self.before.0 + self.started.elapsed();
-        share.runs = self.before.1 + sum(|worker| worker.runs_before + worker.runs);
-        share.violated = self.before.2 + sum(|worker| worker.violated_before + worker.violated);
+        share.elapsed = self.before + self.started.elapsed();
         if self.counted.is_none_or(|counted| counted.elapsed() >= count_every) {
             share.corpus = files_in(&self.corpus);
             self.counted = Some(Instant::now());
@@ -476,8 +420,7 @@ impl Workers<'_, '_> {
             1 => styled(BAD, "1 finding"),
             count => styled(BAD, format_args!("{count} findings")),
         };
-        let of =
-            self.turn.time.map_or(String::new(), |time| format!(" of {:.0}", (self.before.0 + time).as_secs_f32()));
+        let of = self.turn.time.map_or(String::new(), |time| format!(" of {:.0}", (self.before + time).as_secs_f32()));
         format!(
             "{}  {}{of} s: {} runs, {}/s, {} states (the last new one {} s ago), corpus {}, {findings}",
             self.target.name,

@@ -13,8 +13,8 @@ use crate::analysis::minimize::Strategy;
 use crate::analysis::minimize::shrink::{Shrink, Test};
 use crate::base::error::Error;
 use crate::cases::seeds;
+use crate::execute::past_known::is_selective;
 use crate::process::judge::{Ended, Judged};
-use crate::search::past_known::is_selective;
 
 /// The minimization of a case tries at most so many others.
 const CANDIDATES_MAX: u32 = 80;
@@ -47,7 +47,7 @@ impl Test for Flips<'_, '_> {
                 return false;
             }
             self.left -= 1;
-            let Ok(results) = self.builds.run(case, false).map_err(|error| self.failed = Some(error)) else {
+            let Ok(results) = self.builds.run(case).map_err(|error| self.failed = Some(error)) else {
                 return false;
             };
             let ((here, there), (wanted, other)) = (self.side.first(&results), self.side.first(&self.results));
@@ -123,7 +123,7 @@ impl Regress<'_> {
         for _ in 0..BATCHES_MAX {
             for _ in 0..BATCH {
                 let seed = seeds::mix(self.seed, "fresh", rates.seeds);
-                let results = builds.run(&Case { seed, ..case.clone() }, false)?;
+                let results = builds.run(&Case { seed, ..case.clone() })?;
                 rates.seeds += 1;
                 let [before, now] =
                     results.each_ref().map(|run| if is_new { run.ended == *ended } else { run.failed() });

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::outcome::Compared;
 use super::survey::{Flip, Survey};
 use super::{Basis, Counts, Difference, Kind, Rates, Regress, Side};
 use crate::base::error::Error;
@@ -13,12 +14,12 @@ pub fn compare_failures(
     regress: &Regress<'_>,
     files: &[KmbFile],
     found: &mut dyn FnMut(Difference, Basis) -> Result<(), Error>,
-) -> Result<Counts, Error> {
+) -> Result<Compared, Error> {
     let mut builds = regress.start_builds()?;
     let mut counts = Counts::default();
     let mut causes: BTreeMap<Ended, Vec<Flip>> = BTreeMap::new();
     for file in files {
-        let results = builds.run(&file.case, false)?;
+        let results = builds.run(&file.case)?;
         counts.add(&results);
         if results[1].failed() && !regress.is_listed(&results[1].ended) {
             let flip = Flip { case: file.case.clone(), origin: file.origin.clone(), first: results.clone(), results };
@@ -36,5 +37,5 @@ pub fn compare_failures(
         };
         found(difference, basis)?;
     }
-    Ok(counts)
+    Ok(Compared { counts, scenarios: Vec::new(), decided: counts.cases })
 }

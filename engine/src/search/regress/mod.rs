@@ -13,9 +13,9 @@ use scenarios::Scenario;
 use sim::Case;
 
 use crate::base::error::Error;
-use crate::process::judge::{Ended, Judge, Judged};
+use crate::execute::past_known::{brief, is_selective};
+use crate::process::judge::{Answer, COUNTED, Ended, Judge, Judged, PLAIN};
 use crate::process::subprocess::Limits;
-use crate::search::past_known::{brief, is_selective};
 use crate::search::targets::Target;
 use crate::stored::kmb::KmbFile;
 use crate::stored::known::Known;
@@ -24,11 +24,13 @@ use crate::systems::SystemEntry;
 mod examine;
 pub(crate) mod failures;
 mod new_cause;
+pub(crate) mod outcome;
 mod progress;
 mod signs;
 mod survey;
 
 pub use examine::Rates;
+use outcome::Compared;
 pub use survey::Counts;
 use survey::{Flip, Survey};
 
@@ -159,8 +161,6 @@ struct Builds<'a> {
     seen: [BTreeSet<Ended>; 2],
     /// Whether a regression has been established.
     has_regression: bool,
-    /// The requests that each has committed in the last case that both ran.
-    committed: [Option<u64>; 2],
 }
 
 impl Builds<'_> {
@@ -169,20 +169,25 @@ impl Builds<'_> {
         Case { marks: Vec::new(), bugs: side.first(self.bugs).0.clone(), ..case.clone() }
     }
 
-    /// Runs a case in both at the same time; `with_coverage` is about this build.
-    fn run(&mut self, case: &Case, with_coverage: bool) -> Result<[Judged; 2], Error> {
+    /// Runs a case in both at the same time.
+    fn run(&mut self, case: &Case) -> Result<[Judged; 2], Error> {
+        Ok(self.ask(case, PLAIN)?.map(|answer| answer.judged))
+    }
+
+    /// The same with their whole answers. This build gets this kind of request.
+    fn ask(&mut self, case: &Case, kind: u8) -> Result<[Answer; 2], Error> {
         let [before, now] = [Side::Before, Side::Now].map(|side| self.case(side, case));
-        let [before, now] = [before, now].map(|case| if is_selective(&case) { brief(case) } else { case });
-        self.judges[0].begin(&before, false)?;
-        self.judges[1].begin(&now, with_coverage)?;
-        let results = [self.judges[0].finish_with_progress()?, self.judges[1].finish_with_progress()?];
-        self.committed = results.each_ref().map(|(_, committed)| *committed);
-        let results = results.map(|(judged, _)| judged);
-        for (seen, result) in self.seen.iter_mut().zip(&results).filter(|(_, run)| run.failed() && !is_selective(case))
-        {
-            seen.insert(result.ended.clone());
+        let [before, mut now] = [before, now].map(|case| if is_selective(&case) { brief(case) } else { case });
+        if kind == COUNTED {
+            now.marks.clone_from(&case.marks);
         }
-        Ok(results)
+        self.judges[0].hand_over(&before, &[PLAIN])?;
+        self.judges[1].hand_over(&now, &[kind])?;
+        let answers = [self.judges[0].answer()?, self.judges[1].answer()?];
+        for (seen, Answer { judged, .. }) in self.seen.iter_mut().zip(&answers) {
+            seen.extend((judged.failed() && !is_selective(case)).then(|| judged.ended.clone()));
+        }
+        Ok(answers)
     }
 }
 
@@ -193,6 +198,14 @@ impl Regress<'_> {
         progress: &mut dyn FnMut(&str),
         found: &mut dyn FnMut(Difference, Basis) -> Result<(), Error>,
     ) -> Result<Counts, Error> {
+        self.compare_all(progress, found).map(|compared| compared.counts)
+    }
+
+    fn compare_all(
+        &self,
+        progress: &mut dyn FnMut(&str),
+        found: &mut dyn FnMut(Difference, Basis) -> Result<(), Error>,
+    ) -> Result<Compared, Error> {
         let mut builds = self.start_builds()?;
         let survey = Survey::of(self, &mut builds, progress)?;
         for side in [Side::Now, Side::Before] {
@@ -236,7 +249,7 @@ impl Regress<'_> {
         if survey.counts.cases > 0 && survey.flips.is_empty() && !survey.has_progress {
             return Err(Error::usage("no request succeeded in either build, so there is nothing to compare"));
         }
-        Ok(survey.counts)
+        Ok(Compared { counts: survey.counts, scenarios: survey.scenarios, decided: survey.decided })
     }
 
     fn start_builds(&self) -> Result<Builds<'_>, Error> {
@@ -246,7 +259,6 @@ impl Regress<'_> {
             bugs: &self.bugs,
             seen: Default::default(),
             has_regression: false,
-            committed: [None; 2],
         })
     }
 

@@ -11,8 +11,8 @@ use super::{Basis, Builds, Regress, Side};
 use crate::base::error::Error;
 use crate::cases::cause::Cause;
 use crate::cases::seeds;
+use crate::execute::past_known::{brief, checking_only};
 use crate::process::judge::Ended;
-use crate::search::past_known::{brief, checking_only};
 use crate::stored::kmb::KmbFile;
 
 /// The earlier build runs at most so many of the cases that show the cause in this build.

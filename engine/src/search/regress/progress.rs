@@ -10,7 +10,7 @@ use super::signs::{BATCH, BATCHES_MAX, Signs, wrong_at};
 use super::{Basis, Builds, Difference, Kind, Rates, Regress, Side, TRIES};
 use crate::base::error::Error;
 use crate::cases::seeds;
-use crate::process::judge::Judged;
+use crate::process::judge::{Answer, Judged, PLAIN};
 use crate::stored::kmb::Origin;
 
 /// A case in which this build commits far less than the earlier build.
@@ -23,21 +23,21 @@ pub(super) struct Setback {
 
 impl Setback {
     /// The setback that these runs of a case show. A run that fails only now is examined for its cause instead.
-    pub fn of(case: &Case, origin: &Origin, runs: &[Judged; 2], committed: [Option<u64>; 2]) -> Option<Self> {
-        let [before, now] = comparable(runs, committed)?;
-        let fails_only_now = runs[0].is_clean && runs[1].failed();
+    pub fn of(case: &Case, origin: &Origin, runs: &[Answer; 2]) -> Option<Self> {
+        let [before, now] = comparable(runs)?;
+        let fails_only_now = runs[0].judged.is_clean && runs[1].judged.failed();
         (is_far_less(now, before) && !fails_only_now).then(|| Setback {
             case: case.clone(),
             origin: origin.clone(),
-            now: runs[1].clone(),
+            now: runs[1].judged.clone(),
             lost: before - now,
         })
     }
 }
 
 /// What both runs have committed, unless a wrong step has ended one of them early.
-fn comparable(runs: &[Judged; 2], [before, now]: [Option<u64>; 2]) -> Option<[u64; 2]> {
-    runs.iter().all(|run| wrong_at(run).is_none()).then_some([before?, now?])
+fn comparable(runs: &[Answer; 2]) -> Option<[u64; 2]> {
+    runs.iter().all(|run| wrong_at(&run.judged).is_none()).then_some([runs[0].committed?, runs[1].committed?])
 }
 
 fn is_far_less(one: u64, other: u64) -> bool {
@@ -75,8 +75,8 @@ impl Regress<'_> {
         for batch in 0..BATCHES_MAX {
             for number in 0..BATCH {
                 let seed = seeds::mix(self.seed, "progress", batch * BATCH + number);
-                let runs = builds.run(&Case { seed, ..case.clone() }, false)?;
-                let Some([before, now]) = comparable(&runs, builds.committed) else { continue };
+                let runs = builds.ask(&Case { seed, ..case.clone() }, PLAIN)?;
+                let Some([before, now]) = comparable(&runs) else { continue };
                 signs.add(is_far_less(now, before), is_far_less(before, now));
                 sums = [sums[0] + before, sums[1] + now];
             }

@@ -1,5 +1,5 @@
 //! The first part of a comparison: both builds run the scenarios, the kept corpus and a short search. A case that ends at a bug of
-//! the earlier build in both is also run [past that bug](crate::search::past_known).
+//! the earlier build in both is also run [past that bug](crate::execute::past_known).
 
 use std::collections::BTreeMap;
 
@@ -11,13 +11,16 @@ use super::signs::{Signs, gets_further, wrong_at};
 use super::{Builds, Regress, Side};
 use crate::base::error::Error;
 use crate::cases::{crash, seeds};
-use crate::process::judge::{Ended, Judged};
+use crate::execute::past_known::{case_past, case_showing};
+use crate::execute::tally::Tally;
+use crate::process::judge::{Answer, COUNTED, COVERAGE, Ended, Judged, PLAIN};
+use crate::search::explore::Exploration;
 use crate::search::fuzzing::INPUT_BYTES_MAX;
 use crate::search::mutator::Mutator;
-use crate::search::past_known::{case_past, case_showing};
 use crate::search::targets::Target;
 use crate::stored::kmb::{KmbFile, Origin};
 use crate::stored::known::{Entry, Known};
+use crate::systems::Engine;
 
 /// The survey ends after so many deaths of this build other than crashes, since a run that hangs takes as long as a thousand others.
 const DEATHS_MAX: u64 = 3;
@@ -82,6 +85,11 @@ pub(super) struct Survey {
     /// Whether either build has served a request.
     pub has_progress: bool,
     pub counts: Counts,
+    /// This build's random runs of each scenario, and how many of its other runs have passed or failed.
+    pub scenarios: Vec<(&'static str, Tally)>,
+    pub decided: u64,
+    /// Repeats the runs of servers in this process, where the mutator can see their sites.
+    engine: Option<Engine>,
     /// The causes that the earlier build showed only after another cause, each with a run that does.
     pub hidden: BTreeMap<Ended, KmbFile>,
     /// The deaths of this build that were no crash.
@@ -97,19 +105,24 @@ pub(super) struct Survey {
 impl Survey {
     pub fn of(regress: &Regress<'_>, builds: &mut Builds<'_>, progress: &mut dyn FnMut(&str)) -> Result<Self, Error> {
         let mut survey = Survey { older: regress.known.clone(), ..Survey::default() };
+        let exploration = Exploration::new(regress.system, regress.seed);
         for scenario in &regress.scenarios {
             progress(scenario.name);
+            let mut tally = Tally::default();
             for iteration in 0..regress.iterations {
-                let seed = seeds::of_iteration(regress.seed, scenario.name, iteration);
-                let origin = Origin::Run { seed, scenario: scenario.name.to_string() };
-                let case = scenario.random_case(regress.system.name, &[], seed);
-                if let Some([before, now]) = survey.add(builds, case, origin, false)? {
-                    let (worse, better) = (gets_further(&before, &now), gets_further(&now, &before));
-                    survey.at_random.add(worse, better);
-                    let sooner = if worse { now.ended } else { before.ended };
-                    survey.at_random_by_end.entry(sooner).or_default().add(worse, better);
+                let (case, origin) = exploration.numbered(scenario, iteration);
+                let Some([before, now]) = survey.add(builds, &case, origin, COUNTED)? else { continue };
+                if let Some((run, fates)) = now.counted {
+                    tally.merge(run);
+                    tally.fates.add_fates(scenario, &case, &fates);
                 }
+                let (before, now) = (before.judged, now.judged);
+                let (worse, better) = (gets_further(&before, &now), gets_further(&now, &before));
+                survey.at_random.add(worse, better);
+                let sooner = if worse { now.ended } else { before.ended };
+                survey.at_random_by_end.entry(sooner).or_default().add(worse, better);
             }
+            survey.scenarios.push((scenario.name, tally));
         }
         let mut mutator = Mutator::new(&regress.target.choice);
         for (target, inputs) in &regress.corpora {
@@ -149,9 +162,15 @@ impl Survey {
         input: &[u8],
         mutator: Option<&mut Mutator>,
     ) -> Result<(), Error> {
-        let origin = Origin::Fuzz { target: target.name.clone(), input: input.to_vec() };
-        let results = self.add(builds, target.case(&[], input), origin, mutator.is_some())?;
-        if let (Some([before, now]), Some(mutator)) = (results, mutator) {
+        let (case, origin) = target.decoded(&[], input);
+        let answers = self.add(builds, &case, origin, if mutator.is_some() { COVERAGE } else { PLAIN })?;
+        let Some((answers, mutator)) = answers.zip(mutator) else { return Ok(()) };
+        let [before, now] = answers.map(|answer| answer.judged);
+        if builds.system.is_described() && !matches!(now.ended, Ended::Died(_)) {
+            let engine = self.engine.get_or_insert_with(|| Engine::for_search(builds.system));
+            engine.run(&builds.case(Side::Now, &case), false);
+            mutator.saw_run(input, engine, !before.is_clean);
+        } else {
             let saw = if before.is_clean { Mutator::saw } else { Mutator::saw_known };
             saw(mutator, input, &now.reached, &now.moments, now.events);
         }
@@ -162,28 +181,30 @@ impl Survey {
     fn add(
         &mut self,
         builds: &mut Builds<'_>,
-        case: Case,
+        case: &Case,
         origin: Origin,
-        with_coverage: bool,
-    ) -> Result<Option<[Judged; 2]>, Error> {
+        kind: u8,
+    ) -> Result<Option<[Answer; 2]>, Error> {
         let counts = &mut self.counts;
         if self.hangs >= DEATHS_MAX {
             counts.left_out += 1;
             return Ok(None);
         }
-        let results = builds.run(&case, with_coverage)?;
-        let [before, now] = &results;
-        counts.add(&results);
+        let answers = builds.ask(case, kind)?;
+        let small = |it: &Answer| Judged { reached: Vec::new(), moments: Vec::new(), ..it.judged.clone() };
+        let first = answers.each_ref().map(small);
+        let [before, now] = &first;
+        counts.add(&first);
+        self.decided += u64::from(answers[1].counted.is_none() && (now.is_clean || now.failed()));
         self.note_death(now);
-        let first = results.each_ref().map(|it| Judged { reached: Vec::new(), moments: Vec::new(), ..it.clone() });
-        self.setbacks.extend(Setback::of(&case, &origin, &first, builds.committed));
-        self.has_progress |= before.is_clean || now.is_clean || builds.committed != [Some(0); 2];
+        self.setbacks.extend(Setback::of(case, &origin, &answers));
+        self.has_progress |= answers.iter().any(|it| it.judged.is_clean || it.committed != Some(0));
         self.note_older(before);
-        self.add_past_known(builds, &case, &origin, &first)?;
+        self.add_past_known(builds, case, &origin, &first)?;
         if before.ended != now.ended {
-            self.flips.push(Flip { case, origin, results: first.clone(), first });
+            self.flips.push(Flip { case: case.clone(), origin, results: first.clone(), first });
         }
-        Ok(Some(results))
+        Ok(Some(answers))
     }
 
     fn note_death(&mut self, now: &Judged) {
@@ -212,7 +233,7 @@ impl Survey {
         let Some(past) = past.filter(|_| self.older.covers(ended_at) && !self.counts.stops_at_known) else {
             return Ok(());
         };
-        let results = builds.run(&past, false)?;
+        let results = builds.run(&past)?;
         let [before, now] = &results;
         if matches!(before.ended, Ended::Violated(_)) && before.ended == first[0].ended {
             self.counts.stops_at_known = true;

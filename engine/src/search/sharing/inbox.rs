@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
+use crate::execute::tally::Slots;
 use crate::search::mutator::focus::Focus;
 use crate::search::sharing::layout;
-use crate::search::summary::Slots;
 use crate::stored::packed::Packed;
 
 /// The interval at which a worker looks for a batch.

@@ -5,9 +5,9 @@
 
 use std::collections::BTreeMap;
 
+use crate::execute::tally::Slots;
 use crate::search::corpus::hash_name;
 use crate::search::sharing::inbox::Reach;
-use crate::search::summary::Slots;
 use crate::stored::packed::Packed;
 
 /// The ledger of one target.

@@ -258,7 +258,7 @@ impl KmbFile {
     }
 
     /// The bytes of the file, with these further notes.
-    pub(super) fn encode_with(&self, mut notes: Notes) -> Result<Vec<u8>, KmbError> {
+    pub(crate) fn encode_with(&self, mut notes: Notes) -> Result<Vec<u8>, KmbError> {
         let malformed = |error: bincode::error::EncodeError| KmbError::Malformed(error.to_string());
         let mut body = bincode::serde::encode_to_vec(&self.kmb, CODEC).map_err(malformed)?;
         let revision = self.revision.map(|number| number.to_string());
@@ -292,7 +292,7 @@ impl KmbFile {
     }
 
     /// The same, with the notes for which this type has no field.
-    pub(super) fn decode_with_notes(bytes: &[u8]) -> Result<(Self, Notes), KmbError> {
+    pub(crate) fn decode_with_notes(bytes: &[u8]) -> Result<(Self, Notes), KmbError> {
         if bytes.len() > FILE_BYTES_MAX {
             return Err(KmbError::TooLarge);
         }

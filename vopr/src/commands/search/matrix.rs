@@ -12,13 +12,14 @@ use sim::Bug;
 use crate::arguments::{Common, Format, ScenarioArguments, stop_at_interrupt, write_output};
 use crate::commands::search::run::{jobs_default, parse_jobs};
 use crate::reports::unchecked::UncheckedReport;
+use engine::__private::{Asker, Check, Doubt, Policy, run_matrix};
 use engine::base::error::Error;
 use engine::base::table::Table;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, styled};
-use engine::campaigns::unchecked::Unchecked;
 use engine::cases::seeds;
 use engine::measure::matrix::{Caught, Cell, Matrix};
+use engine::search::summary::Tally;
 use engine::systems::{SystemEntry, default_system};
 
 /// The arguments of `vopr matrix`.
@@ -95,23 +96,28 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         jobs: arguments.jobs,
     };
     let stop = stop_at_interrupt()?;
-    let (cells, unchecked): (Vec<_>, Vec<_>) = {
-        let progress = std::sync::Mutex::new(terminal::Progress::new(0));
-        matrix
-            .run_with_unchecked(&stop, &|done, of| {
-                if let Ok(mut progress) = progress.lock() {
-                    progress.set(done as u64, || format!("{done} of {of} cells"));
-                }
-            })?
-            .into_iter()
-            .unzip()
-    };
+    let progress = std::sync::Mutex::new(terminal::Progress::new(0));
+    let results = run_matrix(&matrix, &stop, &move |done, of| {
+        if let Ok(mut progress) = progress.lock() {
+            progress.set(done as u64, || format!("{done} of {of} cells"));
+        }
+    });
     let interrupted = stop.load(Ordering::Relaxed);
-    let mut correct = Unchecked::default();
-    cells.iter().zip(&unchecked).filter(|(cell, _)| cell.bug.is_none()).for_each(|(_, own)| correct.merge(own));
-    let is_cut_off =
-        correct.fails_search_of(cells.iter().filter(|cell| cell.bug.is_none()).map(|cell| cell.runs).sum());
-    let parts = cells.iter().map(|cell| cell.scenario).zip(&unchecked);
+    let cells: Vec<_> = results.iter().map(|(cell, _)| cell.clone()).collect();
+    let mut checks = Vec::from_iter(interrupted.then_some(Check::Undecided(Doubt::Interrupted)));
+    let mut untested = Vec::new();
+    for (cell, tally) in results.iter().filter(|(cell, _)| cell.runs > 0) {
+        if cell.wrong() {
+            checks.push(Check::Violated);
+        } else if cell.bug.is_none() {
+            let check = Policy::Scenario.check(tally);
+            untested.extend((!check.is_green()).then_some((cell.scenario, tally)));
+            checks.push(check);
+        } else if matrix.correct_iterations == 0 {
+            checks.push(Check::held(cell.runs - cell.vacuous));
+        }
+    }
+    let parts = results.iter().map(|(cell, tally)| (cell.scenario, &tally.unchecked));
     let unchecked = UncheckedReport::new(matrix.system, parts, None, |number, example| {
         let Cell { scenario, bug, .. } = &cells[number];
         let (system, bug) = (
@@ -121,20 +127,22 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         let (program, seed) = (engine::base::format::program(), example.seed);
         Some(format!("{program} run --scenario {scenario} --seed {seed} --iterations 1{system}{bug} --save-failures"))
     });
-    let report = Report { matrix: &matrix, cells: &cells, unchecked, interrupted };
+    let report = Report { matrix: &matrix, cells: &cells, unchecked, untested, interrupted };
     let mut written: Vec<_> = arguments.outputs.iter().map(|(path, kind)| report.save(path, *kind)).collect();
     written.push(match common.format {
         Format::Human => terminal::print(&report.human()),
         Format::Json => terminal::print_json(&report.json()),
         Format::Compact => terminal::print(&report.csv()),
     });
-    terminal::exit_code(interrupted || is_cut_off || cells.is_empty() || cells.iter().any(Cell::wrong), written)
+    Check::all(checks).conclude(Asker::Search, written)
 }
 
 struct Report<'a> {
     matrix: &'a Matrix,
     cells: &'a [Cell],
     unchecked: UncheckedReport,
+    /// The scenarios in which the runs of the correct protocol prove nothing.
+    untested: Vec<(&'static str, &'a Tally)>,
     interrupted: bool,
 }
 
@@ -159,7 +167,7 @@ impl Report<'_> {
             "version": terminal::JSON_VERSION, "command": "matrix", "system": self.matrix.system.name,
             "seed": self.matrix.seed.to_string(), "iterations": self.matrix.iterations,
             "correct_iterations": self.matrix.correct_iterations, "interrupted": self.interrupted,
-            "cells": self.cells,
+            "cells": self.cells, "untested": self.untested.iter().map(|(name, _)| name).collect::<Vec<_>>(),
         }))
     }
 
@@ -234,6 +242,9 @@ impl Report<'_> {
                     grouped(cell.runs)
                 ),
             };
+        }
+        for (scenario, tally) in &self.untested {
+            let _ = writeln!(text, "{scenario} {} {tally}", styled(DOUBTFUL, "proves nothing;"));
         }
         text.push_str(&self.unchecked.text(self.matrix.system.name));
         if self.interrupted {
@@ -396,8 +407,8 @@ mod tests {
             jobs: 1,
         };
         let cells = [cell(None, false, None), cell(Some(bug.name), true, Some(7))];
-        let report =
-            Report { matrix: &matrix, cells: &cells, unchecked: UncheckedReport::default(), interrupted: true };
+        let unchecked = UncheckedReport::default();
+        let report = Report { matrix: &matrix, cells: &cells, unchecked, untested: Vec::new(), interrupted: true };
         assert_eq!(report.csv().lines().count(), 3);
         assert!(report.csv().contains(&format!("baseline,{},true,10,1,7,vsr_agreement,9,false", bug.name)));
         let human = report.human();

@@ -8,7 +8,6 @@ pub(crate) mod corpus;
 pub(crate) mod digests;
 mod elsewhere;
 pub(crate) mod fuzz;
-pub(crate) mod fuzz_worker;
 pub(crate) mod matrix;
 pub(crate) mod regress;
 pub(crate) mod run;

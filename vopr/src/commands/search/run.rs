@@ -75,7 +75,7 @@ pub(crate) struct Arguments {
     coverage: bool,
     #[command(flatten)]
     reports: ReportArguments,
-    /// The number of threads; the results do not depend on it
+    /// The number of worker processes; the results do not depend on it
     #[arg(long, value_name = "N", default_value_t = jobs_default(), value_parser = parse_jobs)]
     jobs: usize,
     #[command(flatten)]

@@ -57,7 +57,11 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
     for death in &summary.deaths {
         let _ = writeln!(text, "{} died {}", styled(DOUBTFUL, "a worker"), death.how());
         if let Some(input) = &death.input {
-            let _ = writeln!(text, "    {}", crate::reports::campaign::replay_input(input, &death.target, campaign));
+            let _ = writeln!(
+                text,
+                "    {}",
+                crate::reports::campaign::replay_input(input, &death.target, campaign.system, &campaign.bugs)
+            );
         }
         if let Some(file) = &death.file {
             let _ = writeln!(text, "    {}", format::replay(file));

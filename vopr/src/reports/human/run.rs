@@ -11,8 +11,8 @@ use crate::reports::scenario::{self, ScenarioReport, ScenarioVerdict};
 use crate::reports::{known, notes};
 use engine::base::table::Table;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, shown_rate, styled};
-use engine::campaigns::counts::{self, Counts};
 use engine::cases::cause::Cause;
+use engine::search::summary::Tally;
 use engine::systems::{SystemEntry, Wording, wording};
 
 /// The text.
@@ -23,11 +23,12 @@ pub(super) fn text(
     entries: &[String],
     verbose: bool,
 ) -> String {
+    let total = scenario::total(scenarios);
     let mut text = format!("system {}, base seed {}", results.system.0, results.seed);
     if !results.bugs.is_empty() {
         let _ = write!(text, ", planted bugs: {}", results.bugs.join(", "));
     }
-    let _ = writeln!(text, "\n{}", table(scenarios, wording(results.system.0)));
+    let _ = writeln!(text, "\n{}", table(scenarios, &total, wording(results.system.0)));
     text.push_str(&known::text(&results.known, wording(results.system.0), verbose));
     text.push_str(&mostly_untested(scenarios));
     found(results, &mut text);
@@ -41,14 +42,9 @@ pub(super) fn text(
     for (reason, names) in reasons {
         let _ = writeln!(text, "not applicable to {}, since {reason}: {}", results.system.0, names.join(", "));
     }
-    let (mut ignored, mut reached) = (Counts::new(), Counts::new());
-    for scenario in scenarios {
-        counts::add(&mut ignored, &scenario.ignored);
-        counts::add(&mut reached, &scenario.properties);
-    }
     let rules: Vec<_> = results.parts.iter().flat_map(|part| &part.findings).map(|it| it.violation.broken()).collect();
-    text.push_str(&notes::ignored(&ignored, rules.iter(), wording(results.system.0)));
-    text.push_str(&notes::properties_briefly(&reached, verbose));
+    text.push_str(&notes::ignored(&total.ignored, rules.iter(), wording(results.system.0)));
+    text.push_str(&notes::properties_briefly(&total.properties, verbose));
     if results.interrupted {
         let _ = writeln!(text, "interrupted: the table holds the runs that were done");
     }
@@ -80,7 +76,7 @@ pub(super) fn text(
     };
     let word = styled(style, verdict.word());
     let _ = if results.known.iter().any(|cause| cause.runs > 0) {
-        let reached = grouped(scenarios.iter().map(|scenario| scenario.reached_situation).sum());
+        let reached = grouped(total.reached_situation);
         write!(text, "{word}{}, and {reached} reached the situation that their scenario tests", results.known_share())
     } else {
         write!(text, "{word}")
@@ -91,7 +87,7 @@ pub(super) fn text(
 
 /// A line with the scenarios in which known bugs keep most runs from the situation that the scenario tests.
 fn mostly_untested(scenarios: &[ScenarioReport]) -> String {
-    let is_hidden = |it: &&ScenarioReport| !it.known.is_empty() && 2 * it.reached_situation < it.runs;
+    let is_hidden = |it: &&ScenarioReport| !it.tally.known.is_empty() && 2 * it.tally.reached_situation < it.tally.runs;
     let names: Vec<_> = scenarios.iter().filter(is_hidden).map(|scenario| scenario.name).collect();
     if names.is_empty() {
         return String::new();
@@ -122,9 +118,9 @@ fn found(results: &Results, text: &mut String) {
 }
 
 /// A table of the scenarios that are applicable to the system.
-fn table(scenarios: &[ScenarioReport], wording: Wording) -> Table {
+fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording) -> Table {
     let coverage = scenarios.iter().any(|scenario| scenario.states.is_some());
-    let known = scenarios.iter().any(|scenario| !scenario.known.is_empty());
+    let known = !total.known.is_empty();
     let mut headers = vec!["scenario", "runs", "vacuous", "violations", "beyond"];
     headers.extend(["known", "reached"].into_iter().filter(|_| known));
     headers.extend(["requests/s", "p50", "p99", "outage", "runs/s"]);
@@ -132,50 +128,30 @@ fn table(scenarios: &[ScenarioReport], wording: Wording) -> Table {
     headers.push("verdict");
     let mut table = Table::new(headers).spare(&["runs/s", "outage", "p50", "p99", "requests/s", "beyond", "states"]);
     let shown = || scenarios.iter().filter(|scenario| scenario.verdict != ScenarioVerdict::NotApplicable);
-    for scenario in shown() {
-        let mut row = vec![
-            scenario.name.to_string(),
-            grouped(scenario.runs),
-            share(scenario.vacuous, scenario.runs),
-            wording.text(&scenario::counts(&scenario.violations)),
-            wording.text(&scenario::counts(&scenario.beyond_the_promise)),
-        ];
-        row.extend(known_cells(scenario).map(grouped).into_iter().filter(|_| known));
+    let counts = |name: String, tally: &Tally, [violations, beyond]: [String; 2]| {
+        let mut row = vec![name, grouped(tally.runs), share(tally.vacuous, tally.runs), violations, beyond];
+        row.extend([tally.known.values().sum(), tally.reached_situation].map(grouped).into_iter().filter(|_| known));
+        row
+    };
+    for ScenarioReport { name, tally, elapsed, states, verdict, .. } in shown() {
+        let broken = [&tally.violations, &tally.beyond].map(|runs| wording.text(&scenario::counts(runs)));
+        let mut row = counts(name.to_string(), tally, broken);
         row.extend([
-            grouped(scenario.requests_per_second),
-            milliseconds(scenario.latency_median),
-            milliseconds(scenario.latency_p99),
-            milliseconds(scenario.outage_median),
-            shown_rate(scenario.runs, scenario.elapsed),
+            grouped(tally.service.rate()),
+            milliseconds(tally.service.latencies.percentile(50)),
+            milliseconds(tally.service.latencies.percentile(99)),
+            milliseconds(tally.service.outages.percentile(50)),
+            shown_rate(tally.runs, *elapsed),
         ]);
-        row.extend(coverage.then(|| grouped(scenario.states.unwrap_or(0) as u64)));
-        row.push(scenario.verdict.word().to_string());
+        row.extend(coverage.then(|| grouped(states.unwrap_or(0) as u64)));
+        row.push(verdict.word().to_string());
         table.add_row(row);
     }
     if shown().nth(1).is_some() {
-        let sums = [0, 1].map(|cell| grouped(shown().map(|scenario| known_cells(scenario)[cell]).sum()));
-        table.add_row(total(&shown()).into_iter().chain(sums.into_iter().filter(|_| known)).collect::<Vec<_>>());
+        let broken = [total.violated, total.beyond.values().sum()].map(grouped);
+        table.add_row(counts(format!("all {}", shown().count()), total, broken));
     }
     table
-}
-
-/// How many runs met a known cause, and how many reached the situation that the scenario tests.
-fn known_cells(scenario: &ScenarioReport) -> [u64; 2] {
-    [scenario.known.values().sum(), scenario.reached_situation]
-}
-
-/// The last row: the sums of the first columns.
-fn total<'a>(scenarios: &(impl Iterator<Item = &'a ScenarioReport> + Clone)) -> [String; 5] {
-    let sum = |of: fn(&ScenarioReport) -> u64| scenarios.clone().map(of).sum::<u64>();
-    let runs = sum(|scenario| scenario.runs);
-    let beyond = sum(|scenario| scenario.beyond_the_promise.values().sum());
-    [
-        format!("all {}", scenarios.clone().count()),
-        grouped(runs),
-        share(sum(|scenario| scenario.vacuous), runs),
-        grouped(sum(|scenario| scenario.violated)),
-        grouped(beyond),
-    ]
 }
 
 /// A virtual time in milliseconds, with a digit after the point where that says something.

@@ -35,6 +35,8 @@ pub(super) fn run(
     let known = arguments.known.resolve(engine.system())?;
     let behind = if arguments.break_at.is_none() { behind_known(kmb, &known, &mut engine) } else { None };
     let kmb = behind.as_ref().unwrap_or(kmb);
+    let notes = &mut notes.clone();
+    notes.is_plain_input = is_raw || is_plain_input(kmb, engine.system());
     let mut replayer = Replayer::new(kmb, &known);
     if let Some(event) = arguments.break_at.filter(|_| engine.system().is_described()) {
         engine = Engine::inspected(engine.system(), Inspection { files: None, process: Some(attach::offer) });
@@ -65,6 +67,12 @@ pub(super) fn run(
         verbose: common.verbose,
     };
     terminal::exit_code(code == exit::VIOLATION, [recorded, report.print(common.format)]).map(|_| code)
+}
+
+/// Whether the file has the whole case of a fuzzer's input, as `corpus export` writes it.
+fn is_plain_input(kmb: &KmbFile, system: &'static SystemEntry) -> bool {
+    let (None, Origin::Fuzz { target, input }) = (kmb.digest, &kmb.origin) else { return false };
+    Target::find(system, target, None).is_ok_and(|target| target.case(&kmb.case.bugs, input) == kmb.case)
 }
 
 /// A fuzzer also saves an input whose violation comes after a known cause. Returns the case that shows such a violation.

@@ -151,14 +151,16 @@ impl Report<'_> {
         }
         if let Some(why) = &replay.cut_off {
             let lines: Vec<_> = why.lines().map(format::printable).collect();
-            let what = if replay.verdict == Replayed::Undecided {
-                "has not tested the bug"
-            } else {
-                "was not checked to its end"
+            let what = match replay.verdict {
+                Replayed::Undecided if kmb.expected.is_none() => "proves nothing",
+                Replayed::Undecided => "has not tested the bug",
+                _ => "was not checked to its end",
             };
             let _ = writeln!(text, "the run {what}: {}", lines.join("\n    "));
         }
-        if matches!(replay.verdict, Replayed::Changed | Replayed::Undecided) && !self.is_marked {
+        // The file of a crash has no digest.
+        let had_a_bug = kmb.expected.is_some() || kmb.digest.is_none();
+        if matches!(replay.verdict, Replayed::Changed | Replayed::Undecided) && had_a_bug && !self.is_marked {
             text.push_str("search for the bug again; if you know that it is gone, --mark-fixed says so in the file\n");
         }
         let words = replay.verdict.words();
@@ -242,10 +244,6 @@ fn describe(kmb: &KmbFile, outcome: &Outcome, text: &mut String) {
         outcome.actions_skipped,
         outcome.digest
     );
-    // A minimized plan is too short for the marks of its scenario.
-    if let (Verdict::Vacuous(missing), None) = (&outcome.verdict, &kmb.expected) {
-        let _ = writeln!(text, "the run proves nothing: it did not show {missing:?}");
-    }
     for entry in outcome.ignored.iter().filter(|entry| kmb.case.ignored.contains(entry)) {
         let _ = writeln!(text, "ignored, as when it was found: {}", format::printable(entry));
     }

@@ -1,37 +1,29 @@
 //! `vopr corpus`: imports and exports the inputs of a fuzz target, minimizes a corpus, and reports what it reaches.
 
+mod measured;
 mod packing;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use serde_json::json;
-use sim::observers::coverage::REGIONS;
 use sim::{Plan, plan::codec};
 
 use crate::arguments::known::KnownArguments;
 use crate::arguments::release::ReleaseArguments;
 use crate::arguments::{Common, Format, OutputDirectory, SystemArguments};
-use crate::reports::unchecked::UncheckedReport;
 use engine::base::error::Error;
 use engine::base::exit;
 use engine::base::files::prepare;
-use engine::base::table::Table;
 use engine::base::terminal;
-use engine::base::terminal::{DOUBTFUL, Progress, grouped, styled, tell};
-use engine::campaigns::unchecked::{Example, Unchecked};
-use engine::process::judge::{Ended, Judge};
-use engine::process::subprocess::Limits;
-use engine::search::corpus::{Input, Weighed};
-use engine::search::summary::Slots;
+use engine::base::terminal::{DOUBTFUL, styled, tell};
+use engine::search::corpus::Input;
 use engine::search::targets::Target;
 use engine::search::{corpus, input_paths};
 use engine::stored::kmb::{KmbFile, Origin};
 use engine::stored::known::Known;
-use engine::stored::packed::is_packed;
-use engine::systems::Engine;
 
 /// What `vopr corpus` does.
 #[derive(Subcommand)]
@@ -40,9 +32,10 @@ pub(crate) enum Command {
     Import(Import),
     /// Write each input as a failure file, without running it; also works for inputs that crashed a fuzz target
     Export(Export),
-    /// Remove inputs that the others make redundant: the rest reaches the same protocol states; named inputs stay
+    /// Remove inputs that the others make redundant: the rest reaches the same protocol states; named inputs stay,
+    /// and so does the shortest input of each violation
     Minimize(Minimize),
-    /// Count inputs, bytes, scenarios and the protocol states that are reached
+    /// Count inputs, bytes, scenarios, verdicts and the protocol states that are reached
     Stats(Stats),
     /// Write the inputs of a folder into one file, those of a fuzz target in their canonical form
     Pack(packing::Pack),
@@ -120,8 +113,8 @@ pub(crate) fn run(common: &Common, command: &Command) -> Result<u8, Error> {
     match command {
         Command::Import(arguments) => import(common, arguments)?,
         Command::Export(arguments) => export(common, arguments)?,
-        Command::Minimize(arguments) => minimize(common, arguments)?,
-        Command::Stats(arguments) => stats(common, arguments)?,
+        Command::Minimize(arguments) => measured::minimize(common, arguments)?,
+        Command::Stats(arguments) => measured::stats(common, arguments)?,
         Command::Pack(arguments) => packing::pack(common, arguments)?,
         Command::Unpack(arguments) => packing::unpack(common, arguments)?,
     }
@@ -280,170 +273,6 @@ fn export(common: &Common, arguments: &Export) -> Result<(), Error> {
                 let _ = writeln!(text, "{}", file.display());
             }
             terminal::print(&text)
-        }
-    }
-}
-
-/// The inputs of a corpus, and what the run of each showed.
-struct Measured {
-    inputs: Vec<Input>,
-    reached: Vec<Vec<u32>>,
-    /// Whether it ended at a known cause.
-    known: Vec<bool>,
-    unchecked: UncheckedReport,
-}
-
-/// Runs all inputs of a corpus. Saves a run for each reason for which runs are cut off in the data directory.
-fn measure(corpus: &Resolved, directory: &Path) -> Result<Measured, Error> {
-    let mut inputs = read(std::slice::from_ref(&corpus.folder))?;
-    // Sorts by content, because the same input may have other names in other corpora.
-    inputs.sort_by(|one, other| {
-        (one.bytes.len(), &one.bytes, &one.path).cmp(&(other.bytes.len(), &other.bytes, &other.path))
-    });
-    let mut engine = Engine::new(corpus.target.system);
-    let mut progress = Progress::new(inputs.len() as u64);
-    let (mut reached, mut known, mut unchecked) = (Vec::new(), Vec::new(), Unchecked::default());
-    // A run that may crash is tried in another process first.
-    let judge = corpus.known.may_name_a_crash().then(|| Judge::of_this_program(Limits::usual()));
-    let mut judge = judge.transpose()?;
-    for (number, input) in (1..).zip(&inputs) {
-        let case = corpus.target.case(&corpus.bugs, &input.bytes);
-        if let Some(Ended::Died(how)) = judge.as_mut().map(|judge| judge.run(&case)).transpose()?.map(|it| it.ended) {
-            corpus.known.of_death(&how).ok_or_else(|| {
-                let path = engine::base::format::path(&input.path);
-                Error::usage(format!("{path}: the system, or vopr, died at it ({how}); nothing was changed"))
-            })?;
-            known.push(true);
-            reached.push(Vec::new());
-            continue;
-        }
-        let outcome = engine.run_with_step(&case, false);
-        if let Some(runs) = unchecked.add(&engine, Example::default()) {
-            let origin = Origin::Fuzz { target: corpus.target.name.clone(), input: input.bytes.clone() };
-            // The report names the file only if it is there.
-            let _ = runs.save(&KmbFile::new(case, engine.system().version, origin, Some(&outcome)), directory);
-        }
-        known.push(corpus.known.ends(&outcome).is_some());
-        reached.push(engine.reached().to_vec());
-        progress.set(number, || format!("{number} of {} inputs", inputs.len()));
-    }
-    let unchecked =
-        UncheckedReport::new(engine.system(), [(&*corpus.target.name, &unchecked)], Some(directory), |_, _| None);
-    Ok(Measured { inputs, reached, known, unchecked })
-}
-
-fn slots(reached: &[Vec<u32>]) -> Slots {
-    let mut slots = Slots::default();
-    reached.iter().flatten().for_each(|slot| {
-        slots.insert(*slot);
-    });
-    slots
-}
-
-fn minimize(common: &Common, arguments: &Minimize) -> Result<(), Error> {
-    let corpus = arguments.place.resolve_corpus()?;
-    if arguments.output.is_none() && is_packed(&corpus.folder) {
-        let folder = corpus.folder.display();
-        return Err(Error::usage(format!(
-            "{folder} is packed and stays as it is; write the few elsewhere with --output"
-        )));
-    }
-    let Measured { inputs, reached, known, unchecked } = measure(&corpus, &arguments.place.output_directory.path)?;
-    let states = slots(&reached).count();
-    let weighed: Vec<_> = inputs
-        .iter()
-        .zip(reached)
-        .map(|(input, slots)| Weighed { slots, bytes: input.bytes.len(), kept: input.is_named() })
-        .collect();
-    let chosen = corpus::cover_past_known(&weighed, &known, arguments.bytes_max.unwrap_or(usize::MAX));
-    if let Some(output) = &arguments.output {
-        prepare(output, "choose another with --output")?;
-        for index in &chosen {
-            let input = &inputs[*index];
-            write(output, input.given_name(), &input.bytes)?;
-        }
-    } else {
-        // All inputs that stay are known before the first one is removed.
-        for (_, input) in (0..).zip(&inputs).filter(|(index, _)| chosen.binary_search(index).is_err()) {
-            let removed = std::fs::remove_file(&input.path);
-            removed
-                .map_err(|error| Error::io("remove", &input.path, &error, "write the few elsewhere with --output"))?;
-        }
-    }
-    let kept: Vec<Vec<u32>> = chosen.iter().map(|index| weighed[*index].slots.clone()).collect();
-    let kept_states = slots(&kept).count();
-    let bytes_before: usize = weighed.iter().map(|input| input.bytes).sum();
-    let bytes: usize = chosen.iter().map(|index| weighed[*index].bytes).sum();
-    let folder = arguments.output.as_ref().unwrap_or(&corpus.folder).display();
-    match common.format {
-        Format::Human => terminal::print(&format!(
-            "{}{}: {} of {} inputs, {} of {} bytes, {} of {} states: {folder}\n",
-            unchecked.cut_off_text(),
-            corpus.target.name,
-            grouped(chosen.len() as u64),
-            grouped(inputs.len() as u64),
-            grouped(bytes as u64),
-            grouped(bytes_before as u64),
-            grouped(kept_states as u64),
-            grouped(states as u64),
-        )),
-        Format::Compact => terminal::print(&format!("{} {} {bytes} {kept_states}\n", corpus.target.name, chosen.len())),
-        Format::Json => terminal::print_json(&unchecked.added_to(json!({
-            "version": terminal::JSON_VERSION, "command": "corpus minimize", "target": corpus.target.name,
-            "corpus": folder.to_string(),
-            "before": { "inputs": inputs.len(), "bytes": bytes_before, "states": states },
-            "after": { "inputs": chosen.len(), "bytes": bytes, "states": kept_states },
-        }))),
-    }
-}
-
-fn stats(common: &Common, arguments: &Stats) -> Result<(), Error> {
-    let corpus = arguments.place.resolve_corpus()?;
-    let Measured { inputs, reached, known, unchecked } = measure(&corpus, &arguments.place.output_directory.path)?;
-    let (folder, slots) = (corpus.folder.display(), slots(&reached));
-    let bytes: usize = inputs.iter().map(|input| input.bytes.len()).sum();
-    let known = known.iter().filter(|known| **known).count();
-    let regions = REGIONS.map(|region| {
-        let reached = (region.start..region.start + region.size).filter(|slot| slots.has(*slot)).count();
-        (region.name, reached, region.size)
-    });
-    let mut scenarios: BTreeMap<_, u64> =
-        corpus.target.choice.scenarios().iter().map(|it| (it.name.to_string(), 0)).collect();
-    for input in &inputs {
-        *scenarios.entry(corpus.target.case(&corpus.bugs, &input.bytes).scenario).or_default() += 1;
-    }
-    match common.format {
-        Format::Json => terminal::print_json(&unchecked.added_to(json!({
-            "version": terminal::JSON_VERSION, "command": "corpus stats", "target": corpus.target.name,
-            "corpus": folder.to_string(), "inputs": inputs.len(), "bytes": bytes, "states": slots.count(),
-            "regions": regions.map(|(name, reached, size)| json!({ "name": name, "reached": reached, "size": size })),
-            "scenarios": scenarios, "known": known,
-        }))),
-        Format::Compact => {
-            terminal::print(&format!("{} {} {bytes} {}\n", corpus.target.name, inputs.len(), slots.count()))
-        }
-        Format::Human => {
-            let mut text = format!(
-                "{}: {} inputs, {} bytes, {} states in {folder}\n",
-                corpus.target.name,
-                grouped(inputs.len() as u64),
-                grouped(bytes as u64),
-                grouped(slots.count() as u64)
-            );
-            if !corpus.known.entries().is_empty() {
-                let _ = writeln!(text, "{} of the inputs end at a known cause", grouped(known as u64));
-            }
-            text.push_str(&unchecked.text(corpus.target.system.name));
-            let mut table = Table::new(["states", "reached", "slots"]);
-            for (name, reached, size) in regions {
-                table.add_row([name, &*grouped(reached as u64), &*grouped(size.into())]);
-            }
-            let _ = writeln!(text, "{table}");
-            let mut table = Table::new(["scenario", "inputs"]);
-            for (name, count) in scenarios {
-                table.add_row([name, grouped(count)]);
-            }
-            terminal::print(&format!("{text}{table}\n"))
         }
     }
 }

@@ -10,7 +10,7 @@ use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, OutputDirectory, Printed, ScenarioArguments, SystemArguments};
 use crate::commands::named_files::{kmb_files, read_kmb};
-use engine::__private::{Asker, Check, Doubt};
+use engine::__private::{Asker, Check, Compared, Doubt};
 use engine::base::error::Error;
 use engine::base::format;
 use engine::base::terminal::{DOUBTFUL, Progress, grouped, styled, tell};
@@ -96,13 +96,13 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         differences.push(Saved::new(difference, basis, &folder)?);
         Ok(())
     };
-    let counts = if failures.is_empty() {
-        regress.compare_builds(&mut |doing| progress.set(0, || format::printable(doing)), &mut found)?
+    let compared = if failures.is_empty() {
+        Compared::of(&regress, &mut |doing| progress.set(0, || format::printable(doing)), &mut found)?
     } else {
         engine::__private::compare_failures(&regress, &failures, &mut found)?
     };
     drop(progress);
-    if counts.cases == 0 {
+    if compared.counts.cases == 0 {
         return Err(Error::usage("there is no case to compare; allow some with --iterations or --runs"));
     }
     if !failures.is_empty() && differences.is_empty() {
@@ -111,11 +111,10 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         ));
     }
     differences.sort_by_key(|saved| saved.verdict);
-    let report = Report { regress: &regress, counts, differences };
+    let report = Report { regress: &regress, compared, differences };
     let violated = (report.of(Verdict::Regression) > 0).then_some(Check::Violated);
-    let undecided =
-        (report.of(Verdict::Undecided) > 0 || counts.left_out > 0).then_some(Check::Undecided(Doubt::GaveUp));
-    let check = Check::all([Check::held(counts.cases)].into_iter().chain(violated).chain(undecided));
+    let undecided = (report.of(Verdict::Undecided) > 0).then_some(Check::Undecided(Doubt::GaveUp));
+    let check = Check::all([report.compared.check()].into_iter().chain(violated).chain(undecided));
     check.conclude(Asker::Analysis, [report.print(common.format)])
 }
 

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value, json};
 
 use crate::arguments::Printed;
+use engine::__private::Compared;
 use engine::base::error::Error;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, grouped, styled};
 use engine::base::{files, format, terminal};
@@ -103,7 +104,7 @@ fn save(kmb: &KmbFile, prefix: &str, folder: &Path) -> Result<PathBuf, Error> {
 /// The result of a comparison.
 pub(super) struct Report<'a> {
     pub regress: &'a Regress<'a>,
-    pub counts: Counts,
+    pub compared: Compared,
     pub differences: Vec<Saved>,
 }
 
@@ -143,13 +144,13 @@ impl Report<'_> {
 
 impl Printed for Report<'_> {
     fn human(&self) -> String {
-        let Counts { cases, changed, worse, better, deaths, left_out, stops_at_known, .. } = self.counts;
+        let Counts { cases, changed, worse, better, deaths, left_out, stops_at_known, .. } = self.compared.counts;
         let [cases, changed, worse, better] = [cases, changed, worse, better].map(grouped);
         let mut text = format!(
             "system {}, seed {}: {cases} cases in both builds; {changed} run differently, {worse} fail only now, {better} failed only before\n",
             self.regress.system.name, self.regress.seed
         );
-        if self.counts.changed == 0 && self.differences.is_empty() {
+        if self.compared.counts.changed == 0 && self.differences.is_empty() {
             text.push_str("both builds behave the same: check that --before was built without your change\n");
         }
         if deaths > 0 {
@@ -162,9 +163,12 @@ impl Printed for Report<'_> {
         if stops_at_known {
             text.push_str("the earlier build cannot run past its own bugs, so they may hide a regression; build both with this version of vopr\n");
         }
+        for (scenario, tally) in self.compared.untested() {
+            let _ = writeln!(text, "{scenario} {} {tally}", styled(DOUBTFUL, "proves nothing;"));
+        }
         self.differences.iter().for_each(|saved| self.paragraph(saved, &mut text));
         let regressions = match (self.of(Verdict::Regression), self.of(Verdict::Undecided)) {
-            (0, 0) if left_out > 0 => styled(BAD, "an incomplete comparison"),
+            (0, 0) if !self.compared.check().is_green() => styled(BAD, "an incomplete comparison"),
             (0, 0) => styled(GOOD, "no regression"),
             (0, undecided) => styled(BAD, count(undecided, "possible regression", "possible regressions")),
             (certain, 0) => styled(BAD, count(certain, "regression", "regressions")),
@@ -198,7 +202,8 @@ impl Printed for Report<'_> {
         };
         json!({
             "version": terminal::JSON_VERSION, "command": "regress", "system": self.regress.system.name,
-            "before": self.regress.before.to_string_lossy(), "seed": self.regress.seed.to_string(), "counts": self.counts,
+            "before": self.regress.before.to_string_lossy(), "seed": self.regress.seed.to_string(), "counts": self.compared.counts,
+            "untested": self.compared.untested().map(|(scenario, _)| scenario).collect::<Vec<_>>(),
             "differences": self.differences.iter().map(difference).collect::<Vec<_>>(),
         })
     }
@@ -208,6 +213,7 @@ impl Printed for Report<'_> {
             let ended = format::printable(&difference.ended.to_string());
             format!("{} {} {ended}\n", verdict.names().0, format::path(file))
         };
-        self.differences.iter().map(line).collect()
+        let untested = self.compared.untested().map(|(scenario, tally)| format!("untested {scenario} {tally}\n"));
+        self.differences.iter().map(line).chain(untested).collect()
     }
 }

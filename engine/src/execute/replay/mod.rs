@@ -24,6 +24,7 @@ use crate::cases::limits::IGNORED_MAX;
 use crate::cases::revision::{self, REVISION};
 use crate::cases::seeds;
 use crate::cases::violation::{BrokenRule, Violation};
+use crate::execute::result::RunResult;
 use crate::stored::comparison::Comparison;
 use crate::stored::description;
 use crate::stored::kmb::KmbFile;
@@ -90,6 +91,7 @@ pub struct Replay {
     pub cut_off: Option<String>,
     /// Whether the run is the one that an earlier revision stored. What it passed was then part of the failure from the start.
     is_earlier_step: bool,
+    result: RunResult,
 }
 
 impl Replay {
@@ -179,12 +181,24 @@ impl<'a> Replayer<'a> {
             Some(expected) if seems_fixed && description::withdrawn(&replay.case).is_empty() => {
                 self.confirm(engine, replay, expected)
             }
-            None if seems_fixed => match fix_evidence::shows_nothing(&replay) {
-                Some(why) => Replay { verdict: Replayed::Undecided, cut_off: Some(why.into()), ..replay },
+            None if seems_fixed => match self.why_no_pass(&replay) {
+                Some(why) => Replay { verdict: Replayed::Undecided, cut_off: Some(why), ..replay },
                 None => replay,
             },
             _ => replay,
         }
+    }
+
+    /// Why the run of a file without a violation proves nothing, if it does not.
+    fn why_no_pass(&self, replay: &Replay) -> Option<String> {
+        let RunResult::Undecided { missing, .. } = &replay.result else { return None };
+        if self.recorded.is_some_and(|recorded| recorded.is_marked_fixed) {
+            return None;
+        }
+        // Any other file is that of a crash, and may have been minimized until it is too short for its marks.
+        let needs_marks = self.kmb.digest.is_some() || self.recorded.is_some_and(|recorded| recorded.is_plain_input);
+        let vacuous = needs_marks.then(|| format!("it is vacuous, since it did not show {missing:?}"));
+        fix_evidence::shows_nothing(replay).map(String::from).or(vacuous)
     }
 
     /// Looks for evidence that the stored violation is gone.
@@ -239,17 +253,16 @@ impl<'a> Replayer<'a> {
 
     /// Goes on past what may hide the stored failure in the plain run.
     fn look_further(&self, engine: &mut Engine, mut plain: Replay) -> Replay {
-        let is_known = self.known.ends(&plain.outcome).is_some();
+        let is_known = matches!(plain.result, RunResult::Known(..));
         let is_old = self.kmb.revision != Some(REVISION);
         // Without its planted bug, the case has no bug to miss.
         let has_changed = has_changed(self.kmb, engine.system()) && description::withdrawn(&plain.case).is_empty();
-        let is_passed = plain.outcome.verdict == Verdict::Passed && plain.cut_off.is_none();
         match &self.kmb.expected {
             Some(expected) if (is_old || is_known || has_changed) && !self.is_found(&plain) => {
                 self.search(engine, plain, expected, has_changed)
             }
             // The file of a run that killed its process has no digest.
-            None if has_changed && self.kmb.digest.is_none() && is_passed => {
+            None if has_changed && self.kmb.digest.is_none() && plain.result == RunResult::Held => {
                 plain.verdict = Replayed::Changed;
                 plain
             }
@@ -350,6 +363,7 @@ impl<'a> Replayer<'a> {
             Replayed::Compared(Comparison::of_file(self.kmb, &outcome))
         };
         Replay {
+            result: RunResult::of(&outcome, engine.cut_off(), self.known),
             verdict,
             case,
             outcome,

@@ -2,9 +2,9 @@
 
 use crate::base::error::Error;
 use crate::base::{system_file, text};
+use crate::execute::replay::{Replay, Replayer};
 use crate::stored::kmb::provenance::{self, Provenance};
 use crate::stored::kmb::{KmbError, KmbFile};
-use crate::stored::replay::{Replay, Replayer};
 use crate::systems::{Engine, SystemEntry};
 
 const MARKED: &str = "marked_fixed";
@@ -16,6 +16,8 @@ pub struct Recorded {
     pub(super) provenance: Option<Provenance>,
     /// Whether the user has said that the bug is fixed, although no replay can show that.
     pub is_marked_fixed: bool,
+    /// Whether the case is just what a fuzzer's input means. The caller sets this.
+    pub is_plain_input: bool,
 }
 
 impl Recorded {
@@ -24,7 +26,7 @@ impl Recorded {
         let (kmb, notes) = KmbFile::decode_with_notes(bytes)?;
         let provenance =
             Provenance::in_notes(&notes).map_err(|_| KmbError::Malformed("the record of its cluster".into()))?;
-        Ok((kmb, Recorded { provenance, is_marked_fixed: notes.contains_key(MARKED) }))
+        Ok((kmb, Recorded { provenance, is_marked_fixed: notes.contains_key(MARKED), is_plain_input: false }))
     }
 
     /// The bytes of a failure file with these notes.

@@ -1,19 +1,27 @@
-//! Totals over the runs of one scenario. Merging the tallies of parallel workers gives the same total in any order, so
-//! a report does not depend on the number of jobs.
+//! The totals over runs, which every command keeps. Merging the tallies of parallel workers gives the same total in any
+//! order, so a report does not depend on the number of jobs.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 
+use scenarios::Scenario;
 use serde::{Deserialize, Serialize};
 use sim::observers::coverage::MAP_SIZE;
 use sim::observers::service::Service;
-use sim::{Outcome, Verdict};
+use sim::{Mark, Outcome, Verdict};
 
+use crate::base::terminal::{count, grouped};
 use crate::campaigns::counts::{self, Counts};
-use crate::campaigns::unchecked::Unchecked;
-use crate::cases::cause::{Cause, Stepped};
+use crate::campaigns::unchecked::{CutOffRuns, Example, Unchecked};
+use crate::cases::cause::Cause;
 use crate::cases::violation::Violation;
-use crate::search::idle::Fates;
+use crate::cases::{crash, seeds};
+use crate::execute::executor::Run;
+use crate::execute::idle::Fates;
+use crate::execute::result::RunResult;
+use crate::stored::kmb::Origin;
 use crate::stored::known::Known;
+use crate::systems::SystemEntry;
 
 /// The number of failures kept for each cause. A broken build may fail a thousand times in the same way.
 const FAILURES_KEPT: usize = 3;
@@ -52,11 +60,12 @@ impl Slots {
 
     /// Adds all slots of another set.
     pub fn merge(&mut self, other: &Slots) {
-        for (index, word) in other.words.iter().enumerate() {
-            for bit in (0..64).filter(|bit| word >> bit & 1 == 1) {
-                self.insert((index * 64 + bit) as u32);
-            }
-        }
+        other.iter().for_each(|slot| _ = self.insert(slot));
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = u32> {
+        let words = (0..).step_by(64).zip(&self.words).filter(|(_, word)| **word != 0);
+        words.flat_map(|(first, word)| (0..64).filter(move |bit| word >> bit & 1 == 1).map(move |bit| first + bit))
     }
 }
 
@@ -73,7 +82,7 @@ pub struct Failure {
     pub digest: u64,
 }
 
-/// The totals over a number of runs of one scenario.
+/// The totals over a number of runs of one scenario or fuzz target.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Tally {
     /// How many runs there were.
@@ -88,7 +97,7 @@ pub struct Tally {
     pub known: Counts,
     /// The first run that ended at each of these.
     pub first_known: BTreeMap<String, (Cause, Failure)>,
-    /// The seeds of the runs that broke an invariant [after a known cause](crate::search::past_known).
+    /// The seeds of the runs that broke an invariant [after a known cause](crate::execute::past_known).
     pub behind_known: BTreeSet<u64>,
     /// How many runs reached the situation that the scenario tests, however they ended.
     pub reached_situation: u64,
@@ -126,61 +135,106 @@ pub struct Tally {
     pub fates: Fates,
     /// The settings of a scenario file that changed none of its first runs.
     pub ignored_settings: Vec<String>,
-    /// The first few failures of each cause.
-    failures: BTreeMap<Cause, Vec<Failure>>,
+    /// In how many of the vacuous runs a check decided nothing.
+    pub(crate) undecided: u64,
+    /// How often each invariant was checked, in the order of `sim::invariants::NAMES`.
+    pub(crate) checks: Vec<u64>,
+    /// The first few failures of each cause, in the order of their runs.
+    failures: Vec<(Cause, Failure)>,
 }
 
 impl Tally {
-    /// Adds one run whose step is not known.
-    pub fn add(&mut self, iteration: u64, seed: u64, outcome: Outcome) {
-        self.add_unless_known(iteration, seed, Stepped { outcome, step: None }, &Known::default());
+    /// No runs yet, so none of the system's properties has been reached.
+    pub(crate) fn of(system: &SystemEntry) -> Self {
+        Tally { properties: counts::of_properties(system.properties()), ..Tally::default() }
     }
 
-    /// Adds one run, which may have ended at a known cause.
-    pub fn add_unless_known(&mut self, iteration: u64, seed: u64, outcome: Stepped, known: &Known) {
-        self.add_run(iteration, seed, outcome, known, false);
+    /// A single run whose process died in this way, if that is a known crash.
+    pub(crate) fn of_known_crash(known: &Known, how: &str, iteration: u64, seed: u64) -> Option<Self> {
+        let name = known.of_death(how)?.to_string();
+        let cause = crash::cause_in(how)?;
+        let Cause { invariant, rule, .. } = cause.clone();
+        // A crash leaves no trace, and so neither a time nor a digest.
+        let (at, event, replicas, expected) = Default::default();
+        let violation = Violation { invariant, rule, at, event, replicas, expected, seen: String::new() };
+        let mut tally = Tally { runs: 1, known: [(name.clone(), 1)].into(), ..Tally::default() };
+        tally.met_known(name, (cause, Failure { iteration, seed, violation, digest: 0 }));
+        Some(tally)
     }
 
-    /// The same for a run that may have been cut off. `unchecked` has to count it, too.
-    pub(crate) fn add_run(&mut self, iteration: u64, seed: u64, outcome: Stepped, known: &Known, is_cut_off: bool) {
-        let cause = Cause::of(&outcome);
+    /// Adds the run with this number. If it is the first that was cut off for its reason, returns that reason.
+    pub(crate) fn add_run(&mut self, number: u64, run: &Run<'_>, scenario: Option<&Scenario>) -> Option<CutOffRuns> {
+        let mut seed = number;
+        if let Origin::Run { seed: drawn, .. } = run.origin {
+            seed = drawn;
+            self.behind_known.extend(run.is_behind_known.then_some(seed));
+            // An endless search would overflow these counts, and does not report them.
+            self.service.merge(&run.outcome.service);
+        }
+        self.add_result(number, seed, &run.outcome, &run.result);
+        self.reached_situation += u64::from(run.reached_situation);
+        self.add_checks(&run.engine.checks());
+        counts::add_properties(&mut self.properties, run.engine.properties());
+        if let Some(scenario) = scenario.filter(|scenario| scenario.file.is_some()) {
+            self.fates.add(scenario, &run.case, run.engine);
+        }
+        if run.result == RunResult::Held {
+            self.unchecked.evidence.add(run.engine);
+        }
+        self.unchecked.add(run.engine, Example { seed, digest: run.outcome.digest })
+    }
+
+    /// The part of that which needs no engine.
+    pub(crate) fn add_result(&mut self, iteration: u64, seed: u64, outcome: &Outcome, result: &RunResult) {
+        let digest = outcome.digest;
         self.runs += 1;
         self.events += outcome.events;
         self.committed += outcome.committed;
-        self.service.merge(&outcome.service);
-        self.digest = self.digest.wrapping_add(crate::cases::seeds::mix(outcome.digest, "digest", iteration));
+        self.digest = self.digest.wrapping_add(seeds::mix(digest, "digest", iteration));
         counts::add_one_each(&mut self.ignored, &outcome.ignored);
-        let name = known.ends(&outcome).map(ToString::to_string);
-        let Stepped { outcome, .. } = outcome;
-        if let Some(violation) = outcome.beyond_the_promise {
+        if let Some(violation) = &outcome.beyond_the_promise {
             *self.beyond.entry(violation.invariant.to_string()).or_default() += 1;
         }
-        match (outcome.verdict, cause) {
-            (Verdict::Vacuous(missing), _) => {
+        let failure = |violation| Failure { iteration, seed, violation: Violation::from(violation), digest };
+        match (result, &outcome.verdict) {
+            (RunResult::Held, _) => {
+                self.passed += 1;
+                self.met_passed(Some((iteration, seed, digest)));
+            }
+            (RunResult::Undecided { missing, .. }, _) if !missing.is_empty() => {
                 self.vacuous += 1;
-                self.met_vacuous((iteration, seed), outcome.digest);
+                self.unchecked.add_vacuous();
+                self.undecided += u64::from(missing.contains(&Mark::OrderDecided));
+                self.met_vacuous((iteration, seed), digest);
                 for mark in missing {
                     *self.missing.entry(format!("{mark:?}")).or_default() += 1;
                 }
             }
-            (Verdict::Violated(violation), Some(cause)) => {
-                let failure =
-                    Failure { iteration, seed, violation: Violation::from(&violation), digest: outcome.digest };
-                if let Some(name) = name {
-                    *self.known.entry(name.clone()).or_default() += 1;
-                    return self.met_known(name, (cause, failure));
-                }
+            (RunResult::Known(cause, entry), Verdict::Violated(violation)) => {
+                *self.known.entry(entry.to_string()).or_default() += 1;
+                self.met_known(entry.to_string(), (cause.clone(), failure(violation)));
+            }
+            (RunResult::Violated(cause), Verdict::Violated(violation)) => {
                 self.violated += 1;
                 *self.violations.entry(violation.invariant.to_string()).or_default() += 1;
-                let kept = self.failures.entry(cause).or_default();
-                kept.push(failure);
-                keep_first(kept);
+                self.met_failure(cause, failure(violation));
             }
-            _ if is_cut_off => {}
-            _ => {
-                self.passed += 1;
-                self.met_passed(Some((iteration, seed, outcome.digest)));
-            }
+            // `unchecked` counts the runs that were only cut off.
+            _ => {}
+        }
+    }
+
+    fn add_checks(&mut self, checks: &[u64]) {
+        self.checks.resize(self.checks.len().max(checks.len()), 0);
+        self.checks.iter_mut().zip(checks).for_each(|(sum, more)| *sum += more);
+    }
+
+    fn met_failure(&mut self, cause: &Cause, failure: Failure) {
+        let place = self.failures.partition_point(|(_, other)| other.iteration <= failure.iteration);
+        self.failures.insert(place, (cause.clone(), failure));
+        let mut same = (0..self.failures.len()).filter(|place| self.failures[*place].0 == *cause);
+        if let Some(surplus) = same.nth(FAILURES_KEPT) {
+            self.failures.remove(surplus);
         }
     }
 
@@ -219,24 +273,24 @@ impl Tally {
         self.unchecked.merge(&other.unchecked);
         self.unstable.extend(other.unstable);
         self.unstable.sort_unstable();
-        for (mark, count) in other.missing {
-            *self.missing.entry(mark).or_default() += count;
-        }
-        for (invariant, count) in other.violations {
-            *self.violations.entry(invariant).or_default() += count;
-        }
-        for (invariant, count) in other.beyond {
-            *self.beyond.entry(invariant).or_default() += count;
-        }
+        self.undecided += other.undecided;
+        self.add_checks(&other.checks);
+        counts::add(&mut self.missing, &other.missing);
+        counts::add(&mut self.violations, &other.violations);
+        counts::add(&mut self.beyond, &other.beyond);
         counts::add(&mut self.ignored, &other.ignored);
         counts::add(&mut self.properties, &other.properties);
         counts::add(&mut self.known, &other.known);
         other.first_known.into_iter().for_each(|(name, run)| self.met_known(name, run));
-        for (cause, failures) in other.failures {
-            let kept = self.failures.entry(cause).or_default();
-            kept.extend(failures);
-            keep_first(kept);
-        }
+        other.failures.into_iter().for_each(|(cause, failure)| self.met_failure(&cause, failure));
+    }
+
+    /// Returns the totals, and counts from 0 again. No reason for a cut-off is a first one again.
+    pub(crate) fn take(&mut self) -> Tally {
+        let mut taken = std::mem::take(self);
+        let unchecked = taken.unchecked.take();
+        self.unchecked = std::mem::replace(&mut taken.unchecked, unchecked);
+        taken
     }
 
     /// The kept failures, in order of their runs.
@@ -246,16 +300,31 @@ impl Tally {
 
     /// The same, each with its cause.
     pub fn failures_with_causes(&self) -> Vec<(&Cause, &Failure)> {
-        let all = self.failures.iter().flat_map(|(cause, kept)| kept.iter().map(move |failure| (cause, failure)));
-        let mut failures: Vec<_> = all.collect();
-        failures.sort_by_key(|(_, failure)| failure.iteration);
-        failures
+        self.failures.iter().map(|(cause, failure)| (cause, failure)).collect()
     }
 }
 
-fn keep_first(failures: &mut Vec<Failure>) {
-    failures.sort_by_key(|failure| failure.iteration);
-    failures.truncate(FAILURES_KEPT);
+/// How the runs ended, in one line.
+impl fmt::Display for Tally {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {} passed", count(self.runs as usize, "run", "runs"), grouped(self.passed))?;
+        let others = [
+            (self.violated, "violated an invariant"),
+            (self.known.values().sum(), "ended at a known cause"),
+            (self.unchecked.runs(), "cut off"),
+            (self.vacuous, "vacuous"),
+        ];
+        for (runs, words) in others.into_iter().filter(|(runs, _)| *runs > 0) {
+            write!(f, ", {} {words}", grouped(runs))?;
+        }
+        if let Some((mark, runs)) = self.missing.iter().max_by_key(|(_, runs)| **runs) {
+            write!(f, " ({} missed the mark {mark})", grouped(*runs))?;
+        }
+        self.fates
+            .never()
+            .iter()
+            .try_for_each(|(line, why)| write!(f, "; the action in line {line} did nothing: {why}"))
+    }
 }
 
 #[cfg(test)]

@@ -15,13 +15,30 @@ use crate::systems::Engine;
 
 /// What became of an action. Of several runs, the last variant counts.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-enum Fate {
+pub(crate) enum Fate {
     NotDrawn,
     NotDue,
     Skipped(String),
     /// The liar was to falsify a field, and sent no message in which it could.
     Untold,
     Done,
+}
+
+impl Fate {
+    /// What became of each action of a case in the engine's last run.
+    pub(crate) fn of_actions(case: &Case, engine: &Engine) -> Vec<Fate> {
+        // A `Lie` that the system has no code for becomes a `Falsify` of any field, without this mark.
+        let is_untold = |field| case.marks.contains(&Mark::Falsified) && !engine.exercised().falsified.contains(field);
+        let fates = case.actions.iter().zip(engine.outcomes().actions()).map(|(action, outcome)| {
+            match (outcome, &action.what) {
+                (ActionOutcome::NotDue, _) => Fate::NotDue,
+                (ActionOutcome::Skipped { why, .. }, _) => Fate::Skipped(format::skipped(*why).to_string()),
+                (ActionOutcome::Done { .. }, ActionKind::Falsify(lie)) if is_untold(&lie.field) => Fate::Untold,
+                (ActionOutcome::Done { .. }, _) => Fate::Done,
+            }
+        });
+        fates.collect()
+    }
 }
 
 /// The actions of a file by their lines, and how far each of them came in any run.
@@ -31,19 +48,13 @@ pub struct Fates(BTreeMap<usize, Fate>);
 impl Fates {
     /// Adds the last run of an engine.
     pub fn add(&mut self, scenario: &Scenario, case: &Case, engine: &Engine) {
+        self.add_fates(scenario, case, &Fate::of_actions(case, engine));
+    }
+
+    /// Adds a run in which the actions of the case had these fates.
+    pub(crate) fn add_fates(&mut self, scenario: &Scenario, case: &Case, fates: &[Fate]) {
         for (line, index) in scenario.actions_of_file(case) {
-            // A `Lie` that the system has no code for becomes a `Falsify` of any field, without this mark.
-            let is_untold = case.marks.contains(&Mark::Falsified)
-                && matches!(index.map(|index| case.actions[index].what),
-                Some(ActionKind::Falsify(lie)) if !engine.exercised().falsified.contains(&lie.field));
-            let fate = match index.and_then(|index| engine.outcomes().actions().get(index)) {
-                None => Fate::NotDrawn,
-                Some(ActionOutcome::NotDue) => Fate::NotDue,
-                Some(ActionOutcome::Skipped { why, .. }) => Fate::Skipped(format::skipped(*why).to_string()),
-                Some(ActionOutcome::Done { .. }) if is_untold => Fate::Untold,
-                Some(ActionOutcome::Done { .. }) => Fate::Done,
-            };
-            self.note(line, fate);
+            self.note(line, index.and_then(|index| fates.get(index)).cloned().unwrap_or(Fate::NotDrawn));
         }
     }
 

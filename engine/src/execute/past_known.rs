@@ -23,7 +23,11 @@ pub(crate) fn is_worth_it(input: &[u8], is_new: bool) -> bool {
 /// that shows this violation without the list of known causes.
 pub fn violation_behind(engine: &mut Engine, case: &Case, outcome: &Stepped, known: &Known) -> Option<(Case, Stepped)> {
     known.ends(outcome)?;
-    let mut past = case_past(engine.system(), case, &Cause::of(outcome)?, known)?;
+    violation_in(engine, case, case_past(engine.system(), case, &Cause::of(outcome)?, known)?, known)
+}
+
+/// The same with the [case that goes on](case_past).
+pub(super) fn violation_in(engine: &mut Engine, case: &Case, mut past: Case, known: &Known) -> Option<(Case, Stepped)> {
     let behind = loop {
         let found = Cause::of(&engine.run_with_step(&past, false))?;
         // An entry that names a cause by its id is recognized only now.

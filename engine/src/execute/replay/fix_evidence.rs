@@ -2,11 +2,12 @@
 
 use sim::observers::outcomes::ActionOutcome;
 use sim::protocol::observation::SkipReason;
-use sim::{Action, ActionKind, Mark, Verdict, When};
+use sim::{Action, ActionKind, Mark, When};
 
 use crate::base::format;
 use crate::cases::violation::Violation;
-use crate::stored::replay::Replay;
+use crate::execute::replay::Replay;
+use crate::execute::result::RunResult;
 use crate::systems::Engine;
 
 /// What a run shows about a stored violation that it does not have.
@@ -22,7 +23,7 @@ pub(super) enum Evidence {
 
 /// Why a run without a violation shows nothing at all. A minimized plan is too short for the other marks of its scenario.
 pub(super) fn shows_nothing(replay: &Replay) -> Option<&'static str> {
-    let Verdict::Vacuous(missing) = &replay.outcome.verdict else { return None };
+    let RunResult::Undecided { missing, .. } = &replay.result else { return None };
     if missing.contains(&Mark::OrderDecided) {
         return Some("a check has decided nothing");
     }

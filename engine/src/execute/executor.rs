@@ -1,0 +1,98 @@
+//! Runs a case, and returns all that the run has shown as one value.
+
+use sim::{Branch, Case, Verdict, Violation};
+
+use crate::cases::cause::Stepped;
+use crate::execute::past_known;
+use crate::execute::result::RunResult;
+use crate::stored::kmb::{KmbFile, Origin};
+use crate::stored::known::Known;
+use crate::systems::Engine;
+
+/// Runs the cases of one system, under its list of known causes.
+pub(crate) struct Executor {
+    pub engine: Engine,
+    pub known: Known,
+    /// Runs cases past known causes, so that the states of a broken cluster do not steer a search.
+    pub engine_past_known: Option<Engine>,
+}
+
+/// A case and what it has shown.
+pub(crate) struct Run<'a> {
+    pub case: Case,
+    pub origin: Origin,
+    pub outcome: Stepped,
+    pub result: RunResult,
+    /// Whether the violation follows a known cause. `case` is then one that shows it without the list.
+    pub is_behind_known: bool,
+    /// Whether it reached the situation that its scenario tests, perhaps after a known cause.
+    pub reached_situation: bool,
+    /// The states, the sites and the clock of the run, up to its first violation.
+    pub engine: &'a Engine,
+    known: &'a Known,
+    engine_past_known: &'a mut Option<Engine>,
+}
+
+impl Executor {
+    pub fn new(engine: Engine, known: Known) -> Self {
+        Executor { engine, known, engine_past_known: None }
+    }
+
+    /// Runs a case with all checks.
+    pub fn run(&mut self, case: (Case, Origin)) -> Run<'_> {
+        self.run_once(case, None).past_known()
+    }
+
+    /// Runs a case, or a branch of it, up to its first violation.
+    pub fn run_once(&mut self, (case, origin): (Case, Origin), branch: Option<Branch>) -> Run<'_> {
+        let outcome = self.engine.run_branch_with_step(&case, branch, false);
+        Run {
+            case,
+            origin,
+            result: RunResult::of(&outcome, self.engine.cut_off(), &self.known),
+            outcome,
+            is_behind_known: false,
+            reached_situation: self.engine.reached_its_situation(),
+            engine: &self.engine,
+            known: &self.known,
+            engine_past_known: &mut self.engine_past_known,
+        }
+    }
+}
+
+impl Run<'_> {
+    /// If the run ended at a known cause, looks for a new bug [behind it](past_known).
+    pub fn past_known(mut self) -> Self {
+        let RunResult::Known(cause, _) = &self.result else { return self };
+        let system = self.engine.system();
+        let Some(past) = past_known::case_past(system, &self.case, cause, self.known) else { return self };
+        let engine = self.engine_past_known.get_or_insert_with(|| Engine::without_coverage(system));
+        if let Some((case, outcome)) = past_known::violation_in(engine, &self.case, past, self.known) {
+            self.result = RunResult::of(&outcome, engine.cut_off(), self.known);
+            self.case = case;
+            self.outcome = outcome;
+            self.is_behind_known = true;
+        }
+        self.reached_situation = engine.reached_its_situation();
+        self
+    }
+
+    /// Whether it ended at a known cause, or went on broken after one.
+    pub fn has_met_known(&self) -> bool {
+        matches!(self.result, RunResult::Known(..)) || self.known.is_met_by(&self.outcome)
+    }
+
+    /// Whether it would have held without the marks of its scenario.
+    pub fn holds_without_marks(&self) -> bool {
+        matches!(self.result, RunResult::Held | RunResult::Undecided { cut_off: None, .. })
+            && !self.engine.exercised().examined.is_empty()
+    }
+
+    pub fn violation(&self) -> Option<&Violation> {
+        if let Verdict::Violated(violation) = &self.outcome.verdict { Some(violation) } else { None }
+    }
+
+    pub fn kmb(&self) -> KmbFile {
+        KmbFile::new(self.case.clone(), self.engine.system().version, self.origin.clone(), Some(&self.outcome))
+    }
+}

@@ -1,0 +1,50 @@
+//! What a single run has shown. The simulator's own verdict knows nothing of cut-off runs or of known causes.
+
+use sim::observers::cut_off::CutOff;
+use sim::{Mark, Verdict};
+
+use crate::cases::cause::{Cause, Stepped};
+use crate::stored::known::{Entry, Known};
+
+/// The result of a run that did not end its process.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum RunResult {
+    /// It showed all its marks, was checked to its end, and broke no rule.
+    Held,
+    /// It broke no rule, but it missed these marks, or was cut off, or both.
+    Undecided { missing: Vec<Mark>, cut_off: Option<CutOff> },
+    /// It ended at a cause that this entry excuses.
+    Known(Cause, Entry),
+    /// It ended at a cause that is not known.
+    Violated(Cause),
+}
+
+impl RunResult {
+    pub fn of(outcome: &Stepped, cut_off: Option<&CutOff>, known: &Known) -> Self {
+        if let Some(cause) = Cause::of(outcome) {
+            return match known.ends(outcome) {
+                Some(entry) => RunResult::Known(cause, entry.clone()),
+                None => RunResult::Violated(cause),
+            };
+        }
+        match (&outcome.verdict, cut_off.cloned()) {
+            (Verdict::Passed, None) => RunResult::Held,
+            (Verdict::Vacuous(missing), cut_off) => RunResult::Undecided { missing: missing.clone(), cut_off },
+            (_, cut_off) => RunResult::Undecided { missing: Vec::new(), cut_off },
+        }
+    }
+
+    /// The cause at which the run ended, known or not.
+    pub fn cause(&self) -> Option<&Cause> {
+        match self {
+            RunResult::Known(cause, _) | RunResult::Violated(cause) => Some(cause),
+            RunResult::Held | RunResult::Undecided { .. } => None,
+        }
+    }
+
+    /// Why the run was cut off, if a bug may hide behind that reason. One such run fails a search.
+    pub fn failing_cut_off(&self) -> Option<&CutOff> {
+        let RunResult::Undecided { cut_off, .. } = self else { return None };
+        cut_off.as_ref().filter(|cut_off| cut_off.kind.fails())
+    }
+}

@@ -1,0 +1,98 @@
+//! Saves what a worker finds: a few failures of each new cause, and one run of each known cause.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::PathBuf;
+
+use sim::Time;
+
+use crate::campaigns::finding::Finding;
+use crate::cases::cause::Cause;
+use crate::cases::violation::BrokenRule;
+use crate::execute::executor::Run;
+use crate::execute::result::RunResult;
+use crate::search::fuzzing::{Report, SAVED_OF_A_RULE};
+use crate::search::mutator::drop_waiting;
+use crate::search::sharing::inbox::Inbox;
+use crate::stored::kmb::KmbFile;
+use crate::systems::Engine;
+
+#[derive(Default)]
+pub(super) struct Findings {
+    pub directory: PathBuf,
+    pub target: String,
+    /// The files of earlier findings, whose causes are not saved again.
+    pub earlier: Vec<PathBuf>,
+    /// Rules whose violations are not saved, at whichever step.
+    pub not_saved: Vec<BrokenRule>,
+    /// The causes that this worker has found, with their scenarios.
+    pub seen: BTreeMap<Cause, Vec<String>>,
+    /// The known causes that it has met.
+    pub met: BTreeSet<String>,
+}
+
+impl Findings {
+    /// Saves the worker's run with this number, unless there are enough files like it. Returns the news for the parent.
+    pub fn keep(&mut self, run: &Run<'_>, number: u64, inbox: Option<&Inbox>) -> io::Result<Option<Report>> {
+        if let RunResult::Known(_, entry) = &run.result
+            && self.met.insert(entry.to_string())
+        {
+            entry.save(&run.kmb(), &self.directory)?;
+        }
+        let (RunResult::Violated(cause), Some(violation)) = (&run.result, run.violation()) else { return Ok(None) };
+        let rule = BrokenRule::from(violation);
+        if !self.seen.contains_key(cause) {
+            let earlier = self.found_before(cause, run, inbox);
+            if earlier.is_some() || self.not_saved.contains(&rule) {
+                self.seen.insert(cause.clone(), vec![String::new(); SAVED_OF_A_RULE]);
+                return Ok(earlier.map(|file| Report::Again(cause.clone(), file)));
+            }
+        }
+        let scenarios = self.seen.entry(cause.clone()).or_default();
+        if scenarios.len() >= SAVED_OF_A_RULE || scenarios.contains(&run.case.scenario) {
+            return Ok(None);
+        }
+        scenarios.push(run.case.scenario.clone());
+        Ok(Some(Report::Found(cause.clone(), self.save(run, rule, number)?)))
+    }
+
+    /// The name of an earlier finding's file that shows this cause. It is replayed, since the system may have changed.
+    fn found_before(&self, cause: &Cause, run: &Run<'_>, inbox: Option<&Inbox>) -> Option<PathBuf> {
+        let shows = |kmb: KmbFile| {
+            kmb.is_reproduced_by(&run.outcome)
+                && Engine::for_case(&kmb.case)
+                    .is_ok_and(|mut engine| Cause::of(&engine.run_with_step(&kmb.case, false)).as_ref() == Some(cause))
+        };
+        let received = inbox.map(|inbox| self.directory.join(inbox.finding(&cause.id())));
+        let file = self.earlier.iter().chain(&received).find(|file| KmbFile::read_stored(file).is_ok_and(shows))?;
+        file.file_name().map(PathBuf::from)
+    }
+
+    /// Writes a violation to the disk, and tests whether it is reproducible.
+    fn save(&self, run: &Run<'_>, rule: BrokenRule, number: u64) -> io::Result<Finding> {
+        let system = run.engine.system();
+        // Uses a new engine, so that state which the worker's engine keeps between runs has no effect.
+        let is_same = |case| {
+            let again = Engine::new(system).run(case, false);
+            again.digest == run.outcome.digest && again.verdict == run.outcome.verdict
+        };
+        // Most faults of a batch never become due, and would only bury the others.
+        let mut short = run.kmb();
+        if system.is_described() {
+            drop_waiting(&mut short.kmb.case.actions, &run.engine.tally().hits, Time::MAX);
+        }
+        let is_shortened = short.case != run.case && is_same(&short.case);
+        let kmb = if is_shortened { &short } else { &run.kmb() };
+        Ok(Finding {
+            file: kmb.write_new(&self.directory)?,
+            name: kmb.name(),
+            target: self.target.clone(),
+            scenario: run.case.scenario.clone(),
+            rule,
+            reproduced: is_shortened || is_same(&run.case),
+            runs: number,
+            minimized: None,
+            shape: None,
+        })
+    }
+}
