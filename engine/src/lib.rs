@@ -34,6 +34,7 @@ pub mod systems;
 pub mod __private {
     use crate::analysis::explain;
     pub use crate::base::lock_file::check_one_copy_of_properties;
+    pub use crate::base::suite::Suite;
     pub use crate::base::verdict::{Asker, Check, Doubt};
     pub use crate::base::version::VERSION;
     pub use crate::campaigns::evidence::Evidence;
@@ -47,12 +48,22 @@ pub mod __private {
     pub use crate::search::corpus_runs::CorpusRuns;
     pub use crate::search::regress::failures::compare_failures;
     pub use crate::search::regress::outcome::Compared;
-    pub use crate::stored::kmb::provenance::check_folder;
+    pub use crate::stored::by_system::{Owner, create_system_folder, system_folder};
     pub use crate::stored::only::only_entry;
     pub use crate::stored::stalls::{UNMARKED_STALL, is_unmarked_stall};
     pub use crate::systems::lines::{RunLine, run_lines};
     pub use crate::systems::names::system_title;
     use crate::systems::{Engine, Wording};
+
+    /// The `[[suite]]` tables of a project.
+    pub fn suites_of(project: &crate::base::project::Project) -> Vec<Suite> {
+        project.suites.clone()
+    }
+
+    /// Records the system that this process tests. With `hides_others`, a data directory shows only its results.
+    pub fn name_tested(system: &str, hides_others: bool) {
+        crate::base::system_file::TESTED.get_or_init(|| (system.into(), hides_others));
+    }
 
     /// Offers the names of machines to the crate `vopr`, without making them part of the API of [`Wording`].
     #[allow(missing_docs, reason = "`Wording` describes them")]

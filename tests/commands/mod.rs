@@ -53,5 +53,7 @@ mod servers_sites;
 mod servers_traffic;
 mod sharing;
 mod stored;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod suites;
 mod timeline;
 mod verdicts;

@@ -14,7 +14,7 @@ use crate::support::{command, directory, json, kmb_files, stdout, vopr};
 const FAILING: &str = "run --scenario byzantine_inflated_commit --bug dvc-inflated-commit --iterations 3 --seed 1";
 const KNOWN: &str = "[[known]]\nrule = 'vsr_prefix_property'\nreason = 'planted'\n";
 
-fn write(root: &Path, file: &str, text: &str) {
+pub(super) fn write(root: &Path, file: &str, text: &str) {
     let path = root.join(file);
     fs::create_dir_all(path.parent().expect("a folder")).and_then(|()| fs::write(path, text)).expect("written");
 }
@@ -203,18 +203,16 @@ fn the_workflow_replays_fixed_failures_and_seeds_what_judges_a_change() {
 
 #[cfg(all(feature = "kimberlite", target_os = "linux"))]
 #[test]
-fn a_scenario_of_another_system_of_kimberlite_names_its_command_and_does_not_stop_their_justfile() {
+fn kimberlite_picks_the_part_of_a_scenario_and_a_missing_server_does_not_stop_their_justfile() {
     let here = directory();
-    for (scenario, named) in [
-        ("bit-flip", "--system one.toml --scenario corruption_bit_flip"),
-        (
-            "silent-disk-failure",
-            "run --system kimberlite+parts --known built-in --scenario corruption_silent_disk_failure",
-        ),
-    ] {
-        let line = format!("--system kimberlite --scenario {scenario} -n 1");
-        vopr(here.path(), &line).assert().code(0).stderr(contains("was NOT run")).stderr(contains(named));
-        vopr(here.path(), &format!("run {line}")).assert().code(1).stderr(contains(named));
+    let with = |line| vopr(here.path(), &format!("{line} --system kimberlite --known built-in --runs 2 --seed 1"));
+    for line in ["run --json --scenario silent-disk-failure", "fuzz --json corruption_silent_disk_failure"] {
+        assert_eq!(json(&mut with(line), 0)["system"], "kimberlite+parts");
+    }
+    for (line, code) in
+        [("--scenario bit-flip", 0), ("run --scenario bit-flip", 1), ("run --scenario baseline,bit-flip", 1)]
+    {
+        with(line).assert().code(code).stderr(contains("bit_flip was NOT run")).stderr(contains("a clone of vopr"));
     }
 }
 
@@ -284,6 +282,8 @@ fn a_checkout_with_the_server_gets_its_test_on_the_checkouts_own_crates() {
     }
     vopr(here.path(), "init").assert().code(0);
     let read = |file: &str| fs::read_to_string(here.path().join(file)).expect(file);
+    assert_eq!(read("vopr.toml").matches("[[suite]]").count(), 4);
+    vopr(here.path(), "scenarios").assert().code(0);
     let manifest = read("vopr/server/Cargo.toml");
     assert!(manifest.contains("kimberlite = { path = \"../../crates/kimberlite\" }") && !manifest.contains("0.9.1"));
     assert!(!read("vopr/server/Cargo.lock").contains("name = \"kimberlite"));

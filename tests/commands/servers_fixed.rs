@@ -92,13 +92,15 @@ fn a_cluster_file_that_does_not_fit_is_an_error() {
 }
 
 #[test]
-fn a_folder_keeps_the_failures_of_one_cluster() {
+fn a_folder_keeps_the_failures_of_two_clusters_apart() {
     let here = found();
     let other = format!("{CLUSTER}calm = '2s'");
     fs::write(here.path().join("other.toml"), &other).expect("a file");
-    for command in [RUN, "fuzz --runs 1 --system"] {
-        vopr(here.path(), &format!("{command} other.toml")).assert().code(2).stderr(contains("its own --output-dir"));
-    }
+    stdout(&mut vopr(here.path(), &format!("{RUN} other.toml")), 1);
     write(here.path(), BOOKS, &other);
     stdout(&mut vopr(here.path(), &format!("{RUN} cluster.toml")), 1);
+    for (option, files) in [("", 3), ("--system cluster.toml", 2), ("--system other.toml", 1)] {
+        let stats = json(&mut vopr(here.path(), &format!("stats --json {option}")), 0);
+        assert_eq!(stats["causes"][0]["files"].as_array().map(Vec::len), Some(files), "{stats}");
+    }
 }

@@ -1,6 +1,7 @@
 //! The command line: dispatches to the commands, and prints the error that one of them ended with.
 
 use std::ffi::OsString;
+use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::process::ExitCode;
 #[cfg(unix)]
@@ -10,9 +11,11 @@ use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use crate::arguments::{Common, Format};
 use crate::commands::{check, failure, init, known, new, overview, search};
-use crate::{defaults, help, spellings};
+use crate::line::Line;
+use crate::suites::{Suites, build, share};
+use crate::{defaults, divide, help, spellings, system_option};
 use engine::base::error::Error;
-use engine::base::{exit, files, terminal, text};
+use engine::base::{exit, files, project, terminal, text};
 use engine::process::subprocess::exit_code_here;
 use engine::systems::{self, SystemEntry};
 use sim::System;
@@ -32,7 +35,7 @@ const AFTER_HELP: &str = "\
 Exit codes: 0 all passed, 1 a violation was found or nothing was checked, 2 wrong usage, 3 an I/O error.
 `repro`, `regress` and `check` exit with 4, 5 or 6 if they cannot decide; see docs/reference/commands.md.
 Environment variables: VOPR_SYSTEM, VOPR_KNOWN, VOPR_DATA_DIR, VOPR_SEED, VOPR_ITERATIONS, VOPR_NO_COLOR, NO_COLOR.
-The nearest vopr.toml can set the system, the known causes and the data directory.";
+The nearest vopr.toml can set the systems, the known causes and the data directory.";
 
 #[derive(Subcommand)]
 enum Command {
@@ -115,6 +118,9 @@ enum Command {
     /// Runs the cases of `vopr regress` and `vopr known`
     #[command(hide = true)]
     WorkerJudge,
+    /// Builds a cluster for the `vopr regress` of a later build
+    #[command(hide = true)]
+    WorkerServer,
     /// One process of `vopr fuzz`
     #[command(hide = true)]
     WorkerFuzz,
@@ -156,14 +162,10 @@ fn start(is_own: bool) -> ExitCode {
     #[cfg(unix)]
     let _ = signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default());
     engine::process::crash::record();
-    let (command, line) = spellings::accept(help::arrange(Arguments::command()), std::env::args_os().collect());
-    let line = crate::system_option::take_file(line);
-    let done = if is_own { crate::checkout::prepare(&command, &line) } else { Ok(None) };
-    if let Ok(Some(code)) = done {
-        return ExitCode::from(code);
-    }
-    let command = match done.and_then(|_| defaults::apply(command, &line, is_own)) {
-        Ok(command) => command,
+    let (command, line) = spellings::accept(help::arrange(commands()), std::env::args_os().collect());
+    let command = match prepare(command, &line, is_own) {
+        Ok(ControlFlow::Continue(command)) => command,
+        Ok(ControlFlow::Break(code)) => return ExitCode::from(code),
         Err(error) => {
             terminal::tell_error(&error);
             return ExitCode::from(error.exit_code());
@@ -195,6 +197,29 @@ fn start(is_own: bool) -> ExitCode {
         error.exit_code()
     });
     ExitCode::from(if here { exit_code_here(code) } else { code })
+}
+
+fn commands() -> clap::Command {
+    system_option::add(Arguments::command())
+}
+
+/// Applies the project to the command. Ends with an exit code if the processes of its suites have carried it out.
+fn prepare(command: clap::Command, words: &[OsString], is_own: bool) -> Result<ControlFlow<u8, clap::Command>, Error> {
+    let Some(line) = Line::of(&defaults::each_argument(command.clone(), &system_option::unparsed), words) else {
+        return Ok(ControlFlow::Continue(command));
+    };
+    share::receive(&line.name);
+    let option = line.get::<OsString>("system").filter(|_| line.has("system") && share::own().is_none());
+    let chosen = option.or_else(|| Some(project::system_variable()?.into())).map(system_option::take);
+    // These have to work beside a `vopr.toml` with a mistake. Workers are told everything by their parents.
+    if line.is(&["new", "init", "completions", "man"]) || line.name.starts_with("worker-") {
+        return Ok(ControlFlow::Continue(command));
+    }
+    let suites = Suites::here()?;
+    match divide::run(&line, &suites, chosen.as_deref(), is_own || suites.project.command.is_none())? {
+        Some(code) => Ok(ControlFlow::Break(code)),
+        None => defaults::apply(command, &line, &suites, chosen.as_deref(), is_own).map(ControlFlow::Continue),
+    }
 }
 
 /// The error for a command that needs a feature which this build lacks.
@@ -237,7 +262,7 @@ fn parse(mut command: clap::Command, line: Vec<OsString>) -> Result<Arguments, c
 }
 
 fn run(arguments: Arguments) -> Result<u8, Error> {
-    arguments.common.trace_calls.as_deref().map(crate::system_option::trace_calls).transpose()?;
+    arguments.common.trace_calls.as_deref().map(system_option::trace_calls).transpose()?;
     #[cfg(vopr_edges)]
     systems::edges::check()?;
     let common = &arguments.common;
@@ -272,12 +297,12 @@ fn run(arguments: Arguments) -> Result<u8, Error> {
         Command::Init(arguments) => init::run(common, &arguments),
         Command::Completions { shell } => {
             let mut script = Vec::new();
-            clap_complete::generate(shell, &mut Arguments::command(), text::program(), &mut script);
+            clap_complete::generate(shell, &mut commands(), text::program(), &mut script);
             terminal::print(&String::from_utf8_lossy(&script)).map(|()| exit::CLEAN)
         }
         Command::Man { folder } => {
             files::prepare(&folder, "name another folder")?;
-            clap_mangen::generate_to(Arguments::command().name(text::program()), &folder)
+            clap_mangen::generate_to(commands().name(text::program()), &folder)
                 .map_err(|error| Error::Io(format!("cannot write to {}: {error}", text::path(&folder))))?;
             Ok(exit::CLEAN)
         }
@@ -285,6 +310,7 @@ fn run(arguments: Arguments) -> Result<u8, Error> {
         #[cfg(feature = "tui")]
         Command::WorkerTui => overview::tui::steps(),
         Command::WorkerExplore => engine::__private::serve_batches(),
+        Command::WorkerServer => build::for_later_program(),
         Command::WorkerJudge => engine::process::judge::serve(),
         Command::WorkerFuzz => engine::__private::serve_search(crate::libfuzzer::drive),
         Command::WorkerBench(arguments) => search::bench_trial::run(arguments),
@@ -297,6 +323,6 @@ mod tests {
 
     #[test]
     fn the_arguments_are_valid() {
-        spellings::accept(help::arrange(Arguments::command()), Vec::new()).0.debug_assert();
+        spellings::accept(help::arrange(commands()), Vec::new()).0.debug_assert();
     }
 }

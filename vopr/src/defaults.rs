@@ -1,23 +1,21 @@
 //! Gives the options of a command their defaults from `VOPR_SYSTEM` and from `vopr.toml`. Options are found by their ids, so
 //! every command that has one is reached.
 
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsStr;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use clap::parser::ValueSource;
 use clap::{Arg, Command};
 
-use crate::subject::{Checkout, shares_list};
+use crate::line::Line;
+use crate::suites::{Suites, build, share};
+use crate::system_option;
 use engine::base::error::Error;
 use engine::base::project::{self, Project};
 use engine::base::terminal::{DOUBTFUL, styled};
 use engine::base::{system_file, terminal, text};
 use engine::process::subprocess::Limits;
 use engine::systems::{SystemEntry, default_system};
-
-/// Commands that have to work beside a `vopr.toml` with a mistake. Workers are told everything by their parents.
-const WITHOUT: [&str; 5] = ["new", "init", "completions", "man", "worker-"];
 
 static NAMED: AtomicBool = AtomicBool::new(false);
 
@@ -26,85 +24,115 @@ pub(crate) fn is_system_named() -> bool {
     NAMED.load(Ordering::Relaxed)
 }
 
-/// The command with the defaults for this command line. `is_own`: this program contains the code of a project.
-pub(crate) fn apply(command: Command, line: &[OsString], is_own: bool) -> Result<Command, Error> {
-    // Mistakes in the line are reported when it is read again.
-    let Ok(all) = command.clone().ignore_errors(true).try_get_matches_from(line) else { return Ok(command) };
-    let (mut matches, mut chosen) = (&all, &command);
-    while let Some((name, inner)) = matches.subcommand() {
-        let Some(subcommand) = chosen.find_subcommand(name) else { return Ok(command) };
-        (matches, chosen) = (inner, subcommand);
-    }
-    if all.subcommand_name().is_none_or(|name| WITHOUT.iter().any(|without| name.starts_with(without))) {
-        return Ok(command);
-    }
-    let has = |id: &str| chosen.get_arguments().any(|argument| argument.get_id() == id);
-    let (has_system, has_file) = (has("system"), has("file") && chosen.get_name() != "hunt");
-    let option = (has_system && matches.value_source("system") == Some(ValueSource::CommandLine))
-        .then(|| matches.get_one::<String>("system").cloned())
-        .flatten();
-    let (project, variable) = (Project::find()?.unwrap_or_default(), project::system_variable());
-
+/// The command with the defaults for this command line. `chosen` is the system of the option or the variable. `is_own`:
+/// this program contains the code of a project.
+pub(crate) fn apply(
+    command: Command,
+    line: &Line,
+    suites: &Suites,
+    chosen: Option<&str>,
+    is_own: bool,
+) -> Result<Command, Error> {
+    let project = &suites.project;
+    let (has_system, has_file) = (line.needs_system, line.has("file") && !line.is(&["hunt"]));
     if is_own && (has_system || has_file) {
         engine::__private::check_one_copy_of_properties()?;
     }
 
     // Another vopr would test its own copy of a library, and pass whatever the project's code does.
-    if let Some(own) = command_here(&project).filter(|_| !is_own && (has_system || has_file)) {
+    if let Some(own) = command_here(project).filter(|_| !is_own && (has_system || has_file)) {
         let (file, own) = (text::path(&project.file), text::printable(&own));
         let lacks = format!("this program does not contain the code of the project; {file} says that `{own}` does");
-        if has_system && option.is_none() && variable.is_none() {
+        if has_system && chosen.is_none() {
             return Err(Error::usage(format!(
                 "{lacks}; run that command instead, or choose a built-in system with --system"
             )));
         }
-        if !all.contains_id("here") {
+        if !line.has("here") {
             terminal::tell(&format!("{} {lacks}", styled(DOUBTFUL, "warning:")));
         }
     }
 
     // A command that is not Cargo's may work only in the project's own folder.
     let works_here = |own: &String| own.starts_with("cargo ") || project.file == Path::new(project::FILE);
-    if let Some(own) = command_here(&project).filter(|own| is_own && works_here(own)) {
+    if let Some(own) = command_here(project).filter(|own| is_own && works_here(own)) {
         text::name_command(&own);
     }
 
-    let default = variable.as_ref().or(project.system.as_ref());
-    if let Some(name) = default {
-        project::name_system(name);
-        if has_system && option.is_none() {
-            let in_file = format!("{}: line {}", text::path(&project.file), project.system_line);
-            let source = if variable.is_some() { "VOPR_SYSTEM" } else { &in_file };
-            // An error about a cluster names its file.
-            let located =
-                |error| if system_file::named().is_some() { error } else { Error::usage(format!("{source}: {error}")) };
-            SystemEntry::find(name).map_err(located)?;
-        }
-    }
-    let named = option.as_deref().or(default.map(String::as_str));
-    NAMED.store(is_own || named.is_some(), Ordering::Relaxed);
-    // The known causes of one system would hide the bugs of another.
-    let built_in = default_system().name;
-    let is_its_system = shares_list(project.system.as_deref().unwrap_or(built_in), named.unwrap_or(built_in));
-    let of_checkout = Checkout::of(&project).zip(named).and_then(|(checkout, system)| checkout.known(system));
+    let system = choose_system(line, suites, chosen, is_own)?;
     let leaked = |path: &Path| -> &'static OsStr { path.as_os_str().to_os_string().leak() };
     let (limits, are_own) = (Limits::usual(), Limits::usual() != Limits::OF_A_RUN);
     Ok(each_argument(command, &|argument| match (argument.get_id().as_str(), &project.data_dir) {
-        ("system", _) if let Some(name) = project::named_system() => argument.default_value(name),
+        ("system", _) => share::fixed(argument, system.clone()),
         ("time_limit", _) => argument.default_value(&*format!("{}s", limits.time_of_a_run().as_secs()).leak()),
         ("memory_limit", _) if are_own => argument.default_value(&*limits.megabytes.to_string().leak()),
-        ("known", _) if is_its_system => argument.default_values(project.known.iter().map(|file| leaked(file))),
-        ("known", _) if let Some(file) = &of_checkout => argument.default_value(leaked(file)),
+        ("known", _) => argument.default_values(suites.known(&system).iter().map(|file| leaked(file))),
         (_, Some(folder)) if argument.get_env() == Some("VOPR_DATA_DIR".as_ref()) => {
             argument.default_value(leaked(folder))
         }
+        _ if let Some(share) = share::own() => share.adjust(argument),
         _ => argument,
     }))
 }
 
+/// Decides which system this process is about, and builds it.
+fn choose_system(line: &Line, suites: &Suites, chosen: Option<&str>, is_own: bool) -> Result<String, Error> {
+    let project = &suites.project;
+    let is_outranked = |system: &str| system_file::is_one(system) && system_file::named().is_some();
+    let of_project = project.system.as_deref().map(|it| if is_outranked(it) { system_file::SYSTEM } else { it });
+    let named = chosen.or(of_project).map(system_option::take);
+    // What a command without the option would test. The dashboard starts campaigns on its own system.
+    let default = project::system_variable().or(project.system.clone()).filter(|_| line.needs_system);
+    if let Some(name) = default.or(named.clone().filter(|_| !line.needs_system)) {
+        project::name_system(&name);
+    }
+    NAMED.store(is_own || named.is_some(), Ordering::Relaxed);
+    if !is_system_named() && line.is(&["run", "fuzz", "regress", "tui"]) {
+        refuse_beside_cluster()?;
+    }
+    let system = named.unwrap_or_else(|| default_system().name.into());
+    if line.needs_system || is_system_named() {
+        engine::__private::name_tested(&system, chosen.is_some());
+    }
+    let runs_programs = !line.has("here") && !line.is(&["stats", "scenarios", "bugs", "check"]);
+    if let Some(suite) = suites.of_system(&system).filter(|_| runs_programs && (is_own || project.command.is_none())) {
+        build::run(suite, &project.file)?;
+        if let (true, [before], Some(cluster)) = (suites.has_tables, &line.values("before")[..], system_file::named()) {
+            build::earlier(before.as_ref(), &cluster)?;
+        }
+    }
+    // An error about a cluster names its file.
+    if system != system_file::SYSTEM && (line.needs_system || line.has("system")) {
+        let source = match chosen {
+            _ if line.has("system") => String::new(),
+            Some(_) => "VOPR_SYSTEM: ".into(),
+            None if project.system.is_none() => String::new(),
+            None if project.system_line == 0 => format!("{}: ", suites.all[0].place),
+            None => format!("{}: line {}: ", text::path(&project.file), project.system_line),
+        };
+        if !(line.needs_system && source.is_empty()) {
+            SystemEntry::find(&system).map_err(|error| Error::usage(format!("{source}{error}")))?;
+        }
+    }
+    Ok(system)
+}
+
+/// Earlier releases wrote no `vopr.toml` for a cluster. There, a pass of the reference protocol would deceive.
+fn refuse_beside_cluster() -> Result<(), Error> {
+    let here = std::env::current_dir().unwrap_or_default();
+    let roots =
+        here.ancestors().filter(|folder| *folder == here || folder.join(".github/workflows/vopr.yml").is_file());
+    let mut files = roots.flat_map(|root| ["cluster.toml", "vopr/cluster.toml"].map(|file| root.join(file)));
+    let Some(file) = files.find(|file| file.is_file()) else { return Ok(()) };
+    Err(Error::usage(format!(
+        "no system is named; name {} with --system or as `system` in vopr.toml, or the reference protocol with --system vsr",
+        text::path(file.strip_prefix(&here).unwrap_or(&file))
+    )))
+}
+
 /// The project's command, as it has to be typed in the current directory. A folder below the project may be another workspace
 /// of Cargo, as that of the fuzz targets is.
-pub(crate) fn command_here(project: &Project) -> Option<String> {
+fn command_here(project: &Project) -> Option<String> {
     const MANIFEST: &str = " --manifest-path ";
     let command = project.command.as_ref()?;
     let root = "../".repeat(project.file.components().count().saturating_sub(1));
@@ -118,6 +146,6 @@ pub(crate) fn command_here(project: &Project) -> Option<String> {
     })
 }
 
-fn each_argument(command: Command, change: &dyn Fn(Arg) -> Arg) -> Command {
+pub(crate) fn each_argument(command: Command, change: &dyn Fn(Arg) -> Arg) -> Command {
     command.mut_args(change).mut_subcommands(|subcommand| each_argument(subcommand, change))
 }

@@ -53,8 +53,6 @@
 
 #[cfg(not(fuzzing))]
 mod arguments;
-#[cfg(not(fuzzing))]
-mod checkout;
 #[cfg(all(not(fuzzing), any(feature = "dashboard", feature = "tui")))]
 #[cfg_attr(not(feature = "tui"), allow(dead_code, reason = "the dashboard reads the log, not the output"))]
 mod child_campaign;
@@ -67,9 +65,13 @@ mod dashboard;
 #[cfg(not(fuzzing))]
 mod defaults;
 #[cfg(not(fuzzing))]
+mod divide;
+#[cfg(not(fuzzing))]
 mod help;
 #[cfg(not(fuzzing))]
 mod libfuzzer;
+#[cfg(not(fuzzing))]
+mod line;
 #[cfg(all(not(fuzzing), any(feature = "dashboard", feature = "tui")))]
 mod offered;
 #[cfg(not(fuzzing))]
@@ -77,7 +79,7 @@ mod reports;
 #[cfg(not(fuzzing))]
 mod spellings;
 #[cfg(not(fuzzing))]
-mod subject;
+mod suites;
 #[cfg(not(fuzzing))]
 mod system_option;
 #[cfg(all(feature = "tui", not(fuzzing)))]

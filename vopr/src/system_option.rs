@@ -1,26 +1,45 @@
-//! `--system cluster.toml`, for every command: it stands for the system that this file describes.
+//! `--system`, for every command. A cluster file stands for the system that it describes.
 
-use std::ffi::OsString;
+use std::ffi::OsStr;
 use std::path::Path;
 
+use clap::builder::OsStringValueParser;
+use clap::{Arg, Command};
+
 use engine::base::error::Error;
-use engine::base::{project, system_file};
+use engine::base::system_file;
 use scenarios::__private::call_trace;
 
-/// Records the file that the option or `VOPR_SYSTEM` names, if it names one. Returns the command line without that option.
-pub(crate) fn take_file(mut line: Vec<OsString>) -> Vec<OsString> {
-    let named = (1..line.len()).take_while(|place| line[*place] != "--").find_map(|place| {
-        match line[place].to_str()?.strip_prefix("--system")? {
-            "" => Some((place..place + 2, line.get(place + 1)?.clone())),
-            value => Some((place..place + 1, value.strip_prefix('=')?.into())),
+/// Gives the option to the commands that do not declare it.
+pub(crate) fn add(command: Command) -> Command {
+    command.mut_subcommands(|command| {
+        if command.get_arguments().any(|it| it.get_id() == "system") {
+            return command;
         }
-    });
-    let (words, name) = named.unwrap_or_else(|| (0..0, project::system_variable().unwrap_or_default().into()));
-    if system_file::is_one(&name) {
-        system_file::name(name.into());
-        line.drain(words);
+        let option = Arg::new("system").long("system").value_name("FILE").global(true);
+        let option = match command.get_name() {
+            "stats" | "dashboard" => {
+                option.value_name("NAME").help("Show only this system: its name, or its cluster file")
+            }
+            "new" | "init" | "completions" | "man" | "check" | "bench" => option.hide(true),
+            _ => option.help("For servers: their cluster file. VOPR_SYSTEM and vopr.toml set the default"),
+        };
+        command.arg(option)
+    })
+}
+
+/// Lets the option take any path.
+pub(crate) fn unparsed(option: Arg) -> Arg {
+    if option.get_id() == "system" { option.value_parser(OsStringValueParser::new()) } else { option }
+}
+
+/// The name of the system that a value stands for. A file becomes the cluster of this process.
+pub(crate) fn take(value: impl AsRef<OsStr>) -> String {
+    if !system_file::is_one(&value) {
+        return value.as_ref().to_string_lossy().into();
     }
-    line
+    system_file::name(value.as_ref().into());
+    system_file::SYSTEM.into()
 }
 
 /// Creates the file of `--trace-calls`, unless a parent process has.

@@ -2,7 +2,7 @@
 //! finding.
 
 use std::fs::{File, OpenOptions};
-use std::io::{self, Read, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
@@ -173,6 +173,27 @@ pub fn open_regular(path: &Path, options: &OpenOptions) -> io::Result<File> {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
         _ => options.open(path),
     }
+}
+
+/// A longer line of a log is none of ours.
+pub(crate) const LINE_BYTES_MAX: u64 = 1 << 16;
+
+/// The lines of a log that are understood; none if there is no such file.
+pub(crate) fn json_lines<T: serde::de::DeserializeOwned>(path: &Path) -> io::Result<impl Iterator<Item = T> + use<T>> {
+    let file = match open_regular(path, File::options().read(true)) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => None,
+        other => Some(other?),
+    };
+    // What is appended from now on is left out, so that reading ends.
+    let mut reader =
+        file.map(|file| file.metadata().map(|metadata| BufReader::new(file.take(metadata.len())))).transpose()?;
+    let mut bytes = Vec::new();
+    let parts = std::iter::from_fn(move || {
+        bytes.clear();
+        let read = reader.as_mut()?.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut bytes);
+        read.is_ok_and(|length| length > 0).then(|| serde_json::from_slice::<T>(&bytes).ok())
+    });
+    Ok(parts.flatten())
 }
 
 /// Opens a log of a data directory to append to it, and creates it if it is missing.

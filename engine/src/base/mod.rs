@@ -14,6 +14,7 @@ pub mod project;
 pub(crate) mod row;
 pub mod run_time;
 pub mod stopwatch;
+pub(crate) mod suite;
 pub mod system_file;
 pub mod table;
 pub mod terminal;

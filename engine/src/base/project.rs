@@ -1,13 +1,14 @@
-//! `vopr.toml`: the system, the known causes and the data directory of a project. An option outranks its variable, and the
+//! `vopr.toml`: the systems, the known causes and the data directory of a project. An option outranks its variable, and the
 //! variable outranks this file.
 
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-use serde::Deserialize;
-use toml::{Spanned, Value};
+use toml::Spanned;
+use toml::de::{DeTable, DeValue};
 
 use crate::base::error::{Error, suggestion};
+use crate::base::suite::Suite;
 use crate::base::{files, system_file, text};
 
 /// The name of the file.
@@ -17,7 +18,8 @@ pub const FILE: &str = "vopr.toml";
 pub const BUILT_IN: &str = "built-in";
 
 /// The keys of the file.
-const KEYS: [&str; 4] = ["system", "known", "data-dir", "command"];
+const KEYS: [&str; 5] = ["system", "known", "data-dir", "command", "suite"];
+const SUITE_KEYS: [&str; 9] = ["name", "system", "known", "scenarios", "extra", "files", "runs", "build", "about"];
 
 /// What a `vopr.toml` says. Paths are relative to the current directory, or absolute.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -35,10 +37,8 @@ pub struct Project {
     pub data_dir: Option<PathBuf>,
     /// How to start the program that contains the project's code. It is only ever printed.
     pub command: Option<String>,
+    pub(crate) suites: Vec<Suite>,
 }
-
-#[derive(Deserialize)]
-struct Written(std::collections::BTreeMap<String, Spanned<Value>>);
 
 impl Project {
     /// The nearest file, from the current directory upwards.
@@ -52,35 +52,128 @@ impl Project {
 
     /// Reads the text of this file.
     pub fn parse(text: &str, file: &Path) -> Result<Project, Error> {
-        let text = text.strip_prefix('\u{FEFF}').unwrap_or(text);
-        let line = |at: usize| text.bytes().take(at).filter(|byte| *byte == b'\n').count() + 1;
-        let wrong = |at, message: &str| {
-            Error::usage(format!("{}: line {}: {}", text::path(file), line(at), text::printable(message)))
-        };
-        let Written(table) = toml::from_str(text)
-            .map_err(|error| wrong(error.span().map_or(0, |span| span.start), &error.message().replace('\n', " ")))?;
-        let folder = file.parent().unwrap_or(Path::new(""));
+        let source = Source { text: text.strip_prefix('\u{FEFF}').unwrap_or(text), file };
+        let table = DeTable::parse(source.text).map_err(|error| {
+            source.wrong(&Spanned::new(error.span().unwrap_or(0..0), ()), &error.message().replace('\n', " "))
+        })?;
         let mut project = Project { file: file.to_path_buf(), ..Project::default() };
-        for (key, value) in table {
-            let at = value.span().start;
-            let word = |value: &Value| match value.as_str() {
-                Some(word) if !word.is_empty() => Ok(word.to_string()),
-                _ => Err(wrong(at, &format!("`{key}` needs a text in quotes, and not an empty one"))),
-            };
-            let list = |value| word(value).map(|name| if name == BUILT_IN { name.into() } else { folder.join(name) });
-            match (key.as_str(), value.get_ref()) {
-                ("system", value) => (project.system, project.system_line) = (Some(word(value)?), line(at)),
-                ("known", Value::Array(all)) => project.known = all.iter().map(list).collect::<Result<_, _>>()?,
-                ("known", value) => project.known = vec![list(value)?],
-                ("data-dir", value) => project.data_dir = Some(folder.join(word(value)?)),
-                ("command", value) => project.command = Some(word(value)?),
-                _ => {
-                    let next = suggestion(&key, KEYS, &format!("the keys are {}", KEYS.join(", ")));
-                    return Err(wrong(at, &format!("there is no key `{key}`; {next}")));
+        for (key, value) in table.get_ref() {
+            match &**key.get_ref() {
+                "system" => (project.system, project.system_line) = (Some(source.system(value)?), source.line(value)),
+                "known" => project.known = source.known(value)?,
+                key @ "data-dir" => project.data_dir = Some(file.with_file_name(source.word(key, value)?)),
+                key @ "command" => project.command = Some(source.word(key, value)?),
+                "suite" => {
+                    for table in items(value) {
+                        project.suites.push(source.suite(table, &project.suites)?);
+                    }
                 }
+                key => return Err(source.unknown(key, value, &KEYS)),
             }
         }
+        if let Some(Suite { place, system, .. }) = project.suites.first()
+            && project.system.get_or_insert_with(|| system.clone()) != system
+        {
+            return Err(Error::usage(format!("{place}: the first suite needs the same `system` as the project")));
+        }
         Ok(project)
+    }
+}
+
+type Value<'a> = Spanned<DeValue<'a>>;
+
+/// One value stands for a list with only that one.
+fn items<'a>(value: &'a Value<'a>) -> &'a [Value<'a>] {
+    value.get_ref().as_array().map_or(std::slice::from_ref(value), |all| all)
+}
+
+/// Reads the values of a file, and names the line of a mistake.
+struct Source<'a> {
+    text: &'a str,
+    file: &'a Path,
+}
+
+impl Source<'_> {
+    fn line<T>(&self, value: &Spanned<T>) -> usize {
+        self.text.bytes().take(value.span().start).filter(|byte| *byte == b'\n').count() + 1
+    }
+
+    fn place<T>(&self, value: &Spanned<T>) -> String {
+        format!("{}: line {}", text::path(self.file), self.line(value))
+    }
+
+    fn wrong<T>(&self, value: &Spanned<T>, message: &str) -> Error {
+        Error::usage(format!("{}: {}", self.place(value), text::printable(message)))
+    }
+
+    fn unknown(&self, key: &str, value: &Value, keys: &[&str]) -> Error {
+        let next = suggestion(key, keys.iter().copied(), &format!("the keys are {}", keys.join(", ")));
+        self.wrong(value, &format!("there is no key `{key}`; {next}"))
+    }
+
+    fn word(&self, key: &str, value: &Value) -> Result<String, Error> {
+        let word = value.get_ref().as_str().filter(|word| !word.is_empty()).map(String::from);
+        word.ok_or_else(|| self.wrong(value, &format!("`{key}` needs a text in quotes, and not an empty one")))
+    }
+
+    fn words(&self, key: &str, value: &Value) -> Result<Vec<String>, Error> {
+        items(value).iter().map(|item| self.word(key, item)).collect()
+    }
+
+    fn table<'a>(&self, key: &str, value: &'a Value<'a>) -> Result<&'a DeTable<'a>, Error> {
+        value.get_ref().as_table().ok_or_else(|| self.wrong(value, &format!("`{key}` needs a table")))
+    }
+
+    fn system(&self, value: &Value) -> Result<String, Error> {
+        let name = self.word("system", value)?;
+        Ok(if system_file::is_one(&name) { self.file.with_file_name(name).to_string_lossy().into() } else { name })
+    }
+
+    fn known(&self, value: &Value) -> Result<Vec<PathBuf>, Error> {
+        let list = |name: String| if name == BUILT_IN { name.into() } else { self.file.with_file_name(name) };
+        Ok(self.words("known", value)?.into_iter().map(list).collect())
+    }
+
+    fn suite(&self, table: &Value, earlier: &[Suite]) -> Result<Suite, Error> {
+        let mut suite = Suite { place: self.place(table), percent: 100, ..Suite::default() };
+        for (key, value) in self.table("suite", table)? {
+            let key = &**key.get_ref();
+            match key {
+                "name" => suite.name = self.word(key, value)?,
+                "about" => suite.about = Some(self.word(key, value)?),
+                "build" => suite.build = Some(self.word(key, value)?),
+                "system" => suite.system = self.system(value)?,
+                "known" => suite.known = Some(self.known(value)?),
+                "scenarios" => suite.scenarios = Some(self.words(key, value)?),
+                "extra" => suite.extra = self.words(key, value)?,
+                "runs" => {
+                    let percent = value.get_ref().as_str().and_then(|it| it.strip_suffix('%')?.parse().ok());
+                    let wrong = || self.wrong(value, "`runs` needs a share from \"1%\" to \"100%\"");
+                    suite.percent = percent.filter(|it| (1..=100).contains(it)).ok_or_else(wrong)?;
+                }
+                "files" => {
+                    for (name, file) in self.table(key, value)? {
+                        suite.files.insert(name.get_ref().to_string(), self.file.with_file_name(self.word(key, file)?));
+                    }
+                }
+                _ => return Err(self.unknown(key, value, &SUITE_KEYS)),
+            }
+        }
+        let listed: Vec<_> = suite.scenarios.iter().flatten().chain(&suite.extra).collect();
+        let mistake = if suite.name.is_empty() || suite.system.is_empty() {
+            "a suite needs a `name` and a `system`"
+        } else if !suite.name.chars().all(|it| it.is_ascii_alphanumeric() || "-_".contains(it)) {
+            "the name of a suite can have only letters, digits, `-` and `_`"
+        } else if earlier.iter().any(|other| other.name == suite.name || other.system == suite.system) {
+            "an earlier suite has the same name or the same system"
+        } else if suite.scenarios.is_some() && listed.is_empty() {
+            "this suite runs no scenario; leave out `scenarios` for all that apply"
+        } else if suite.files.keys().any(|name| suite.scenarios.is_none() || !listed.contains(&name)) {
+            "`files` can replace only a scenario that `scenarios` lists"
+        } else {
+            return Ok(suite);
+        };
+        Err(self.wrong(table, mistake))
     }
 }
 

@@ -14,6 +14,14 @@ pub const SYSTEM: &str = "servers";
 pub const VARIABLE: &str = "VOPR_SERVERS";
 
 static OF_COMMAND_LINE: OnceLock<PathBuf> = OnceLock::new();
+/// The system whose results this process keeps, and whether it hides those of other systems.
+pub(crate) static TESTED: OnceLock<(String, bool)> = OnceLock::new();
+/// Names that system to workers.
+const TESTED_VARIABLE: &str = "VOPR_TESTED";
+
+pub(crate) fn tested() -> Option<String> {
+    TESTED.get().map(|(system, _)| system.clone()).or_else(|| std::env::var(TESTED_VARIABLE).ok())
+}
 
 /// Whether the name of a system is the path of a file.
 pub fn is_one(name: impl AsRef<OsStr>) -> bool {
@@ -44,4 +52,5 @@ pub fn variables() -> impl Iterator<Item = (&'static str, &'static OsStr)> {
         .into_iter()
         .flat_map(|file| [("VOPR_SYSTEM", SYSTEM.as_ref()), (VARIABLE, file.as_ref())])
         .chain(trace)
+        .chain(TESTED.get().map(|(system, _)| (TESTED_VARIABLE, system.as_ref())))
 }

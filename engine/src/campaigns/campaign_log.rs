@@ -6,7 +6,7 @@
 //! What is read is untrusted: the length of a line is bounded, and a line that is not understood is left out.
 
 use std::fs::File;
-use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
+use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::Sender;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -14,18 +14,17 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::base::files::{append_to, open_regular};
+use crate::base::files::{append_to, json_lines};
 use crate::base::text;
 use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::finding::{Finding, WithStep};
 use crate::campaigns::reached::Reached;
 use crate::campaigns::unchecked::{CutOffRuns, Unchecked};
+use crate::stored::by_system::{self, Owner};
 use crate::systems::SystemEntry;
 
 /// The name of the file.
-pub const NAME: &str = "campaign.jsonl";
-/// A longer line is none of ours.
-const LINE_BYTES_MAX: u64 = 1 << 16;
+pub const NAME: &str = by_system::LOG;
 /// A campaign's name has no more letters.
 const NAME_LETTERS_MAX: usize = 40;
 
@@ -59,9 +58,16 @@ pub(crate) struct Counted {
     /// With progress after the first run: the invariants that have seen no data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub without_data: Option<Vec<String>>,
+    /// With the beginning of a campaign on servers: their [cluster file](Owner::cluster).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cluster: Option<String>,
 }
 
 impl Counted {
+    pub fn of(line: Line) -> Counted {
+        Counted { line, known: None, every: None, cut_off: Vec::new(), without_data: None, cluster: None }
+    }
+
     /// Adds the line to the text of a log.
     pub fn append_to(&self, log: &mut Vec<u8>) {
         log.extend(serde_json::to_vec(self).expect("a line is plain data"));
@@ -214,7 +220,9 @@ impl Log {
 
     /// Adds a line.
     pub fn write(&mut self, record: Record) -> io::Result<()> {
-        self.append(&self.line(record))
+        let directory = self.path.parent().filter(|_| matches!(record, Record::Started(_)));
+        let cluster = directory.and_then(|directory| Owner::tested(directory)?.cluster);
+        self.append(&Counted { cluster, ..Counted::of(self.line(record)) })
     }
 
     /// Adds a line of progress, with the number of runs that ended at a known cause.
@@ -237,8 +245,7 @@ impl Log {
     }
 
     fn progress_line(&self, progress: Progress, known: u64) -> Counted {
-        let line = self.line(Record::Progress(progress));
-        Counted { line, known: Some(known), every: None, cut_off: Vec::new(), without_data: None }
+        Counted { known: Some(known), ..Counted::of(self.line(Record::Progress(progress))) }
     }
 
     /// Adds the line of a finding, with the step that broke its rule.
@@ -273,20 +280,7 @@ pub fn read(directory: &Path) -> io::Result<impl Iterator<Item = Line>> {
 
 /// The same for lines of any type.
 pub(crate) fn read_as<T: DeserializeOwned>(directory: &Path) -> io::Result<impl Iterator<Item = T>> {
-    let file = match open_regular(&directory.join(NAME), File::options().read(true)) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => None,
-        other => Some(other?),
-    };
-    // What is appended from now on is left out, so that reading ends.
-    let mut reader =
-        file.map(|file| file.metadata().map(|metadata| BufReader::new(file.take(metadata.len())))).transpose()?;
-    let mut bytes = Vec::new();
-    let parts = std::iter::from_fn(move || {
-        bytes.clear();
-        let read = reader.as_mut()?.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut bytes);
-        read.is_ok_and(|length| length > 0).then(|| serde_json::from_slice::<T>(&bytes).ok())
-    });
-    Ok(parts.flatten())
+    json_lines(&directory.join(NAME))
 }
 
 #[cfg(test)]
@@ -309,7 +303,7 @@ mod tests {
         let mut log = Log::open(directory.path(), "second").unwrap();
         log.write(progress(2)).unwrap();
         log.file.write_all(b"\xff\xfe\n[]\n\n").unwrap();
-        log.file.write_all(&vec![b'x'; 3 * LINE_BYTES_MAX as usize]).unwrap();
+        log.file.write_all(&vec![b'x'; 3 * crate::base::files::LINE_BYTES_MAX as usize]).unwrap();
         log.file.write_all(b"\n").unwrap();
         log.write(Record::Ended { interrupted: true }).unwrap();
         // A line of an older vopr.

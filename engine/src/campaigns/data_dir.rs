@@ -7,7 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use crate::base::error::Error;
-use crate::base::text;
+use crate::base::{system_file, text};
 use crate::campaigns::campaign_log;
 use crate::campaigns::campaign_log::{Counted, Line, Progress, Record, Started};
 use crate::campaigns::causes::shape;
@@ -15,6 +15,7 @@ use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::unchecked::CutOffRuns;
 use crate::cases::cause;
 use crate::cases::violation::Violation;
+use crate::stored::by_system::{self, Owner};
 use crate::stored::description;
 use crate::stored::kmb::{Kmb, KmbFile, Origin, ReadError};
 
@@ -234,6 +235,8 @@ impl Directory {
         names.sort();
         let mut data = Data { more: names.len() > FILES_MAX, ..Data::default() };
         names.truncate(FILES_MAX);
+        let shows_all = !system_file::TESTED.get().is_some_and(|(_, hides_others)| *hides_others);
+        names.retain(|name| shows_all || !by_system::is_foreign(&directory.join(name), directory));
         let (mut smaller, mut causes) = (BTreeMap::new(), BTreeMap::new());
         for name in names {
             let file = KmbFile::read_stored(&directory.join(&name));
@@ -254,6 +257,8 @@ impl Directory {
         data.failures.sort_by(|a, b| a.file.cmp(&b.file));
         let mut known = KnownRuns::default();
         let lines = campaign_log::read_as(directory).map_err(cannot)?;
+        let mut is_tested = of_tested_system(directory);
+        let lines = lines.filter(|line| shows_all || is_tested(line));
         let (mut rounds, mut unchecked) = (BTreeMap::new(), LeftUnchecked::default());
         data.campaigns = campaigns(lines.map(|line: Counted| {
             rounds.extend(line.every.map(|every| (line.line.campaign.clone(), every)));
@@ -396,6 +401,19 @@ impl KnownRuns {
             _ => {}
         }
         line
+    }
+}
+
+/// Tells of each line of a log, in their order, whether its campaign has tested the system of this process.
+fn of_tested_system(directory: &Path) -> impl FnMut(&Counted) -> bool {
+    let mut campaigns = BTreeMap::new();
+    let first = std::cell::LazyCell::new(|| Owner::first(directory)?.cluster);
+    move |Counted { line, cluster, .. }| {
+        if let Record::Started(Started { system, .. }) = &line.record {
+            let owner = Owner::new(system.clone(), cluster.clone().or_else(|| first.clone()));
+            campaigns.insert(line.campaign.clone(), owner.is_tested(directory));
+        }
+        campaigns.get(&line.campaign) == Some(&true)
     }
 }
 

@@ -12,6 +12,7 @@ use scenarios::__private::{Entered, Functions};
 use serde::{Deserialize, Serialize};
 
 use crate::base::files::{append_to, open_regular};
+use crate::stored::by_system::system_folder;
 
 const NAME: &str = "functions.jsonl";
 /// The bound of what is read.
@@ -84,7 +85,7 @@ fn append(mut file: &File, line: &Line) -> io::Result<()> {
 
 /// Starts the file, unless it is about the cluster with this digest.
 pub(crate) fn begin(directory: &Path, programs: &str) -> io::Result<()> {
-    let file = append_to(&directory.join(NAME))?;
+    let file = append_to(&system_folder(directory).join(NAME))?;
     if Stored::read(&file).cluster.as_deref() == Some(programs) {
         return Ok(());
     }
@@ -95,7 +96,7 @@ pub(crate) fn begin(directory: &Path, programs: &str) -> io::Result<()> {
 impl ProgramReach {
     /// The programs of a data directory; none if it has no such file.
     pub fn read(directory: &Path) -> Vec<ProgramReach> {
-        let file = open_regular(&directory.join(NAME), File::options().read(true));
+        let file = open_regular(&system_folder(directory).join(NAME), File::options().read(true));
         let Stored { programs, reached, .. } = file.map(|file| Stored::read(&file)).unwrap_or_default();
         let program = |line| {
             let Line::Program { path, digest, problem, packages } = line else { return None };
@@ -120,7 +121,7 @@ pub(crate) struct Recorder {
 
 impl Recorder {
     pub fn new(directory: &Path) -> Recorder {
-        Recorder { path: directory.join(NAME), known: BTreeMap::new() }
+        Recorder { path: system_folder(directory).join(NAME), known: BTreeMap::new() }
     }
 
     pub fn record(&mut self, news: &[Entered]) -> io::Result<()> {

@@ -14,6 +14,7 @@ use sim::__private::{Label, Situation};
 use crate::base::files::{append_to, open_regular};
 use crate::campaigns::data_dir::Data;
 use crate::cases::limits::check_name;
+use crate::stored::by_system::system_folder;
 
 /// Further tries of a pair are not written, so that the file stops growing.
 const TRIES_MAX: u32 = 16;
@@ -80,7 +81,7 @@ pub struct Extent {
 }
 
 fn path_of(directory: &Path, target: &str) -> PathBuf {
-    directory.join(format!("pairs-{target}.jsonl"))
+    system_folder(directory).join(format!("pairs-{target}.jsonl"))
 }
 
 impl Ledger {

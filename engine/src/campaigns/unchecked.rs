@@ -11,6 +11,7 @@ use sim::observers::cut_off::{CutOff, CutOffKind};
 use crate::base::terminal::count;
 use crate::base::{files, format};
 use crate::campaigns::evidence::Evidence;
+use crate::stored::by_system::system_folder;
 use crate::stored::kmb::KmbFile;
 use crate::systems::{Engine, SystemEntry, WithData};
 
@@ -46,13 +47,15 @@ impl CutOffRuns {
 
     /// Where a data directory keeps one of the runs.
     pub fn file(&self, directory: &Path) -> PathBuf {
-        directory.join(FOLDER).join(format!("{}.kmb", &blake3::hash(self.key().as_bytes()).to_hex()[..12]))
+        system_folder(directory)
+            .join(FOLDER)
+            .join(format!("{}.kmb", &blake3::hash(self.key().as_bytes()).to_hex()[..12]))
     }
 
     /// Writes that file, in the place of an earlier one.
     pub fn save(&self, kmb: &KmbFile, directory: &Path) -> std::io::Result<PathBuf> {
         let (file, bytes) = (self.file(directory), kmb.encode().map_err(std::io::Error::other)?);
-        std::fs::create_dir_all(directory.join(FOLDER))?;
+        std::fs::create_dir_all(system_folder(directory).join(FOLDER))?;
         files::write_named(&file, &bytes).map(|()| file)
     }
 

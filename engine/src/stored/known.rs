@@ -21,6 +21,7 @@ use crate::base::{files, format, text};
 use crate::cases::cause::{Cause, Stepped};
 use crate::cases::{crash, endings};
 use crate::stored::built_in;
+use crate::stored::by_system::system_folder;
 use crate::stored::ignored::{self, line_of, today};
 use crate::stored::kmb::KmbFile;
 use crate::stored::named::{self, Named};
@@ -100,13 +101,13 @@ impl Entry {
     /// Where a data directory keeps a run that ends at this cause.
     pub fn file(&self, directory: &Path) -> PathBuf {
         let id = blake3::hash(self.to_string().as_bytes()).to_hex();
-        directory.join(FOLDER).join(format!("{}.kmb", &id[..12]))
+        system_folder(directory).join(FOLDER).join(format!("{}.kmb", &id[..12]))
     }
 
     /// Writes that file, in the place of an earlier one.
     pub fn save(&self, kmb: &KmbFile, directory: &Path) -> std::io::Result<PathBuf> {
         let (file, bytes) = (self.file(directory), kmb.encode().map_err(std::io::Error::other)?);
-        std::fs::create_dir_all(directory.join(FOLDER))?;
+        std::fs::create_dir_all(system_folder(directory).join(FOLDER))?;
         files::write_named(&file, &bytes).map(|()| file)
     }
 }

@@ -1,6 +1,7 @@
 //! The files that outlive a command: failure files, packed corpora, and lists of known and ignored violations.
 
 mod built_in;
+pub(crate) mod by_system;
 pub mod comparison;
 pub mod description;
 pub mod ignored;

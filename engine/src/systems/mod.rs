@@ -129,7 +129,9 @@ impl SystemEntry {
                 _ if name == system_file::SYSTEM => {
                     "it takes Linux on x86-64, and a build with the feature `servers`".into()
                 }
-                _ if system_file::is_one(name) => "only --system and VOPR_SYSTEM can name the file of a cluster".into(),
+                _ if system_file::is_one(name) => {
+                    "only --system, VOPR_SYSTEM and vopr.toml can name the file of a cluster".into()
+                }
                 Some(feature) => format!("this build lacks it; `cargo build --release --features {feature}` has it"),
                 None => suggestion(name, names.iter().copied(), &format!("there is {}", names.join(", "))),
             };

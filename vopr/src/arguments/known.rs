@@ -8,6 +8,8 @@ use engine::base::project::BUILT_IN;
 use engine::stored::known::Known;
 use engine::systems::SystemEntry;
 
+use crate::suites::share;
+
 /// The known causes at which a run ends without being a failure.
 #[derive(Args)]
 pub(crate) struct KnownArguments {
@@ -18,15 +20,20 @@ pub(crate) struct KnownArguments {
 }
 
 impl KnownArguments {
+    fn lists(&self) -> impl Iterator<Item = PathBuf> {
+        let of_suite = share::own().and_then(|share| share.known.clone());
+        of_suite.unwrap_or_else(|| self.known.iter().map(PathBuf::from).collect()).into_iter()
+    }
+
     /// The files. An empty name stands for none, so that a command can do without the one of `vopr.toml`.
     pub fn files(&self) -> Vec<PathBuf> {
-        self.known.iter().filter(|name| !name.is_empty() && *name != BUILT_IN).map(PathBuf::from).collect()
+        self.lists().filter(|name| !name.as_os_str().is_empty() && name.as_os_str() != BUILT_IN).collect()
     }
 
     /// All of them. A mistake or an expired entry is an error.
     pub fn resolve(&self, system: &SystemEntry) -> Result<Known, Error> {
         let mut lists = self.files();
-        lists.extend(self.known.iter().find(|name| *name == BUILT_IN).map(PathBuf::from));
+        lists.extend(self.lists().find(|name| name.as_os_str() == BUILT_IN));
         Known::read_all(system, &lists)
     }
 }

@@ -14,6 +14,7 @@ use engine::systems::{SystemEntry, default_system};
 use scenarios::Scenario;
 use serde_json::Value;
 
+use crate::suites::share;
 use crate::{defaults, spellings};
 
 pub(crate) mod known;
@@ -124,13 +125,16 @@ pub(crate) struct ScenarioArguments {
 impl ScenarioArguments {
     /// The selected scenarios as this system runs them, those from files last. An unknown name is an error.
     pub fn resolve(&self, system: &SystemEntry) -> Result<Vec<Scenario>, Error> {
-        let names: Vec<_> = self.scenarios.iter().map(|name| spellings::scenario(name)).collect();
-        let mut selection = match (self.scenarios.is_empty(), self.phase, self.files.is_empty()) {
-            (true, None, true) => targets::scenarios_of(system, &["all".to_string()], None)?,
-            (true, None, false) => Vec::new(),
-            _ => targets::scenarios_of(system, &names, self.phase)?,
+        let (names, phase, files) = match share::own() {
+            Some(share) => (&share.names, None, &share.scenario_files),
+            None => (&self.scenarios, self.phase, &self.files),
         };
-        for path in &self.files {
+        let mut names: Vec<_> = names.iter().map(|name| spellings::scenario(name)).collect();
+        if names.is_empty() && phase.is_none() && files.is_empty() {
+            names.push("all".into());
+        }
+        let mut selection = targets::scenarios_of(system, &names, phase)?;
+        for path in files {
             selection.push(targets::scenario_file(path)?);
         }
         Ok(selection.into_iter().map(|scenario| system.scenario(scenario)).collect())
@@ -231,8 +235,15 @@ pub(crate) struct OutputDirectory {
 impl OutputDirectory {
     /// Checks that findings can be written there, before hours of work.
     pub fn prepare(&self) -> Result<(), Error> {
-        files::prepare(&self.path, "choose another with --output-dir")?;
-        engine::__private::check_folder(&self.path)
+        let next = "choose another with --output-dir";
+        files::prepare(&self.path, next)?;
+        engine::__private::create_system_folder(&self.path)
+            .map_err(|error| Error::io("write to", &self.path, &error, next))
+    }
+
+    /// The folder with a corpus for each target of the tested system.
+    pub fn corpora(&self) -> PathBuf {
+        engine::__private::system_folder(&self.path).join("corpus")
     }
 }
 

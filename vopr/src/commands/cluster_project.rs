@@ -29,14 +29,20 @@ pub(crate) fn example(folder: &str, is_service: bool) -> Files {
     files.iter().map(|(name, content)| (within(folder, name), content.replace("\"python3 ", python))).collect()
 }
 
-/// The workflow for the cluster file in this folder, and its list of known causes.
+/// The workflow for the cluster file in this folder, its list of known causes, and `vopr.toml`.
 pub(crate) fn for_ci(folder: &str, origin: &Origin) -> Files {
     let (url, revision) = public_source(origin).unwrap_or_default();
     let workflow = include_str!("../../templates/server/workflow.yml")
         .replace("@FOLDER@", &within(folder, ""))
         .replace("@URL@", &string(url))
         .replace("@REVISION@", &string(revision));
-    vec![(within(folder, "known.toml"), NO_KNOWN.into()), (WORKFLOW.into(), workflow)]
+    let known = within(folder, "known.toml");
+    let project = format!(
+        "# Every command of vopr reads this file. Options and variables outrank it.\n\
+         system = \"{}\"\nknown = \"{known}\"\ndata-dir = \"failures\"\n",
+        within(folder, CLUSTER)
+    );
+    vec![("vopr.toml".into(), project), (known, NO_KNOWN.into()), (WORKFLOW.into(), workflow)]
 }
 
 fn public_source(origin: &Origin) -> Option<(&str, &str)> {
@@ -51,14 +57,14 @@ pub(crate) fn warning(origin: &Origin) -> Option<String> {
     public_source(origin).is_none().then(|| format!("for CI, write at the top of {WORKFLOW} where it gets vopr"))
 }
 
-/// The first two commands to run in the project.
-pub(crate) fn first_commands(folder: &str) -> [String; 2] {
+/// The first two commands to run in the project. `cluster` is its file, if `vopr.toml` may not name it.
+pub(crate) fn first_commands(cluster: Option<&str>) -> [String; 2] {
     // A relative path to this program does not work after `cd`.
     let whole = std::path::absolute(text::started_as()).ok().filter(|_| text::program().contains('/'));
-    let (program, file) =
-        (whole.map_or_else(text::program_name, |path| text::path_argument(&path)), within(folder, CLUSTER));
+    let program = whole.map_or_else(text::program_name, |path| text::path_argument(&path));
+    let system = cluster.map(|file| format!(" --system {file}")).unwrap_or_default();
     [
-        format!("{program} run --system {file} --scenario baseline --iterations 3"),
-        format!("{program} fuzz --system {file} --time 60s --stop-on-first"),
+        format!("{program} run{system} --scenario baseline --iterations 3"),
+        format!("{program} fuzz{system} --time 60s --stop-on-first"),
     ]
 }

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use crate::suites::Suites;
 use engine::__private::Recorded;
 use engine::base::error::Error;
 use engine::base::format;
@@ -43,5 +44,7 @@ pub(crate) fn kmb_files(paths: &[PathBuf]) -> Result<Vec<PathBuf>, Error> {
         files.sort();
         all.extend(files);
     }
+    let is_own = Suites::own_files()?;
+    all.retain(|file| is_own(file));
     Ok(all)
 }

@@ -175,7 +175,7 @@ fn new_cluster(common: &Common, folder: &Path, is_service: bool, origin: &Origin
     if let Some(note) = cluster_project::warning(origin) {
         terminal::tell(&format!("note: {note}"));
     }
-    let [run, fuzz] = cluster_project::first_commands(".");
+    let [run, fuzz] = cluster_project::first_commands(None);
     let commands = [format!("cd {}", text::path_argument(folder)), run, fuzz];
     let parts = if is_service { "service, its database and its test" } else { "server and its client" };
     let human = format!(

@@ -7,7 +7,7 @@ use serde::Serialize;
 use sim::Observation;
 
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
-use crate::subject::Checkout;
+use crate::suites::kimberlite::is_server_named;
 use engine::cases::seeds;
 use engine::search::explore::Exploration;
 use engine::systems::Engine;
@@ -47,8 +47,7 @@ struct Coverage {
 impl Keys {
     /// The keys for the reports of the selected scenarios; `None` if the system is not Kimberlite.
     pub fn of(exploration: &Exploration, selection: &[Scenario], reports: &[ScenarioReport]) -> Option<Keys> {
-        let is_its_server = Checkout::here().is_some_and(|checkout| checkout.is_server_named());
-        (is_its_server || exploration.system.name.starts_with("kimberlite")).then(|| {
+        (is_server_named() || exploration.system.name.starts_with("kimberlite")).then(|| {
             let mut violations = Vec::new();
             for report in reports {
                 let failed = report.failures.iter().map(|failure| Some(failure.seed.clone()));

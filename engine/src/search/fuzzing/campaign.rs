@@ -30,6 +30,7 @@ use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
 use crate::search::sharing::Sharing;
 use crate::search::targets::Target;
 use crate::search::tolerance::Tolerance;
+use crate::stored::by_system;
 use crate::stored::kmb::Kmb;
 use crate::stored::named;
 use crate::systems::SystemEntry;
@@ -280,7 +281,7 @@ impl Campaign {
 
     /// The log file to which libFuzzer in worker `number` writes its output.
     pub fn worker_log(&self, target: &Target, number: usize) -> PathBuf {
-        self.output_directory.join(format!("fuzz-{}-{number}.log", target.name))
+        by_system::system_folder(&self.output_directory).join(format!("fuzz-{}-{number}.log", target.name))
     }
 
     /// The findings of earlier campaigns in this directory with the same system and bugs, if their files still exist.
@@ -300,7 +301,8 @@ impl Campaign {
         let kmb = Kmb::read_stored(&file).ok()?;
         let same = kmb.case.system == self.system.name
             && kmb.system_version == self.system.version
-            && kmb.case.bugs == self.bugs;
+            && kmb.case.bugs == self.bugs
+            && !by_system::is_foreign(&file, &self.output_directory);
         let violation = kmb.expected.filter(|_| same)?;
         Some(Known { target: String::new(), rule: violation.broken(), file })
     }

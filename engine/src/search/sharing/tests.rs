@@ -361,7 +361,7 @@ fn log_of(name: &str, directory: &Path, lines: u64) -> ShortLog {
     let records = [Record::Started(Started::default())].into_iter().chain((1..=lines).map(progress));
     for (at, record) in (0..).zip(records) {
         let line = Line { at, campaign: Some(name.into()), record };
-        log.add(Counted { line, known: None, every: None, cut_off: Vec::new(), without_data: None }, &[]);
+        log.add(Counted::of(line), &[]);
     }
     log
 }

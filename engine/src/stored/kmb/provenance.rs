@@ -11,9 +11,8 @@ use serde::{Deserialize, Serialize};
 use sim::Case;
 use toml::{Table, Value};
 
-use crate::base::error::Error;
-use crate::base::{files, system_file, text};
-use crate::stored::kmb::{KmbFile, Notes, read_stored};
+use crate::base::{files, system_file};
+use crate::stored::kmb::{KmbFile, Notes};
 use crate::systems::SystemEntry;
 
 const NOTE: &str = "cluster";
@@ -23,8 +22,6 @@ const TABLE_BYTES_MAX: usize = 64 << 10;
 const VALUE_BYTES_MAX: usize = 400;
 /// A larger file is recorded by its length.
 const HASHED_BYTES_MAX: u64 = 1 << 30;
-/// So many failure files tell whose a folder is.
-const SAMPLED_FILES: usize = 50;
 
 type Texts = BTreeMap<String, String>;
 
@@ -33,8 +30,8 @@ type Texts = BTreeMap<String, String>;
 #[serde(default)]
 pub(crate) struct Provenance {
     /// The name of the cluster file, and its folder.
-    file: String,
-    folder: String,
+    pub(crate) file: String,
+    pub(crate) folder: String,
     processor: String,
     keys: Texts,
     /// The digests of the files that commands name, and of the other files that processes have read.
@@ -129,33 +126,6 @@ pub(crate) fn digest_of_cluster(system: &SystemEntry, case: &Case) -> Option<Str
 pub(crate) fn digest_of_build(system: &SystemEntry, bugs: &[String]) -> String {
     let program = std::env::current_exe().and_then(std::fs::metadata).ok().map(|it| (it.len(), it.modified().ok()));
     format!("{:.16}", blake3::hash(format!("{:?}", (system.name, bugs, program)).as_bytes()).to_hex())
-}
-
-/// Fails if a data directory has failures of another cluster file than that of this process.
-pub fn check_folder(directory: &Path) -> Result<(), Error> {
-    let Some(own) = system_file::named().and_then(|file| file.canonicalize().ok()) else { return Ok(()) };
-    let is_beside = directory.canonicalize().is_ok_and(|directory| directory.parent() == own.parent());
-    let paths = directory.read_dir().into_iter().flatten().filter_map(|entry| Some(entry.ok()?.path()));
-    let paths: BTreeSet<_> = paths.filter(|path| path.extension().is_some_and(|it| it == "kmb")).collect();
-    let recorded =
-        |path: &PathBuf| Provenance::in_notes(&KmbFile::decode_with_notes(&read_stored(path).ok()?).ok()?.1).ok()?;
-    for found in paths.iter().rev().take(SAMPLED_FILES).filter_map(recorded) {
-        let other = Path::new(&found.folder).join(&found.file);
-        // A cluster stays the same when its file is edited or renamed, and when its project is moved or copied.
-        let is_same = if other.file_name() == own.file_name() {
-            other == own || is_beside || !other.exists()
-        } else {
-            found.keys == keys_of(&own)
-        };
-        if !is_same {
-            return Err(Error::usage(format!(
-                "{} has failures of another cluster, {}; give each cluster its own --output-dir",
-                text::path(directory),
-                text::path(&other)
-            )));
-        }
-    }
-    Ok(())
 }
 
 fn bounded(entries: impl Iterator<Item = (String, String)>) -> Texts {

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use crate::commands::lock_file;
 use crate::commands::scaffold::Files;
+use crate::suites::kimberlite::{CLUSTER, TABLES};
 
 macro_rules! template {
     ($($part:literal),*) => {
@@ -61,9 +62,12 @@ pub(super) fn files() -> Files {
     others.into_iter().chain(sources).map(|(name, text)| (name.into(), text.into())).collect()
 }
 
-/// If the files have the server, their workflow gets its cache and its jobs.
+/// If the files have the server, `vopr.toml` gets the suites, and the workflow their cache and jobs.
 pub(super) fn with_jobs(mut files: Files) -> Files {
-    let has_server = files.iter().any(|(name, _)| name == "vopr/server/gate.toml");
+    let has_server = files.iter().any(|(name, _)| name == CLUSTER);
+    for (_, project) in files.iter_mut().filter(|(name, _)| has_server && name == "vopr.toml") {
+        project.push_str(TABLES);
+    }
     for (_, workflow) in files.iter_mut().filter(|(name, _)| has_server && name.ends_with("workflows/vopr.yml")) {
         let both = "workspaces: |\n            vopr\n            vopr/server\n";
         // An earlier commit without the server has nothing to compare it with.

@@ -26,7 +26,8 @@ pub(super) fn set_up(root: &Path, arguments: &Arguments) -> Result<Done, Error> 
         files.extend(cluster_project::example(folder, arguments.kind != Some(Kind::Server)));
         format!("{cluster} is a working example with a planted bug. Replace its commands with yours.")
     };
-    let mut done = Done { subject, next: cluster_project::first_commands(folder).into(), ..Done::default() };
+    let next = cluster_project::first_commands(root.join("vopr.toml").exists().then_some(&cluster)).into();
+    let mut done = Done { subject, next, ..Done::default() };
     done.write(root, files)?;
     done.notes.extend(cluster_project::warning(&origin).filter(|_| done.written.iter().any(|file| file == WORKFLOW)));
     Ok(done)

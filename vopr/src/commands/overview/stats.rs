@@ -65,6 +65,9 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     }
     let mut unchecked = UncheckedReport { without_data: data.without_data().to_vec(), ..UncheckedReport::default() };
     data.cut_off().for_each(|(target, runs)| unchecked.add(target, runs, Some(&directory), None));
+    if (arguments.sites || arguments.functions) && directory.join("systems").is_dir() {
+        terminal::tell("note: sites and functions are shown for one system of this directory; --system chooses it");
+    }
     let (ledgers, programs) = (Ledger::all(&directory, &data), ProgramReach::read(&directory));
     match common.format {
         Format::Human => terminal::print(&human(arguments, &data, (&unchecked, &ledgers, &programs), copy))?,

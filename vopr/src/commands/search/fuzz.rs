@@ -155,10 +155,10 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     }
     arguments.output_directory.prepare()?;
     arguments.reports.prepare()?;
-    let output_directory = arguments.output_directory.path;
+    let output_directory = arguments.output_directory.path.clone();
     let corpus = arguments.corpus.unwrap_or_else(|| match &targets[..] {
-        [target] => output_directory.join("corpus").join(&target.name),
-        _ => output_directory.join("corpus"),
+        [target] => arguments.output_directory.corpora().join(&target.name),
+        _ => arguments.output_directory.corpora(),
     });
     let campaign = Campaign {
         name: arguments.campaign.unwrap_or_else(campaign_log::fresh_name),

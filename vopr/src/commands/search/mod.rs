@@ -6,7 +6,6 @@ mod bench_canaries;
 pub(crate) mod bench_trial;
 pub(crate) mod corpus;
 pub(crate) mod digests;
-mod elsewhere;
 pub(crate) mod fuzz;
 pub(crate) mod matrix;
 pub(crate) mod regress;

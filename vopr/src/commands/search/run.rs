@@ -12,7 +12,6 @@ use crate::arguments::limits::LimitArguments;
 use crate::arguments::{
     Common, Format, IgnoreArguments, OutputDirectory, ScenarioArguments, SystemArguments, stop_at_interrupt,
 };
-use crate::commands::search::elsewhere;
 use crate::reports::ReportArguments;
 use crate::reports::kimberlite::Keys;
 use crate::reports::results::Results;
@@ -20,7 +19,7 @@ use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, Scena
 use engine::__private::Check;
 use engine::analysis::minimize;
 use engine::base::error::Error;
-use engine::base::terminal::{Progress, grouped, tell};
+use engine::base::terminal::{Progress, grouped};
 use engine::base::text;
 use engine::campaigns::unchecked::Example;
 use engine::cases::cause::Cause;
@@ -86,7 +85,7 @@ pub(crate) struct Arguments {
     limits: LimitArguments,
     #[command(flatten)]
     system: SystemArguments,
-    /// Exit with 0 if the scenarios run only on another system of Kimberlite. A command line without a command has this,
+    /// Exit with 0 if the scenarios need a server of Kimberlite that is missing. A command line without a command has this,
     /// since their justfile runs the scenarios one by one and stops at the first other exit code
     #[arg(long, hide = true)]
     skip_elsewhere: bool,
@@ -186,10 +185,8 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         stop.load(Ordering::Relaxed),
         directory.map(|directory| &*directory.path),
     );
-    if let Some(commands) = elsewhere::commands(system, &selection, exploration.iterations) {
-        tell(&commands.join("\n"));
-        results.check =
-            Check::all(arguments.skip_elsewhere.then_some(Check::Excused).into_iter().chain([results.check]));
+    if arguments.skip_elsewhere && crate::suites::share::own().is_some_and(|share| share.is_missing) {
+        results.check = Check::Excused;
     }
     if common.format == Format::Json {
         results.kimberlite = Keys::of(&exploration, &selection, &scenarios);

@@ -47,7 +47,12 @@ impl Campaigns {
         if let Some(target) = self.running() {
             return Err(Error::usage(format!("a campaign of {target} is running; stop it first")));
         }
-        let arguments = ["fuzz", &target, "--stop-at-eof", "--time", &format!("{minutes}m")].map(String::from);
+        let mut arguments =
+            ["fuzz", &target, "--stop-at-eof", "--time", &format!("{minutes}m")].map(String::from).to_vec();
+        // The campaign finds the project's system by itself, and checks that this program has its code.
+        let of_project = project::Project::find()?.and_then(|project| project.system);
+        let other = project::named_system().filter(|name| Some(*name) != of_project.as_deref());
+        arguments.extend(other.map(|name| format!("--system={name}")));
         let child = Campaign::start(&arguments, &self.directory)
             .map_err(|error| Error::Io(format!("cannot start a campaign: {error}; try again")))?;
         *self.running.lock().unwrap_or_else(PoisonError::into_inner) = Some((target, child));

@@ -33,6 +33,8 @@ pub(super) fn of(arguments: &Arguments) -> Result<Vec<Source>, Error> {
             sources.extend(kmb_files(std::slice::from_ref(path))?.into_iter().map(Source::Kmb));
         }
     }
+    let is_own = crate::suites::Suites::own_files()?;
+    sources.retain(|source| !source.is_raw() || is_own(source.path()));
     let (has_raw, has_kmb) = (sources.iter().any(Source::is_raw), !sources.iter().all(Source::is_raw));
     let wrong = match () {
         () if sources.is_empty() => "there is no input to replay; check the path",

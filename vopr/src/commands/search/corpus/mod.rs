@@ -156,7 +156,7 @@ impl Place {
         let name = self.path().map_or_else(|| self.target.to_string_lossy().into_owned(), |(_, name)| name);
         let target = Target::find(system, &name, None)?;
         let folder = self.corpus.clone();
-        let folder = folder.unwrap_or_else(|| self.output_directory.path.join("corpus").join(&target.name));
+        let folder = folder.unwrap_or_else(|| self.output_directory.corpora().join(&target.name));
         Ok(Resolved { target, bugs, folder, known: self.known.resolve(system)? })
     }
 }
@@ -184,6 +184,10 @@ fn import(common: &Common, arguments: &Import) -> Result<(), Error> {
         return Err(Error::usage("nothing to import; name inputs, .kmb files or folders, or --baselines"));
     }
     prepare(&folder, "choose another with --corpus")?;
+    if arguments.place.corpus.is_none() {
+        arguments.place.output_directory.prepare()?;
+    }
+    let is_own = crate::suites::Suites::own_files()?;
     let (mut added, mut known, mut left_out, mut inexact) = (0, 0, 0, 0);
     let mut count = |new: bool| *(if new { &mut added } else { &mut known }) += 1;
     if arguments.baselines {
@@ -195,7 +199,7 @@ fn import(common: &Common, arguments: &Import) -> Result<(), Error> {
     // libFuzzer names inputs by another hash, so a name does not tell whether an input is there.
     let mut there: BTreeSet<Vec<u8>> =
         corpus::read(std::slice::from_ref(&folder))?.inputs.into_iter().map(|it| it.bytes).collect();
-    for Input { path, bytes } in read(&from)? {
+    for Input { path, bytes } in read(&from)?.into_iter().filter(|input| is_own(&input.path)) {
         if path.extension().is_none_or(|extension| extension != "kmb") {
             let (bytes, lost) = match arguments.release.written_by {
                 Some(release) => target.migrated(release, &bytes)?,

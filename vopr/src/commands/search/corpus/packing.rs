@@ -59,7 +59,7 @@ impl Pack {
             return Ok((self.from.clone(), target));
         }
         let named = find(&self.from.to_string_lossy())?;
-        let folder = self.output_directory.path.join("corpus").join(&named.name);
+        let folder = self.output_directory.corpora().join(&named.name);
         Ok((folder, target.or(Some(named))))
     }
 }

@@ -142,7 +142,7 @@ fn corpora(system: &'static SystemEntry, arguments: &Arguments) -> Result<Vec<Co
     if let Some(folder) = &arguments.corpus {
         folder.read_dir().map_err(|error| Error::io("read", folder, &error, "check the path"))?;
     }
-    let folder = arguments.corpus.clone().unwrap_or_else(|| arguments.output_directory.path.join("corpus"));
+    let folder = arguments.corpus.clone().unwrap_or_else(|| arguments.output_directory.corpora());
     let mut corpora = Vec::new();
     for target in Target::several(system, &["all".to_string(), arguments.target.clone()])? {
         let mut paths = vec![folder.join(&target.name)];

@@ -1,0 +1,110 @@
+//! Keeps the results of several systems apart in one data directory.
+//!
+//! Failure files and campaigns name their systems, so all share the directory and its log. Corpora, tables and examples
+//! do not. Those of the first system are in the directory itself, and those of any other in a folder below `systems/`.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::{files, system_file};
+use crate::stored::kmb::provenance::Provenance;
+use crate::stored::kmb::{KmbFile, read_stored};
+
+/// Names the first system.
+const FIRST: &str = "system.json";
+pub(crate) const LOG: &str = "campaign.jsonl";
+
+/// The system that a result belongs to. It is only ever compared.
+#[derive(Serialize, Deserialize)]
+pub struct Owner {
+    /// Its name.
+    pub system: String,
+    /// Its cluster file, absolute or from the parent of the data directory. Earlier releases did not record it.
+    pub cluster: Option<String>,
+    /// A failure file has an absolute path even for a cluster of the project, which may have been copied since.
+    #[serde(skip)]
+    is_of_file: bool,
+}
+
+impl Owner {
+    pub(crate) fn new(system: String, cluster: Option<String>) -> Owner {
+        Owner { system, cluster, is_of_file: false }
+    }
+
+    /// That of a failure file, if it is a regular file that can be read.
+    pub fn of_failure(file: &Path) -> Option<Owner> {
+        let (kmb, notes) = KmbFile::decode_with_notes(&read_stored(file).ok()?).ok()?;
+        let cluster = Provenance::in_notes(&notes).ok()?.map(|it| format!("{}/{}", it.folder, it.file));
+        Some(Owner { system: kmb.kmb.case.system, cluster, is_of_file: true })
+    }
+
+    /// The system that this process tests.
+    pub(crate) fn tested(directory: &Path) -> Option<Owner> {
+        let system = system_file::tested()?;
+        let file = system_file::named().filter(|_| system == system_file::SYSTEM).map(|it| whole(&it));
+        let cluster = file.map(|it| it.strip_prefix(parent(directory)).unwrap_or(&it).to_string_lossy().into());
+        Some(Owner::new(system, cluster))
+    }
+
+    /// Whether this process tests it. A cluster stays the same when its file is edited, or its project moved or copied.
+    pub(crate) fn is_tested(&self, directory: &Path) -> bool {
+        if system_file::tested().is_some_and(|system| system != self.system) {
+            return false;
+        }
+        let Some((recorded, own)) = self.cluster.as_ref().zip(system_file::named()) else { return true };
+        let (root, own) = (parent(directory), whole(&own));
+        let other = root.join(recorded);
+        let has_moved = match own.strip_prefix(&root) {
+            Ok(tail) if self.is_of_file && !other.starts_with(&root) => other.ends_with(tail),
+            _ => !other.exists() && other.file_name() == own.file_name(),
+        };
+        other == own || has_moved
+    }
+
+    /// The first system of a directory. Earlier releases have left the tables of their last campaign.
+    pub(crate) fn first(directory: &Path) -> Option<Owner> {
+        let last_in = |file| files::json_lines::<Owner>(&directory.join(file)).ok()?.last();
+        last_in(FIRST).or_else(|| {
+            let last = last_in(LOG)?;
+            let paths = directory.read_dir().ok()?.filter_map(|entry| Some(entry.ok()?.path()));
+            let newest = paths.filter(|path| path.extension().is_some_and(|it| it == "kmb")).max();
+            newest.and_then(|file| Owner::of_failure(&file)).filter(|it| it.system == last.system).or(Some(last))
+        })
+    }
+}
+
+fn whole(path: &Path) -> PathBuf {
+    path.canonicalize().unwrap_or_else(|_| path.into())
+}
+
+fn parent(directory: &Path) -> PathBuf {
+    whole(directory).with_file_name("")
+}
+
+/// Whether a failure file in a data directory is of another system than the tested one.
+pub(crate) fn is_foreign(file: &Path, directory: &Path) -> bool {
+    Owner::of_failure(file).is_some_and(|owner| !owner.is_tested(directory))
+}
+
+/// The folder for the corpora, the tables and the examples of the tested system.
+pub fn system_folder(directory: &Path) -> PathBuf {
+    let is_further = |_: &Owner| Owner::first(directory).is_some_and(|first| !first.is_tested(directory));
+    let Some(Owner { system, cluster, .. }) = Owner::tested(directory).filter(is_further) else {
+        return directory.into();
+    };
+    directory.join("systems").join(cluster.map_or(system, |file| {
+        let stem = Path::new(&file).file_stem().unwrap_or_default().display();
+        format!("{stem}-{:.8}", blake3::hash(file.as_bytes()).to_hex())
+    }))
+}
+
+/// Creates that folder, in a directory that exists.
+pub fn create_system_folder(directory: &Path) -> io::Result<()> {
+    let other = Owner::first(directory).filter(|first| !first.is_tested(directory));
+    if let Some(first) = other.or_else(|| Owner::tested(directory)) {
+        files::write_absent(&directory.join(FIRST), &serde_json::to_vec(&first)?)?;
+    }
+    std::fs::create_dir_all(system_folder(directory))
+}

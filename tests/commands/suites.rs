@@ -1,0 +1,201 @@
+//! Projects with several systems: `[[suite]]` tables, and results that are kept by system.
+
+use std::fs;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use predicates::str::contains;
+use serde_json::Value;
+
+use super::projects::write;
+use crate::support::{directory, json, json_either_way, kmb_files, stdout, vopr, wait_until};
+
+const TABLES: &str = "data-dir = 'failures'
+[[suite]]\nname = 'library'\nsystem = 'vsr'\nscenarios = ['baseline', 'clock_drift']
+[[suite]]\nname = 'a'\nsystem = 'a/cluster.toml'\nknown = 'a/known.toml'\nruns = '10%'\nbuild = 'echo noise; touch built'
+[[suite]]\nname = 'b'\nsystem = 'b/cluster.toml'\nknown = 'b/known.toml'\nruns = '10%'\nscenarios = ['kill']\n";
+
+/// A node that does not survive a restart.
+fn cluster(name: &str) -> String {
+    format!("nodes = 1\nnode = 'mkdir once; echo vopr always $(($? == 0)) {name} starts once; exec sleep 9999'\n")
+        + "driver = 'sleep 9999'\n"
+}
+
+fn project() -> tempfile::TempDir {
+    let here = directory();
+    write(here.path(), "vopr.toml", TABLES);
+    for (folder, name) in [("a", "apple"), ("b", "berry")] {
+        write(here.path(), &format!("{folder}/cluster.toml"), &cluster(name));
+        write(here.path(), &format!("{folder}/known.toml"), "");
+    }
+    here
+}
+
+/// The documents of all suites.
+fn documents(top: &Value) -> Vec<&Value> {
+    [top].into_iter().chain(top["others"].as_array().into_iter().flatten()).collect()
+}
+
+/// The system and the runs of the first scenario, for each suite.
+fn runs(top: &Value) -> Vec<String> {
+    let of = |it: &&Value| format!("{} {}", it["system"].as_str().expect("a name"), it["scenarios"][0]["runs"]);
+    documents(top).iter().map(of).collect()
+}
+
+fn read(root: &Path, file: &str) -> String {
+    fs::read_to_string(root.join(file)).expect(file)
+}
+
+#[test]
+fn a_scenario_runs_on_its_suites_with_their_own_runs_and_reports() {
+    let here = project();
+    let below = here.path().join("b");
+    assert_eq!(runs(&json(&mut vopr(&below, "run --scenario clock-drift -n 2 -s 1 --json"), 0)), ["vsr 2"]);
+    assert!(!here.path().join("built").exists());
+    let both = json(&mut vopr(&below, "run --scenario baseline -n 11 -s 1 --json --junit-output j.xml"), 0);
+    assert_eq!(runs(&both), ["vsr 11", "servers 2"]);
+    assert!(["built", "b/j.xml", "b/j.a.xml"].iter().all(|file| here.path().join(file).exists()));
+    write(here.path(), "vopr.toml", &TABLES.replace("touch built", "false"));
+    vopr(&below, "run --scenario baseline -n 1").assert().code(2).stderr(contains("the suite a cannot be built"));
+}
+
+#[test]
+fn each_failure_file_gets_its_suite_also_in_another_copy_of_the_project() {
+    let (there, here) = (project(), project());
+    let run = "run --scenario kill -n 1 --seed 1 --save-failures --no-minimize";
+    vopr(there.path(), run).assert().code(1).stderr(contains("exit codes: a 1, b 1"));
+    fs::rename(there.path().join("failures"), here.path().join("failures")).expect("moved");
+    let here = here.path();
+    let replayed = json(&mut vopr(here, "repro failures --json"), 1);
+    assert_eq!(replayed.to_string().matches("\"same_violation").count(), 2, "{replayed}");
+    stdout(&mut vopr(here, "known add failures --reason planted"), 0);
+    for (folder, own, other) in [("a", "apple", "berry"), ("b", "berry", "apple")] {
+        let stats = stdout(&mut vopr(here, &format!("stats --system {folder}/cluster.toml")), 0);
+        for text in [stats, read(here, &format!("{folder}/known.toml"))] {
+            assert!(text.contains(own) && !text.contains(other), "{text}");
+        }
+    }
+    // A suite keeps its own list.
+    stdout(&mut vopr(here, &format!("{run} --known a/known.toml")), 0);
+    assert_eq!(kmb_files(&here.join("failures/known")).len(), 1);
+    // The cluster that a file records is still there, but it is not the project's.
+    write(here, "vopr.toml", "system = 'other.toml'");
+    write(here, "other.toml", &cluster("cherry"));
+    let file = &kmb_files(&here.join("failures"))[0];
+    vopr(here, "explain").arg(file).assert().code(2).stderr(contains("name the file of its cluster"));
+}
+
+#[test]
+fn a_campaign_divides_its_budget_and_keeps_results_by_system() {
+    let here = project();
+    vopr(here.path(), "fuzz --runs 2").assert().code(2).stderr(contains("3 suites need 3 runs"));
+    let all = json_either_way(&mut vopr(here.path(), "fuzz --runs 15 --seed 1 --no-minimize --json"));
+    let mut runs: Vec<_> = documents(&all).iter().filter_map(|it| it["runs"].as_u64()).collect();
+    runs.sort_unstable();
+    assert_eq!(runs, [2, 2, 11]);
+    assert_eq!(here.path().join("failures/systems").read_dir().expect("a folder").count(), 2);
+    for (option, start) in [("", "3 campaigns: 15 "), ("--system b/cluster.toml", "1 campaign: 2 ")] {
+        let text = stdout(&mut vopr(here.path(), &format!("stats {option}")), 0);
+        assert!(text.starts_with(start), "{text}");
+    }
+}
+
+#[test]
+fn a_campaign_without_a_budget_reaches_every_suite_and_ends_at_a_signal() {
+    let here = project();
+    let mut fuzz = Command::new(env!("CARGO_BIN_EXE_vopr"));
+    fuzz.args(["fuzz", "--json", "--no-seeds"]).current_dir(&here).stdout(Stdio::piped());
+    let child = fuzz.spawn().expect("it starts");
+    let log = || fs::read_to_string(here.path().join("failures/campaign.jsonl")).unwrap_or_default();
+    wait_until(|| log().matches("\"started\"").count() == 3);
+    Command::new("sh").args(["-c", &format!("kill {}", child.id())]).status().expect("a signal");
+    let all = serde_json::from_slice(&child.wait_with_output().expect("an end").stdout).expect("JSON");
+    assert_eq!((documents(&all).len(), log().matches("\"ended\"").count()), (3, 3));
+}
+
+#[test]
+fn regress_compares_a_cluster_only_with_that_of_another_checkout() {
+    let (here, earlier, program) = (project(), project(), env!("CARGO_BIN_EXE_vopr"));
+    let regress = || vopr(here.path(), "regress --scenario baseline --iterations 1 --runs 0 --inputs 0 --before");
+    regress().arg(program).assert().code(2).stderr(contains("no server of its own")).stderr(contains("library 0, a 2"));
+    write(here.path(), "script", &format!("#!/bin/sh\ncd '{}' && exec '{program}' \"$@\"", earlier.path().display()));
+    Command::new("install").args(["script", "before"]).current_dir(&here).status().expect("a copy");
+    regress().arg("./before").assert().code(0).stderr(contains("library 0, a 0"));
+    assert!(earlier.path().join("built").exists());
+}
+
+#[test]
+fn a_mistake_in_a_table_is_named_with_its_line() {
+    let here = project();
+    for (right, wrong, message) in [
+        ("build", "biuld", "line 11: there is no key `biuld`; did you mean `build`?"),
+        ("'10%'", "10", "line 10: `runs` needs a share"),
+        ("name = 'a'", "", "line 6: a suite needs a `name`"),
+        ("name = 'b'", "name = 'a'", "line 12: an earlier suite has the same name"),
+        ("'kill'", "'kil'", "line 12: unknown scenario `kil`"),
+        ("'kill'", "", "line 12: this suite runs no scenario"),
+        ("'vsr'", "'vrs'", "line 2: unknown system `vrs`"),
+        ("data-dir", "system", "line 2: the first suite needs the same `system`"),
+    ] {
+        write(here.path(), "vopr.toml", &TABLES.replace(right, wrong));
+        vopr(here.path(), "run -n 1").assert().code(2).stdout("").stderr(contains(format!("vopr.toml: {message}")));
+    }
+}
+
+#[test]
+fn a_new_project_tests_its_own_system_whose_results_no_other_touches() {
+    let here = directory();
+    stdout(&mut vopr(here.path(), "new shop --kind service"), 0);
+    let shop = &here.path().join("shop");
+    write(shop, "cluster.toml", &cluster("apple"));
+    let fuzz = |option| vopr(shop, &format!("fuzz --runs 3 --seed 1 --no-minimize --json {option}"));
+    assert_eq!(json_either_way(&mut fuzz(""))["system"], "servers");
+    let results = || {
+        let stats = stdout(&mut vopr(shop, "stats --invariants --sites --system cluster.toml"), 0);
+        let inputs = shop.join("failures/corpus/swarm").read_dir().expect("a corpus").count();
+        (stats, inputs, read(shop, "failures/pairs-swarm.jsonl"))
+    };
+    let before = results();
+    // As an earlier release has left it.
+    for file in ["vopr.toml", "failures/system.json"] {
+        fs::remove_file(shop.join(file)).expect(file);
+    }
+    fuzz("").assert().code(2).stderr(contains("name cluster.toml with --system"));
+    fuzz("--system vsr").assert().code(0);
+    assert_eq!(results(), before);
+}
+
+#[test]
+fn the_help_of_a_command_has_the_option_for_the_system() {
+    for command in ["explain", "minimize", "stats", "known add"] {
+        vopr(directory().path(), &format!("{command} --help")).assert().stdout(contains("--system <"));
+    }
+}
+
+#[cfg(feature = "kimberlite")]
+#[test]
+fn a_checkout_of_an_earlier_release_has_the_four_suites() {
+    let root = directory();
+    let here = root.path();
+    write(here, "vopr.toml", "system = 'kimberlite'\nknown = 'built-in'");
+    write(here, "vopr/server/gate.toml", &cluster("apple"));
+    write(here, "vopr/server/tenants.toml", "name = 'tenants'\ndescription = 'd'");
+    std::os::unix::fs::symlink("/bin/true", here.join("cargo")).expect("a link");
+    let vopr = |line| {
+        let mut command = vopr(here, line);
+        command.env("PATH", format!("{}:/usr/bin:/bin", here.display()));
+        command
+    };
+    let tenants = json(&mut vopr("--scenario multi-tenant -n 2 -s 1 --json"), 0);
+    assert_eq!(runs(&tenants), ["kimberlite+kernel 2", "servers 1"]);
+    assert_eq!(tenants["others"][0]["scenarios"][0]["name"], "tenants");
+    assert_eq!(tenants["others"][0]["result"], "NoViolation");
+    assert!(stdout(&mut vopr("worker-server"), 0).ends_with("/vopr/server/gate.toml"));
+    let all = json_either_way(&mut vopr("run -n 1 -s 1 --json"));
+    for (system, count) in [("kimberlite", 35), ("kimberlite+kernel", 4), ("kimberlite+parts", 7), ("servers", 9)] {
+        let own = documents(&all).into_iter().find(|it| it["system"] == system).expect(system);
+        let scenarios = own["scenarios"].as_array().expect("a list");
+        assert_eq!(scenarios.len(), count, "{system}");
+        assert!(system == "servers" || scenarios.iter().all(|it| it["runs"] == 1), "{system}");
+    }
+}

@@ -1,0 +1,145 @@
+//! Divides the scenarios, the targets or the failure files of a command among suites.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+use std::time::Duration;
+
+use scenarios::Scenario;
+
+use crate::commands::named_files::kmb_files;
+use crate::line::Line;
+use crate::spellings;
+use crate::suites::Suites;
+use crate::suites::share::Share;
+use engine::__private::Suite;
+use engine::base::error::Error;
+use engine::base::system_file;
+use engine::search::targets::{self, Target};
+use engine::systems::{SystemEntry, default_system};
+
+/// The names of scenarios or targets, by the place of their suite.
+pub(super) type Work = BTreeMap<Option<usize>, BTreeSet<String>>;
+
+pub(super) fn by_files(line: &Line, suites: &Suites) -> Work {
+    let named = ["file", "files", "from", "failures"].iter().flat_map(|id| line.values(id)).map(PathBuf::from);
+    let files = named.flat_map(|path| kmb_files(std::slice::from_ref(&path)).unwrap_or(vec![path]));
+    files.map(|file| (suites.of_file(&file), BTreeSet::new())).collect()
+}
+
+/// A suite with its system, unless that is a cluster: only the suite's own process can read its file.
+struct Candidate<'a> {
+    suite: &'a Suite,
+    library: Option<&'static SystemEntry>,
+}
+
+impl Candidate<'_> {
+    fn applies(&self, name: &str) -> bool {
+        match self.library {
+            Some(system) => Target::find(system, name, None).is_ok(),
+            None => name == "baseline" || Scenario::neutral().any(|it| it.name == name),
+        }
+    }
+
+    /// The suites with the highest claim to a scenario or a target run it.
+    fn claim(&self, name: &String) -> u8 {
+        match &self.suite.scenarios {
+            _ if name == scenarios::swarm::NAME => 3,
+            Some(names) if names.contains(name) => 3,
+            _ if self.suite.extra.contains(name) => 2,
+            // Its report says why it does not apply.
+            None if !self.applies(name) && name != "combined" && name != "all" => 1,
+            None => 3,
+            Some(_) => 0,
+        }
+    }
+
+    /// What `all` means for it.
+    fn all(&self, suites: &[Suite]) -> Result<Vec<String>, Error> {
+        let mut names = self.suite.scenarios.clone().unwrap_or_else(|| vec!["all".into()]);
+        if let (None, Some(system)) = (&self.suite.scenarios, self.library) {
+            let is_listed = |name| suites.iter().flat_map(|it| it.scenarios.iter().flatten()).any(|it| it == name);
+            let all = targets::scenarios_of(system, &names, None)?.into_iter().map(|it| it.name);
+            let (others, own): (Vec<_>, Vec<_>) = all.partition(|name| is_listed(*name) && !self.applies(name));
+            if !others.is_empty() {
+                names = own.into_iter().map(String::from).collect();
+            }
+        }
+        Ok([&names[..], &self.suite.extra].concat())
+    }
+}
+
+/// With `prefers_first`, another suite gets only what the user has named and the first cannot run.
+pub(super) fn by_names(line: &Line, suites: &[Suite], prefers_first: bool) -> Result<Work, Error> {
+    let mut candidates = Vec::new();
+    for suite in suites {
+        let library = (!system_file::is_one(&suite.system)).then(|| SystemEntry::find(&suite.system)).transpose();
+        let library = library.map_err(|error| Error::usage(format!("{}: {error}", suite.place)))?;
+        candidates.push(Candidate { suite, library });
+    }
+    let (mut work, first) = (Work::new(), &candidates[0]);
+    let typed = |id| line.values(id).iter().map(|name| name.to_string_lossy().into_owned()).collect::<Vec<_>>();
+    let names = if line.is(&["fuzz"]) {
+        let id = ["scenario", "target", "targets"].into_iter().find(|id| line.has(id));
+        id.map_or_else(|| vec![scenarios::swarm::NAME.into()], typed)
+    } else {
+        let mut names: Vec<_> = typed("scenarios").iter().map(|name| spellings::scenario(name)).collect();
+        if names.is_empty() && !line.has("phase") || names.iter().any(|name| name == "all") {
+            for (place, candidate) in candidates.iter().enumerate().filter(|_| !prefers_first) {
+                work.insert(Some(place), candidate.all(suites)?.into_iter().collect());
+            }
+            names.retain(|name| name != "all" && !prefers_first);
+        }
+        targets::scenarios_of(default_system(), &names, line.get("phase"))?.iter().map(|it| it.name.into()).collect()
+    };
+    let is_for_first = line.has("phase") && names.iter().any(|name| first.applies(name));
+    for name in &names {
+        let best = candidates.iter().map(|it| it.claim(name)).max().filter(|best| *best > 0);
+        let best = best.filter(|_| !(prefers_first && (is_for_first || first.applies(name))));
+        for (place, candidate) in candidates.iter().enumerate() {
+            if best.map_or(place == 0, |best| candidate.claim(name) == best) {
+                work.entry(Some(place)).or_default().insert(name.clone());
+            }
+        }
+    }
+    Ok(work)
+}
+
+/// Gives each suite its work, and its part of the runs and of the time.
+pub(super) fn shares(line: &Line, suites: &[Suite], work: Work) -> Result<Vec<Share>, Error> {
+    let (count, mut shares) = (work.len() as u64, Vec::new());
+    let unknown = Suite { name: "other".into(), system: system_file::SYSTEM.into(), ..Suite::default() };
+    let suite = |place: Option<usize>| place.map_or(&unknown, |place| &suites[place]);
+    // The runs of a campaign are a total. Each suite gets one, and its part of the rest.
+    let too_few = || Error::usage(format!("--runs: {count} suites need {count} runs; or choose one with --system"));
+    let budget = line.get::<u64>("runs").filter(|_| line.is(&["fuzz"]));
+    let mut runs_left = budget.map(|runs| runs.checked_sub(count).ok_or_else(too_few)).transpose()?;
+    let mut percent_left: u64 = work.keys().map(|place| suite(*place).percent).sum();
+    for (place, names) in work {
+        let suite = suite(place);
+        let part = |runs: u64, whole: u64| (u128::from(runs) * u128::from(suite.percent)).div_ceil(whole.into()) as u64;
+        let scaled = |id| line.get(id).filter(|_| count > 1).map(|runs| part(runs, 100));
+        let mut runs = scaled("runs");
+        if let Some(left) = &mut runs_left {
+            let own = part(*left, percent_left);
+            *left -= own;
+            percent_left -= suite.percent;
+            runs = Some(1 + own);
+        }
+        // A campaign takes one file, or any number of names.
+        let file = |name: &String| suite.files.get(name).filter(|_| !line.has("targets")).cloned();
+        shares.push(Share {
+            command: line.name.clone(),
+            place,
+            name: suite.name.clone(),
+            system: suite.system.clone(),
+            is_divided: count > 1,
+            scenario_files: names.iter().filter_map(file).collect(),
+            names: names.into_iter().filter(|name| file(name).is_none()).collect(),
+            iterations: scaled("iterations"),
+            runs,
+            time: line.get::<Duration>("time").map(|time| time / count as u32),
+            ..Share::default()
+        });
+    }
+    Ok(shares)
+}

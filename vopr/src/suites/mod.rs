@@ -1,0 +1,98 @@
+//! The systems of a project: its `[[suite]]` tables, or else its one system.
+
+pub(crate) mod build;
+pub(crate) mod kimberlite;
+pub(crate) mod share;
+
+use std::path::{Path, PathBuf};
+
+use engine::__private::{Owner, Suite, suites_of};
+use engine::base::error::Error;
+use engine::base::project::Project;
+use engine::base::system_file;
+use engine::search::targets;
+use engine::systems::default_system;
+
+pub(crate) struct Suites {
+    pub project: Project,
+    /// The first is for commands that are about one system.
+    pub all: Vec<Suite>,
+    pub has_tables: bool,
+}
+
+impl Suites {
+    pub fn here() -> Result<Suites, Error> {
+        Suites::of(Project::find()?.unwrap_or_default())
+    }
+
+    fn of(project: Project) -> Result<Suites, Error> {
+        let mut all = suites_of(&project);
+        if all.is_empty() {
+            all = kimberlite::of_earlier_checkout(&project)?;
+        }
+        for suite in &all {
+            for name in suite.scenarios.iter().flatten().chain(&suite.extra).chain(suite.files.keys()) {
+                targets::scenario(name).map_err(|error| Error::usage(format!("{}: {error}", suite.place)))?;
+            }
+        }
+        let has_tables = !all.is_empty();
+        if !has_tables {
+            let system = project.system.clone().unwrap_or_else(|| default_system().name.into());
+            all.push(Suite { name: system.clone(), system, ..Suite::default() });
+        }
+        Ok(Suites { project, all, has_tables })
+    }
+
+    /// The suite of a system of this process.
+    pub fn of_system(&self, system: &str) -> Option<&Suite> {
+        let cluster = system_file::named().filter(|_| system == system_file::SYSTEM);
+        let is_cluster = |suite: &Suite| cluster.as_ref().is_some_and(|it| is_same_file(it, suite.system.as_ref()));
+        self.all.iter().find(|suite| suite.system == system || is_cluster(suite))
+    }
+
+    /// The lists of a system's known causes. Those of another system would hide its bugs.
+    pub fn known(&self, system: &str) -> &[PathBuf] {
+        let (first, suite) = (&self.all[0], self.of_system(system));
+        let has_projects = suite == Some(first) || (&*first.system, system) == (kimberlite::SYSTEM, kimberlite::KERNEL);
+        suite.and_then(|it| it.known.as_deref()).unwrap_or(if has_projects { &self.project.known } else { &[] })
+    }
+
+    /// The place of the suite that gets a file. `None` for a failure of servers that fits no cluster of the project, or
+    /// two alike. The file only chooses among the project's own systems.
+    pub fn of_file(&self, file: &Path) -> Option<usize> {
+        // A pipe can be read only once.
+        let Some(owner) = file.canonicalize().ok().filter(|it| it.is_file()).and_then(|it| Owner::of_failure(&it))
+        else {
+            return Some(0);
+        };
+        if owner.system != system_file::SYSTEM {
+            return self.all.iter().position(|suite| suite.system == owner.system).or(Some(0));
+        }
+        // The project may have been in another folder, so paths are compared from their ends.
+        let likeness = |suite: &Suite| {
+            let own = Path::new(&suite.system).canonicalize().ok().filter(|_| system_file::is_one(&suite.system))?;
+            let Some(recorded) = &owner.cluster else { return Some(1) };
+            let parts = Path::new(recorded).iter().rev().zip(own.iter().rev());
+            Some(parts.take_while(|(one, other)| one == other).count())
+        };
+        let best = self.all.iter().filter_map(likeness).max().filter(|best| *best > 0)?;
+        let mut places = (0..self.all.len()).filter(|place| likeness(&self.all[*place]) == Some(best));
+        places.next().filter(|_| places.next().is_none())
+    }
+
+    /// Tells whether this process has to deal with a file of the command line, and not that of another suite.
+    pub fn own_files() -> Result<impl Fn(&Path) -> bool, Error> {
+        let share = share::own().filter(|share| share.is_divided);
+        let both = share.zip(share.map(|_| Suites::here()).transpose()?);
+        Ok(move |file: &Path| both.as_ref().is_none_or(|(share, suites)| suites.of_file(file) == share.place))
+    }
+}
+
+fn is_same_file(one: &Path, other: &Path) -> bool {
+    one.canonicalize().is_ok_and(|one| other.canonicalize().is_ok_and(|other| one == other))
+}
+
+/// The suites of the published Kimberlite.
+pub(crate) fn published() -> Result<Suites, Error> {
+    Suites::of(Project::parse(include_str!("published.toml"), Path::new("published.toml"))?)
+}
