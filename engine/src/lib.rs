@@ -33,6 +33,7 @@ pub mod systems;
 #[doc(hidden)]
 pub mod __private {
     use crate::analysis::explain;
+    pub use crate::base::clock::Clock;
     pub use crate::base::lock_file::check_one_copy_of_properties;
     pub use crate::base::suite::Suite;
     pub use crate::base::verdict::{Asker, Check, Doubt};
@@ -43,6 +44,7 @@ pub mod __private {
     pub use crate::execute::policy::Policy;
     pub use crate::execute::replay::recheck::{Recheck, Recorded};
     pub use crate::measure::bench::canaries::{Canaries, CanaryReport};
+    pub use crate::measure::bench::without::Without;
     pub use crate::process::report::report_on;
     pub use crate::search::batches::child::serve as serve_batches;
     pub use crate::search::corpus_runs::CorpusRuns;
@@ -101,6 +103,11 @@ pub mod __private {
         progress: &(dyn Fn(usize, usize) + Sync),
     ) -> Vec<(crate::measure::matrix::Cell, crate::execute::tally::Tally)> {
         matrix.run_cells(stop, progress)
+    }
+
+    /// The actions of a case in words, with times on this clock.
+    pub fn actions_on(clock: Clock, case: &sim::Case, engine: Option<&Engine>) -> Vec<String> {
+        crate::stored::description::actions_on(clock, case, engine)
     }
 
     /// Explains the engine's last run, which was recorded. The numbers are those of the omissions to mark before each step.

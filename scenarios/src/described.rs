@@ -36,7 +36,8 @@ pub trait Description: Debug + Send + Sync {
     fn describe(&self, what: &ActionKind) -> Option<String>;
     /// The programs of its nodes, each with the version that it states.
     fn programs(&self) -> Vec<(PathBuf, Option<String>)>;
-    /// What a failure depends on, whose run has broken this invariant and rule. This method is no API.
+    /// What a failure depends on, whose run has broken this invariant and rule. Both are empty for a run without a
+    /// violation, and `None` stands for one that has not ended. This method is no API.
     #[doc(hidden)]
     fn facts(&'static self, _case: &Case, _broken: Option<(&str, &str)>) -> Facts {
         Facts::default()

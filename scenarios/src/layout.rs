@@ -185,6 +185,10 @@ impl Scenario {
         let Some(layout) = self.layout else { return case };
         let nodes = layout.nodes.unwrap_or(case.config.cluster.replicas);
         layout.resize(&mut case.config.cluster, nodes);
+        // Stating them in every case would change its hash, and earlier releases would refuse it.
+        if neutral::server_settings(&case) != self.servers {
+            self.servers.state_in(&mut case.config);
+        }
         let (spelled_out, kills) = (self.rule_actions(case.seed), self.own.script.is_some_and(|it| it.name == KILL));
         let fitted = |action: &Action| match action.what {
             _ if spelled_out.contains(&Some(*action)) => Some(*action),

@@ -8,6 +8,7 @@
 
 use std::path::PathBuf;
 
+use sim::__private::ServerSettings;
 use sim::observers::coverage::Goal;
 use sim::protocol::observation::Fault;
 use sim::{
@@ -224,6 +225,7 @@ pub struct Scenario {
     /// The deployment that it was fitted to, see [`Scenario::in_layout`].
     layout: Option<&'static Layout>,
     roster: Option<&'static roster::Roster>,
+    servers: ServerSettings,
 }
 
 /// The file that a scenario comes from.
@@ -240,6 +242,8 @@ pub struct ScenarioFile {
 struct Own {
     /// The built-in scenario whose script it has.
     script: Option<&'static Entry>,
+    /// The name of that scenario, if a file differs from it only in what is written for people.
+    copy_of: Option<&'static str>,
     /// The rules of a scenario file.
     rules: Vec<rule::Rule>,
     /// Whether both are left out. The built-in scenario still decides which cluster a seed has.
@@ -294,7 +298,14 @@ impl Scenario {
             marks: entry.marks.to_vec(),
             toward: None,
             palette: entry.palette,
-            own: Own { script: Some(entry), rules: Vec::new(), bare: false, is_earlier: false, is_swarm: false },
+            own: Own {
+                script: Some(entry),
+                copy_of: None,
+                rules: Vec::new(),
+                bare: false,
+                is_earlier: false,
+                is_swarm: false,
+            },
             lacks: |_| None,
             refuses: |_| None,
             reads_past_log: false,
@@ -303,6 +314,7 @@ impl Scenario {
             is_named: false,
             layout: None,
             roster: None,
+            servers: neutral::unstated_settings(entry.name),
         }
     }
 

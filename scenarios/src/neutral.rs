@@ -2,10 +2,11 @@
 //!
 //! Their times suit a cluster that replaces its leader within [`FAILOVER`]. The clocks of a slower cluster of servers run faster.
 
+use sim::__private::ServerSettings;
 use sim::config::spec::Workload;
 use sim::plan::Target;
 use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, ClientId, Config, Mark, MessageKind, ReplicaId, ReplicaSet, Time, Trigger};
+use sim::{Action, ActionKind, Case, ClientId, Config, Mark, MessageKind, ReplicaId, ReplicaSet, Time, Trigger};
 
 use crate::script::{after, at, ms};
 use crate::{Draw, Entry, Palette, Scenario, Setup};
@@ -202,6 +203,16 @@ impl Scenario {
         };
         CLASSICS.map(seeded).into()
     }
+}
+
+/// The settings of servers in a case.
+pub fn server_settings(case: &Case) -> ServerSettings {
+    ServerSettings::stated_in(&case.config).unwrap_or_else(|| unstated_settings(&case.scenario))
+}
+
+/// Those of a case or a file that states none. Earlier releases stored only the scenario's name.
+pub(crate) fn unstated_settings(scenario: &str) -> ServerSettings {
+    if Scenario::is_neutral(scenario) { ServerSettings::NEUTRAL } else { ServerSettings::USUAL }
 }
 
 /// The clients are busy until the faults end.

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 pub use crate::functions::{Entered, Functions};
 pub use crate::log_lines::{error_in, without_ids};
+pub use crate::neutral::server_settings;
 pub use crate::roster::{Roster, admits, exact_fault, has_clients, last_heal, nodes_of, roster_of, with_roster};
 
 /// A `reachable` property whose message begins like this is a remark of vopr on a run, and no assertion of the system.
@@ -43,7 +44,3 @@ pub mod call_trace {
         OF_COMMAND_LINE.get().cloned().or_else(|| std::env::var_os(VARIABLE).map(PathBuf::from))
     }
 }
-
-/// What begins the line with which a recorded run describes its next message: `STREAM START..END` if it may be sent again,
-/// the channel and the content, with tabs between them. No line of a process has a tab.
-pub const PACKET: &str = "\tpacket ";

@@ -141,7 +141,7 @@ impl Scenario {
         lacking
             .or_else(|| reads.then_some("its reads have no entry in the log, as those of the system have"))
             .or_else(|| self.lacking_in_layout())
-            .or_else(|| refuses::<S>(&case))
+            .or_else(|| refuses::<S>(&self.for_adapter(case.clone())))
             .or_else(|| wipe().then_some("none of its replicas may get an empty disk"))
             .or_else(|| damage().then_some("no part of its disk may be damaged"))
     }
@@ -179,9 +179,19 @@ impl Scenario {
         (config != self.config).then(|| Scenario { config, ..self.clone() })
     }
 
+    /// The case about which a system is asked whether it applies. Adapters know built-in scenarios by name, and have
+    /// to give the same answer for a renamed export.
+    fn for_adapter(&self, case: Case) -> Case {
+        match self.own.copy_of {
+            Some(name) => Case { scenario: name.into(), ..case },
+            None => case,
+        }
+    }
+
     /// Changes the cluster if the system refuses it as it is, and accepts it then.
     fn fit(&self, config: &mut Config, change: impl FnOnce(&mut Cluster)) {
-        let mut case = Case { config: config.clone(), marks: Vec::new(), ..self.case("", &[], 0, 0, Vec::new()) };
+        let case = self.for_adapter(self.case("", &[], 0, 0, Vec::new()));
+        let mut case = Case { config: config.clone(), marks: Vec::new(), ..case };
         if (self.refuses)(&case).is_some() {
             change(&mut case.config.cluster);
             if (self.refuses)(&case).is_none() {

@@ -64,15 +64,18 @@ pub use world::system::{AdminCommand, Bug, BugSet, ClusterSpec, Env, System};
 #[doc(hidden)]
 pub mod __private {
     pub use crate::base::checking::listen_to_checks;
-    pub use crate::base::shown_time::{show_times_at, shown};
+    pub use crate::config::servers::ServerSettings;
     pub use crate::observers::exercised::Exercised;
+    pub use crate::observers::notes::{PacketLabel, SentPacket};
     pub use crate::observers::sites::{Deed, Site, SiteHit, SiteTally, SiteVisit, Situation};
     pub use crate::observers::timing::Timing;
-    pub use crate::plan::at_site::AtSite;
+    pub use crate::plan::action_kind::view::ActionView;
+    pub use crate::plan::at_site::{AtSite, WhenView};
     pub use crate::plan::label::Label;
     pub use crate::plan::named::{Bounds, Named};
+    pub use crate::plan::view::View;
     pub use crate::world::at_sites::{awaited, is_in_last_part, stops, visit};
-    pub use crate::world::traffic::{give_up_preempted, timing};
+    pub use crate::world::traffic::{give_up_preempted, label_packet, timing};
 }
 
 mod released;

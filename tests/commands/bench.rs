@@ -112,3 +112,26 @@ fn different_settings_are_rejected() {
         vopr(here.path(), wrong).assert().code(2);
     }
 }
+
+#[test]
+fn a_strategy_is_switched_off_by_its_name() {
+    let here = directory();
+    let bench = |more: &str| {
+        let bench = "bench bugs --target swarm --trials 1 --runs 60 --arm guided --format json";
+        vopr(here.path(), &format!("{bench} --bug {} {more}", failing().bug))
+    };
+    let states = |name: &str| {
+        let report = json(&mut bench(&format!("--without {name} --output-dir {name}")), 0);
+        assert_eq!(report["settings"]["without"][0], name);
+        let trials = fs::read_to_string(here.path().join(name).join("trials.jsonl")).expect("a file");
+        let trial: serde_json::Value = serde_json::from_str(trials.lines().nth(1).expect("a trial")).expect("JSON");
+        trial["states"].clone()
+    };
+    // `cross` is a released name that switches nothing off.
+    assert_ne!(states("script"), states("cross"));
+    for (more, why) in [("--output-dir script", "other settings"), ("--without batch", "has no strategy batch")] {
+        let failed = bench(more).assert().code(2);
+        let error = String::from_utf8_lossy(&failed.get_output().stderr);
+        assert!(error.contains(why), "{error}");
+    }
+}

@@ -105,3 +105,14 @@ fn errors_are_one_line_with_their_position() {
     vopr(here.path(), "scenarios --export nothing").assert().code(2);
     vopr(here.path(), "fuzz --scenario-file").assert().code(2);
 }
+
+#[test]
+fn what_an_export_says_for_people_changes_no_run() {
+    let read = |text: &str| scenarios::Scenario::from_toml(text).expect("a scenario");
+    for mut built_in in scenarios::Scenario::all().chain(scenarios::Scenario::neutral()) {
+        let export = built_in.to_toml();
+        (built_in.description, built_in.faults, built_in.phase) = ("Mine.", "", 1);
+        let described = built_in.to_toml();
+        assert_eq!(read(&described).random_case("vsr", &[], 1), read(&export).random_case("vsr", &[], 1));
+    }
+}

@@ -1,14 +1,14 @@
 //! Formats the parts of a case as text: actions, observations, marks, violations. Text from files is made safe for
 //! terminals.
 
-use sim::__private::{AtSite, shown};
-use sim::base::time::{MICROSECOND, MILLISECOND};
+use sim::__private::{AtSite, View, WhenView};
 use sim::config::settings::Setting;
 use sim::config::spec::Workload;
 use sim::observers::trace::Note;
 use sim::protocol::reason::SkipReason;
 use sim::{Action, Observation, Operation, OperationKind, ReplicaId, ReplicaSet, Seen, Time, When, Who};
 
+use crate::base::clock::Clock;
 use crate::base::terminal::count;
 
 pub use crate::base::text::{about, command, path, path_argument, printable, program, quoted, replay};
@@ -17,8 +17,7 @@ pub use sim::base::words::{entry, replicas, spaced, time};
 /// Formats a point in virtual time. It is always in milliseconds, so that points can be compared and distinguished at
 /// any time of a run.
 pub fn moment(at: Time) -> String {
-    let at = shown(at);
-    format!("{}.{:03} ms", at / MILLISECOND, at % MILLISECOND / MICROSECOND)
+    Clock::default().moment(at)
 }
 
 /// Formats the size of a workload.
@@ -39,7 +38,7 @@ pub fn clipped(text: &str) -> String {
 
 /// Formats the value of a setting.
 pub fn setting(setting: &Setting) -> String {
-    if setting.is_time { time(setting.value) } else { setting.value.to_string() }
+    Clock::default().setting(setting)
 }
 
 /// The options that switch planted bugs on, each preceded by a space.
@@ -58,31 +57,31 @@ pub fn ignore_options(entries: &[String]) -> String {
 
 /// Formats an action: when, and what.
 pub fn action(action: &Action) -> String {
-    format!("{}: {}", when(&action.when), action.what)
+    format!("{}: {}", when(action.when, Clock::default()), action.what)
 }
 
-fn when(when: &When) -> String {
-    match when {
-        When::At(at) => format!("at {}", time(*at)),
-        _ if let Some(site) = AtSite::of(when) => {
+pub(crate) fn when(when: When, clock: Clock) -> String {
+    match when.view() {
+        WhenView::At(at) => format!("at {}", clock.time(at)),
+        WhenView::Site(site) => {
             let who = site.replica.map_or("any replica".to_string(), |id| id.to_string());
-            format!("{} (visit {} of {who})", at_site(site), site.count)
+            format!("{} (visit {} of {who})", at_site(site, clock), site.count)
         }
-        When::After { watch, replica, count, delay } => {
+        WhenView::After { watch, replica, count, delay } => {
             let watch = format!("{watch:?}").replace('(', " ").replace(')', "");
             let who = replica.map_or("any replica".to_string(), |ReplicaId(id)| format!("replica {id}"));
-            let delay = if *delay == 0 { "just".to_string() } else { time(*delay) };
+            let delay = if delay == 0 { "just".to_string() } else { clock.time(delay) };
             format!("{delay} after {who}'s {watch} number {count}")
         }
     }
 }
 
 /// Such as "just after the rename of `snap/N.db`".
-pub(crate) fn at_site(AtSite { name, delay, .. }: AtSite) -> String {
+pub(crate) fn at_site(AtSite { name, delay, .. }: AtSite, clock: Clock) -> String {
     match (delay, name.text()) {
         (0, Some(_)) => format!("just {name}"),
         (0, None) => format!("at the site {name}"),
-        _ => format!("{} from the site \"{name}\"", time(delay)),
+        _ => format!("{} from the site \"{name}\"", clock.time(delay)),
     }
 }
 
@@ -123,14 +122,10 @@ pub fn reports_a_status(recorded: &[Seen]) -> bool {
 
 /// Formats an observation: when, who, what.
 pub fn observation(seen: &Seen) -> String {
-    when_and_who(seen, |id| id.to_string()) + &happening(&seen.what)
+    columns(seen.at, seen.event, seen.who, |id| id.to_string()) + &happening(&seen.what)
 }
 
 /// The columns before the text of an observation.
-pub(crate) fn when_and_who(seen: &Seen, name: impl Fn(ReplicaId) -> String) -> String {
-    columns(seen.at, seen.event, seen.who, name)
-}
-
 pub(crate) fn columns(at: Time, event: u64, who: Who, name: impl Fn(ReplicaId) -> String) -> String {
     let who = match who {
         Who::World => "world".to_string(),
@@ -209,7 +204,7 @@ pub fn skipped(why: SkipReason) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use sim::base::time::SECOND;
+    use sim::base::time::{MILLISECOND, SECOND};
     use sim::plan::Trigger;
     use sim::{ActionKind, ReplicaSet, Target};
 

@@ -1,6 +1,7 @@
 //! Errors, exit codes, the debugger, files, a stopwatch, terminal output, what a system prints, and the text form of values.
 
 pub(crate) mod checking;
+pub(crate) mod clock;
 pub mod debugger;
 pub(crate) mod descendants;
 pub mod error;

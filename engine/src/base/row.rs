@@ -8,7 +8,6 @@ use sim::base::time::MILLISECOND;
 
 /// Formats a time as milliseconds with up to three decimals.
 pub fn milliseconds(at: Time) -> String {
-    let at = sim::__private::shown(at);
     let text = format!("{}.{:03}", at / MILLISECOND, at % MILLISECOND / 1_000);
     text.trim_end_matches('0').trim_end_matches('.').to_string()
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use sim::__private::Named;
+use sim::__private::View;
 use sim::{Action, ActionKind};
 
 use crate::campaigns::finding::Finding;
@@ -21,7 +21,7 @@ fn kind(what: &ActionKind) -> String {
     if let ActionKind::Lie(lie) = what {
         return format!("lie about {:?}.{:?}", lie.kind, lie.field);
     }
-    let text = Named::of(what).map_or_else(|| format!("{what:?}"), |named| format!("{named:?}"));
+    let text = format!("{:?}", what.view());
     text.split(|letter: char| !letter.is_alphanumeric()).next().unwrap_or_default().to_string()
 }
 

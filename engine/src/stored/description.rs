@@ -4,17 +4,21 @@ use scenarios::Scenario;
 use sim::observers::outcomes::ActionOutcome;
 use sim::{Case, Feature};
 
+use crate::base::clock::Clock;
 use crate::base::format;
 use crate::cases::revision;
 use crate::stored::kmb::{Kmb, Origin};
-use crate::systems::wording;
 use crate::systems::{Engine, SystemEntry, system_option};
 
 /// The actions as the run understands them; where it was run, with what became of those that were not carried out.
 pub fn actions(case: &Case, engine: Option<&Engine>) -> Vec<String> {
+    actions_on(engine.map(Clock::of_run).unwrap_or_default(), case, engine)
+}
+
+pub(crate) fn actions_on(clock: Clock, case: &Case, engine: Option<&Engine>) -> Vec<String> {
     let outcomes = engine.map_or(&[][..], |engine| engine.outcomes().actions());
     let in_words = |(index, action): (usize, &sim::Action)| {
-        let words = wording(&case.system).action(&action.resolved(&case.config));
+        let words = clock.wording(&case.system).action(&action.resolved(&case.config));
         match outcomes.get(index) {
             Some(ActionOutcome::NotDue) => format!("{words} [it did not come to it]"),
             Some(ActionOutcome::Skipped { why, .. }) => format!("{words} [skipped: {}]", format::skipped(*why)),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use scenarios::__private::PACKET;
+use sim::__private::{PacketLabel, SentPacket};
 use sim::observers::trace::Note;
 use sim::{Observation, Seen, Time, Who};
 
@@ -35,8 +35,8 @@ pub fn run_lines(engine: &Engine, wanted: fn(&Observation) -> bool) -> Vec<RunLi
     for (place, seen) in engine.recorded().iter().enumerate().filter(|(_, seen)| wanted(&seen.what)) {
         lines.extend(std::iter::from_fn(|| notes.next_if(|note| note.place <= place)).map(printed));
         let mut text = narrator.happening(seen);
-        if let Some(content) = contents.get(&place) {
-            text.extend([", ", &format::printable(&content.replace('\t', ": "))]);
+        if let Some(PacketLabel { channel, words, .. }) = contents.get(&place) {
+            text.extend([", ", &format::printable(channel), ": ", &format::printable(words)]);
         }
         lines.push(RunLine { at: seen.at, event: seen.event, who: seen.who, text, seen: Some(seen) });
     }
@@ -45,11 +45,10 @@ pub fn run_lines(engine: &Engine, wanted: fn(&Observation) -> bool) -> Vec<RunLi
 }
 
 /// The port and the payload of each packet of servers, by the places of the observations that send, deliver or drop it.
-fn contents(engine: &Engine) -> BTreeMap<usize, &str> {
+fn contents(engine: &Engine) -> BTreeMap<usize, &PacketLabel> {
     let mut contents = BTreeMap::new();
-    for (note, passage) in engine.packets() {
-        let Some((_, content)) = note.line[PACKET.len()..].split_once('\t') else { continue };
-        contents.extend(passage.ends.iter().flatten().chain([&passage.sent]).map(|place| (*place, content)));
+    for (SentPacket { label, .. }, passage) in engine.packets() {
+        contents.extend(passage.ends.iter().flatten().chain([&passage.sent]).map(|place| (*place, label)));
     }
     contents
 }

@@ -12,7 +12,7 @@ use crate::systems::Wording;
 
 /// The words for the observations of one run.
 pub struct Narrator<'a> {
-    wording: Wording,
+    pub(crate) wording: Wording,
     requests: BTreeMap<RequestId, &'a Described>,
     /// The calls by their client and the event in which they ended.
     ends: BTreeMap<(u32, u64), &'a Described>,
@@ -62,6 +62,6 @@ impl<'a> Narrator<'a> {
 
     /// An observation as a line: when, who, what.
     pub fn line(&self, seen: &Seen) -> String {
-        format::when_and_who(seen, |id| self.wording.machine(id.0)) + &self.happening(seen)
+        self.wording.columns(seen.at, seen.event, seen.who) + &self.happening(seen)
     }
 }

@@ -3,9 +3,9 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, channel};
 
-use scenarios::__private::{Entered, PACKET};
+use scenarios::__private::Entered;
 use scenarios::described::Inspection;
-use sim::__private::{Exercised, Named, SiteTally, SiteVisit, Timing, show_times_at};
+use sim::__private::{Exercised, Named, SentPacket, SiteTally, SiteVisit, Timing};
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::cut_off::CutOff;
 use sim::observers::outcomes::{ActionOutcome, Outcomes, Passage};
@@ -18,7 +18,7 @@ use super::edges;
 use super::lines::{RunLine, run_lines};
 use super::{Narrator, SystemEntry};
 use crate::base::error::Error;
-use crate::base::{checking, format, printed};
+use crate::base::{checking, printed};
 use crate::cases::cause::Stepped;
 use crate::cases::{limits, revision};
 
@@ -46,8 +46,6 @@ pub struct Engine {
     /// How many faults it injected. Branches and the end of the faults are actions, but no faults.
     faults: u64,
     has_passed: bool,
-    /// The lines of the last run, without those that describe packets.
-    notes: Vec<Note>,
     /// What the runs of a search report about the functions of servers.
     entered: Option<Receiver<Entered>>,
     /// Held while the fields before it are dropped.
@@ -76,7 +74,6 @@ impl Engine {
             simulated: 0,
             faults: 0,
             has_passed: false,
-            notes: Vec::new(),
             entered: None,
             #[cfg(vopr_edges)]
             last_turn: None,
@@ -167,13 +164,10 @@ impl Engine {
         if is_lengthy {
             checking::mark(true);
         }
-        show_times_at(1);
         let outcome = revision::run_with_old_names(case, |case| self.runner.run(case, branch, record));
-        show_times_at(self.timing().speed);
         if is_lengthy {
             checking::mark(false);
         }
-        self.notes = self.runner.trace().notes().iter().filter(|note| !self.is_packet(note)).cloned().collect();
         self.simulated = outcome.events.saturating_sub(self.runner.resumed());
         let done = case.actions.iter().zip(self.runner.outcomes().actions());
         let is_fault = |action: &Action| !matches!(action.what, ActionKind::Branch { .. } | ActionKind::Heal);
@@ -267,33 +261,27 @@ impl Engine {
 
     /// What the replicas printed in the last run, if it was recorded inside of [`printed::recorded`].
     pub fn notes(&self) -> &[Note] {
-        &self.notes
+        self.runner.trace().notes()
     }
 
-    /// The packets that servers sent: the line that describes each, and what became of it. The line comes just before the
-    /// observation that its packet is sent.
-    pub(crate) fn packets(&self) -> impl Iterator<Item = (&Note, &Passage)> {
+    /// The packets that servers sent, and what became of each.
+    pub(crate) fn packets(&self) -> impl Iterator<Item = (&SentPacket, &Passage)> {
         let passages = self.outcomes().passages();
-        self.runner.trace().notes().iter().filter(|note| self.is_packet(note)).filter_map(move |note| {
+        SentPacket::of(self.runner.trace()).iter().filter_map(move |packet @ SentPacket { note, .. }| {
             // A machine that has crashed in the middle of an event sends nothing more.
             self.recorded().get(note.place).filter(|sent| sent.event == note.event)?;
-            Some((note, &passages[passages.binary_search_by_key(&note.place, |passage| passage.sent).ok()?]))
+            Some((packet, &passages[passages.binary_search_by_key(&note.place, |passage| passage.sent).ok()?]))
         })
-    }
-
-    fn is_packet(&self, note: &Note) -> bool {
-        self.system.is_described() && note.line.starts_with(PACKET)
     }
 
     /// The words for the observations of the last run.
     pub fn narrator(&self) -> Narrator<'_> {
-        Narrator::new(self.system.wording(), self.recorded(), self.transcript())
+        Narrator::new(self.wording(), self.recorded(), self.transcript())
     }
 
     /// The observations and the notes of the last run as lines; only observations that are `wanted`.
     pub fn story(&self, wanted: fn(&Observation) -> bool) -> Vec<String> {
-        let name = |id: sim::ReplicaId| self.system.wording().machine(id.0);
-        let line = |line: RunLine<'_>| format::columns(line.at, line.event, line.who, name) + &line.text;
+        let line = |line: RunLine<'_>| self.wording().columns(line.at, line.event, line.who) + &line.text;
         run_lines(self, wanted).into_iter().map(line).collect()
     }
 

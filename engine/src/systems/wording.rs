@@ -6,8 +6,10 @@ use scenarios::described::Description;
 use sim::invariants::diagnosis;
 use sim::invariants::process::{no_panic, property};
 use sim::protocol::terms::stored_name;
-use sim::{Action, ActionKind, Feature, MessageKind, Observation, Profile, Seen, Terms};
+use sim::{Action, ActionKind, Case, Feature, MessageKind, Observation, Profile, Seen, Terms, Time, Who};
 
+use super::Engine;
+use crate::base::clock::Clock;
 use crate::base::format;
 use crate::cases::cause::Cause;
 use crate::cases::violation::Violation;
@@ -23,6 +25,33 @@ pub struct Wording {
     may_be_silent: bool,
     /// It has words of its own for some actions.
     description: Option<&'static dyn Description>,
+    /// The clock of the run that is described.
+    pub(crate) clock: Clock,
+}
+
+impl Clock {
+    /// That of the engine's last run.
+    pub fn of_run(engine: &Engine) -> Clock {
+        Clock(engine.timing().speed)
+    }
+
+    /// That of a case whose run has ended in another process. This may start the servers, to time a failover.
+    pub fn of_case(case: &Case) -> Clock {
+        let description = super::wording(&case.system).description;
+        Clock(description.map_or(1, |it| it.facts(case, Some(("", ""))).speed.into()))
+    }
+
+    /// The words of a system, with times on this clock.
+    pub fn wording(self, system: &str) -> Wording {
+        Wording { clock: self, ..super::wording(system) }
+    }
+}
+
+impl Engine {
+    /// The words for its last run.
+    pub(crate) fn wording(&self) -> Wording {
+        Wording { clock: Clock::of_run(self), ..self.system.wording() }
+    }
 }
 
 /// The end of a stored step of a replica that has reported no status.
@@ -30,7 +59,7 @@ const SILENT: &str = " while recovering";
 
 impl Default for Wording {
     fn default() -> Self {
-        Wording { terms: &Terms::VSR, may_be_silent: false, description: None }
+        Wording { terms: &Terms::VSR, may_be_silent: false, description: None, clock: Clock(1) }
     }
 }
 
@@ -40,6 +69,7 @@ impl Wording {
             terms: profile.terms(),
             may_be_silent: profile.misses(Feature::Log) && profile.misses(Feature::Elections),
             description,
+            clock: Clock(1),
         }
     }
 
@@ -124,9 +154,11 @@ impl Wording {
 
     /// An action of a plan.
     pub fn action(self, action: &Action) -> String {
-        let words = self.named(&match self.own_words(&action.what) {
-            Some(own) => format::action(action).replace(&action.what.to_string(), &own),
-            None => self.text(&format::action(action)),
+        let when = format::when(action.when, self.clock);
+        let what = self.clock.fault(action.what);
+        let words = self.named(&match self.own_words(&what) {
+            Some(own) => format!("{when}: {own}"),
+            None => self.text(&format!("{when}: {what}")),
         });
         let Some(description) = self.description else { return words };
         let primary = match self.roster() {
@@ -168,7 +200,12 @@ impl Wording {
 
     /// An observation as a line.
     pub fn observation(self, seen: &Seen) -> String {
-        format::when_and_who(seen, |id| self.machine(id.0)) + &self.happening(&seen.what)
+        self.columns(seen.at, seen.event, seen.who) + &self.happening(&seen.what)
+    }
+
+    /// What comes before the text of a line.
+    pub(super) fn columns(self, at: Time, event: u64, who: Who) -> String {
+        format::columns(self.clock.of(at), event, who, |id| self.machine(id.0))
     }
 
     /// What an observation says. The packets of servers have no kind.
@@ -227,7 +264,7 @@ fn is_worded_here(invariant: &str) -> bool {
 mod tests {
     use super::*;
 
-    const RAFT: Wording = Wording { terms: &Terms::RAFT, may_be_silent: false, description: None };
+    const RAFT: Wording = Wording { terms: &Terms::RAFT, may_be_silent: false, description: None, clock: Clock(1) };
 
     #[test]
     fn what_the_system_wrote_stays() {

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use serde::Deserialize;
+use sim::__private::ServerSettings;
 use sim::base::words;
 use sim::config::settings::Setting;
 use sim::plan::ACTIONS_MAX;
@@ -18,7 +19,7 @@ use toml::{Spanned, Value};
 
 use crate::palette::Palette;
 use crate::rule::{Rule, time};
-use crate::{Own, Scenario, ScenarioFile, earlier};
+use crate::{Own, Scenario, ScenarioFile, earlier, neutral};
 
 mod goal;
 
@@ -65,7 +66,22 @@ struct File {
     #[serde(default)]
     workload: Section,
     #[serde(default)]
+    servers: ServersFile,
+    #[serde(default)]
     actions: Vec<Spanned<Rule>>,
+}
+
+#[derive(Clone, Copy, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ServersFile {
+    paced: Option<bool>,
+    kills: Option<bool>,
+}
+
+impl ServersFile {
+    fn or(self, unstated: ServerSettings) -> ServerSettings {
+        ServerSettings { paced: self.paced.unwrap_or(unstated.paced), kills: self.kills.unwrap_or(unstated.kills) }
+    }
 }
 
 #[derive(Default, Deserialize)]
@@ -176,7 +192,8 @@ impl Scenario {
             toward,
             palette,
             own: Own {
-                script: earlier.or(script.and_then(|script| script.own.script)),
+                script: earlier.or(script.as_ref().and_then(|script| script.own.script)),
+                copy_of: None,
                 rules,
                 bare: false,
                 is_earlier: earlier.is_some(),
@@ -190,6 +207,7 @@ impl Scenario {
             is_named: true,
             layout: None,
             roster: None,
+            servers: file.servers.or(neutral::unstated_settings(name)),
         };
         // A script has more actions for some seeds than for others.
         let of_script =
@@ -200,12 +218,23 @@ impl Scenario {
                 message: format!("a run has at most {ACTIONS_MAX} actions, and this is one more"),
             });
         }
-        // Reports and failure files name a scenario. An export that was edited, or is from an earlier release, is another one.
-        let is_other = |known: Scenario| known.to_toml() != scenario.to_toml() || !scenario.own.rules.is_empty();
-        if Scenario::find(scenario.name).is_some_and(is_other) {
-            scenario.name = String::leak(format!("{}-from-file", scenario.name));
-        }
+        scenario.compare_with_built_in(script, file.servers);
         Ok(scenario)
+    }
+
+    /// Reports and failure files name a scenario, so an export that runs differently gets another name.
+    fn compare_with_built_in(&mut self, script: Option<Scenario>, servers: ServersFile) {
+        let is_same = |built_in: &Scenario| self.own.rules.is_empty() && built_in.to_toml() == self.to_toml();
+        // Files of earlier releases lack `[servers]`. They keep their names, and so their runs.
+        let script = script.filter(|_| servers.paced.is_some() && !self.own.is_earlier);
+        let Scenario { name, phase, description, faults, invariants, .. } = *self;
+        let relabelled = |it: &Scenario| Scenario { name, phase, description, faults, invariants, ..it.clone() };
+        let copy_of = script.filter(|it| is_same(&relabelled(it))).map(|it| it.name);
+        if copy_of != Some(name) && Scenario::find(name).is_some_and(|known| !is_same(&known)) {
+            self.name = String::leak(format!("{name}-from-file"));
+            self.servers = servers.or(ServerSettings::USUAL);
+        }
+        self.own.copy_of = copy_of;
     }
 
     /// The scenario as the text of a file. The script of a built-in scenario is named, not written out.
@@ -243,6 +272,7 @@ impl Scenario {
             }
             let _ = writeln!(text, "{name} = {}", value(setting));
         }
+        let _ = writeln!(text, "\n[servers]\npaced = {}\nkills = {}", self.servers.paced, self.servers.kills);
         let _ = writeln!(text, "\n[palette]");
         let _ = writeln!(text, "faults = {}", plain(Value::try_from(self.palette.faults)));
         let _ = writeln!(text, "lies = {}", plain(Value::try_from(self.palette.lies)));

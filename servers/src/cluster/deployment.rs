@@ -4,7 +4,7 @@ use std::any::Any;
 use std::cell::{Cell, RefCell, RefMut};
 use std::collections::BTreeMap;
 
-use scenarios::Scenario;
+use scenarios::__private::server_settings;
 use scenarios::described::Inspection;
 use sim::__private::Named;
 use sim::base::ids::REPLICAS_MAX;
@@ -59,7 +59,8 @@ pub(super) struct Run {
     pub nodes: u8,
     /// How many times as fast as the world's time the machines' clocks run.
     pub speed: Time,
-    is_neutral: bool,
+    /// Whether some crashes only kill the processes.
+    has_kills: bool,
     /// The longest way of a request on a sound network, in the world's time.
     pub delay_max: Time,
     pub period: Period,
@@ -197,13 +198,14 @@ impl Site {
 impl Deployment for Site {
     fn begin(&self, case: &Case, config: &mut Config) -> Clients {
         let (cluster, machines) = (self.cluster, config.cluster.replicas);
-        let (nodes, is_neutral) = (cluster.nodes_among(machines), Scenario::is_neutral(&case.scenario));
+        let nodes = cluster.nodes_among(machines);
+        let has_kills = server_settings(case).kills;
         let speed = Time::from(pace::speed_of(cluster, case));
         let test = cluster.keys.is_test.then(|| PendingTest::plan(cluster, case, speed)).transpose();
         self.ready.replace(nodes.clone().and(test.clone()).err().map(Err));
         let test = test.unwrap_or_default();
         let nodes = nodes.unwrap_or(1);
-        let mut run = Run { seed: case.seed, machines, nodes, speed, is_neutral, test, ..Run::default() };
+        let mut run = Run { seed: case.seed, machines, nodes, speed, has_kills, test, ..Run::default() };
         (run.operator.insists, run.delay_max) = (self.is_trial, config.network.delay_max);
         run.ignored.clone_from(&case.ignored);
         *self.run() = run;
@@ -236,7 +238,7 @@ impl Deployment for Site {
             ActionKind::Crash { .. } | ActionKind::CrashMidway { .. } => {
                 // The n-th crash of each machine is of the same kind, so that a crash of all machines is one fault.
                 let (count, is_kill) = &mut run.crashes[id.index()];
-                *is_kill = !run.is_neutral && prf(run.seed, *count, 0, 0).is_multiple_of(KILLS);
+                *is_kill = run.has_kills && prf(run.seed, *count, 0, 0).is_multiple_of(KILLS);
                 return Ok(None);
             }
             ActionKind::Wipe { .. } => {

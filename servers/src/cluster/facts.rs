@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use scenarios::__private::Facts;
-use sim::__private::Named;
+use sim::__private::{ActionView, View};
 use sim::invariants::process::no_panic;
 use sim::protocol::observation::Fault;
 use sim::{ActionKind, Case};
@@ -11,9 +11,9 @@ use sim::{ActionKind, Case};
 use super::file::{Cluster, PowerLoss};
 use super::{pace, trial};
 
-/// The facts for a case, whose run has `broken` this invariant and rule.
+/// The facts for a case, whose run has `broken` this invariant and rule. Both are empty if it has broken none.
 pub(super) fn of(cluster: &'static Cluster, case: &Case, broken: Option<(&str, &str)>) -> Facts {
-    // Only a run shows which modules and libraries the programs load. A case without a violation may be one that hangs.
+    // Only a run shows which modules and libraries the programs load. A case whose run has not ended may hang.
     if broken.is_some() && cluster.used().files.is_empty() {
         let _ = trial::try_out(cluster);
     }
@@ -45,8 +45,8 @@ pub(super) fn of(cluster: &'static Cluster, case: &Case, broken: Option<(&str, &
     if case.config.network.duplication > 0 {
         require("`duplicates`", cluster.duplicates().to_string());
     }
-    let words = |what: &ActionKind| match Named::of(what) {
-        Some(Named::Admin { name, .. }) if cluster.admin.command(name).is_none() => Some(format!("no `{name}`")),
+    let words = |what: &ActionKind| match what.view() {
+        ActionView::Admin { name, .. } if cluster.admin.command(name).is_none() => Some(format!("no `{name}`")),
         _ => cluster.describe(what),
     };
     let operations: BTreeSet<_> = actions().filter(|what| what.fault() == Fault::Tuning).filter_map(words).collect();

@@ -1,7 +1,8 @@
-//! Measures how long a cluster takes to replace its leader. The neutral scenarios then run the machines' clocks so much faster
+//! Measures how long a cluster takes to replace its leader. Paced cases then run the machines' clocks so much faster
 //! that their faults outlast an election.
 
-use scenarios::{FAILOVER, Scenario};
+use scenarios::__private::server_settings;
+use scenarios::FAILOVER;
 use serde_json::Value;
 use sim::base::random::{below, prf};
 use sim::base::time::SECOND;
@@ -53,10 +54,10 @@ impl PendingTest {
 
 /// How many times as fast as the time of a case the machines' clocks run.
 pub(super) fn speed_of(cluster: &'static Cluster, case: &Case) -> u8 {
-    cluster.keys.speed.or_else(|| Scenario::is_neutral(&case.scenario).then(|| speed(cluster))).unwrap_or(1)
+    cluster.keys.speed.or_else(|| server_settings(case).paced.then(|| speed(cluster))).unwrap_or(1)
 }
 
-/// The same for the neutral scenarios. It is measured once in a process.
+/// The same for a paced case. It is measured once in a process.
 pub(super) fn speed(cluster: &'static Cluster) -> u8 {
     *cluster.measured_speed.get_or_init(|| {
         let mut longest = 0;

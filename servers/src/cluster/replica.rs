@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use serde_json::Value;
-use sim::__private::timing;
+use sim::__private::{label_packet, timing};
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
 use sim::devices::clock;
@@ -353,10 +353,10 @@ impl Servers {
             self.deferred
                 .extend(events.extract_if(.., |it| matches!(it, Event::ServerEnded(..) | Event::CommandEnded(..))));
         }
-        let notes = if self.site.is_recorded.get() { wire::notes(&events) } else { BTreeMap::new() };
+        let mut labels = if self.site.is_recorded.get() { wire::labels(&events) } else { BTreeMap::new() };
         for (place, event) in events.into_iter().enumerate() {
-            if let Some(note) = notes.get(&place) {
-                env.print(note);
+            if let Some(label) = labels.remove(&place) {
+                label_packet(env, label);
             }
             self.carry_out(env, event);
         }

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use scenarios::__private::PACKET;
 use serde_json::Value;
+use sim::__private::PacketLabel;
 
 use super::node::{Event, Message};
 use crate::model::network::{Body, EPHEMERAL, End, Packet};
@@ -13,23 +13,23 @@ use crate::model::tcp::Segment;
 const BYTES_MAX: usize = 2_048;
 const TEXT_MAX: usize = 200;
 
-/// The line for each of these events that sends something. TCP cuts what a process has written into pieces. The first piece gets
+/// The label for each of these events that sends something. TCP cuts what a process has written into pieces. The first piece gets
 /// the words for all of them, and the others get none.
-pub(super) fn notes(events: &[Event]) -> BTreeMap<usize, String> {
+pub(super) fn labels(events: &[Event]) -> BTreeMap<usize, PacketLabel> {
     let sends = events
         .iter()
         .enumerate()
         .filter_map(|it| if let (place, Event::Send(_, sent)) = it { Some((place, sent)) } else { None });
     let (places, messages): (Vec<_>, Vec<_>) = sends.unzip();
     let mut streams = BTreeSet::new();
-    let line = |(number, place): (usize, usize)| {
+    let labelled = |(number, place): (usize, usize)| {
         let is_sequel = piece(messages[number]).is_some_and(|(end, start, bytes)| {
             streams.insert((end, start + bytes.len() as u64));
             streams.contains(&(end, start))
         });
-        Some((place, note(messages[number], is_sequel, &messages[number + 1..])?))
+        Some((place, label(messages[number], is_sequel, &messages[number + 1..])?))
     };
-    places.into_iter().enumerate().filter_map(line).collect()
+    places.into_iter().enumerate().filter_map(labelled).collect()
 }
 
 /// The stream, the position and the bytes of a segment with data.
@@ -51,33 +51,32 @@ fn joined(end: End, start: u64, bytes: &[u8], later: &[&Message]) -> Vec<u8> {
     all
 }
 
-/// The line that a recorded run has before this message; `None` for a mere acknowledgement.
-fn note(message: &Message, is_sequel: bool, later: &[&Message]) -> Option<String> {
-    let (identity, channel, words) = match message {
-        Message::Packet(packet) => of_packet(packet, is_sequel, later)?,
+/// `None` for a mere acknowledgement.
+fn label(message: &Message, is_sequel: bool, later: &[&Message]) -> Option<PacketLabel> {
+    match message {
+        Message::Packet(packet) => of_packet(packet, is_sequel, later),
         Message::Line(_, line) => {
             let body = serde_json::from_str::<Value>(line).ok()?.get("body")?.clone();
             let kind = body["type"].as_str().unwrap_or("message").replace(char::is_control, " ");
-            (String::new(), format!("{kind:.30}"), payload(body.to_string().as_bytes()))
+            Some(PacketLabel {
+                part: None,
+                channel: format!("{kind:.30}"),
+                words: payload(body.to_string().as_bytes()),
+            })
         }
-    };
-    Some(format!("{PACKET}{identity}\t{channel}\t{words}"))
+    }
 }
 
-fn of_packet(
-    Packet { source, target, body }: &Packet,
-    is_sequel: bool,
-    later: &[&Message],
-) -> Option<(String, String, String)> {
+fn of_packet(Packet { source, target, body }: &Packet, is_sequel: bool, later: &[&Message]) -> Option<PacketLabel> {
     let is_reply = match body {
         Body::Segment((_, has_opened), _) => *has_opened,
         _ => EPHEMERAL.contains(&target.port()),
     };
-    let (identity, words) = match body {
-        Body::Datagram(bytes, _) => (String::new(), payload(bytes)),
-        Body::Unreachable => (String::new(), "port closed".into()),
-        Body::Segment(end, Segment::Open) => (format!("{end:?}open 0..1"), "connect".into()),
-        Body::Segment(end, Segment::Reset) => (format!("{end:?}reset 0..1"), "connection reset".into()),
+    let (part, words) = match body {
+        Body::Datagram(bytes, _) => (None, payload(bytes)),
+        Body::Unreachable => (None, "port closed".into()),
+        Body::Segment(end, Segment::Open) => (Some((format!("{end:?}open"), 0..1)), "connect".into()),
+        Body::Segment(end, Segment::Reset) => (Some((format!("{end:?}reset"), 0..1)), "connection reset".into()),
         Body::Segment(end, Segment::Data { start, bytes, is_last, .. }) if !bytes.is_empty() || *is_last => {
             let range = *start..start + bytes.len() as u64 + u64::from(*is_last);
             let words = match bytes.len() {
@@ -85,11 +84,11 @@ fn of_packet(
                 _ if is_sequel => String::new(),
                 _ => payload(&joined(*end, *start, bytes, later)),
             };
-            (format!("{end:?} {range:?}"), words)
+            (Some((format!("{end:?}"), range)), words)
         }
         Body::Segment(..) => return None,
     };
-    Some((identity, format!("port {}", if is_reply { source } else { target }.port()), words))
+    Some(PacketLabel { part, channel: format!("port {}", if is_reply { source } else { target }.port()), words })
 }
 
 /// The text of a payload between backticks, or else its size.

@@ -6,7 +6,6 @@ pub mod name;
 pub mod panics;
 pub mod queue;
 pub mod random;
-pub(crate) mod shown_time;
 pub mod storage;
 pub mod time;
 pub mod words;

@@ -1,16 +1,10 @@
 //! Values as text for people.
 
 use crate::base::ids::ReplicaSet;
-use crate::base::shown_time::shown;
 use crate::base::time::{MICROSECOND, MILLISECOND, SECOND, Time};
 
 /// A span of virtual time, with its unit.
 pub fn time(time: Time) -> String {
-    unscaled(shown(time))
-}
-
-/// The same for a span that is not on the world's clock.
-pub(crate) fn unscaled(time: Time) -> String {
     let (unit, name) = match time {
         SECOND.. => (SECOND, "s"),
         MILLISECOND.. => (MILLISECOND, "ms"),

@@ -5,6 +5,7 @@ pub mod membership;
 pub mod model;
 pub mod own_workload;
 pub mod part;
+pub(crate) mod servers;
 pub mod settings;
 pub mod spec;
 pub mod workload;

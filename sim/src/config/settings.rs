@@ -14,7 +14,8 @@ use serde::ser::SerializeMap;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::base::time::Time;
-use crate::config::spec::{Clock, Cluster, Config, Disk, Network, Workload};
+use crate::config::servers;
+use crate::config::spec::{BATCHING_BITS, Clock, Cluster, Config, Disk, Network, Workload};
 
 /// One setting of a configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +35,7 @@ macro_rules! settings {
             /// All settings, in a fixed order.
             pub fn settings(&self) -> Vec<Setting> {
                 let Config { $($part: $type { $($name: _),* },)* $($whole: _),* } = self;
-                vec![
+                let mut settings = vec![
                     $($(Setting {
                         name: concat!(stringify!($part), ".", stringify!($name)),
                         value: self.$part.$name.into(),
@@ -45,7 +46,12 @@ macro_rules! settings {
                         value: self.$whole.into(),
                         is_time: is_time(stringify!($whole_kind)),
                     },)*
-                ]
+                ];
+                for carrier in settings.iter_mut().filter(|setting| setting.name == servers::CARRIER) {
+                    carrier.value &= u64::from(BATCHING_BITS);
+                }
+                settings.extend(servers::settings(self).map(|(name, value)| Setting { name, value, is_time: false }));
+                settings
             }
 
             /// Changes one setting. [`Config::check`] checks the configuration as a whole.
@@ -53,6 +59,9 @@ macro_rules! settings {
             /// # Errors
             /// There is no setting of this name, or the value is too large for it.
             pub fn set(&mut self, name: &str, value: u64) -> Result<(), String> {
+                if let Some(fits) = servers::set(self, name, value) {
+                    return if fits { Ok(()) } else { Err(too_large(name, value)) };
+                }
                 $($(if name == concat!(stringify!($part), ".", stringify!($name)) {
                     self.$part.$name = $kind::try_from(value).map_err(|_| too_large(name, value))?;
                     return Ok(());

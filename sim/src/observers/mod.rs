@@ -8,6 +8,7 @@ pub(crate) mod exercised;
 pub mod lies_in_transit;
 pub mod mark;
 pub mod marks;
+pub(crate) mod notes;
 pub mod outcomes;
 pub mod service;
 pub(crate) mod sites;

@@ -10,6 +10,8 @@ use crate::base::time::Time;
 use crate::history::Transcript;
 use crate::observers::cut_off::CutOff;
 use crate::observers::exercised::Exercised;
+pub use crate::observers::notes::Note;
+use crate::observers::notes::{PacketLabel, SentPacket};
 use crate::observers::sites::steps::StepVisit;
 use crate::observers::sites::{SiteTally, SiteVisit};
 use crate::observers::timing::Timing;
@@ -18,21 +20,6 @@ use crate::protocol::step::Step;
 
 const LANE_A: u64 = 0x9E37_79B9_7F4A_7C15;
 const LANE_B: u64 = 0xC2B2_AE3D_27D4_EB4F;
-
-/// Something that the code of a replica printed in a recorded run. It is not part of the digest.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Note {
-    /// How many observations were recorded before.
-    pub place: usize,
-    /// The virtual time.
-    pub at: Time,
-    /// During which event.
-    pub event: u64,
-    /// Whose code it was.
-    pub replica: ReplicaId,
-    /// One line.
-    pub line: String,
-}
 
 /// The trace of a run.
 #[derive(Clone, Debug)]
@@ -43,6 +30,7 @@ pub struct Trace {
     record: bool,
     recorded: Vec<Seen>,
     notes: Vec<Note>,
+    packets: Vec<SentPacket>,
     pub(crate) wrong_step: Option<Step>,
     pub(crate) cut_off: Option<CutOff>,
     pub(crate) transcript: Option<Box<Transcript>>,
@@ -74,6 +62,13 @@ impl SiteTally {
     }
 }
 
+impl SentPacket {
+    /// Those of the run with this trace.
+    pub fn of(trace: &Trace) -> &[SentPacket] {
+        &trace.packets
+    }
+}
+
 impl Timing {
     /// That of the run with this trace.
     pub fn of(trace: &Trace) -> &Timing {
@@ -97,6 +92,7 @@ impl Default for Trace {
             record: false,
             recorded: Vec::new(),
             notes: Vec::new(),
+            packets: Vec::new(),
             wrong_step: None,
             cut_off: None,
             transcript: None,
@@ -203,6 +199,13 @@ impl Trace {
     pub(crate) fn note(&mut self, (at, event): (Time, u64), replica: ReplicaId, text: &str) {
         let place = self.recorded.len();
         self.notes.extend(text.lines().map(|line| Note { place, at, event, replica, line: line.to_string() }));
+    }
+
+    pub(crate) fn label_packet(&mut self, (at, event): (Time, u64), replica: ReplicaId, label: PacketLabel) {
+        self.packets.push(SentPacket {
+            note: Note { place: self.recorded.len(), at, event, replica, line: String::new() },
+            label,
+        });
     }
 
     /// What the replicas printed, if someone listened ([`World::record_output`](crate::World::record_output)).

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::ids::{ClientId, ReplicaSet};
 use crate::base::time::{MICROSECOND, Time};
-use crate::base::words::{replicas, time, unscaled};
+use crate::base::words::{replicas, time};
 use crate::plan::Target;
 use crate::plan::detail::{Detail, Record, decode};
 use crate::plan::label::Label;
@@ -27,31 +27,39 @@ macro_rules! stored {
         [$($(#[$own_doc:meta])* $own:ident $({ $($own_field:ident: $own_type:ty,)* })? $(($value:ident: $value_type:ty))?;)*]
         $(#[$doc:meta] $slot:literal $name:ident { $($field:ident: $type:ty),* } => $class:ident, $($words:expr),+;)*
     ) => {
-        #[derive(Serialize, Deserialize)]
-        #[serde(rename = "ActionKind", deny_unknown_fields)]
-        enum Stored {
-            $($(#[$own_doc])* $own $({ $($own_field: $own_type,)* })? $(($value_type))?,)*
-            $($name { $($field: $type),* },)*
-        }
+        // The module keeps the enum out of the public paths.
+        pub(crate) mod view {
+            use super::{ClientId, DerivedLie, Deserialize, Label, Lie, ReplicaSet, Serialize, Target, Time, Weights};
 
-        impl From<ActionKind> for Stored {
+            /// An [`ActionKind`](super::ActionKind) in files, and to match on.
+            #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+            #[serde(rename = "ActionKind", deny_unknown_fields)]
+            #[allow(missing_docs, reason = "`ActionKind` and `Named` describe them")]
+            pub enum ActionView {
+                $($(#[$own_doc])* $own $({ $($own_field: $own_type,)* })? $(($value_type))?,)*
+                $($name { $($field: $type),* },)*
+            }
+        }
+        use view::ActionView;
+
+        impl From<ActionKind> for ActionView {
             fn from(what: ActionKind) -> Self {
                 match (Named::of(&what), what) {
-                    $((Some(Named::$name { $($field),* }), _) => Stored::$name { $($field),* },)*
+                    $((Some(Named::$name { $($field),* }), _) => ActionView::$name { $($field),* },)*
                     $((None, ActionKind::$own $({ $($own_field),* })? $(($value))?) => {
-                        Stored::$own $({ $($own_field),* })? $(($value))?
+                        ActionView::$own $({ $($own_field),* })? $(($value))?
                     })*
                 }
             }
         }
 
-        impl From<Stored> for ActionKind {
-            fn from(stored: Stored) -> Self {
+        impl From<ActionView> for ActionKind {
+            fn from(stored: ActionView) -> Self {
                 match stored {
-                    $(Stored::$own $({ $($own_field),* })? $(($value))? => {
+                    $(ActionView::$own $({ $($own_field),* })? $(($value))? => {
                         ActionKind::$own $({ $($own_field),* })? $(($value))?
                     })*
-                    $(Stored::$name { $($field),* } => Named::$name { $($field),* }.into(),)*
+                    $(ActionView::$name { $($field),* } => Named::$name { $($field),* }.into(),)*
                 }
             }
         }
@@ -73,7 +81,7 @@ macro_rules! action_kinds {
         /// The effect of an action. Durations count from the moment when it is carried out; the heal phase ends all
         /// effects.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-        #[serde(from = "Stored", into = "Stored")]
+        #[serde(from = "ActionView", into = "ActionView")]
         pub enum ActionKind {
             $($(#[$doc])* $name $({ $($(#[$field_doc])* $field: $type,)* })? $(($value_type))?,)*
         }
@@ -574,7 +582,7 @@ fn side_of(micros: i32, negative: &'static str, other: &'static str) -> &'static
 }
 
 fn microseconds(micros: i32) -> String {
-    unscaled(u64::from(micros.unsigned_abs()) * MICROSECOND)
+    time(u64::from(micros.unsigned_abs()) * MICROSECOND)
 }
 
 fn anew(draws: u16) -> String {

@@ -9,6 +9,7 @@ pub mod detail;
 pub(crate) mod label;
 pub(crate) mod named;
 pub mod slots;
+pub(crate) mod view;
 
 pub use action_kind::ActionKind;
 pub use detail::Detail;
@@ -99,7 +100,7 @@ impl Action {
 
 /// When an action is carried out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "at_site::Stored", into = "at_site::Stored")]
+#[serde(try_from = "at_site::WhenView", into = "at_site::WhenView")]
 pub enum When {
     /// At this virtual time.
     At(Time),

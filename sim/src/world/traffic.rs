@@ -3,6 +3,7 @@
 use crate::base::ids::{ClientId, ReplicaId};
 use crate::base::time::{MILLISECOND, SECOND, Time};
 use crate::observers::cut_off::{CutOff, CutOffKind};
+use crate::observers::notes::PacketLabel;
 use crate::observers::timing::Timing;
 use crate::plan::Action;
 use crate::plan::named::Named;
@@ -21,6 +22,13 @@ const TIME_PER_REQUEST: Time = 10 * MILLISECOND;
 /// Where a machine tells the speed of its clocks, and its timers.
 pub fn timing<'a, S: System>(env: &'a mut Env<'_, S>) -> &'a mut Timing {
     &mut env.core.trace.timing
+}
+
+/// Says what the machine's next message carries.
+pub fn label_packet<S: System>(env: &mut Env<'_, S>, label: PacketLabel) {
+    if env.core.printed.is_some() {
+        env.core.trace.label_packet((env.core.now, env.core.event), env.id, label);
+    }
 }
 
 /// Ends the run after this event, since a thread spins for one that was preempted. That is a limit of the method.

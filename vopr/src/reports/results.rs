@@ -9,7 +9,7 @@ use sim::Case;
 use crate::reports::known::{self, KnownReport};
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
 use crate::reports::unchecked::UncheckedReport;
-use engine::__private::{Check, MachineNames};
+use engine::__private::{Check, Clock, MachineNames, Recorded};
 use engine::base::format;
 use engine::base::terminal::{BAD, count, grouped, styled};
 use engine::campaigns::causes::shape;
@@ -19,7 +19,7 @@ use engine::cases::violation::Violation;
 use engine::search::fuzzing::campaign::{Campaign, Summary};
 use engine::stored::kmb::{Kmb, KmbFile};
 use engine::systems::SYSTEMS;
-use engine::systems::{Wording, wording};
+use engine::systems::Wording;
 
 /// The outcome of a part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -164,6 +164,7 @@ pub(crate) struct Found {
     pub cause: Cause,
     /// The words of its system.
     pub wording: Wording,
+    clock: Clock,
     /// The scenario.
     pub scenario: String,
     /// The kinds of actions in the plan.
@@ -208,7 +209,7 @@ impl Found {
         };
         format!(
             "at {}, {}: expected {}; saw {}\n    {}{actions}",
-            format::moment(*at),
+            self.clock.moment(*at),
             self.wording.named(&format::replicas(*replicas)),
             format::clipped(expected),
             format::clipped(seen),
@@ -217,10 +218,11 @@ impl Found {
     }
 
     /// A violation in a case that was not saved.
-    pub fn new(case: &Case, violation: Violation, step: Option<String>, replay: String) -> Self {
-        let wording = wording(&case.system);
+    pub fn new(case: &Case, clock: Clock, violation: Violation, step: Option<String>, replay: String) -> Self {
+        let wording = clock.wording(&case.system);
         Found {
             wording,
+            clock,
             cause: Cause::new(&violation.invariant, &violation.rule, step),
             violation,
             scenario: case.scenario.clone(),
@@ -243,7 +245,7 @@ impl Found {
             actions_before: minimized.map(|smaller| smaller.actions_before),
             file: Some(smallest.to_path_buf()),
             original: minimized.map(|_| file.to_path_buf()),
-            ..Found::new(&case, expected?, step, replay)
+            ..Found::new(&case, Recorded::clock_in(smallest), expected?, step, replay)
         })
     }
 }

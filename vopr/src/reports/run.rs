@@ -11,7 +11,7 @@ use crate::reports::results::{Ending, Found, Own, Part, Results};
 use crate::reports::scenario::{self, DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun};
 use crate::reports::unchecked::UncheckedReport;
 use crate::reports::{known, notes};
-use engine::__private::{Check, Doubt};
+use engine::__private::{Check, Clock, Doubt};
 use engine::base::format;
 use engine::base::terminal::{BAD, DOUBTFUL, styled};
 use engine::cases::fault_classes::FaultClass;
@@ -82,7 +82,7 @@ fn part(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: 
             if failure.behind_known {
                 replay.push_str(&format::ignore_options(&[format!("{ONLY}{}", failure.cause())]));
             }
-            Some(Found::new(&case, failure.violation.clone(), failure.step.clone(), replay))
+            Some(Found::new(&case, Clock::of_case(&case), failure.violation.clone(), failure.step.clone(), replay))
         })
     };
     let findings: Vec<Found> = report.failures.iter().filter_map(found).collect();

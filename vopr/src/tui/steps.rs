@@ -14,7 +14,7 @@ use sim::observers::cluster_view::{ClusterView, ReplicaView};
 use sim::protocol::reason::Status;
 use sim::{Observation, Verdict, Who};
 
-use engine::__private::{RunLine, report_on, run_lines};
+use engine::__private::{Clock, RunLine, report_on, run_lines};
 use engine::base::error::Error;
 use engine::base::{format, printed};
 use engine::cases::cause::Stepped;
@@ -28,7 +28,7 @@ const STEPS_MAX: usize = 200_000;
 /// An observation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Step {
-    /// The virtual time.
+    /// The time, on the clock of the machines.
     pub at: u64,
     /// During which event.
     pub event: u64,
@@ -134,8 +134,6 @@ pub struct Recording {
     pub violation: Option<(String, String)>,
     /// Whether the result is the one that the file expects, as text.
     pub comparison: String,
-    /// How many times as fast as virtual time the clocks of the machines run.
-    pub speed: u64,
 }
 
 impl Recording {
@@ -185,6 +183,9 @@ impl Recording {
             let (at, event, who) = (violation.at, violation.event, Who::World);
             steps.insert(place, Step { at, event, who, text, kind: Kind::Violation, state: None });
         }
+        for step in &mut steps {
+            step.at = Clock::of_run(&engine).of(step.at);
+        }
         let mut recording = Recording {
             initial,
             liars: kmb.case.liars.iter().map(|liar| liar.0).collect(),
@@ -192,7 +193,6 @@ impl Recording {
             left_out: 0,
             violation: violation.map(|it| (it.invariant, it.rule)),
             comparison: comparison(kmb, &outcome).to_string(),
-            speed: sim::__private::shown(1),
         };
         recording.keep_the_last(STEPS_MAX);
         Ok(recording)
@@ -314,7 +314,6 @@ mod tests {
 
     fn recording() -> Recording {
         Recording {
-            speed: 1,
             initial: vec![State::default(); 3],
             liars: Vec::new(),
             steps: vec![step(0, 1), step(1, 5), Step { state: None, ..step(1, 0) }, step(0, 2)],

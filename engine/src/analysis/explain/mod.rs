@@ -33,7 +33,7 @@ use sim::{Begun, Case, ReplicaId, Seen, Time, Violation};
 use crate::analysis::picture::shortened;
 use crate::analysis::story::Story;
 use crate::cases::observed::with_all_replicas;
-use crate::systems::{self, Engine, Narrator};
+use crate::systems::{self, Engine, Narrator, Wording};
 use causality::Past;
 use facts::Facts;
 use focus::Focus;
@@ -91,24 +91,33 @@ pub fn explain_with(
     transcript: Option<&Transcript>,
     notes: &[Note],
 ) -> Explanation {
-    tell(case, recorded, begun, violation, transcript, |last| remarks(notes, last)).0
+    tell(case, systems::wording(&case.system), recorded, begun, violation, transcript, |last| remarks(notes, last)).0
 }
 
 /// Explains the engine's last run, which was recorded. For servers, the steps include what they sent and logged.
 /// Also returns, for each step, how many of their messages and lines are left out just before it.
 pub(crate) fn explain_run(case: &Case, engine: &Engine, violation: &Violation) -> (Explanation, Vec<usize>) {
-    tell(case, engine.recorded(), &engine.outcomes().begun(), violation, engine.transcript(), |last| {
-        if !engine.system().is_described() {
-            return remarks(engine.notes(), last);
-        }
-        let story = Story::of(case, engine, Some(violation), last);
-        machines::steps(&story, engine.system().wording(), engine.witness().is_some())
-    })
+    tell(
+        case,
+        engine.wording(),
+        engine.recorded(),
+        &engine.outcomes().begun(),
+        violation,
+        engine.transcript(),
+        |last| {
+            if !engine.system().is_described() {
+                return remarks(engine.notes(), last);
+            }
+            let story = Story::of(case, engine, Some(violation), last);
+            machines::steps(&story, engine.system().wording(), engine.witness().is_some())
+        },
+    )
 }
 
 /// `of_machines` returns further steps up to an event.
 fn tell(
     case: &Case,
+    wording: Wording,
     recorded: &[Seen],
     begun: &[Begun],
     violation: &Violation,
@@ -116,7 +125,6 @@ fn tell(
     of_machines: impl FnOnce(u64) -> OfMachines,
 ) -> (Explanation, Vec<usize>) {
     let case = &*with_all_replicas(case, recorded);
-    let wording = systems::wording(&case.system);
     let past = Past::of(recorded);
     let focus = Focus::of(case, recorded, violation, transcript);
     let narrator = Narrator::new(wording, recorded, transcript);

@@ -47,6 +47,10 @@ pub(super) fn outcome(call: &Described) -> &'static str {
 }
 
 impl Picture {
+    fn milliseconds(&self, at: sim::Time) -> String {
+        milliseconds(self.wording.clock.of(at))
+    }
+
     /// The label of the horizontal axis.
     pub(super) fn unit(&self) -> &'static str {
         match self.axis {
@@ -59,7 +63,7 @@ impl Picture {
     /// The label of a point on the axis.
     pub(super) fn tick(&self, point: Point) -> String {
         match self.axis {
-            Axis::Milliseconds => milliseconds(point.at - point.at % (MILLISECOND / 10)),
+            Axis::Milliseconds => self.milliseconds(point.at - point.at % (MILLISECOND / 10)),
             Axis::Seconds => format!("{}.{:03}", point.at / SECOND, point.at % SECOND / MILLISECOND),
             Axis::Lines => point.line.to_string(),
         }
@@ -69,8 +73,10 @@ impl Picture {
     pub(super) fn place(&self, call: &Described) -> String {
         let (from, to) = (call.invoked, call.ended);
         match (self.axis, to) {
-            (Axis::Milliseconds, Some(to)) => format!("{} to {} ms", milliseconds(from.at), milliseconds(to.at)),
-            (Axis::Milliseconds, None) => format!("from {} ms", milliseconds(from.at)),
+            (Axis::Milliseconds, Some(to)) => {
+                format!("{} to {} ms", self.milliseconds(from.at), self.milliseconds(to.at))
+            }
+            (Axis::Milliseconds, None) => format!("from {} ms", self.milliseconds(from.at)),
             (_, Some(to)) if to.event != from.event => format!("lines {} and {}", from.event, to.event),
             _ => format!("line {}", from.event),
         }
@@ -92,7 +98,7 @@ impl Picture {
     /// The notes and the reasons of the witness.
     pub(super) fn reasons(&self) -> Vec<String> {
         let Some(witness) = &self.witness else { return Vec::new() };
-        let notes = witness.notes.iter().map(|(at, words)| format!("At {} ms: {words}", milliseconds(*at)));
+        let notes = witness.notes.iter().map(|(at, words)| format!("At {} ms: {words}", self.milliseconds(*at)));
         notes.chain(witness.reasons.iter().cloned()).collect()
     }
 }

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use scenarios::__private::PACKET;
+use sim::__private::SentPacket;
 use sim::base::time::MILLISECOND;
 use sim::observers::trace::Note;
 use sim::{Observation, ReplicaId, Time};
 
 use super::{Entry, Kind};
-use crate::base::format;
+use crate::base::clock::Clock;
 use crate::systems::Engine;
 
 /// No sound network of a scenario takes this long.
@@ -24,6 +24,7 @@ pub(crate) struct Packet {
     pub took: Option<Time>,
     /// Whether the network has dropped a copy.
     was_dropped: bool,
+    clock: Clock,
 }
 
 impl Packet {
@@ -33,7 +34,8 @@ impl Packet {
 
     /// What went wrong on its way.
     pub fn mishap(&self) -> Option<String> {
-        let late = self.took.filter(|took| *took >= LATE).map(|took| format!("arrives after {}", format::time(took)));
+        let late =
+            self.took.filter(|took| *took >= LATE).map(|took| format!("arrives after {}", self.clock.time(took)));
         late.or_else(|| self.is_lost().then(|| "never arrives".into()))
     }
 }
@@ -49,20 +51,15 @@ struct Sent<'a> {
 
 fn transmissions(engine: &Engine) -> impl Iterator<Item = Sent<'_>> {
     let recorded = engine.recorded();
-    engine.packets().filter_map(move |(note, passage)| {
-        let [identity, channel, words] = note.line.strip_prefix(PACKET)?.splitn(3, '\t').collect::<Vec<_>>()[..] else {
-            return None;
-        };
+    engine.packets().filter_map(move |(SentPacket { note, label }, passage)| {
         let Observation::Sent { to, .. } = recorded[passage.sent].what else { return None };
         let ends = || passage.ends.iter().filter_map(|end| recorded.get((*end)?));
         let arrivals = ends().filter(|end| matches!(end.what, Observation::Delivered { .. }));
         let took = arrivals.map(|end| end.at - note.at).min();
-        let part = identity.rsplit_once(' ').and_then(|(stream, range)| {
-            let (start, end) = range.split_once("..")?;
-            Some((stream, start.parse().ok()?..end.parse().ok()?))
-        });
-        let packet = Packet { to, channel: channel.into(), took, was_dropped: took.is_none() && ends().count() > 0 };
-        Some(Sent { note, part, packet, words })
+        let part = label.part.as_ref().map(|(stream, range)| (stream.as_str(), range.clone()));
+        let was_dropped = took.is_none() && ends().count() > 0;
+        let packet = Packet { to, channel: label.channel.clone(), took, was_dropped, clock: Clock::of_run(engine) };
+        Some(Sent { note, part, packet, words: &label.words })
     })
 }
 

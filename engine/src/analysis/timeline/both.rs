@@ -48,10 +48,15 @@ impl Drawings {
         self.history.witness.is_some() || !self.replicas_tell_more
     }
 
+    /// The timeline on the clock of the machines.
+    fn shown(&self) -> Timeline {
+        self.timeline.on(self.history.wording.clock)
+    }
+
     /// The drawings for a terminal.
     pub fn text(&self, width: usize, show: Show) -> String {
         if let Some(servers) = &self.servers {
-            return servers.text(self, width, show);
+            return servers.text(&self.shown(), &self.history, width, show);
         }
         if !self.history_leads() {
             return text::render(&self.timeline, width, show);
@@ -67,7 +72,7 @@ impl Drawings {
     /// The drawings as an SVG file.
     pub fn svg(&self) -> String {
         if let Some(servers) = &self.servers {
-            return servers.svg(self);
+            return servers.svg(&self.shown(), &self.history);
         }
         match (self.history_leads(), self.replicas_tell_more) {
             (false, _) => svg::file(&self.timeline),
@@ -78,13 +83,13 @@ impl Drawings {
 
     /// The drawings as a standalone page.
     pub fn page(&self) -> String {
-        page::with_figures(&self.timeline, &self.figures("t"))
+        page::with_figures(&self.shown(), &self.figures("t"))
     }
 
     /// The drawings for a page that includes the styles and the script. `id` is unique in the page.
     pub fn figures(&self, id: &str) -> Markup {
         if let Some(servers) = &self.servers {
-            return servers.figures(self, id);
+            return servers.figures(&self.shown(), &self.history, id);
         }
         let history = picture::page::figure(&self.history, &format!("{id}-history"));
         let replicas = page::figure(&self.timeline, id);

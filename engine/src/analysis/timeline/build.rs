@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sim::__private::{Named, shown};
+use sim::__private::{ActionView, View};
 use sim::base::time::SECOND;
 use sim::history::{Described, Transcript};
 use sim::observers::outcomes::{ActionOutcome, Outcomes};
@@ -54,7 +54,7 @@ pub fn timeline(kmb: &Kmb, engine: &Engine, outcome: &Outcome) -> Timeline {
         bugs: case.bugs.clone(),
         from: 0,
         to: end,
-        faults: faults(case, outcomes, builder.healed.unwrap_or(end), format::reports_a_status(recorded)),
+        faults: faults(case, engine, builder.healed.unwrap_or(end), format::reports_a_status(recorded)),
         lanes: builder.lanes.into_iter().map(|lane| lane.lane).collect(),
         requests: match engine.calls() {
             Some(transcript) => requests(transcript, builder.requests),
@@ -97,10 +97,12 @@ fn finding(violation: &Violation, owed: bool) -> Finding {
 
 /// The outcomes of the actions of the plan. The heal phase ends all lasting effects. If the system reports no primary, an action
 /// that aims at the primary names only the replica that it hit.
-fn faults(case: &Case, outcomes: &Outcomes, healed: Time, has_primary: bool) -> Vec<Fault> {
-    let gap = |(action, fate): (&sim::Action, &ActionOutcome)| match (Named::of(&action.what), *fate) {
-        (Some(Named::Linger { seconds }), ActionOutcome::Done { at, .. }) => {
-            Some((at, Time::from(seconds) * SECOND / shown(1)))
+fn faults(case: &Case, engine: &Engine, healed: Time, has_primary: bool) -> Vec<Fault> {
+    let outcomes = engine.outcomes();
+    let wording = engine.wording();
+    let gap = |(action, fate): (&sim::Action, &ActionOutcome)| match (action.what.view(), *fate) {
+        (ActionView::Linger { seconds }, ActionOutcome::Done { at, .. }) => {
+            Some((at, Time::from(seconds) * SECOND / wording.clock.of(1)))
         }
         _ => None,
     };
@@ -121,8 +123,7 @@ fn faults(case: &Case, outcomes: &Outcomes, healed: Time, has_primary: bool) -> 
         let lasts = if matches!(what, ActionKind::Lie(_)) { None } else { what.duration() };
         let until = at.filter(|_| skipped.is_none()).zip(lasts).map(|(at, lasts)| end(at, lasts).min(healed));
         let target = target.map(|target| target.0);
-        let wording = wording(&case.system);
-        let mut named = what;
+        let mut named = wording.clock.fault(what);
         if let (false, Some(aim @ (Target::Primary | Target::Subject)), Some(id)) =
             (has_primary, named.target_mut(), target)
         {

@@ -15,7 +15,7 @@ pub(super) fn picture(timeline: &Timeline, engine: &Engine) -> Picture {
     let mut transcript = engine.calls().cloned().unwrap_or_else(|| transcript(engine.recorded()));
     transcript.witness = engine.witness().cloned();
     let mut picture = Picture::new(transcript, Axis::Milliseconds);
-    picture.wording = timeline.wording();
+    picture.wording = engine.wording();
     picture.nodes = timeline.lanes.iter().map(node).collect();
     let faults = timeline.faults.iter().filter(|fault| fault.skipped.is_none()).filter_map(|fault| {
         // A fault that the end of the run cuts off has lasted through the last calls.

@@ -48,7 +48,6 @@ pub(super) fn render(timeline: &Timeline, width: usize, faults: bool, text: &mut
 }
 
 fn milliseconds_aligned(at: Time) -> String {
-    let at = sim::__private::shown(at);
     format!("{:>width$}.{:03}", at / MILLISECOND, at % MILLISECOND / MICROSECOND, width = TIMES - 6)
 }
 

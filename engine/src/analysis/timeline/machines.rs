@@ -6,13 +6,14 @@ use sim::{Case, Outcome, Verdict};
 
 use super::sequence::{BRIEF, FULL, Sequence};
 use super::text::Show;
-use super::{Drawings, Timeline, page, svg, text};
-use crate::analysis::picture;
+use super::{Timeline, page, svg, text};
+use crate::analysis::picture::{self, Picture};
 use crate::analysis::story::{Labels, Story};
 use crate::systems::Engine;
 
 #[derive(Clone, Debug)]
 pub(super) struct Machines {
+    /// Its times are on the clock of the machines, like those of the timeline that is drawn with it.
     story: Story,
     labels: Labels,
     history_leads: bool,
@@ -24,11 +25,14 @@ impl Machines {
             if let Verdict::Violated(it) = &outcome.verdict { Some(it) } else { None };
         let is_seen =
             engine.witness().is_some() || violation.is_none_or(|it| sim::invariants::is_absence(it.invariant));
-        let (story, labels) = (Story::of(case, engine, violation, u64::MAX), Labels::of(engine));
-        Machines { story, labels, history_leads: is_seen && engine.calls().is_some() }
+        let clock = engine.wording().clock;
+        let mut story = Story::of(case, engine, violation, u64::MAX);
+        story.entries.iter_mut().for_each(|entry| entry.at = clock.of(entry.at));
+        story.faults = story.faults.into_iter().map(|(at, event)| (clock.of(at), event)).collect();
+        Machines { story, labels: Labels::of(engine), history_leads: is_seen && engine.calls().is_some() }
     }
 
-    pub fn text(&self, Drawings { timeline, history, .. }: &Drawings, width: usize, show: Show) -> String {
+    pub fn text(&self, timeline: &Timeline, history: &Picture, width: usize, show: Show) -> String {
         let mut parts = Vec::new();
         if self.history_leads {
             parts.push(picture::text::render(history, width));
@@ -42,14 +46,14 @@ impl Machines {
         text::heading(timeline) + &parts.join("\n")
     }
 
-    pub fn svg(&self, Drawings { timeline, history, .. }: &Drawings) -> String {
+    pub fn svg(&self, timeline: &Timeline, history: &Picture) -> String {
         if self.history_leads {
             return picture::svg::file(history);
         }
         Sequence::new(timeline, &self.story, BRIEF).drawing(true).into_string() + "\n"
     }
 
-    pub fn figures(&self, Drawings { timeline, history, .. }: &Drawings, id: &str) -> Markup {
+    pub fn figures(&self, timeline: &Timeline, history: &Picture, id: &str) -> Markup {
         let clients =
             html! { h3 { "What the clients saw" } (picture::page::figure(history, &format!("{id}-history"))) };
         let [brief, full] = [BRIEF, FULL].map(|most| Sequence::new(timeline, &self.story, most));

@@ -6,6 +6,7 @@ use sim::protocol::observation::DropReason;
 use sim::protocol::reason::SkipReason;
 use sim::{MessageKind, Time};
 
+use crate::base::clock::Clock;
 use crate::systems::{self, Wording};
 
 /// The diagram of a run.
@@ -366,6 +367,26 @@ impl Timeline {
     pub fn wording(&self) -> Wording {
         let described = systems::systems().find(|system| system.is_described() && system.title() == self.system);
         systems::wording(described.map_or(self.system.split(' ').next().unwrap_or_default(), |system| system.name))
+    }
+
+    /// The same diagram with its times on this clock.
+    pub(super) fn on(&self, clock: Clock) -> Timeline {
+        let mut shown = self.clone();
+        let mut times = vec![&mut shown.from, &mut shown.to];
+        times.extend(&mut shown.healed);
+        times.extend(shown.finding.iter_mut().map(|it| &mut it.at));
+        times.extend(shown.faults.iter_mut().flat_map(|it| it.at.iter_mut().chain(&mut it.until)));
+        times.extend(shown.messages.iter_mut().flat_map(|it| it.end.iter_mut().chain([&mut it.sent])));
+        times.extend(shown.requests.iter_mut().flat_map(|it| it.answered.iter_mut().chain([&mut it.asked])));
+        for lane in &mut shown.lanes {
+            times.extend(lane.spans.iter_mut().flat_map(|it| [&mut it.from, &mut it.to]));
+            times.extend(lane.marks.iter_mut().map(|it| &mut it.at));
+            times.extend(lane.commits.iter_mut().map(|it| &mut it.at));
+        }
+        for time in times {
+            *time = clock.of(*time);
+        }
+        shown
     }
 
     /// Its violation in those words.

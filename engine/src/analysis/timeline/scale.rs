@@ -100,7 +100,6 @@ impl Scale {
     pub fn pieces(&self) -> String {
         let piece = |piece: &Piece| {
             let Piece { from, to, start, end, shortened } = piece;
-            let [from, to] = [*from, *to].map(sim::__private::shown);
             format!("{from},{to},{start:.3},{end:.3},{}", u8::from(*shortened))
         };
         self.pieces.iter().map(piece).collect::<Vec<_>>().join(";")

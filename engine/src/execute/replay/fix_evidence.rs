@@ -78,7 +78,7 @@ impl Demands<'_> {
                 && done.iter().all(|(other, _)| other.what.fault() != action.what.fault());
             if done.is_empty() || is_unsupported {
                 let how = why.map_or("never became due".into(), |why| format!("was skipped: {}", format::skipped(why)));
-                return Evidence::None(format!("the fault \"{}\" {how}", engine.system().wording().action(action)));
+                return Evidence::None(format!("the fault \"{}\" {how}", engine.wording().action(action)));
             }
             evidence = Evidence::Partial;
         }

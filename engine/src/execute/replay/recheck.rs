@@ -1,5 +1,6 @@
 //! Replays a failure file with all that it records: refuses a cluster that does not fit, and names what has changed.
 
+use crate::base::clock::Clock;
 use crate::base::error::Error;
 use crate::base::{system_file, text};
 use crate::execute::replay::{Replay, Replayer};
@@ -34,6 +35,17 @@ impl Recorded {
         let mut notes = provenance::notes(self.provenance.as_ref());
         notes.extend(self.is_marked_fixed.then(|| (MARKED.to_string(), String::new())));
         kmb.encode_with(notes)
+    }
+
+    /// The clock of the file's run.
+    pub fn clock(&self) -> Clock {
+        Clock(self.provenance.as_ref().map_or(1, |it| it.speed.into()))
+    }
+
+    /// The same for a file of a data directory.
+    pub fn clock_in(file: &std::path::Path) -> Clock {
+        let bytes = crate::stored::kmb::read_stored(file).unwrap_or_default();
+        Recorded::decode(&bytes).map(|(_, recorded)| recorded.clock()).unwrap_or_default()
     }
 }
 

@@ -19,6 +19,7 @@ use crate::measure::bench::blind::{Search, Settings};
 use crate::measure::bench::journal::{Journal, cannot, result_of};
 use crate::measure::bench::statistics::median;
 use crate::measure::bench::trial::{Arm, WithCanaries};
+use crate::measure::bench::without::Without;
 
 /// What to measure.
 pub struct Canaries {
@@ -30,6 +31,8 @@ pub struct Canaries {
     pub trials: u32,
     /// The parameters of all campaigns.
     pub settings: Settings,
+    /// The further strategies that are switched off.
+    pub without: Without,
     /// The directory of the results.
     pub directory: PathBuf,
     /// The number of campaigns that run at the same time.
@@ -76,7 +79,8 @@ pub struct CanaryReport<'a> {
 impl Canaries {
     /// Runs the missing campaigns until all are complete or `stop` is set, and reports how many are done.
     pub fn run(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Result<CanaryReport<'_>, Error> {
-        let (journal, known) = Journal::open::<_, Trial>(self.directory.join("canaries.jsonl"), &self.settings)?;
+        let (journal, known) =
+            Journal::open::<_, Trial>(self.directory.join("canaries.jsonl"), &self.without.header(&self.settings))?;
         let pairs: Vec<_> =
             self.clusters.iter().flat_map(|it| self.searches.iter().map(move |search| (it, *search))).collect();
         let wanted: Vec<_> =
@@ -111,7 +115,7 @@ impl Canaries {
         command.args(["worker-bench", scenarios::swarm::NAME, "--system", system_file::SYSTEM, "--arm", arm.name()]);
         command.arg("--corpus").arg(corpus.path()).arg("--failures").arg(self.failures());
         command.args(["--seed", &seed.to_string(), "--cpu-milliseconds", &self.settings.cpu_milliseconds.to_string()]);
-        command.args(self.settings.without.iter().flat_map(|change| ["--without", change.name()]));
+        command.args(self.without.arguments(&self.settings.without));
         let what = format!("the canaries of {} ({}, seed {seed})", cluster.escape_debug(), search.name());
         Ok(Trial { cluster: cluster.into(), search, number, result: result_of(command, &what, &self.failures())? })
     }

@@ -14,6 +14,7 @@ use sim::Bug;
 
 use crate::base::error::Error;
 use crate::cases::seeds;
+use crate::measure::bench::without::Without;
 use crate::search::mutator::Change;
 use crate::systems::SystemEntry;
 use journal::{Journal, cannot, result_of};
@@ -24,10 +25,12 @@ pub mod blind;
 pub(crate) mod canaries;
 mod journal;
 pub mod needles;
+mod partial;
 pub mod plot;
 pub mod report;
 pub mod statistics;
 pub mod trial;
+pub(crate) mod without;
 
 /// What to measure.
 pub struct Benchmark {
@@ -147,14 +150,23 @@ type Key = (String, Arm, u32);
 impl Benchmark {
     /// Runs the missing trials until all are complete or `stop` is set. Returns all trials in order.
     pub fn run(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Result<Vec<Trial>, Error> {
-        let (journal, known) = Journal::open::<_, Trial>(self.directory.join(TRIALS), &self.settings)?;
+        self.run_without(&Without::default(), stop, progress)
+    }
+
+    pub(crate) fn run_without(
+        &self,
+        without: &Without,
+        stop: &AtomicBool,
+        progress: &(dyn Fn(usize, usize) + Sync),
+    ) -> Result<Vec<Trial>, Error> {
+        let (journal, known) = Journal::open::<_, Trial>(self.directory.join(TRIALS), &without.header(&self.settings))?;
         let mut known: BTreeMap<Key, Trial> =
             known.into_iter().map(|it| ((it.bug.clone(), it.arm, it.number), it)).collect();
         let wanted = self.wanted();
         if wanted.iter().any(|key| key.1 == Arm::Continued && !known.contains_key(key)) {
             let targets: BTreeSet<&String> = self.bugs.iter().map(|(_, target)| target).collect();
             for target in targets.into_iter().filter(|_| !stop.load(Ordering::Relaxed)) {
-                self.search_before(target)?;
+                self.search_before(target, without)?;
             }
         }
         let (first, second): (Vec<&Key>, _) = wanted.iter().partition(|key| self.ratio.is_none() || key.1.is_guided());
@@ -166,7 +178,7 @@ impl Benchmark {
                 budgets.filter(|(key, budget)| !known.get(key).is_some_and(|it| budget.ends(&it.found))).collect();
             done.fetch_add(keys.len() - missing.len(), Ordering::Relaxed);
             let made = Journal::in_parallel(&missing, self.jobs, |(key, budget)| {
-                let trial = journal.record(stop, || self.trial(key, *budget))?;
+                let trial = journal.record(stop, || self.trial(key, *budget, without))?;
                 progress(done.fetch_add(1, Ordering::Relaxed) + 1, wanted.len());
                 Ok(trial.map(|trial| ((*key).clone(), trial)))
             })?;
@@ -215,7 +227,7 @@ impl Benchmark {
     }
 
     /// Searches the correct system, unless an earlier call did.
-    fn search_before(&self, target: &str) -> Result<(), Error> {
+    fn search_before(&self, target: &str, without: &Without) -> Result<(), Error> {
         let (folder, cannot) = (self.corpus_before(target), cannot("search the correct system"));
         if folder.is_dir() {
             return Ok(());
@@ -224,12 +236,12 @@ impl Benchmark {
         // Only a complete corpus gets its name.
         let corpus = tempfile::tempdir_in(self.directory.join("corpus")).map_err(cannot)?;
         let budget = Budget { cpu_milliseconds: None, runs: Some(RUNS_BEFORE) };
-        self.search(target, None, Arm::Guided, self.settings.seed, budget, corpus.path())?;
+        self.search((target, None), without, Arm::Guided, self.settings.seed, budget, corpus.path())?;
         fs::rename(corpus.keep(), folder).map_err(cannot)
     }
 
     /// Runs a trial in a separate process.
-    fn trial(&self, (bug, arm, number): &Key, budget: Budget) -> Result<Trial, Error> {
+    fn trial(&self, (bug, arm, number): &Key, budget: Budget, without: &Without) -> Result<Trial, Error> {
         let (settings, cannot) = (&self.settings, cannot("run a trial"));
         // The inputs that libFuzzer keeps are deleted after the trial.
         let corpus = tempfile::tempdir().map_err(cannot)?;
@@ -241,15 +253,15 @@ impl Benchmark {
             }
         }
         let seed = seeds::mix(settings.seed, bug, u64::from(*number));
-        let found = self.search(target, Some(bug), *arm, seed, budget, corpus.path())?;
+        let found = self.search((target, Some(bug)), without, *arm, seed, budget, corpus.path())?;
         Ok(Trial { bug: bug.clone(), arm: *arm, number: *number, found })
     }
 
     /// Searches in a separate process.
     fn search(
         &self,
-        target: &str,
-        bug: Option<&str>,
+        (target, bug): (&str, Option<&str>),
+        without: &Without,
         arm: Arm,
         seed: u64,
         budget: Budget,
@@ -272,9 +284,7 @@ impl Benchmark {
         if let Some(runs) = budget.runs {
             option("--runs", runs.to_string());
         }
-        for change in &settings.without {
-            option("--without", change.name().to_string());
-        }
+        command.args(without.arguments(&settings.without));
         let what = format!("{} ({}, seed {seed})", bug.unwrap_or("no bug"), arm.name());
         result_of(command, &what, &self.failures())
     }

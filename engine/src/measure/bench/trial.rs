@@ -17,6 +17,7 @@ use crate::cases::seeds;
 use crate::execute::executor::{Executor, Run};
 use crate::execute::tally::Slots;
 use crate::measure::bench::needles;
+use crate::measure::bench::without::Without;
 use crate::process::subprocess::Limits;
 use crate::search::counters;
 use crate::search::fuzzing::opening;
@@ -148,7 +149,19 @@ pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
 
 /// The same; with a cause, the trial looks for that instead of a planted bug.
 pub fn run_until(options: &Options, wanted: Option<Entry>, driver: Driver) -> Result<u8, Error> {
+    run_without(options, &Without::default(), wanted, driver)
+}
+
+pub(super) fn run_without(
+    options: &Options,
+    without: &Without,
+    wanted: Option<Entry>,
+    driver: Driver,
+) -> Result<u8, Error> {
     let mut trial = Trial::new(options)?;
+    if let Some(name) = without.0.iter().find(|name| !trial.mutator.switch_off(name)) {
+        return Err(Error::usage(format!("--without: the search of {} has no strategy {name}", options.system.name)));
+    }
     if let Some(wanted) = wanted {
         trial.wanted.cause.add(wanted);
     }

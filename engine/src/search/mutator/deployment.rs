@@ -1,37 +1,25 @@
-//! The search of servers. Their runs take a thousand times as long as those of a library, so each has to try
+//! The plans for servers. Their runs take a thousand times as long as those of a library, so each has to try
 //! something new. Most plans come from the table of sites and faults, and most others are random.
 //! A part of the time goes to costly plans (`traffic.rs`).
 
-use scenarios::__private::{last_heal, roster_of};
+use scenarios::__private::roster_of;
 use scenarios::{Choice, Draw, Scenario};
 use sim::__private::AtSite;
-use sim::{ActionKind, Plan};
+use sim::Plan;
 
 use super::pairs::Pairs;
 use super::stage::Stage;
-use super::{Change, Mutator, any_seed, bare_majority, fresh, open_ended, traffic};
+use super::{Mutator, any_seed, bare_majority, fresh, open_ended, traffic};
 
-/// The most actions that one continuation adds to a plan. Each restart costs as much as many requests.
-pub const FURTHER_MAX: usize = 4;
 /// The percentage of batches in the scenario `idle`, besides its equal share, if the cluster has administrative commands.
 /// A later write hides much of what an interrupted command has lost.
 const IDLE: u64 = 20;
 
 impl Mutator {
-    /// The next plan for servers.
-    pub(super) fn of_deployment(&mut self, seed: u32, draw: &mut Draw) -> Plan {
-        let plan = self.next_classic(seed).or_else(|| self.costly(draw)).or_else(|| self.guided(draw));
-        let mut plan = plan.unwrap_or_else(|| self.random(draw));
-        if plan.actions.iter().all(|action| action.what != ActionKind::Heal) {
-            plan.actions.extend(last_heal(self.choice.pick(plan.scenario)));
-        }
-        plan
-    }
-
     /// A plan that takes many times as long as the others, if such plans have had less than their share of the campaign.
-    fn costly(&mut self, draw: &mut Draw) -> Option<Plan> {
+    pub(super) fn costly(&mut self, draw: &mut Draw) -> Option<Plan> {
         let in_load = self.pairs.as_ref().is_some_and(Pairs::stays_in_load) && !self.traffic.is_overdrawn();
-        if !self.makes(Change::Fresh) || !in_load && !self.traffic.is_due() {
+        if !in_load && !self.traffic.is_due() {
             return None;
         }
         let pairs = self.pairs.as_mut().filter(|_| in_load || self.traffic.is_turn_of_sites());
@@ -39,30 +27,18 @@ impl Mutator {
         at_site.or_else(|| self.traffic.is_due().then(|| self.traffic.costly(&self.choice, draw))?)
     }
 
-    /// `None` for one plan in ten, or if nothing is known yet.
-    fn guided(&mut self, draw: &mut Draw) -> Option<Plan> {
-        let plan = match draw.below(10) {
-            0 => return None,
-            1 if self.makes(Change::Fresh) => bare_majority::plan(&self.choice, draw),
-            2 => self.resumed(draw),
-            3 | 4 => self.next_pair(100, draw),
-            _ => None,
-        };
-        plan.or_else(|| self.batch(draw)).or_else(|| self.resumed(draw))
-    }
-
     /// Many pairs, on top of the script of a scenario.
-    fn batch(&mut self, draw: &mut Draw) -> Option<Plan> {
+    pub(super) fn batch(&mut self, draw: &mut Draw) -> Option<Plan> {
         let has_commands = roster_of(&self.choice.scenarios()[0]).is_some_and(|it| !it.commands.is_empty());
         let idle = byte_of(&self.choice, "idle").filter(|_| has_commands && draw.chance(IDLE));
-        let (scenario, is_wanted) = (idle.unwrap_or_else(|| self.any_scenario(draw)), self.makes(Change::Continue));
-        let mut actions = self.pairs.as_mut().filter(|_| is_wanted)?.batch(self.choice.pick(scenario), draw);
+        let scenario = idle.unwrap_or_else(|| self.any_scenario(draw));
+        let mut actions = self.pairs.as_mut()?.batch(self.choice.pick(scenario), draw);
         actions.first()?;
         actions.extend(traffic::varied(self.choice.pick(scenario), draw));
         Some(Plan { scenario, seed: any_seed(draw), actions, ..Plan::default() })
     }
 
-    fn random(&self, draw: &mut Draw) -> Plan {
+    pub(super) fn random(&self, draw: &mut Draw) -> Plan {
         let scenario = self.any_scenario(draw);
         let mut plan = fresh::scripted(&Stage::whole(self.choice.pick(scenario)), usize::MAX, draw);
         plan.actions.extend(traffic::varied(self.choice.pick(scenario), draw));
@@ -70,22 +46,19 @@ impl Mutator {
     }
 
     /// A plan that resumes from progress that the user has named: a property of the servers, or a step toward the goal.
-    fn resumed(&mut self, draw: &mut Draw) -> Option<Plan> {
-        if !self.makes(Change::Continue) {
-            return None;
-        }
+    pub(super) fn resumed(&mut self, draw: &mut Draw) -> Option<Plan> {
         let place = self.frontier.pick(|count| draw.below(count))?;
         // A branch, the new faults and an early heal phase have to fit behind the place.
         let actions = open_ended(&place.input).actions;
         let of_batch = actions.iter().take_while(|action| AtSite::of(&action.when).is_some()).count();
         let most = super::BRANCHED_MAX + of_batch;
-        let has_room = actions.len() + FURTHER_MAX + 2 <= most;
+        let has_room = actions.len() + self.search.further_max + 2 <= most;
         (has_room && !actions.iter().any(traffic::is_costly)).then(|| self.continued(&place, most, draw))
     }
 
     /// The next of the [classic](Scenario::classics) plans, if the target has their scenarios. The faults that most often find
     /// something come first.
-    fn next_classic(&mut self, seed: u32) -> Option<Plan> {
+    pub(super) fn next_classic(&mut self, seed: u32) -> Option<Plan> {
         let choice = &self.choice;
         let plan = |(name, seed): (&str, u32)| Some(Plan { scenario: byte_of(choice, name)?, seed, ..Plan::default() });
         let all = || {
@@ -94,7 +67,7 @@ impl Mutator {
             plans.extend((0..2).filter_map(|_| bare_majority::plan(choice, &mut draw)));
             plans.into_iter().rev().collect()
         };
-        self.classics.get_or_insert_with(all).pop().filter(|_| !self.without.contains(&Change::Fresh))
+        self.classics.get_or_insert_with(all).pop()
     }
 }
 

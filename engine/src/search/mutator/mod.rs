@@ -10,13 +10,14 @@
 //! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), change inputs that reached a new
 //! state, or are libFuzzer's own. What led to new states lately is done more often (`ways.rs`).
 //! In the target `swarm`, fresh plans have a cluster of their own and few kinds of faults (`stage.rs`).
-//! Some plans come from a table of sites and faults (`pairs`). Servers have a search of their own (`deployment.rs`).
+//! Some plans come from a table of sites and faults (`pairs`). `strategy.rs` lists what each system uses.
 //! `vopr bench --without` measures what a part gains.
 //!
 //! The output is a pure function of the bytes, libFuzzer's seed, the focus (`focus.rs`), and the earlier inputs and mutations.
 
 use std::rc::Rc;
 
+use scenarios::__private::last_heal;
 use scenarios::{Choice, Draw, Scenario, swarm};
 use serde::{Deserialize, Serialize};
 use sim::__private::AtSite;
@@ -35,8 +36,9 @@ use frontier::{Frontier, Place};
 use pairs::Pairs;
 pub(crate) use pairs::drop_waiting;
 use stage::Stage;
+use strategy::{LIBRARIES, SERVERS, Search, Strategy, Turn};
 use traffic::Traffic;
-use ways::{Way, Ways};
+use ways::Ways;
 
 mod aimed;
 mod bare_majority;
@@ -47,6 +49,7 @@ mod frontier;
 mod lying;
 mod pairs;
 mod stage;
+mod strategy;
 mod traffic;
 mod ways;
 
@@ -54,105 +57,71 @@ mod ways;
 /// length.
 pub type MutateBytes = fn(&mut [u8], usize, usize) -> usize;
 
-/// A part of the mutator, so that each can be measured.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "clap", derive(clap::ValueEnum))]
-#[serde(rename_all = "kebab-case")]
-pub enum Change {
+macro_rules! changes {
+    ($($(#[$attribute:meta])* $change:ident = $name:literal,)*) => {
+        /// A part of the mutator, so that each can be measured.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+        #[cfg_attr(feature = "clap", derive(clap::ValueEnum))]
+        #[serde(rename_all = "kebab-case")]
+        pub enum Change { $($(#[$attribute])* $change,)* }
+
+        impl Change {
+            /// All of them.
+            pub const ALL: [Change; 19] = [$(Change::$change),*];
+
+            /// Its name on the command line.
+            pub fn name(self) -> &'static str {
+                match self { $(Change::$change => $name,)* }
+            }
+        }
+    };
+}
+
+changes! {
     /// Generate a new plan, independent of the input.
-    Fresh,
+    Fresh = "fresh",
     /// Resume from a rare state, and continue differently.
-    Continue,
+    Continue = "continue",
     /// Not a part of the mutator; switching it off changes nothing.
     #[doc(hidden)]
     #[cfg_attr(feature = "clap", value(hide = true))]
-    Furthest,
+    Furthest = "furthest",
     /// The same.
     #[doc(hidden)]
     #[cfg_attr(feature = "clap", value(hide = true))]
-    Unusual,
+    Unusual = "unusual",
     /// Add faults that hit the replica at which something has just happened.
-    Aim,
+    Aim = "aim",
     /// End all faults soon after the rare state from which a plan resumes.
-    Heal,
+    Heal = "heal",
     /// libFuzzer's own mutations of bytes.
-    Bytes,
+    Bytes = "bytes",
     /// Not a part of the mutator; switching it off changes nothing.
     #[doc(hidden)]
     #[cfg_attr(feature = "clap", value(hide = true))]
-    Cross,
+    Cross = "cross",
     /// Change the seed together with another mutation.
-    Reseed,
+    Reseed = "reseed",
     /// Add an action.
-    Add,
+    Add = "add",
     /// Remove an action.
-    Drop,
+    Drop = "drop",
     /// Duplicate an action.
-    Duplicate,
+    Duplicate = "duplicate",
     /// Move an action to an earlier or later time.
-    Move,
+    Move = "move",
     /// Aim an action at another replica.
-    Retarget,
+    Retarget = "retarget",
     /// Change one field of an action by a small step.
-    Tweak,
+    Tweak = "tweak",
     /// Replace an action by another action at the same time.
-    Replace,
+    Replace = "replace",
     /// Change only the seed.
-    Seed,
+    Seed = "seed",
     /// Switch to another scenario of the target.
-    Scenario,
+    Scenario = "scenario",
     /// Change the liar, or switch the scenario's own faults on or off.
-    Header,
-}
-
-impl Change {
-    /// All of them.
-    pub const ALL: [Change; 19] = [
-        Change::Fresh,
-        Change::Continue,
-        Change::Furthest,
-        Change::Unusual,
-        Change::Aim,
-        Change::Heal,
-        Change::Bytes,
-        Change::Cross,
-        Change::Reseed,
-        Change::Add,
-        Change::Drop,
-        Change::Duplicate,
-        Change::Move,
-        Change::Retarget,
-        Change::Tweak,
-        Change::Replace,
-        Change::Seed,
-        Change::Scenario,
-        Change::Header,
-    ];
-
-    /// Its name on the command line.
-    pub fn name(self) -> &'static str {
-        match self {
-            Change::Fresh => "fresh",
-            Change::Continue => "continue",
-            Change::Furthest => "furthest",
-            Change::Unusual => "unusual",
-            Change::Aim => "aim",
-            Change::Heal => "heal",
-            Change::Bytes => "bytes",
-            Change::Cross => "cross",
-            Change::Reseed => "reseed",
-            Change::Add => "add",
-            Change::Drop => "drop",
-            Change::Duplicate => "duplicate",
-            Change::Move => "move",
-            Change::Retarget => "retarget",
-            Change::Tweak => "tweak",
-            Change::Replace => "replace",
-            Change::Seed => "seed",
-            Change::Scenario => "scenario",
-            Change::Header => "header",
-        }
-    }
+    Header = "header",
 }
 
 /// The changes of a plan, with their weights.
@@ -183,10 +152,6 @@ const AGAIN: u64 = 25;
 const SOON: Time = 100 * MILLISECOND;
 /// The percentage of fresh plans of `swarm` that have the cluster and the kinds of faults of a known input.
 const SAME_SWARM: u64 = 30;
-/// The percentage of plans for a library that come from the table of sites and faults.
-const AT_SITES: u64 = 10;
-/// The table takes the visits of one in so many runs of a library, and those of each run that reaches a new state.
-const SAMPLED: u64 = 8;
 /// The most actions of a plan that tries a fault at a site, or resumes a run of servers. Otherwise, plans would grow until the
 /// cluster does no work.
 const BRANCHED_MAX: usize = 16;
@@ -200,9 +165,10 @@ pub struct Mutator {
     choice: Choice,
     /// The byte that selects `swarm`, if the target has it.
     swarm: Option<u8>,
-    /// Whether the scenarios were fitted to a deployment.
-    has_layout: bool,
-    without: Vec<Change>,
+    search: &'static Search,
+    strategies: Vec<Strategy>,
+    /// The names of the strategies and changes that are switched off.
+    without: Vec<&'static str>,
     ways: Ways,
     frontier: Frontier,
     /// The table of sites and faults, if the system has sites.
@@ -220,14 +186,15 @@ impl Mutator {
     /// Creates a mutator for the target with these scenarios.
     pub fn new(choice: &Choice) -> Self {
         let swarm = choice.scenarios().iter().position(Scenario::is_swarm).map(|index| choice.byte(index));
-        let has_layout = choice.scenarios().iter().all(Scenario::has_layout);
+        let search = if choice.scenarios().iter().all(Scenario::has_layout) { &SERVERS } else { &LIBRARIES };
         Mutator {
             choice: choice.clone(),
             swarm,
-            has_layout,
+            search,
+            strategies: search.strategies(),
             without: Vec::new(),
             ways: Ways::new(swarm.is_some()),
-            frontier: if has_layout { Frontier::of_named_progress() } else { Frontier::default() },
+            frontier: (search.frontier)(),
             pairs: Pairs::new(choice),
             inputs: Vec::new(),
             was_new: false,
@@ -240,7 +207,19 @@ impl Mutator {
     /// Switches some changes off.
     #[must_use]
     pub fn without(self, without: &[Change]) -> Self {
-        Mutator { without: without.to_vec(), ..self }
+        Mutator { without: without.iter().map(|change| change.name()).collect(), ..self }
+    }
+
+    /// Switches off a strategy that [`Change`] has no variant for. Returns whether this search has it.
+    pub(crate) fn switch_off(&mut self, name: &str) -> bool {
+        let known = self.strategies.iter().map(|strategy| strategy.name()).find(|known| *known == name);
+        self.without.extend(known);
+        known.is_some()
+    }
+
+    /// The names of the strategies of all systems.
+    pub(crate) fn strategy_names() -> impl Iterator<Item = &'static str> {
+        [LIBRARIES, SERVERS].iter().flat_map(Search::strategies).map(Strategy::name)
     }
 
     /// Leaves the states outside of this focus to other campaigns.
@@ -261,25 +240,9 @@ impl Mutator {
     pub(crate) fn saw_run(&mut self, input: &[u8], engine: &Engine, is_known: bool) {
         let saw = if is_known { Mutator::saw_known } else { Mutator::saw };
         saw(self, input, engine.reached(), engine.moments(), engine.simulated());
-        if self.has_layout {
-            self.traffic.saw(&codec::decode(input), engine.simulated(), engine.timing());
-        }
-        if let Some(pairs) = &mut self.pairs {
-            // A run that was cut off has not shown what its fault does, so it is no try.
-            let outcomes = if engine.cut_off().is_some() { &[] } else { engine.outcomes().actions() };
-            pairs.count_try(input, outcomes);
-            self.runs += 1;
-            // A library's runs are so short that naming the steps of each would show in their rate.
-            if self.has_layout || self.was_new || self.runs.is_multiple_of(SAMPLED) {
-                pairs.meet(
-                    &self.choice,
-                    input,
-                    (engine.visits(), self.has_layout.then(|| engine.tally())),
-                    engine.has_passed(),
-                );
-            }
-            // A violation may have come before the other faults of a batch could show theirs.
-            pairs.count_batch(engine.tally(), if engine.has_passed() { outcomes } else { &[] });
+        self.runs += 1;
+        for place in 0..self.strategies.len() {
+            self.strategies[place].learn(self, input, engine);
         }
     }
 
@@ -325,45 +288,24 @@ impl Mutator {
         let Some(actions_max) = (max_size / RECORD_BYTES).checked_sub(1) else {
             return bytes.map_or(size, |bytes| bytes(data, size, max_size));
         };
-        if self.has_layout {
-            return write_plan(data, self.of_deployment(seed, &mut draw), max_size);
-        }
-        if let Some(plan) = self.next_pair(AT_SITES, &mut draw) {
-            return write_plan(data, plan, max_size);
-        }
-        let without = &self.without;
-        let is_possible = |way: Way| match way.part() {
-            Some(Change::Bytes) if bytes.is_none() => false,
-            part => part.is_none_or(|part| !without.contains(&part)),
-        };
-        let way = self.ways.pick(is_possible, &mut draw);
-        let mut plan = match way {
-            Way::Fresh => self.fresh(actions_max, &mut draw),
-            Way::Script => self.scripted(actions_max, &mut draw),
-            Way::Swarm(size) => self.swarmed(size.into(), actions_max, &mut draw),
-            Way::Continue if let Some(place) = self.frontier.pick(|count| draw.below(count)) => {
-                self.continued(&place, actions_max, &mut draw)
-            }
-            Way::Bytes if let Some(bytes) = bytes => return bytes(data, size, max_size),
-            Way::Change if let Some(input) = self.known(&mut draw) => self.changed(input, actions_max, &mut draw),
-            // Nothing is known yet.
-            _ => self.changed(&data[..size], actions_max, &mut draw),
-        };
-        // Other options would lead away from the state that a plan goes on from.
-        if !matches!(way, Way::Continue) && plan.actions.len() < actions_max {
-            fresh::tune(self.choice.pick(plan.scenario), &mut plan.actions, &mut draw);
-        }
-        write_plan(data, plan, max_size)
-    }
-
-    /// With a chance of so many percent, a plan that tries a fault at a site.
-    fn next_pair(&mut self, percent: u64, draw: &mut Draw) -> Option<Plan> {
-        let is_wanted = self.makes(Change::Continue);
-        self.pairs.as_mut().filter(|_| is_wanted && draw.chance(percent))?.plan(&self.choice, draw)
+        let request = &mut Request { data, size, max_size, actions_max, seed, bytes };
+        let mut asked = None;
+        let made = self.search.turns.iter().find_map(|turn| {
+            let is_on = |it: Strategy| !self.without.contains(&it.name()) && (it != Strategy::Bytes || bytes.is_some());
+            let strategy = match turn {
+                Turn::Only(strategy) => *strategy,
+                Turn::Weighted(weights) => by_weight(weights.iter().copied(), &mut draw)?,
+                Turn::Adaptive => self.ways.pick(is_on, &mut draw),
+            };
+            // A strategy that has just had no plan is not asked again.
+            let is_due = is_on(strategy) && asked.replace(strategy) != Some(strategy);
+            is_due.then(|| strategy.next(self, request, &mut draw))?
+        });
+        made.or_else(|| self.search.last_resort.next(self, request, &mut draw)).unwrap_or(size)
     }
 
     fn makes(&self, change: Change) -> bool {
-        !self.without.contains(&change)
+        !self.without.contains(&change.name())
     }
 
     /// A plan that is independent of all others.
@@ -438,9 +380,7 @@ impl Mutator {
         if draw.chance(AGAIN) {
             further.extend(last_part(&plan.actions, begin));
         }
-        if self.has_layout {
-            further.truncate(1 + deployment::FURTHER_MAX);
-        }
+        further.truncate(self.search.further_max.saturating_add(1));
         if self.makes(Change::Heal) && draw.chance(HEALED) {
             further
                 .push(Action { when: When::At(begin + draw.magnitude(25 * MILLISECOND, 5)), what: ActionKind::Heal });
@@ -515,19 +455,8 @@ impl Mutator {
             Change::Scenario => plan.scenario = self.any_scenario(draw),
             Change::Header if draw.chance(50) => plan.bare = !plan.bare,
             Change::Header => plan.liar = draw.below(replicas) as u8,
-            // The other variants are not changes of a plan.
-            Change::Seed
-            | Change::Fresh
-            | Change::Continue
-            | Change::Furthest
-            | Change::Unusual
-            | Change::Aim
-            | Change::Heal
-            | Change::Bytes
-            | Change::Cross
-            | Change::Reseed => {
-                plan.seed = self.reseeded(plan, draw);
-            }
+            // Of the other variants, only `Seed` is a change of a plan.
+            _ => plan.seed = self.reseeded(plan, draw),
         }
     }
 
@@ -586,14 +515,29 @@ fn by_weight<T>(mut items: impl Iterator<Item = (T, u64)> + Clone, draw: &mut Dr
     items.find(|(_, weight)| left.checked_sub(*weight).inspect(|less| left = *less).is_none()).map(|(item, _)| item)
 }
 
-/// Writes as many actions of a plan as fit into `room` bytes, and returns the length. One that waits for a site takes two records.
-fn write_plan(data: &mut [u8], mut plan: Plan, room: usize) -> usize {
-    let mut bytes = codec::encode(&plan);
-    while bytes.len() > room && plan.actions.pop().is_some() {
-        bytes = codec::encode(&plan);
+/// The arguments of [`Mutator::mutate`].
+struct Request<'a> {
+    data: &'a mut [u8],
+    size: usize,
+    max_size: usize,
+    actions_max: usize,
+    seed: u32,
+    bytes: Option<MutateBytes>,
+}
+
+impl Request<'_> {
+    /// Writes as many actions of a plan as fit, and returns the length. One that waits for a site takes two records.
+    fn write(&mut self, scenario: &Scenario, mut plan: Plan) -> usize {
+        if plan.actions.iter().all(|action| action.what != ActionKind::Heal) {
+            plan.actions.extend(last_heal(scenario));
+        }
+        let mut bytes = codec::encode(&plan);
+        while bytes.len() > self.max_size && plan.actions.pop().is_some() {
+            bytes = codec::encode(&plan);
+        }
+        self.data[..bytes.len()].copy_from_slice(&bytes);
+        bytes.len()
     }
-    data[..bytes.len()].copy_from_slice(&bytes);
-    bytes.len()
 }
 
 fn any_seed(draw: &mut Draw) -> u32 {

@@ -1,5 +1,5 @@
-//! The ways to make a plan. Each is used in proportion to how often it led to new states lately, for the events that its runs
-//! took.
+//! The adaptive weights of strategies. Each is used in proportion to how often it led to new states lately, for the
+//! events that its runs took.
 //!
 //! No fixed shares suit a whole search: fresh plans lead to most new states at first and to hardly any after a million runs,
 //! when changes of known inputs still do. Events count rather than plans, since a run that continues from a snapshot takes a
@@ -9,36 +9,7 @@
 
 use scenarios::Draw;
 
-use super::Change;
-
-/// A way to make a plan.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Way {
-    /// A plan that has nothing to do with the input.
-    Fresh,
-    /// An input that reached a rare state, with another continuation from there.
-    Continue,
-    /// libFuzzer's own mutations of the input's bytes.
-    Bytes,
-    /// A change of a known input.
-    Change,
-    /// A case of `vopr run`.
-    Script,
-    /// A fresh plan of `swarm`, of this size.
-    Swarm(u8),
-}
-
-const WAYS: [Way; 9] = [
-    Way::Fresh,
-    Way::Continue,
-    Way::Bytes,
-    Way::Change,
-    Way::Script,
-    Way::Swarm(0),
-    Way::Swarm(1),
-    Way::Swarm(2),
-    Way::Swarm(3),
-];
+use super::strategy::{Strategy, WAYS};
 
 /// A way begins as if it had made so many plans of average length, of which one led to a new state.
 const PLANS_BEFORE: u64 = 200;
@@ -53,7 +24,7 @@ const SHARE_MIN: u64 = 50;
 #[derive(Debug, Default)]
 pub struct Ways {
     /// The way of the plan that runs next.
-    last: Option<Way>,
+    last: Option<Strategy>,
     is_swarm: bool,
     /// The events of the whole search, and of its scripts.
     all: u64,
@@ -64,41 +35,31 @@ pub struct Ways {
     successes: [u64; WAYS.len()],
 }
 
-impl Way {
+impl Strategy {
     /// What a new state counts if this way led to it. Long plans reach most states, but many bugs show only beside few faults, as
     /// fresh plans have them, or take many tries at one rare state.
     fn worth(self) -> u64 {
         match self {
-            Way::Fresh => 3,
-            Way::Continue => 2,
-            Way::Bytes | Way::Change => 1,
-            Way::Script | Way::Swarm(_) => 0,
+            Strategy::Fresh => 3,
+            Strategy::Continue => 2,
+            Strategy::Bytes | Strategy::Change => 1,
+            _ => 0,
         }
     }
 
     /// The same in the target `swarm`. Larger runs get their turn when small ones no longer lead to new states.
     fn worth_in_swarm(self) -> u64 {
         match self {
-            Way::Continue => 16,
-            Way::Swarm(size) => [14, 6, 2, 1][usize::from(size)],
-            Way::Change => 6,
-            Way::Script => 2,
-            Way::Fresh | Way::Bytes => 0,
+            Strategy::Continue => 16,
+            Strategy::Swarm(size) => [14, 6, 2, 1][usize::from(size)],
+            Strategy::Change => 6,
+            Strategy::Script => 2,
+            _ => 0,
         }
     }
 
     fn index(self) -> usize {
         WAYS.iter().position(|way| *way == self).unwrap_or(0)
-    }
-
-    /// The part of the mutator that has to be switched on for it.
-    pub fn part(self) -> Option<Change> {
-        match self {
-            Way::Fresh | Way::Script | Way::Swarm(_) => Some(Change::Fresh),
-            Way::Continue => Some(Change::Continue),
-            Way::Bytes => Some(Change::Bytes),
-            Way::Change => None,
-        }
     }
 }
 
@@ -109,13 +70,13 @@ impl Ways {
     }
 
     /// The way to make the next plan, one of the possible ones.
-    pub fn pick(&mut self, is_possible: impl Fn(Way) -> bool, draw: &mut Draw) -> Way {
-        if self.is_swarm && self.scripted < scripts_due(self.all) && is_possible(Way::Script) {
-            return *self.last.insert(Way::Script);
+    pub fn pick(&mut self, is_possible: impl Fn(Strategy) -> bool, draw: &mut Draw) -> Strategy {
+        if self.is_swarm && self.scripted < scripts_due(self.all) && is_possible(Strategy::Script) {
+            return *self.last.insert(Strategy::Script);
         }
         let events_of_plan = self.events.iter().sum::<u64>() / self.plans.iter().sum::<u64>().max(1) + 1;
-        let worth = if self.is_swarm { Way::worth_in_swarm } else { Way::worth };
-        let weight = |way: Way| {
+        let worth = if self.is_swarm { Strategy::worth_in_swarm } else { Strategy::worth };
+        let weight = |way: Strategy| {
             let events = self.events[way.index()] + PLANS_BEFORE * events_of_plan;
             let rate = 1_000_000_000_000 * (self.successes[way.index()] + 1) / events;
             if is_possible(way) { worth(way) * rate } else { 0 }
@@ -123,7 +84,7 @@ impl Ways {
         let weights = WAYS.map(weight);
         let least = weights.iter().sum::<u64>() / SHARE_MIN;
         let weights = weights.map(|weight| if weight == 0 { 0 } else { weight.max(least) });
-        let way = super::by_weight(WAYS.into_iter().zip(weights), draw).unwrap_or(Way::Change);
+        let way = super::by_weight(WAYS.into_iter().zip(weights), draw).unwrap_or(Strategy::Change);
         self.last = Some(way);
         way
     }
@@ -132,7 +93,7 @@ impl Ways {
     pub fn led(&mut self, to_a_new_state: bool, simulated: u64) {
         let Some(way) = self.last.take() else { return };
         self.all += simulated;
-        self.scripted += if way == Way::Script { simulated } else { 0 };
+        self.scripted += if way == Strategy::Script { simulated } else { 0 };
         let way = way.index();
         let (plans, events, successes) = (&mut self.plans[way], &mut self.events[way], &mut self.successes[way]);
         *plans += 1;
@@ -157,18 +118,18 @@ mod tests {
     #[test]
     fn runs_grow_when_small_ones_bring_nothing_and_scripts_keep_their_share() {
         let (mut ways, mut draw) = (Ways::new(true), Draw::new(4, "ways"));
-        let (small, large) = (Way::Swarm(0).index(), Way::Swarm(3).index());
-        let first = count(&mut ways, &mut draw, |way| (way != Way::Script, 1_000));
+        let (small, large) = (Strategy::Swarm(0).index(), Strategy::Swarm(3).index());
+        let first = count(&mut ways, &mut draw, |way| (way != Strategy::Script, 1_000));
         assert!(first[small] > 5 * first[large], "{first:?}");
-        let later = count(&mut ways, &mut draw, |way| (way == Way::Swarm(3), 1_000));
-        assert!(later[large] > later[small] && later[Way::Script.index()] >= 50_000 / 8 - 1, "{later:?}");
+        let later = count(&mut ways, &mut draw, |way| (way == Strategy::Swarm(3), 1_000));
+        assert!(later[large] > later[small] && later[Strategy::Script.index()] >= 50_000 / 8 - 1, "{later:?}");
     }
 
     /// How often each way was picked in so many plans, if `led` says what each leads to.
-    fn count(ways: &mut Ways, draw: &mut Draw, led: impl Fn(Way) -> (bool, u64)) -> [u32; WAYS.len()] {
+    fn count(ways: &mut Ways, draw: &mut Draw, led: impl Fn(Strategy) -> (bool, u64)) -> [u32; WAYS.len()] {
         let mut counts = [0; WAYS.len()];
         for _ in 0..50_000 {
-            let way = ways.pick(|way| way != Way::Bytes, draw);
+            let way = ways.pick(|way| way != Strategy::Bytes, draw);
             let (to_a_new_state, simulated) = led(way);
             ways.led(to_a_new_state, simulated);
             counts[way.index()] += 1;
@@ -179,9 +140,10 @@ mod tests {
     #[test]
     fn what_takes_half_the_events_is_done_twice_as_often() {
         let (mut ways, mut draw) = (Ways::default(), Draw::new(2, "ways"));
-        let led = |way| (true, if way == Way::Fresh { 1_000 } else { 2_000 });
+        let led = |way| (true, if way == Strategy::Fresh { 1_000 } else { 2_000 });
         let [_, counts] = [(); 2].map(|()| count(&mut ways, &mut draw, led));
-        let (short, long) = (counts[Way::Fresh.index()] / Way::Fresh.worth() as u32, counts[Way::Change.index()]);
+        let (short, long) =
+            (counts[Strategy::Fresh.index()] / Strategy::Fresh.worth() as u32, counts[Strategy::Change.index()]);
         assert!((19..22).contains(&(10 * short / long)), "{counts:?}");
     }
 
@@ -190,19 +152,22 @@ mod tests {
         let (mut ways, mut draw) = (Ways::default(), Draw::new(3, "ways"));
         // At first, a way that was tried less counts as less successful.
         let [_, counts] = [(); 2].map(|()| count(&mut ways, &mut draw, |_| (true, 1_000)));
-        assert!((27..34).contains(&(10 * counts[Way::Fresh.index()] / counts[Way::Change.index()])), "{counts:?}");
+        assert!(
+            (27..34).contains(&(10 * counts[Strategy::Fresh.index()] / counts[Strategy::Change.index()])),
+            "{counts:?}"
+        );
     }
 
     #[test]
     fn what_leads_to_new_states_is_done_more_often_and_nothing_is_given_up() {
         let (mut ways, mut draw) = (Ways::default(), Draw::new(1, "ways"));
-        let mut counts = |fruitful: Way| count(&mut ways, &mut draw, |way| (way == fruitful, 1_000));
-        for fruitful in [Way::Continue, Way::Change] {
+        let mut counts = |fruitful: Strategy| count(&mut ways, &mut draw, |way| (way == fruitful, 1_000));
+        for fruitful in [Strategy::Continue, Strategy::Change] {
             let counts = counts(fruitful);
             assert!(counts[fruitful.index()] > 30_000, "{counts:?}");
-            assert_eq!(counts[Way::Bytes.index()], 0, "it is not possible");
+            assert_eq!(counts[Strategy::Bytes.index()], 0, "it is not possible");
             assert!(
-                WAYS.iter().all(|way| *way == Way::Bytes || way.worth() == 0 || counts[way.index()] > 500),
+                WAYS.iter().all(|way| *way == Strategy::Bytes || way.worth() == 0 || counts[way.index()] > 500),
                 "{counts:?}"
             );
         }

@@ -13,7 +13,7 @@ use std::ops::{Deref, DerefMut};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use sim::__private::{AtSite, Label, Named, show_times_at};
+use sim::__private::{ActionView, AtSite, Label, View};
 use sim::plan::ACTIONS_MAX;
 use sim::{Action, Case, Outcome, Verdict};
 
@@ -318,8 +318,6 @@ impl KmbFile {
         if case.is_none_or(|case| header[18..] != *case.as_bytes()) {
             return Err(KmbError::WrongCase);
         }
-        // What is printed next is about this file.
-        show_times_at(Provenance::in_notes(&notes).ok().flatten().map_or(1, |it| it.speed.into()));
         Ok((kmb, notes))
     }
 
@@ -448,7 +446,7 @@ fn read_from(file: File) -> std::io::Result<Vec<u8>> {
 /// The note with the names of a case's sites and commands, if it has any.
 fn labels_of(case: &Case) -> Option<String> {
     let of_action = |action: &Action| {
-        let command = if let Some(Named::Admin { name, .. }) = Named::of(&action.what) { Some(name) } else { None };
+        let command = if let ActionView::Admin { name, .. } = action.what.view() { Some(name) } else { None };
         [AtSite::of(&action.when).map(|site| site.name), command]
     };
     let texts: BTreeSet<_> = case.actions.iter().flat_map(of_action).flatten().filter_map(Label::text).collect();

@@ -43,7 +43,7 @@ pub(crate) struct Provenance {
     /// Whether the broken assertion is also stated when it holds.
     pub(crate) has_held: bool,
     /// How many times as fast as the case's time the machines' clocks ran; 0 if that is not known.
-    pub(super) speed: u8,
+    pub(crate) speed: u8,
 }
 
 impl Provenance {
@@ -58,7 +58,8 @@ impl Provenance {
         let path = system_file::named()?.canonicalize().ok()?;
         let description = system.description()?;
         let folder = path.parent()?;
-        let facts = description.facts(&kmb.case, kmb.expected.as_ref().map(|it| (&*it.invariant, &*it.rule)));
+        let broken = kmb.expected.as_ref().map(|it| (&*it.invariant, &*it.rule));
+        let facts = description.facts(&kmb.case, broken.or(kmb.digest.map(|_| ("", ""))));
         let named: BTreeSet<_> = facts.named.iter().filter_map(|path| path.canonicalize().ok()).collect();
         let mut read: Vec<_> = facts.read.difference(&named).filter(|path| !path.starts_with("/proc")).collect();
         read.sort_by_key(|path| !path.starts_with(folder));

@@ -12,6 +12,7 @@ use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed, write_output};
 use crate::commands::failure::guard;
 use crate::commands::search::run::{jobs_default, parse_jobs};
+use engine::__private::Clock;
 use engine::analysis::bisect::search::{Shape, Step};
 use engine::analysis::bisect::{Bisected, Bisecter, draw};
 use engine::base::error::Error;
@@ -101,7 +102,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, stop: &AtomicBool
         Ended::Died(how) => guard::did_not_end(&arguments.file, &how, limits),
         _ => Error::usage(format!("{path}: no invariant breaks, so there is nothing to bisect")),
     })?;
-    let report = Report { kmb, file: &arguments.file, bisected: &bisected };
+    let report = Report { kmb, file: &arguments.file, bisected: &bisected, clock: Clock::of_case(&kmb.case) };
     if let Some((path, kind)) = &arguments.output {
         let content = match kind {
             Kind::Svg => draw::svg(&bisected.curve, &report.title()),
@@ -118,6 +119,7 @@ struct Report<'a> {
     kmb: &'a Kmb,
     file: &'a Path,
     bisected: &'a Bisected,
+    clock: Clock,
 }
 
 impl Printed for Report<'_> {
@@ -148,7 +150,8 @@ impl Printed for Report<'_> {
     fn json(&self) -> Value {
         let Bisected { violation, curve, begun, prefix, runs, recorded } = self.bisected;
         let step = |step: Step| {
-            let seen = recorded.iter().filter(|seen| seen.event == step.after.event).map(format::observation);
+            let seen = recorded.iter().filter(|seen| seen.event == step.after.event);
+            let seen = seen.map(|seen| format::observation(&sim::Seen { at: self.clock.of(seen.at), ..*seen }));
             json!({
                 "event": step.after.event, "before": step.before.share(), "after": step.after.share(),
                 "observations": seen.collect::<Vec<_>>(),
@@ -198,7 +201,7 @@ impl Report<'_> {
     }
 
     fn wording(&self) -> engine::systems::Wording {
-        engine::systems::wording(&self.case().system)
+        self.clock.wording(&self.case().system)
     }
 
     fn title(&self) -> String {

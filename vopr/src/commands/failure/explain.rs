@@ -11,7 +11,7 @@ use sim::{Feature, Outcome, Verdict, Violation};
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed, write_output};
 use crate::commands::failure::guard;
-use engine::__private::{MachineNames, explain_run};
+use engine::__private::{Clock, MachineNames, explain_run};
 use engine::analysis::explain::Explanation;
 use engine::base::error::Error;
 use engine::base::terminal;
@@ -52,6 +52,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb) -> Result<u8, Err
 pub(super) struct Report<'a> {
     kmb: &'a Kmb,
     system: &'static SystemEntry,
+    clock: Clock,
     file: &'a Path,
     violation: &'a Violation,
     /// The number of replicas in the run. The adapter of a system may run more than the file names.
@@ -69,7 +70,7 @@ impl Printed for Report<'_> {
             if let Some(gap) = self.gap_before(number) {
                 let _ = writeln!(text, "                   {gap}");
             }
-            let _ = writeln!(text, "{number:>3}. {:>12}  {}", format::moment(step.at), step.text);
+            let _ = writeln!(text, "{number:>3}. {:>12}  {}", self.clock.moment(step.at), step.text);
         }
         if let Some(left_out) = self.left_out() {
             let _ = writeln!(text, "                   ({left_out})");
@@ -123,6 +124,7 @@ impl<'a> Report<'a> {
         Ok(Report {
             kmb,
             system: engine.system(),
+            clock: Clock::of_run(engine),
             file,
             violation,
             replicas,
@@ -205,7 +207,7 @@ impl<'a> Report<'a> {
             if let Some(gap) = self.gap_before(number).filter(|_| number > 1) {
                 let _ = writeln!(text, "    *{gap}*");
             }
-            let _ = writeln!(text, "{number}. ({}) {}", format::moment(step.at), escaped(&step.text));
+            let _ = writeln!(text, "{number}. ({}) {}", self.clock.moment(step.at), escaped(&step.text));
         }
         if let Some(left_out) = self.left_out() {
             let _ = writeln!(text, "\n{left_out}");

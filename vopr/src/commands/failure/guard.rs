@@ -4,7 +4,7 @@
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
-use engine::__private::Recorded;
+use engine::__private::{Clock, Recorded};
 use engine::base::error::Error;
 use engine::base::{exit, format, terminal};
 use engine::cases::revision::REVISION;
@@ -17,7 +17,7 @@ use engine::systems::Engine;
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, stop_at_interrupt};
-use crate::commands::failure::read_kmb;
+use crate::commands::failure::{read_kmb, read_recorded};
 
 /// How the other process ended.
 pub(crate) enum Ending {
@@ -36,25 +36,25 @@ pub(crate) fn run(
     file: &Path,
     command: impl FnOnce(&KmbFile) -> Result<u8, Error>,
 ) -> Result<u8, Error> {
-    run_if(common, limits, file, |_| true, |kmb| command(&restored(kmb)?))
+    run_if(common, limits, file, |_| true, |kmb, _| command(&restored(kmb)?))
 }
 
-/// The same for a command that need not run every case.
+/// The same for a command that need not run every case. If it does not, it gets the clock that the file records.
 pub(crate) fn run_if(
     common: &Common,
     limits: &LimitArguments,
     file: &Path,
     runs: impl FnOnce(&KmbFile) -> bool,
-    command: impl FnOnce(&KmbFile) -> Result<u8, Error>,
+    command: impl FnOnce(&KmbFile, Clock) -> Result<u8, Error>,
 ) -> Result<u8, Error> {
     if common.here.is_some() {
         let kmb = handed_over()?;
         subprocess::end_with_parent();
-        return command(&kmb);
+        return command(&kmb, Clock::default());
     }
-    let kmb = read_kmb(file)?;
+    let (kmb, recorded) = read_recorded(file)?;
     if !runs(&kmb) {
-        return command(&kmb);
+        return command(&kmb, recorded.clock());
     }
     Engine::for_case(&kmb.case)?;
     exit_code(file, &start(&kmb, None, limits.of_a_run(), &AtomicBool::new(false))?)

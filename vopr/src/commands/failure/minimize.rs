@@ -13,7 +13,7 @@ use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Printed, write_output};
 use crate::commands::failure::guard;
 use crate::commands::search::run::{jobs_default, parse_jobs};
-use engine::__private::MachineNames;
+use engine::__private::{Clock, MachineNames};
 use engine::analysis::minimize::{Minimizer, Shrunk, Strategy};
 use engine::base::error::Error;
 use engine::base::terminal;
@@ -127,7 +127,8 @@ impl Printed for Report<'_> {
         line("actions", before.actions.len() as u64, after.actions.len() as u64);
         line("requests", before.config.workload.requests.into(), after.config.workload.requests.into());
         line("clients", before.config.workload.clients.into(), after.config.workload.clients.into());
-        let wording = engine::systems::wording(&after.system);
+        let clock = if self.died().is_some() { Clock::default() } else { Clock::of_case(after) };
+        let wording = clock.wording(&after.system);
         line(&wording.named("replicas"), before.config.cluster.replicas.into(), after.config.cluster.replicas.into());
         for (number, action) in (1..).zip(&after.actions) {
             let _ = writeln!(text, "    {number:3}. {}", wording.action(action));

@@ -10,8 +10,8 @@ use sim::{Action, ActionKind};
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format};
-use crate::commands::failure::{guard, read_kmb};
-use engine::__private::MachineNames;
+use crate::commands::failure::{guard, read_recorded};
+use engine::__private::{Clock, MachineNames, actions_on};
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, styled};
@@ -46,7 +46,7 @@ pub(crate) struct Arguments {
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let needed = arguments.events || arguments.coverage || arguments.invariants;
     if common.here.is_none() && !needed && !arguments.detailed {
-        let kmb = read_kmb(&arguments.file)?;
+        let (kmb, recorded) = read_recorded(&arguments.file)?;
         if matches!(common.format, Format::Human)
             && may_be_vacuous(&kmb)
             && let guard::Ending::Exited(code, output) =
@@ -54,10 +54,12 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         {
             return guard::print_output(code, &output);
         }
-        return run_here(common, arguments, &kmb, false);
+        return run_here(common, arguments, &kmb, recorded.clock(), false);
     }
     let runs = |kmb: &KmbFile| needed || arguments.detailed && Engine::for_case(&kmb.case).is_ok();
-    guard::run_if(common, &arguments.limits, &arguments.file, runs, |kmb| run_here(common, arguments, kmb, needed))
+    guard::run_if(common, &arguments.limits, &arguments.file, runs, |kmb, clock| {
+        run_here(common, arguments, kmb, clock, needed)
+    })
 }
 
 /// Earlier releases wrote the same file for a vacuous run as for one that never ended. Only a run tells them apart.
@@ -66,7 +68,7 @@ fn may_be_vacuous(kmb: &KmbFile) -> bool {
         && Engine::for_case(&kmb.case).is_ok()
 }
 
-fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, needed: bool) -> Result<u8, Error> {
+fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, stored: Clock, needed: bool) -> Result<u8, Error> {
     let mut is_vacuous = false;
     let engine = match Engine::for_case(&kmb.case) {
         Ok(mut engine) if needed || arguments.detailed || common.here.is_some() => {
@@ -84,17 +86,18 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, needed: bool)
         _ => None,
     };
     let engine = engine.as_ref();
+    let clock = engine.map_or(stored, Clock::of_run);
     match common.format {
-        Format::Json => terminal::print_json(&as_json(arguments, kmb, engine))?,
+        Format::Json => terminal::print_json(&as_json(arguments, kmb, clock, engine))?,
         Format::Compact => {
             let (invariant, rule) = kmb.expected.as_ref().map_or(("-", "-"), |it| (&it.invariant, &it.rule));
             let (invariant, rule) = (format::printable(invariant), format::printable(rule));
             terminal::print(&format!("{} {} {invariant} {rule}\n", kmb.name(), kmb.case.scenario))?;
         }
         Format::Human => {
-            let mut text = human(kmb, engine, is_vacuous);
+            let mut text = human(kmb, clock, engine, is_vacuous);
             if arguments.detailed {
-                details(kmb, &mut text);
+                details(kmb, clock, &mut text);
             }
             if let Some(engine) = engine {
                 observed(arguments, engine, &mut text);
@@ -105,7 +108,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, needed: bool)
     Ok(exit::CLEAN)
 }
 
-fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
+fn human(kmb: &KmbFile, clock: Clock, engine: Option<&Engine>, is_vacuous: bool) -> String {
     let case = &kmb.case;
     let cluster = &case.config.cluster;
     let mut text = String::new();
@@ -140,7 +143,7 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
         line("digest", format!("{digest:016x}"));
     }
     line("actions", case.actions.len().to_string());
-    for (number, action) in (1..).zip(description::actions(case, engine)) {
+    for (number, action) in (1..).zip(actions_on(clock, case, engine)) {
         let _ = writeln!(text, "    {number:>3}. {action}");
     }
     // Files of earlier releases have these in the place of named actions.
@@ -171,7 +174,7 @@ fn human(kmb: &KmbFile, engine: Option<&Engine>, is_vacuous: bool) -> String {
                 styled(BAD, format::printable(&violation.invariant)),
                 format::printable(&violation.rule),
                 kmb.step.as_ref().map_or(String::new(), |step| format!(", on {}", wording.text(step))),
-                format::moment(violation.at),
+                clock.moment(violation.at),
                 violation.event,
                 wording.named(&format::replicas(violation.replicas)),
                 format::printable(&violation.expected),
@@ -191,11 +194,11 @@ fn regions(engine: &Engine) -> impl Iterator<Item = (&'static str, usize, u32)> 
     })
 }
 
-fn details(kmb: &KmbFile, text: &mut String) {
+fn details(kmb: &KmbFile, clock: Clock, text: &mut String) {
     let _ = writeln!(text, "marks      {:?}", kmb.case.marks);
     text.push_str("settings\n");
     for setting in kmb.case.config.settings() {
-        let _ = writeln!(text, "    {:<28} {}", setting.name, format::setting(&setting));
+        let _ = writeln!(text, "    {:<28} {}", setting.name, clock.setting(&setting));
     }
     if let Origin::Fuzz { input, .. } = &kmb.origin {
         text.push_str("input\n");
@@ -233,7 +236,7 @@ fn cluster(case: &sim::Case) -> serde_json::Value {
     serde_json::Value::Object(cluster.collect())
 }
 
-fn as_json(arguments: &Arguments, kmb: &KmbFile, engine: Option<&Engine>) -> serde_json::Value {
+fn as_json(arguments: &Arguments, kmb: &KmbFile, clock: Clock, engine: Option<&Engine>) -> serde_json::Value {
     let case = &kmb.case;
     let mut value = json!({
         "version": terminal::JSON_VERSION, "command": "show", "name": kmb.name(), "scenario": case.scenario,
@@ -241,7 +244,7 @@ fn as_json(arguments: &Arguments, kmb: &KmbFile, engine: Option<&Engine>) -> ser
         "bugs": case.bugs, "seed": case.seed.to_string(), "liars": case.liars.iter().collect::<Vec<_>>(),
         "cluster": cluster(case), "origin": description::origin(kmb), "violation": kmb.expected,
         "cause": kmb.cause().map(|cause| cause.id()), "step": kmb.step,
-        "actions": description::actions(case, engine),
+        "actions": actions_on(clock, case, engine),
         "digest": kmb.digest.map(|digest| format!("{digest:016x}")),
     });
     if arguments.detailed {

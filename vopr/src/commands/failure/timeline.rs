@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use serde_json::json;
-use sim::__private::shown;
 use sim::Time;
 use sim::base::time::MILLISECOND;
 
@@ -12,6 +11,7 @@ use crate::arguments::limits::LimitArguments;
 use crate::arguments::picture::{Medium, PictureArguments};
 use crate::arguments::{Common, Format, write_output};
 use crate::commands::failure::guard;
+use engine::__private::Clock;
 use engine::analysis::timeline::downsample::TOLD_APART;
 use engine::analysis::timeline::text::Show;
 use engine::analysis::timeline::{Drawings, Timeline};
@@ -61,7 +61,8 @@ fn run_here(common: &Common, arguments: &Arguments, file: Option<(&Path, Medium)
     if kmb.expected.is_some() && !drawings.timeline.finding.as_ref().is_some_and(|finding| finding.owed) {
         terminal::tell("the run breaks nothing that is owed any more; this is its timeline all the same");
     }
-    select(&mut drawings, arguments)?;
+    let clock = Clock::of_run(&engine);
+    select(&mut drawings, clock, arguments)?;
     // Heartbeats and probes would obscure the relevant messages. On a page the reader can switch them on.
     if !common.verbose && !matches!(file, Some((_, Medium::Page))) {
         drawings.timeline.keep_relevant();
@@ -84,14 +85,14 @@ fn run_here(common: &Common, arguments: &Arguments, file: Option<(&Path, Medium)
             "file": file.map(|(path, _)| path.to_string_lossy()), "timeline": drawings.timeline,
             "history": drawings.history,
         }))?,
-        (Format::Compact, _) => terminal::print(&compact(&drawings.timeline))?,
+        (Format::Compact, _) => terminal::print(&compact(&drawings.timeline, clock))?,
         (Format::Human, Some((path, _))) => terminal::print(&format!("{}\n", format::path(path)))?,
         (Format::Human, None) => terminal::print(&drawings.text(arguments.picture.columns(), show))?,
     }
     Ok(exit::CLEAN)
 }
 
-fn select(Drawings { timeline, history, .. }: &mut Drawings, arguments: &Arguments) -> Result<(), Error> {
+fn select(Drawings { timeline, history, .. }: &mut Drawings, clock: Clock, arguments: &Arguments) -> Result<(), Error> {
     if !arguments.nodes.is_empty() {
         let replicas = timeline.lanes.len();
         if let Some(unknown) = arguments.nodes.iter().find(|node| usize::from(**node) >= replicas) {
@@ -101,10 +102,10 @@ fn select(Drawings { timeline, history, .. }: &mut Drawings, arguments: &Argumen
         history.nodes.retain(|node| arguments.nodes.contains(&node.node));
     }
     if let Some(&[from, to]) = arguments.time_range.as_deref() {
-        let speed = shown(1);
+        let speed = clock.of(1);
         let (from, to, end) = (from / speed, to.div_ceil(speed), timeline.to);
         if from >= to || from >= end {
-            let last = shown(end) as f64 / MILLISECOND as f64;
+            let last = clock.of(end) as f64 / MILLISECOND as f64;
             return Err(Error::usage(format!(
                 "--time-range: A has to be before B and before {last} ms, the run's end"
             )));
@@ -115,14 +116,14 @@ fn select(Drawings { timeline, history, .. }: &mut Drawings, arguments: &Argumen
     Ok(())
 }
 
-fn compact(timeline: &Timeline) -> String {
+fn compact(timeline: &Timeline, clock: Clock) -> String {
     let finding = timeline.finding.as_ref().map_or("-".to_string(), |it| it.invariant.clone());
     let Timeline { name, scenario, lanes, messages, to, .. } = timeline;
     format!(
         "{name} {scenario} {finding} {} replicas {} messages {} ms\n",
         lanes.len(),
         messages.len(),
-        shown(*to) / MILLISECOND
+        clock.of(*to) / MILLISECOND
     )
 }
 

@@ -9,6 +9,7 @@ use sim::Bug;
 
 use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Format, stop_at_interrupt};
+use crate::commands::search::bench_without::WithoutArguments;
 use crate::commands::search::run::parse_jobs;
 use crate::commands::search::{bench_blind, bench_canaries};
 use engine::base::error::Error;
@@ -18,7 +19,6 @@ use engine::base::{exit, files, format};
 use engine::measure::bench::report::Report;
 use engine::measure::bench::trial::Arm;
 use engine::measure::bench::{Benchmark, Settings, needles, plot};
-use engine::search::mutator::Change;
 use engine::systems::{SystemEntry, default_system};
 
 /// The version of the file of trials.
@@ -77,9 +77,8 @@ struct Bugs {
     /// The fuzz target, scenario (also with some kinds of faults only: `NAME:Crash,Delay`) or scenario file to search [default: the target that is made to find the bug]
     #[arg(long, value_name = "NAME")]
     target: Option<String>,
-    /// Switch off one kind of mutation (repeatable), to measure its effect
-    #[arg(long, value_enum, value_name = "CHANGE", hide_possible_values = true)]
-    without: Vec<Change>,
+    #[command(flatten)]
+    without: WithoutArguments,
     /// The seed from which the seeds of all searches are derived
     #[arg(long, env = "VOPR_SEED", value_name = "S", default_value_t = 1)]
     seed: u64,
@@ -97,8 +96,8 @@ struct Bugs {
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let Some(what) = arguments.what else { return bench_blind::run(common, arguments.blind) };
-    let benchmark = match what {
-        ActionKind::Bugs(bugs) => bugs.benchmark(false)?,
+    let (without, benchmark) = match what {
+        ActionKind::Bugs(bugs) => (bugs.without.clone(), bugs.benchmark(false)?),
         ActionKind::Canaries(canaries) => return bench_canaries::run(common, canaries),
         ActionKind::Needles(mut bugs) => {
             if bugs.names.is_empty() {
@@ -107,7 +106,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
             if bugs.names.is_empty() {
                 return Err(Error::usage(format!("system {} has no needles", format::printable(&bugs.system))));
             }
-            bugs.benchmark(true)?
+            (bugs.without.clone(), bugs.benchmark(true)?)
         }
     };
     let directory = &benchmark.directory;
@@ -116,7 +115,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let stop = stop_at_interrupt()?;
     let trials = {
         let progress = Mutex::new(Progress::new(0));
-        benchmark.run(&stop, &|done, of| {
+        without.split().1.bugs(&benchmark, &stop, &|done, of| {
             if let Ok(mut progress) = progress.lock() {
                 progress.set(done as u64, || format!("{done} of {of} trials"));
             }
@@ -127,12 +126,12 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         let path = directory.join(name);
         files::write_named(&path, text.as_bytes()).map_err(|error| Error::io("write", &path, &error, next))
     };
-    save("bugs.json", &format!("{}\n", report.json()))?;
+    save("bugs.json", &format!("{}\n", without.named_in(report.json())))?;
     save("bugs.md", &report.markdown())?;
     save("bugs.svg", &plot::svg(&benchmark.arms, &trials))?;
     match common.format {
         Format::Human => terminal::print(&report.human())?,
-        Format::Json => terminal::print_json(&report.json())?,
+        Format::Json => terminal::print_json(&without.named_in(report.json()))?,
         Format::Compact => terminal::print(&report.compact())?,
     }
     Ok(exit::CLEAN)
@@ -175,7 +174,7 @@ impl Bugs {
             runs: self.runs,
             random_factor: self.random_factor.unwrap_or(if are_needles { NEEDLES_FACTOR } else { 1 }),
             target: self.target,
-            without: self.without,
+            without: self.without.split().0,
         };
         let directory = self.output_dir;
         Ok(Benchmark {

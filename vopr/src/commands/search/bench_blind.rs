@@ -9,11 +9,11 @@ use engine::base::error::{Error, suggestion};
 use engine::base::terminal::{self, Progress};
 use engine::base::{exit, files};
 use engine::measure::bench::blind::{Blind, HIDDEN, Hidden, Report, Search, Settings, listed};
-use engine::search::mutator::Change;
 use engine::systems::SystemEntry;
 
 use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Format, stop_at_interrupt};
+use crate::commands::search::bench_without::WithoutArguments;
 use crate::commands::search::run::parse_jobs;
 
 /// The version of the file of trials.
@@ -40,9 +40,8 @@ pub(super) struct Arguments {
     /// The CPU time of a search: 90, 60s, 5m
     #[arg(long, value_parser = parse_duration, value_name = "TIME", default_value = "60s")]
     limit: Duration,
-    /// Switch off one kind of mutation (repeatable), to measure its effect
-    #[arg(long, value_enum, value_name = "CHANGE", hide_possible_values = true)]
-    without: Vec<Change>,
+    #[command(flatten)]
+    without: WithoutArguments,
     /// The seed from which the seeds of all searches are derived
     #[arg(long, env = "VOPR_SEED", value_name = "S", default_value_t = 1)]
     seed: u64,
@@ -63,7 +62,8 @@ pub(super) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     }
     searches.sort_unstable();
     searches.dedup();
-    let settings = Settings { version: VERSION, seed, cpu_milliseconds: limit.as_millis() as u64, without };
+    let (changes, others) = without.split();
+    let settings = Settings { version: VERSION, seed, cpu_milliseconds: limit.as_millis() as u64, without: changes };
     let bugs = servers.map_or_else(|| bugs(&names), |list| results(listed(&list)?, &names))?;
     let blind = Blind { bugs, searches, earlier, trials, settings, directory: output_dir, jobs };
     let next = "choose another with --output-dir";
@@ -71,7 +71,7 @@ pub(super) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let stop = stop_at_interrupt()?;
     let trials = {
         let progress = Mutex::new(Progress::new(0));
-        blind.run(&stop, &|done, of| {
+        others.blind(&blind, &stop, &|done, of| {
             if let Ok(mut progress) = progress.lock() {
                 progress.set(done as u64, || format!("{done} of {of} medians"));
             }
@@ -80,7 +80,7 @@ pub(super) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let report = Report::new(&blind, &trials);
     match common.format {
         Format::Human => terminal::print(&report.human())?,
-        Format::Json => terminal::print_json(&report.json())?,
+        Format::Json => terminal::print_json(&without.named_in(report.json()))?,
         Format::Compact => terminal::print(&report.compact())?,
     }
     Ok(exit::CLEAN)

@@ -10,10 +10,10 @@ use engine::base::error::Error;
 use engine::base::terminal::{self, Progress};
 use engine::base::{exit, files};
 use engine::measure::bench::blind::{Search, Settings};
-use engine::search::mutator::Change;
 
 use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Format, stop_at_interrupt};
+use crate::commands::search::bench_without::WithoutArguments;
 use crate::commands::search::run::parse_jobs;
 
 /// The version of the file of trials.
@@ -33,9 +33,8 @@ pub(super) struct Arguments {
     /// The CPU time of a campaign: 90, 60s, 5m
     #[arg(long, value_parser = parse_duration, value_name = "TIME", default_value = "10s")]
     limit: Duration,
-    /// Switch off one kind of mutation (repeatable), to measure its effect
-    #[arg(long, value_enum, value_name = "CHANGE", hide_possible_values = true)]
-    without: Vec<Change>,
+    #[command(flatten)]
+    without: WithoutArguments,
     /// The seed from which the seeds of all campaigns are derived
     #[arg(long, env = "VOPR_SEED", value_name = "S", default_value_t = 1)]
     seed: u64,
@@ -57,9 +56,10 @@ pub(super) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     }
     let is_wanted = |search: &Search| searches.is_empty() || searches.iter().any(|name| name == search.name());
     let searches = [Search::Fuzz, Search::Run].into_iter().filter(is_wanted).collect();
-    let settings = Settings { version: VERSION, seed, cpu_milliseconds: limit.as_millis() as u64, without };
+    let (changes, others) = without.split();
+    let settings = Settings { version: VERSION, seed, cpu_milliseconds: limit.as_millis() as u64, without: changes };
     files::prepare(&output_dir, "choose another with --output-dir")?;
-    let benchmark = Canaries { clusters, searches, trials, settings, directory: output_dir, jobs };
+    let benchmark = Canaries { clusters, searches, trials, settings, without: others, directory: output_dir, jobs };
     let stop = stop_at_interrupt()?;
     let report = {
         let progress = Mutex::new(Progress::new(0));
@@ -71,7 +71,7 @@ pub(super) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     };
     match common.format {
         Format::Human => terminal::print(&report.human())?,
-        Format::Json => terminal::print_json(&report.json())?,
+        Format::Json => terminal::print_json(&without.named_in(report.json()))?,
         Format::Compact => terminal::print(&report.compact())?,
     }
     Ok(exit::CLEAN)

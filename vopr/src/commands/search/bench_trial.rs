@@ -6,11 +6,11 @@ use clap::Args;
 use engine::base::error::Error;
 use engine::measure::bench::trial::{self, Arm, Options};
 use engine::process::subprocess;
-use engine::search::mutator::Change;
 use engine::stored::known::Entry;
 use engine::stored::named;
 
 use crate::arguments::SystemArguments;
+use crate::commands::search::bench_without::WithoutArguments;
 use crate::libfuzzer;
 
 #[derive(Args)]
@@ -38,9 +38,8 @@ pub(crate) struct Arguments {
     /// Where violations go that need no planted bug
     #[arg(long)]
     failures: PathBuf,
-    /// Changes that the mutator is not to make
-    #[arg(long)]
-    without: Vec<Change>,
+    #[command(flatten)]
+    without: WithoutArguments,
     /// The rule to look for, instead of a planted bug
     #[arg(long)]
     rule: Option<String>,
@@ -58,6 +57,7 @@ pub(crate) fn run(arguments: Arguments) -> Result<u8, Error> {
     if let Some(rule) = rule.as_ref().filter(|rule| system.is_described() && *rule != trial::ANY_RULE) {
         named::of_option(system, "`breaks`", rule)?;
     }
+    let (without, others) = without.split();
     let options = Options { target, arm, system, bugs, seed, cpu_milliseconds, runs, corpus, failures, without };
-    trial::run_until(&options, rule.map(|rule| Entry { rule, step, reason: String::new() }), libfuzzer::drive)
+    others.trial(&options, rule.map(|rule| Entry { rule, step, reason: String::new() }), libfuzzer::drive)
 }

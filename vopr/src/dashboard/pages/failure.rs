@@ -4,11 +4,10 @@ use std::path::Path;
 
 use maud::{Markup, PreEscaped, html};
 use scenarios::__private::error_in;
-use sim::__private::show_times_at;
 
 use crate::dashboard::parts::frame;
 use crate::dashboard::sources::replay::{Explanation, Replay};
-use engine::__private::MachineNames;
+use engine::__private::{Clock, MachineNames, Recorded, actions_on};
 use engine::base::terminal::count;
 use engine::base::{format, system_file};
 use engine::campaigns::data_dir::{Directory, Failure, OfCause};
@@ -149,7 +148,8 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
     let failure = &data.failures[number];
     let kmb = failure.smallest();
     let wording = engine::systems::wording(&kmb.case.system);
-    show_times_at(replay.as_ref().map_or(1, |replay| replay.speed));
+    let stored = |_| Recorded::clock_in(&directory.join(failure.smallest_file()));
+    let clock = replay.as_ref().map_or_else(stored, |replay| replay.clock);
     html! {
         p.crumbs { a href="/failures" { "Failures" } " / " (format::printable(&failure.file)) }
         @match &violation(kmb) {
@@ -159,7 +159,7 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
                 dl.facts {
                     dt { "Promised" } dd { (format::printable(&expected.expected)) }
                     dt { "Seen" } dd { strong { (format::printable(&expected.seen)) } }
-                    dt { "When" } dd { (format::moment(expected.at)) " of virtual time, event " (expected.event) ", " (wording.named(&format::replicas(expected.replicas))) }
+                    dt { "When" } dd { (clock.moment(expected.at)) " of virtual time, event " (expected.event) ", " (wording.named(&format::replicas(expected.replicas))) }
                 }
             }
             None => {
@@ -169,11 +169,11 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
         }
         (replayed(replay))
         h2 { "The plan" }
-        (plan(failure, replay))
+        (plan(failure, clock, replay))
         h2 { "To replay it" }
         (commands(failure, directory))
         h2 { "The case" }
-        (case(failure))
+        (case(failure, clock))
         (others(data, number))
     }
 }
@@ -201,7 +201,7 @@ fn logs(replay: &Replay) -> Markup {
     let rows = html! {
         @for line in &replay.logs {
             tr {
-                td.number { (format::moment(line.at)) " " } td { (line.machine) " " }
+                td.number { (replay.clock.moment(line.at)) " " } td { (line.machine) " " }
                 td.log.bad[error_in(&line.text).is_some()] { (line.text) }
             }
         }
@@ -225,7 +225,7 @@ fn replayed(replay: &Result<Replay, String>) -> Markup {
         p.note.doubtful[!replay.same] {
             "Run again here: " (replay.result) ". " (replay.events) " events, " (replay.time) " of virtual time."
         }
-        @if let Some(explanation) = &replay.explanation { (explained(explanation)) }
+        @if let Some(explanation) = &replay.explanation { (explained(explanation, replay.clock)) }
         h2 { "Timeline" }
         // The replay process, which is vopr itself, has drawn this and escaped the text from the file.
         div.card.drawn { (PreEscaped(&replay.timeline)) }
@@ -239,13 +239,13 @@ fn replayed(replay: &Result<Replay, String>) -> Markup {
     }
 }
 
-fn explained(explanation: &Explanation) -> Markup {
+fn explained(explanation: &Explanation, clock: Clock) -> Markup {
     html! {
         h2 { "What happened" }
         ol.plan.steps {
             @for step in &explanation.steps {
                 @if step.gap > 0 { li.gap.muted { "\u{2026} " (step.gap) " left out" } }
-                li { span.at { (format::moment(step.at)) } " " (format::printable(&step.text)) }
+                li { span.at { (clock.moment(step.at)) } " " (format::printable(&step.text)) }
             }
         }
         @if explanation.left_out > 0 {
@@ -254,11 +254,11 @@ fn explained(explanation: &Explanation) -> Markup {
     }
 }
 
-fn plan(failure: &Failure, replay: &Result<Replay, String>) -> Markup {
+fn plan(failure: &Failure, clock: Clock, replay: &Result<Replay, String>) -> Markup {
     let list = |actions: &[String]| html! { ol.plan { @for action in actions { li { (action) } } } };
     let smallest = match replay {
         Ok(replay) => replay.plan.clone(),
-        Err(_) => description::actions(&failure.smallest().case, None),
+        Err(_) => actions_on(clock, &failure.smallest().case, None),
     };
     let original = &failure.kmb.case;
     html! {
@@ -266,7 +266,7 @@ fn plan(failure: &Failure, replay: &Result<Replay, String>) -> Markup {
         @if failure.minimized.is_some() {
             details {
                 summary { "As it was found: " (count(original.actions.len(), "action", "actions")) }
-                (list(&description::actions(original, None)))
+                (list(&actions_on(clock, original, None)))
             }
         }
     }
@@ -291,14 +291,14 @@ fn commands(failure: &Failure, directory: &Path) -> Markup {
     }
 }
 
-fn case(failure: &Failure) -> Markup {
+fn case(failure: &Failure, clock: Clock) -> Markup {
     let kmb = failure.smallest();
     let case = &kmb.case;
     let cluster = &case.config.cluster;
     let workload = &case.config.workload;
     let settings = html! {
         @for setting in case.config.settings() {
-            tr { th scope="row" { span.name { (setting.name) } } td.number { (format::setting(&setting)) } }
+            tr { th scope="row" { span.name { (setting.name) } } td.number { (clock.setting(&setting)) } }
         }
     };
     html! {

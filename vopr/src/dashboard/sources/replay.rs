@@ -11,7 +11,7 @@ use sim::Verdict;
 use tokio::sync::{Semaphore, watch};
 
 use super::progress;
-use engine::__private::{MachineNames, explain_run, report_on};
+use engine::__private::{Clock, MachineNames, explain_run, report_on};
 use engine::analysis::timeline;
 use engine::base::error::Error;
 use engine::base::{format, printed};
@@ -54,8 +54,7 @@ pub struct Replay {
     /// The last lines that the machines printed, and the number of earlier ones.
     pub logs: Vec<LogLine>,
     pub logs_left_out: usize,
-    /// How many times as fast as the virtual time the machines' clocks ran.
-    pub speed: u64,
+    pub clock: Clock,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -121,14 +120,14 @@ impl Replay {
             result: replay.verdict.words().to_string(),
             same: replay.verdict == Replayed::Compared(Comparison::Same),
             events: outcome.events,
-            time: format::time(outcome.time),
+            time: Clock::of_run(&engine).time(outcome.time),
             plan: description::actions(&kmb.case, Some(&engine)),
             timeline: drawings.figures("timeline").into_string(),
             around,
             explanation,
             logs: logs.collect(),
             logs_left_out,
-            speed: sim::__private::shown(1),
+            clock: Clock::of_run(&engine),
         })
     }
 }

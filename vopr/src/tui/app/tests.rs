@@ -42,7 +42,6 @@ pub fn recording() -> Recording {
         state: view.map(|view| State { view, op: 7, commit: 6, ..State::default() }),
     };
     Recording {
-        speed: 1,
         initial: vec![State::default(); 2],
         liars: vec![1],
         steps: vec![

@@ -4,16 +4,14 @@ use ratatui::Frame;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Paragraph, Wrap};
-use sim::__private::show_times_at;
 
 use crate::tui::app::App;
 use crate::tui::draw::{Theme, boxed, rows, split_in_two};
 use crate::tui::failures::Row;
-use engine::__private::{MachineNames, system_title};
+use engine::__private::{Clock, MachineNames, Recorded, system_title};
 use engine::base::format::printable;
 use engine::base::{format, system_file};
 use engine::campaigns::data_dir::Failure;
-use engine::stored::kmb::KmbFile;
 
 /// The length at which a text is truncated.
 const TEXT_MAX: usize = 2_000;
@@ -72,15 +70,12 @@ fn describe(app: &App, failure: &Failure, theme: Theme) -> Vec<Line<'static>> {
     let case = &kmb.case;
     let mut lines = Vec::new();
     let file = app.directory.join(failure.smallest_file());
-    // Reading a file sets this thread to the clocks of its servers.
-    if case.system != system_file::SYSTEM || KmbFile::read_stored(&file).is_err() {
-        show_times_at(1);
-    }
-    let wording = engine::systems::wording(&case.system);
+    let clock = if case.system == system_file::SYSTEM { Recorded::clock_in(&file) } else { Clock::default() };
+    let wording = clock.wording(&case.system);
     if let Some(violation) = kmb.expected.as_ref().map(|expected| wording.violation(expected)) {
         let rule = format!("{}: {}", violation.invariant, violation.rule);
         lines.push(Line::styled(clip(&printable(&rule)), theme.bad()));
-        let (at, whom) = (format::moment(violation.at), wording.named(&format::replicas(violation.replicas)));
+        let (at, whom) = (clock.moment(violation.at), wording.named(&format::replicas(violation.replicas)));
         lines.push(Line::from(format!("at {at}, event {}, {whom}", violation.event)));
         lines.push(Line::from(format!("expected: {}", clip(&printable(&violation.expected)))));
         lines.push(Line::from(format!("seen:     {}", clip(&printable(&violation.seen)))));

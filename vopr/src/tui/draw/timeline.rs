@@ -20,7 +20,6 @@ const STATES_WIDTH: u16 = 54;
 /// Draws the screen.
 pub fn draw(frame: &mut Frame, area: Rect, app: &App, theme: Theme) {
     let Some(timeline) = &app.timeline else { return };
-    sim::__private::show_times_at(timeline.recording.speed);
     let [head, body] = Layout::vertical([Constraint::Length(1), Constraint::Min(0)]).areas(area);
     frame.render_widget(heading(timeline, theme), head);
     let states = timeline.states();

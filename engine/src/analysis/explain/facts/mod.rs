@@ -10,7 +10,7 @@ mod protocol;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use sim::__private::{AtSite, Named};
+use sim::__private::{ActionView, AtSite, View};
 use sim::invariants::RequestId;
 use sim::observers::cluster_view::ClusterView;
 use sim::{
@@ -22,7 +22,7 @@ use crate::analysis::explain::causality::{Cone, Past};
 use crate::analysis::explain::focus::Focus;
 use crate::analysis::explain::phrase;
 use crate::base::format;
-use crate::systems::{self, Narrator, Wording};
+use crate::systems::{Narrator, Wording};
 
 /// What precedes an observation that only one system has.
 const REPORTS: &str = " this: ";
@@ -310,17 +310,18 @@ impl<'a> Facts<'a> {
                 if let (Some(target), Some(id)) = (what.target_mut(), seen.who.replica()) {
                     *target = Target::Replica(id);
                 }
-                let lingers = |later: &Begun| matches!(Named::of(&what_of(later)), Some(Named::Linger { .. }));
+                let lingers = |later: &Begun| matches!(what_of(later).view(), ActionView::Linger { .. });
+                let clock = self.narrator.wording.clock;
                 let until = match what {
                     _ if self.begun.iter().any(lingers) => None,
                     ActionKind::Crash { .. } | ActionKind::PowerLoss { .. } => None,
-                    _ => what.duration().map(|duration| format::moment(seen.at.saturating_add(duration))),
+                    _ => what.duration().map(|duration| clock.moment(seen.at.saturating_add(duration))),
                 };
                 let until = until.map_or_else(String::new, |until| format!(" (until {until})"));
-                let own = systems::wording(&self.case.system).own_words(&what);
-                let what = own.unwrap_or_else(|| format!("{what}{until}"));
+                let what = clock.fault(what);
+                let what = self.narrator.wording.own_words(&what).unwrap_or_else(|| format!("{what}{until}"));
                 let site = AtSite::of(&self.case.actions[usize::from(begun.action)].when);
-                let what = site.map(|site| format!("{what}, {}", format::at_site(site))).unwrap_or(what);
+                let what = site.map(|site| format!("{what}, {}", format::at_site(site, clock))).unwrap_or(what);
                 // Among many faults, one that was aimed at a site is more likely the cause.
                 let weight = if self.begun_in_all() > 8 { if site.is_some() { 73 } else { 72 } } else { 88 };
                 let (number, of) = (begun.action + 1, self.case.actions.len());

@@ -13,6 +13,7 @@ use crate::base::{system_file, terminal};
 use crate::cases::seeds;
 use crate::measure::bench::journal::{Journal, cannot, result_of};
 use crate::measure::bench::trial::{Arm, Found};
+use crate::measure::bench::without::Without;
 use crate::search::mutator::Change;
 
 pub use hidden::{HIDDEN, Hidden};
@@ -96,7 +97,17 @@ pub struct Blind {
 impl Blind {
     /// Runs the missing trials until all are complete or `stop` is set, and reports how many pairs are done.
     pub fn run(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Result<Vec<Trial>, Error> {
-        let (journal, known) = Journal::open::<_, Trial>(self.directory.join("blind.jsonl"), &self.settings)?;
+        self.run_without(&Without::default(), stop, progress)
+    }
+
+    pub(crate) fn run_without(
+        &self,
+        without: &Without,
+        stop: &AtomicBool,
+        progress: &(dyn Fn(usize, usize) + Sync),
+    ) -> Result<Vec<Trial>, Error> {
+        let (journal, known) =
+            Journal::open::<_, Trial>(self.directory.join("blind.jsonl"), &without.header(&self.settings))?;
         let known: BTreeMap<_, _> = known.iter().map(|it| ((it.bug.as_str(), it.search, it.trial), it)).collect();
         // An earlier release cannot be told to wait for one cause.
         let is_possible = |(bug, search): &(&Hidden, Search)| match search {
@@ -115,7 +126,7 @@ impl Blind {
                     Some(trial) => Ok(Some((*trial).clone())),
                     // No further trial can bring the median within the limit.
                     None if 2 * missed >= self.trials => break,
-                    None => journal.record(stop, || self.trial(bug, *search, number)),
+                    None => journal.record(stop, || self.trial(bug, *search, number, without)),
                 };
                 // An earlier build may lack the bug or its system.
                 if let (Err(Error::Usage(why)), Search::Earlier) = (&trial, search) {
@@ -137,7 +148,7 @@ impl Blind {
     }
 
     /// Runs a trial in a separate process. A guided one gets no seeds: those that are built in show many of the bugs.
-    fn trial(&self, bug: &Hidden, search: Search, trial: u32) -> Result<Trial, Error> {
+    fn trial(&self, bug: &Hidden, search: Search, trial: u32, without: &Without) -> Result<Trial, Error> {
         let cannot = cannot("run a trial");
         let corpus = tempfile::tempdir().map_err(cannot)?;
         let (target, arm) = match search {
@@ -160,7 +171,7 @@ impl Blind {
             None => command.args(["--bug", bug.name]),
         };
         if search == Search::Fuzz {
-            command.args(self.settings.without.iter().flat_map(|change| ["--without", change.name()]));
+            command.args(without.arguments(&self.settings.without));
         }
         let what = format!("{} of {} ({}, seed {seed})", bug.name, bug.system, search.name());
         let found = result_of(command, &what, &self.failures())?;

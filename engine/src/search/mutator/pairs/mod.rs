@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
-use sim::__private::{AtSite, Deed, Named, Site, SiteHit, SiteTally, SiteVisit, Situation};
+use sim::__private::{ActionView, AtSite, Deed, Named, Site, SiteHit, SiteTally, SiteVisit, Situation, View};
 use sim::base::time::MILLISECOND;
 use sim::observers::outcomes::ActionOutcome;
 use sim::plan::codec;
@@ -146,7 +146,7 @@ impl Pairs {
         let plan = open_ended(input);
         let (hits, scenario) = (tally.map(|tally| Rc::from(&tally.hits[..])), choice.pick(plan.scenario));
         // After `Linger`, the times of visits are not those of the plan. Preemptions would make each later try costly.
-        let is_costly = |it: &Action| matches!(Named::of(&it.what), Some(Named::Linger { .. } | Named::Preempt { .. }));
+        let is_costly = |it: &Action| matches!(it.what.view(), ActionView::Linger { .. } | ActionView::Preempt { .. });
         // Runs with a branch share their first parts, and are shorter.
         let of_whole_run = tally
             .filter(|_| !plan.actions.iter().any(|it| is_branch(it) || Named::is_lengthy(&it.what) || is_costly(it)));

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use clap::Args;
-use engine::__private::MachineNames;
+use engine::__private::{Clock, MachineNames};
 use engine::analysis::export::{Tool, export};
 use engine::analysis::timeline::Drawings;
 use engine::analysis::timeline::downsample::TOLD_APART;
@@ -235,7 +235,7 @@ fn logs(engine: &Engine) -> BTreeMap<u8, String> {
     let log = |(node, mut lines): (u8, Vec<(usize, sim::Time, String)>)| {
         lines.sort_by_key(|(place, ..)| *place);
         let text = lines.iter().fold(String::new(), |mut text, (_, at, line)| {
-            let _ = writeln!(text, "{:>14}  {line}", format::moment(*at));
+            let _ = writeln!(text, "{:>14}  {line}", Clock::of_run(engine).moment(*at));
             text
         });
         (node, text)

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use sim::{Outcome, Step, Verdict, Violation};
 
 use crate::arguments::{Common, Format, Printed};
-use engine::__private::MachineNames;
+use engine::__private::{Clock, MachineNames};
 use engine::base::error::Error;
 use engine::base::format;
 use engine::base::terminal::{self, BAD, DOUBTFUL, GOOD, count, styled};
@@ -18,7 +18,7 @@ use engine::stored::description;
 use engine::stored::kmb::KmbFile;
 use engine::stored::known::Entry;
 use engine::stored::replay::{Replay, Replayed, has_changed};
-use engine::systems::{Engine, Wording};
+use engine::systems::Engine;
 
 /// Without `--verbose`, so many differences are listed. A new runtime changes hundreds of files.
 const DIFFERENCES_MAX: usize = 12;
@@ -62,7 +62,7 @@ impl Printed for Report<'_> {
             );
         }
         text.extend(replay.adjustments().into_iter().map(|line| line + "\n"));
-        describe(kmb, &replay.outcome, &mut text);
+        describe(kmb, &replay.outcome, Clock::of_run(engine), &mut text);
         if self.is_checked {
             self.conclude(&mut text);
         } else {
@@ -138,7 +138,7 @@ impl Report<'_> {
         let Report { kmb, replay, .. } = *self;
         let wording = self.engine.system().wording();
         if let Some(violation) = self.violation() {
-            explain(violation, replay.outcome.step, wording, text);
+            explain(violation, replay.outcome.step, self.engine, text);
             if let Some(entry) = self.known {
                 let _ = writeln!(text, "a known cause, so no failure: {}", format::printable(&entry.reason));
             }
@@ -229,7 +229,7 @@ fn versions(kmb: &KmbFile, engine: &Engine, text: &mut String) {
     }
 }
 
-fn describe(kmb: &KmbFile, outcome: &Outcome, text: &mut String) {
+fn describe(kmb: &KmbFile, outcome: &Outcome, clock: Clock, text: &mut String) {
     let committed = if kmb.case.system == engine::base::system_file::SYSTEM {
         String::new()
     } else {
@@ -239,7 +239,7 @@ fn describe(kmb: &KmbFile, outcome: &Outcome, text: &mut String) {
         text,
         "{} events, {} of virtual time, {committed}{} actions done, {} skipped, digest {:016x}",
         outcome.events,
-        format::time(outcome.time),
+        clock.time(outcome.time),
         outcome.actions_done,
         outcome.actions_skipped,
         outcome.digest
@@ -252,7 +252,8 @@ fn describe(kmb: &KmbFile, outcome: &Outcome, text: &mut String) {
     }
 }
 
-fn explain(violation: &Violation, step: Option<Step>, wording: Wording, text: &mut String) {
+fn explain(violation: &Violation, step: Option<Step>, engine: &Engine, text: &mut String) {
+    let wording = engine.system().wording();
     let violation = wording.violation(&violation.into());
     let _ = writeln!(
         text,
@@ -260,7 +261,7 @@ fn explain(violation: &Violation, step: Option<Step>, wording: Wording, text: &m
         violation.invariant,
         violation.rule,
         step.map_or(String::new(), |step| wording.text(&format!(", on {step}"))),
-        format::moment(violation.at),
+        Clock::of_run(engine).moment(violation.at),
         violation.event,
         wording.named(&format::replicas(violation.replicas)),
         format::printable(&violation.expected),

@@ -1,0 +1,169 @@
+//! The strategies, each a named source of plans, and the list of them for each kind of system.
+
+use scenarios::Draw;
+use sim::plan::codec;
+
+use super::frontier::Frontier;
+use super::{Mutator, Request, bare_majority};
+use crate::systems::Engine;
+
+/// A source of plans. The method that [`Strategy::next`] calls describes it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Strategy {
+    Fresh,
+    /// With the size of the run.
+    Swarm(u8),
+    Script,
+    Continue,
+    Change,
+    Bytes,
+    /// With the percentage of its turns that it takes.
+    Pair(u64),
+    Classic,
+    Costly,
+    Random,
+    BareMajority,
+    Resume,
+    Batch,
+}
+use Strategy::{
+    BareMajority, Batch, Bytes, Change, Classic, Continue, Costly, Fresh, Pair, Random, Resume, Script, Swarm,
+};
+
+/// Which strategy is asked for a plan.
+pub(super) enum Turn {
+    Only(Strategy),
+    Weighted(&'static [(Strategy, u64)]),
+    /// The weights follow what has led to new states lately (`ways.rs`).
+    Adaptive,
+}
+use Turn::{Adaptive, Only, Weighted};
+
+/// The strategies of an adaptive turn.
+pub(super) const WAYS: [Strategy; 9] = [Fresh, Continue, Bytes, Change, Script, Swarm(0), Swarm(1), Swarm(2), Swarm(3)];
+
+/// The search of one kind of system.
+pub(super) struct Search {
+    /// The first turn whose strategy has a plan makes the next input.
+    pub turns: &'static [Turn],
+    /// It always has a plan, and makes the input if no turn does, even if it is switched off.
+    pub last_resort: Strategy,
+    pub frontier: fn() -> Frontier,
+    /// The most actions that one continuation adds to a plan.
+    pub further_max: usize,
+    /// The table takes the visits of one in so many runs, and those of each run that reaches a new state.
+    sampled: u64,
+    /// Whether runs count how often they visit each site.
+    has_tally: bool,
+}
+
+/// A library's runs are so short that naming the steps of each would show in their rate.
+pub(super) const LIBRARIES: Search = Search {
+    turns: &[Only(Pair(10)), Adaptive],
+    last_resort: Change,
+    frontier: Frontier::default,
+    further_max: usize::MAX,
+    sampled: 8,
+    has_tally: false,
+};
+
+/// Each restart of a server costs as much as many requests, so continuations are short.
+pub(super) const SERVERS: Search = Search {
+    turns: &[
+        Only(Classic),
+        Only(Costly),
+        Weighted(&[(Random, 1), (BareMajority, 1), (Resume, 1), (Pair(100), 2), (Batch, 5)]),
+        Only(Batch),
+        Only(Resume),
+    ],
+    last_resort: Random,
+    frontier: Frontier::of_named_progress,
+    further_max: 4,
+    sampled: 1,
+    has_tally: true,
+};
+
+impl Search {
+    /// Each of its strategies, once.
+    pub fn strategies(&self) -> Vec<Strategy> {
+        let mut all = Vec::new();
+        for turn in self.turns {
+            match turn {
+                Only(strategy) => all.extend(Some(strategy).filter(|it| !all.contains(*it))),
+                Weighted(weights) => all.extend(weights.iter().map(|it| it.0)),
+                Adaptive => all.extend(WAYS),
+            }
+        }
+        all
+    }
+}
+
+impl Strategy {
+    /// Its name for `vopr bench --without`. No target uses two of the variants that share a name.
+    pub fn name(self) -> &'static str {
+        match self {
+            Fresh | Swarm(_) | Random => "fresh",
+            Continue | Resume => "continue",
+            Script => "script",
+            Change => "change",
+            Bytes => "bytes",
+            Pair(_) => "pair",
+            Classic => "classic",
+            Costly => "costly",
+            BareMajority => "bare-majority",
+            Batch => "batch",
+        }
+    }
+
+    /// Writes the next input, and returns its length. `None` if the strategy has nothing to try.
+    pub fn next(self, mutator: &mut Mutator, request: &mut Request<'_>, draw: &mut Draw) -> Option<usize> {
+        let Request { size, max_size, actions_max, .. } = *request;
+        let chosen = &request.data[..size];
+        let mut plan = match self {
+            Fresh => mutator.fresh(actions_max, draw),
+            Swarm(size) => mutator.swarmed(size.into(), actions_max, draw),
+            Script => mutator.scripted(actions_max, draw),
+            Continue => match mutator.frontier.pick(|count| draw.below(count)) {
+                Some(place) => mutator.continued(&place, actions_max, draw),
+                None => mutator.changed(chosen, actions_max, draw),
+            },
+            Change => mutator.changed(mutator.known(draw).unwrap_or(chosen), actions_max, draw),
+            Bytes => return Some(request.bytes?(request.data, size, max_size)),
+            Pair(percent) => mutator.pairs.as_mut().filter(|_| draw.chance(percent))?.plan(&mutator.choice, draw)?,
+            Classic => mutator.next_classic(request.seed)?,
+            Costly => mutator.costly(draw)?,
+            Random => mutator.random(draw),
+            BareMajority => bare_majority::plan(&mutator.choice, draw)?,
+            Resume => mutator.resumed(draw)?,
+            Batch => mutator.batch(draw)?,
+        };
+        let scenario = mutator.choice.pick(plan.scenario);
+        // Other options would lead away from the state that a plan goes on from.
+        if matches!(self, Fresh | Swarm(_) | Script | Change) && plan.actions.len() < actions_max {
+            super::fresh::tune(scenario, &mut plan.actions, draw);
+        }
+        Some(request.write(scenario, plan))
+    }
+
+    /// Takes in the engine's last run, whichever strategy has made its input. One that is switched off still learns,
+    /// since others read its table. Those without an arm need only the states, which [`Mutator::saw`] takes in.
+    pub fn learn(self, mutator: &mut Mutator, input: &[u8], engine: &Engine) {
+        // A run that was cut off has not shown what its fault does, so it is no try.
+        let outcomes = || if engine.cut_off().is_some() { &[] } else { engine.outcomes().actions() };
+        match (self, &mut mutator.pairs) {
+            (Costly, _) => mutator.traffic.saw(&codec::decode(input), engine.simulated(), engine.timing()),
+            (Pair(_), Some(pairs)) => {
+                pairs.count_try(input, outcomes());
+                if mutator.was_new || mutator.runs.is_multiple_of(mutator.search.sampled) {
+                    let tally = mutator.search.has_tally.then(|| engine.tally());
+                    pairs.meet(&mutator.choice, input, (engine.visits(), tally), engine.has_passed());
+                }
+            }
+            // A violation may have come before the other faults of a batch could show theirs.
+            (Batch, Some(pairs)) => {
+                pairs.count_batch(engine.tally(), if engine.has_passed() { outcomes() } else { &[] });
+            }
+            _ => {}
+        }
+    }
+}
