@@ -32,8 +32,6 @@ mod released_files;
 mod reports;
 mod running;
 mod sabotage;
-#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
-mod sabotage_servers;
 mod scenario_files;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers;

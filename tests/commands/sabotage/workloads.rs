@@ -1,4 +1,4 @@
-//! No plainly broken system passes, with any workload and however it is attached. `sabotage_servers.rs` has the servers.
+//! No plainly broken system passes, with any workload and however it is attached.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -6,10 +6,8 @@ use std::path::Path;
 
 use sim::workloads;
 
+use super::{UNRELATED, sabotages};
 use crate::support::{command, directory, example};
-
-const STALLS: [&str; 3] = ["stops-after-ten", "only-errors", "never-recovers"];
-const LOSSES: [&str; 3] = ["stores-nothing", "loses-first-write", "loses-last-write"];
 
 const ONE_RESTART: &str = "
 name = 'one_restart'
@@ -18,17 +16,6 @@ cluster = { replicas = 1, replication_quorum = 1, view_change_quorum = 1 }
 [[actions]]
 when = { At = { between = ['100ms', '300ms'] } }
 what = { PowerLoss = { down = '50ms' } }";
-
-const UNRELATED: &str = "
-[[known]]
-rule = 'diagnosis: a vote is counted twice'
-reason = 'another bug, which stalls the cluster'
-[[known]]
-rule = 'liveness'
-reason = 'the same bug, by its symptom'
-[[known]]
-rule = 'no_panic'
-reason = 'another bug'";
 
 /// One name of each workload that has its own requests or checks.
 fn each_workload() -> BTreeSet<&'static str> {
@@ -41,8 +28,10 @@ fn only_the_correct_system_passes(here: &Path, program: &Path, system: &str, wor
     fs::write(here.join("unrelated.toml"), UNRELATED).unwrap();
     let mut wrong = Vec::new();
     for workload in workloads {
-        let losses = LOSSES.into_iter().filter(|_| *workload != "echo");
-        for sabotage in [""].into_iter().chain(STALLS).chain(losses) {
+        // An echo has no write to lose.
+        let applies =
+            |sabotage: &&str| *workload != "echo" || !sabotage.starts_with("loses") && *sabotage != "stores-nothing";
+        for sabotage in sabotages().filter(applies).chain([""]) {
             // A lost write may be overwritten before any client reads it. Most requests for a lock are refused.
             let runs = match (sabotage.starts_with("loses"), *workload) {
                 (true, "lock") => 48,
@@ -94,6 +83,6 @@ fn no_broken_library_in_c_passes() {
     let root = crate::repository::tidy::root();
     let mut compiler = std::process::Command::new("cc");
     compiler.current_dir(&here).args(["-shared", "-fPIC", "-o", "library.so", "-I"]).arg(root.join("systems/c-host"));
-    assert!(compiler.arg(root.join("tests/commands/sabotage.c")).status().unwrap().success());
+    assert!(compiler.arg(root.join("tests/commands/sabotage/library.c")).status().unwrap().success());
     only_the_correct_system_passes(here.path(), Path::new(env!("CARGO_BIN_EXE_vopr")), "c-library", &["store"].into());
 }

@@ -2,7 +2,8 @@
 
 use std::fs;
 
-use super::servers::python;
+use super::sabotages;
+use crate::commands::servers::python;
 use crate::support::{directory, vopr};
 
 /// One node for all workloads, which keeps a log of its requests: `node.py maelstrom|server WORKLOAD DEFECT`.
@@ -64,14 +65,14 @@ def carry_out(op):
     served += 1
     # The set-up asks a client for two ids, which are in no history.
     if (way, workload) == ('server', 'ids') and served <= 2: return {'type': 'generate_ok', 'id': -served}
-    if defect == 'stops' and served > 10: return None
+    if defect == 'stops-after-ten' and served > 10: return None
     if defect == 'only-errors': return {'type': 'error', 'code': 11}
     changed = marshal.loads(marshal.dumps(state))
     reply = apply(changed, op)
-    if defect == 'loses-last': reply = apply(marshal.loads(marshal.dumps(before)), op)
+    if defect == 'loses-last-write': reply = apply(marshal.loads(marshal.dumps(before)), op)
     if changed != state:
         writes += 1
-        if defect != 'stores-nothing' and (defect, writes) != ('loses-first', 1): before, state = state, changed
+        if defect != 'stores-nothing' and (defect, writes) != ('loses-first-write', 1): before, state = state, changed
     return {'type': op['type'] + '_ok', **reply}
 has_restarted = 'log' in posix.listdir()
 log = open('log', 'a', 1)
@@ -111,7 +112,6 @@ const SCENARIO: &str = "name = 'own'\ndescription = 'The node is killed once.'\n
 workload = { clients = 2, requests = 30, think_max = '80ms' }
 actions = [{ when = { At = '900ms' }, what = { Kill = { target = { Replica = 0 } } } }]";
 const KNOWN: &str = "[[known]]\nrule = 'no_panic: a node ended with SIGSEGV'\nreason = 'an unrelated bug'";
-const DEFECTS: [&str; 6] = ["stores-nothing", "stops", "only-errors", "loses-first", "loses-last", "never-recovers"];
 
 /// The variants of a cluster that get a wrong verdict. A list can only excuse failures, so most variants run only with it.
 fn misjudged(way: &str, workload: &str, keys: &str) -> Vec<String> {
@@ -123,7 +123,7 @@ fn misjudged(way: &str, workload: &str, keys: &str) -> Vec<String> {
     let keys = keys.replace("CLIENT", &format!("{python} -IS {{here}}/client.py"));
     let lists = &["--known list.toml", ""][..if workload == "set" { 2 } else { 1 }];
     // An echo has no write to lose.
-    let defects = DEFECTS.into_iter().filter(|defect| workload != "echo" || !defect.starts_with("loses"));
+    let defects = sabotages().filter(|defect| workload != "echo" || !defect.starts_with("loses"));
     let mut wrong = Vec::new();
     for defect in defects.chain(["none"]) {
         let node = format!("node = '{python} -IS {{here}}/node.py {way} {workload} {defect}'");
@@ -132,14 +132,14 @@ fn misjudged(way: &str, workload: &str, keys: &str) -> Vec<String> {
         // A lost write to a register shows only if a read comes before the next write.
         // In a bank or a queue, a call with an unknown outcome may explain the loss.
         let may_hide = workload.ends_with("register") || ["bank", "queue"].contains(&workload);
-        let runs = if defect == "loses-first" && may_hide { 6 } else { 1 };
+        let runs = if defect == "loses-first-write" && may_hide { 6 } else { 1 };
         for list in lists {
             let run = format!("run --system cluster.toml --scenario-file own.toml -n {runs} --seed 1 --jobs 1 {list}");
             let output = vopr(here.path(), &run).output().expect("it runs");
             let allowed: &[i32] = match defect {
                 "none" => &[0],
                 // The first run without faults cannot tell these from a mistake in the client.
-                "stops" | "only-errors" => &[1, 2],
+                "stops-after-ten" | "only-errors" => &[1, 2],
                 _ => &[1],
             };
             if !output.status.code().is_some_and(|code| allowed.contains(&code)) {

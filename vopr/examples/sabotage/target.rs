@@ -1,0 +1,11 @@
+//! The sabotaged node as a target of cargo-fuzz: the same macro and libFuzzer's own `main`, without instrumentation.
+//! It cannot link the crate `vopr`, which defines libFuzzer's hooks itself unless cargo-fuzz builds it.
+#![no_main]
+
+mod replica;
+mod scripts;
+
+engine::fuzz_target!("own", {
+    scripts::add();
+    engine::entry::fuzz_entry::Setup::of::<replica::Replica>()
+});
