@@ -63,3 +63,11 @@ fn only_the_chosen_crates_get_edges() {
     assert_eq!(passed("raft-proto", chosen), "--cfg vopr_edges");
     assert!(!passed("my-system", &format!("{chosen} --extern my_system=library")).contains(FLAGS));
 }
+
+#[test]
+fn quick_unit_tests_are_not_optimized_but_their_libraries_are() {
+    assert_eq!(passed("vopr-door", "-C opt-level=1 --test"), "-C opt-level=1 --test -Copt-level=0");
+    assert_eq!(passed("vopr-door", "-C opt-level=1"), "-C opt-level=1");
+    assert_eq!(passed("vopr-door", "-C opt-level=3 --test"), "-C opt-level=3 --test");
+    assert_eq!(passed("door", "-C opt-level=1 --test"), "-C opt-level=1 --test");
+}
