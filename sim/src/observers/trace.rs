@@ -148,8 +148,9 @@ impl Trace {
     }
 
     /// Adds one observation, with all of its fields, to the digest.
-    // Where the kind of an observation is known, a few multiplications remain.
-    #[inline(always)]
+    // Where the kind of an observation is known, a few multiplications remain. But each such place first gets a copy of
+    // the code for all kinds, for each system, and a debug build should not wait for that.
+    #[cfg_attr(not(debug_assertions), inline(always))]
     pub fn observe(&mut self, seen: &Seen) {
         self.len += 1;
         if self.record {
