@@ -1,8 +1,10 @@
 //! `vopr repro`, `vopr show` and other commands about failure files.
 
 use std::path::Path;
+use std::sync::OnceLock;
 
 use engine::stored::kmb::Kmb;
+use serde_json::Value;
 use sim::{Action, ActionKind, ReplicaId, Target, When};
 
 use crate::support::{Failing, directory, failing, json, stdout, vopr};
@@ -67,12 +69,23 @@ fn a_raw_input_is_replayed_with_its_target() {
     vopr(here.path(), "repro input").assert().code(2);
 }
 
+/// Writes `small.kmb`, and returns what `minimize` said. That takes thousands of runs, so it is done once, for the
+/// shortest failure.
+fn minimize_into(here: &Path) -> &'static Value {
+    static MINIMIZED: OnceLock<(Value, Vec<u8>)> = OnceLock::new();
+    let (value, bytes) = MINIMIZED.get_or_init(|| {
+        let shortest = failing().files.iter().min_by_key(|file| Kmb::read(file).unwrap().expected.unwrap().event);
+        let value = json(vopr(here, "minimize --output small.kmb --format json").arg(shortest.unwrap()), 0);
+        (value, std::fs::read(here.join("small.kmb")).expect("written"))
+    });
+    std::fs::write(here.join("small.kmb"), bytes).expect("written");
+    value
+}
+
 #[test]
 fn a_failure_is_minimized_and_the_smaller_one_is_replayed() {
     let here = directory();
-    let Failing { files, .. } = failing();
-    let file = files[0].display();
-    let value = json(&mut vopr(here.path(), &format!("minimize {file} --output small.kmb --format json")), 0);
+    let value = minimize_into(here.path());
     assert_eq!((&value["minimal"], &value["file"]), (&true.into(), &"small.kmb".into()));
     let actions = |side: &str| value[side]["actions"].as_u64().expect("a number");
     assert!(actions("after") <= actions("before"));
@@ -115,8 +128,8 @@ fn a_failure_is_bisected_the_same_way_each_time() {
 #[test]
 fn a_failure_is_explained_in_a_few_sentences() {
     let here = directory();
-    let Failing { bug, files, .. } = failing();
-    vopr(here.path(), &format!("minimize {} --output small.kmb", files[0].display())).assert().code(0);
+    let Failing { bug, .. } = failing();
+    minimize_into(here.path());
     let value = json(&mut vopr(here.path(), "explain small.kmb --format json --output report.md"), 0);
     let steps = value["steps"].as_array().expect("a list");
     assert!((3..=15).contains(&steps.len()), "{value}");

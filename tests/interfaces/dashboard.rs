@@ -5,6 +5,7 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
+use std::sync::OnceLock;
 use std::time::Duration;
 
 use crate::interfaces::browser::Browser;
@@ -79,13 +80,16 @@ impl Drop for Dashboard {
 
 /// A data directory with a failure, its minimized version, a log, and malicious files.
 fn data_directory() -> tempfile::TempDir {
+    static SMALL: OnceLock<Vec<u8>> = OnceLock::new();
     let here = directory();
     let original = &failing().files[0];
     let failure = here.path().join("failure-1.kmb");
     fs::copy(original, &failure).expect("copied");
-    let arguments = format!("minimize {} --output {0}.min --time 5s --jobs 1", failure.display());
-    vopr(here.path(), &arguments).assert().success();
-    fs::rename(here.path().join("failure-1.kmb.min"), here.path().join("failure-1.min.kmb")).expect("renamed");
+    let small = SMALL.get_or_init(|| {
+        vopr(here.path(), "minimize failure-1.kmb --output failure-1.min.kmb --time 5s --jobs 1").assert().success();
+        fs::read(here.path().join("failure-1.min.kmb")).expect("a file")
+    });
+    fs::write(here.path().join("failure-1.min.kmb"), small).expect("written");
     let bytes = fs::read(original).expect("a file");
     fs::write(here.path().join("<script>alert(1).kmb"), "nonsense").expect("written");
     fs::write(here.path().join("cut.kmb"), &bytes[..bytes.len() / 2]).expect("written");
