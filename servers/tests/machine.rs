@@ -12,7 +12,7 @@ use door::{Effect, Launch, Machine, Program, prepare};
 
 /// The binary, since `python3` may be a script.
 static PYTHON: LazyLock<PathBuf> = LazyLock::new(|| {
-    let output = Command::new("python3").args(["-c", "import sys; print(sys.executable)"]).output();
+    let output = Command::new("python3").args(["-ISc", "import sys; print(sys.executable)"]).output();
     String::from_utf8(output.expect("these tests need Python 3").stdout).unwrap().trim().into()
 });
 

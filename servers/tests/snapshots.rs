@@ -12,7 +12,7 @@ use sim::{Action, ActionKind, Branch, Case, Onward, Plan, Runner, System, Target
 
 /// Two nodes of the example for Maelstrom's workload `lin-kv`.
 fn cluster() -> &'static dyn Description {
-    let python = Command::new("python3").args(["-c", "import sys; print(sys.executable)"]).output().unwrap();
+    let python = Command::new("python3").args(["-ISc", "import sys; print(sys.executable)"]).output().unwrap();
     let python = String::from_utf8(python.stdout).unwrap();
     let text = format!(
         "nodes = 2\nmaelstrom = true\ncrashes = true\nworkload = 'lin-kv'\nnode = '{} -S {{here}}/workloads.py lin-kv'",

@@ -12,7 +12,7 @@ const WORKLOADS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../examples/server
 const STORED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/stored/158eeb1b");
 
 /// The parts of a small deployment, which talk over UDP. The first argument names the part.
-const PARTS: &str = "import json, os, socket, sys, time
+const PARTS: &str = concat!(include_str!("quick_json.py"), "import os, _socket as socket, sys, time
 part, *arguments = sys.argv[1:]
 port = socket.socket(type=socket.SOCK_DGRAM)
 def ask(request, host=arguments and arguments[0], port=port):
@@ -48,7 +48,7 @@ for value in range(20 if part == 'drive' else 0):
     assertion = {'hit': True, 'must_hit': True, 'assert_type': 'always', 'condition': holds, 'message': 'a write is read'}
     with open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'a') as file: print(json.dumps({'antithesis_assert': assertion}), file=file)
     time.sleep(0.05)
-if part == 'check' and ask({'type': 'read', 'key': 0})['value'] is None: raise KeyError('the key is lost')";
+if part == 'check' and ask({'type': 'read', 'key': 0})['value'] is None: raise KeyError('the key is lost')");
 
 /// A store behind two proxies. `RUN` stands for the command of a part.
 const ROLES: &str = "crashes = false
@@ -176,7 +176,9 @@ fn the_files_of_an_earlier_release_still_describe_a_cluster_and_its_failure() {
 }
 
 /// A node that keeps its registers in every kind of memory that a copy of its process would still share with the original.
-const MAPPING_NODE: &str = "import json, mmap, os, sys
+const MAPPING_NODE: &str = concat!(
+    include_str!("quick_json.py"),
+    "import mmap, os, sys
 file = os.open('data', os.O_RDWR | os.O_CREAT)
 os.ftruncate(file, 8192)
 maps = [mmap.mmap(file, 4096), mmap.mmap(-1, 4096), mmap.mmap(file, 4096, mmap.MAP_PRIVATE, offset=4096)]
@@ -191,7 +193,8 @@ for line in sys.stdin:
     if body['type'] == 'write' and os.fork() == 0: store({**values, str(body['key']): body['value']}), os._exit(0)
     if body['type'] == 'write': os.wait(); maps[2][:] = maps[1][:]
     reply = {'type': body['type'] + '_ok', 'in_reply_to': body['msg_id'], 'value': values.get(str(body.get('key')))}
-    print(json.dumps({'src': message['dest'], 'dest': message['src'], 'body': reply}), flush=True)";
+    print(json.dumps({'src': message['dest'], 'dest': message['src'], 'body': reply}), flush=True)"
+);
 
 #[test]
 fn a_run_from_a_copy_of_the_cluster_is_the_same_as_a_run_from_its_start() {

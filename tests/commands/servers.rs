@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use predicates::str::contains;
@@ -13,8 +14,11 @@ const NODE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../examples/servers/mae
 
 /// The binary, since `python3` may be a script.
 pub(super) fn python() -> String {
-    let python = Command::new("python3").args(["-c", "import sys; print(sys.executable)"]).output().expect("Python 3");
-    String::from_utf8(python.stdout).expect("text").trim().into()
+    static PYTHON: LazyLock<String> = LazyLock::new(|| {
+        let python = Command::new("python3").args(["-ISc", "import sys; print(sys.executable)"]).output();
+        String::from_utf8(python.expect("Python 3").stdout).expect("text").trim().into()
+    });
+    PYTHON.clone()
 }
 
 /// Writes the file of a cluster whose nodes are Python with these arguments.
@@ -115,7 +119,9 @@ fn a_call_that_is_not_simulated_cuts_a_later_run_off_and_fails_the_command() {
 }
 
 /// One node, which keeps its keys in a file. Once it has found that file at its start, it does what its argument says.
-const AFTER_A_CRASH: &str = "import json, os, sys
+const AFTER_A_CRASH: &str = concat!(
+    include_str!("quick_json.py"),
+    "import os, sys
 file = os.open('keys', os.O_CREAT | os.O_RDWR)
 stored = os.read(file, 99)
 wrong, values = stored and sys.argv[1], json.loads(stored or '[null, null, null]')
@@ -131,7 +137,8 @@ for line in sys.stdin:
         os.fsync(file)
     value = 'garbage' if wrong == 'garbage' else values[body.get('key', 0)]
     reply = {'type': body['type'] + '_ok', 'value': value, 'in_reply_to': body['msg_id']}
-    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)";
+    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)"
+);
 
 #[test]
 fn a_node_that_misbehaves_after_a_crash_is_never_a_pass_and_fixes_nothing() {

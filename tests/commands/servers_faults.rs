@@ -18,7 +18,7 @@ pub(super) fn scenario(here: &Path, actions: &[(&str, &str)]) {
 }
 
 /// A set whose reads come from its file. The argument names a mistake.
-const JOURNAL: &str = "import json, os, signal, sys
+const JOURNAL: &str = concat!(include_str!("quick_json.py"), "import os, signal, sys
 mistake, journal = sys.argv[1], os.open('journal', os.O_RDWR | os.O_CREAT | os.O_APPEND)
 def shut_down(*_):
     if mistake == 'shutdown': os.ftruncate(journal, 0)
@@ -36,7 +36,7 @@ for line in sys.stdin:
     if body['type'] == 'add': append(b'<%d>' % body['element'])
     records = (record.split(b'>') for record in os.pread(journal, 1 << 20, 0).split(b'<'))
     value = [int(record[0]) for record in records if len(record) > 1]
-    print(json.dumps({'dest': message['src'], 'body': {'type': body['type'] + '_ok', 'value': value, 'in_reply_to': body['msg_id']}}), flush=True)";
+    print(json.dumps({'dest': message['src'], 'body': {'type': body['type'] + '_ok', 'value': value, 'in_reply_to': body['msg_id']}}), flush=True)");
 
 const SINGLE: &str =
     "nodes = 1\nmaelstrom = true\nworkload = 'set'\ncrashes = true\npower_loss = false\ncalm = '100ms'";
@@ -92,7 +92,7 @@ pub(super) fn replayed(here: &Path) -> String {
 }
 
 /// A counter on a machine of its own. With `again`, the client repeats an addition whose connection has broken.
-const ADDER: &str = "import _socket, json, sys
+const ADDER: &str = concat!(include_str!("quick_json.py"), "import _socket, sys
 if sys.argv[1] == 'server':
     port, total = _socket.socket(), 0
     port.bind(('', 7)), port.listen()
@@ -111,7 +111,7 @@ for line in sys.stdin:
     try: reply = {'type': request['type'] + '_ok', 'value': add(request.get('delta', 0))}
     except ConnectionResetError:
         reply = {'type': request['type'] + '_ok', 'value': add(request.get('delta', 0))} if sys.argv[1] == 'again' else {'type': 'error', 'code': 13}
-    print(json.dumps(reply), flush=True)";
+    print(json.dumps(reply), flush=True)");
 
 #[test]
 fn a_reset_connection_shows_a_client_that_repeats_an_addition() {

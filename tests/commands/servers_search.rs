@@ -17,7 +17,9 @@ pub(super) fn write(here: &Path, script: &str, cluster: &str) {
 const RUN: &str = "run --system cluster.toml --seed 1 --jobs 1";
 
 /// For each request, it logs a line and syncs a file. The arguments are the names of the lines and those of the files.
-const TALKER: &str = "import itertools, json, os, sys
+const TALKER: &str = concat!(
+    include_str!("quick_json.py"),
+    "import itertools, os, sys
 lines, files = (itertools.cycle(names.split(',')) for names in sys.argv[1:])
 for line in sys.stdin:
     message = json.loads(line)
@@ -25,7 +27,8 @@ for line in sys.stdin:
     os.write(2, f'INFO {next(lines)} {body[\"msg_id\"]}\\n'.encode())
     os.fsync(os.open(next(files), os.O_CREAT | os.O_WRONLY))
     reply = {'type': body['type'] + '_ok', 'echo': body.get('echo'), 'in_reply_to': body['msg_id']}
-    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)";
+    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)"
+);
 
 #[test]
 fn log_lines_kinds_of_files_and_elections_are_states_and_their_numbers_are_not() {
@@ -82,7 +85,9 @@ fn nodes_that_start_together_read_different_microseconds() {
 }
 
 /// A set that the node keeps only in its memory. A file counts its starts.
-const FORGETTER: &str = "import json, sys
+const FORGETTER: &str = concat!(
+    include_str!("quick_json.py"),
+    "import sys
 elements = []
 with open('starts', 'a') as starts: starts.write('.')
 for line in sys.stdin:
@@ -90,7 +95,8 @@ for line in sys.stdin:
     body = message['body']
     if body['type'] == 'add': elements.append(body['element'])
     reply = {'type': body['type'] + '_ok', 'value': elements, 'in_reply_to': body['msg_id']}
-    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)";
+    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)"
+);
 
 #[test]
 fn the_commands_about_a_failure_of_servers_adapt_to_servers() {
@@ -158,7 +164,9 @@ fn a_crash_of_an_idle_node_shows_a_cleanup_that_is_not_atomic() {
 }
 
 /// A set that no node syncs. The client writes what it has added or read to all nodes that it names, before it replies.
-const UNSYNCED: &str = "import json, os, socket, sys
+const UNSYNCED: &str = concat!(
+    include_str!("quick_json.py"),
+    "import os, _socket as socket, sys
 if sys.argv[1] == 'node':
     port = socket.socket(type=socket.SOCK_DGRAM)
     port.bind(('', 7))
@@ -181,7 +189,8 @@ for line in sys.stdin:
     request = json.loads(line)
     elements = [request['element']] if request['type'] == 'add' else exchange([])
     exchange(elements)
-    print(json.dumps({'type': request['type'] + '_ok', 'value': elements}), flush=True)";
+    print(json.dumps({'type': request['type'] + '_ok', 'value': elements}), flush=True)"
+);
 
 #[test]
 fn power_failures_of_a_minority_spare_what_all_nodes_have_and_not_what_one_has() {

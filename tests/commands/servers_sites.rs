@@ -8,7 +8,7 @@ use crate::support::{directory, json, kmb_files, stdout, vopr};
 
 /// A set in a snapshot and a journal. After the eighth addition, it moves the journal into the snapshot. With `early`, it empties
 /// the journal before the snapshot has its name, without any wait between these steps.
-const COMPACTOR: &str = "import json, os, sys
+const COMPACTOR: &str = concat!(include_str!("quick_json.py"), "import os, sys
 def numbers(name): return [int(word) for word in open(name).read().split()] if os.path.exists(name) else []
 journal = os.open('journal', os.O_WRONLY | os.O_CREAT | os.O_APPEND)
 elements = sorted(set(numbers('snapshot.8') + numbers('journal')))
@@ -22,7 +22,7 @@ for line in sys.stdin:
     if body['type'] == 'add':
         os.write(journal, b'%d ' % body['element']), elements.append(body['element'])
         if len(elements) == 8: compact()
-    print(json.dumps({'dest': message['src'], 'body': {'type': body['type'] + '_ok', 'value': elements, 'in_reply_to': body['msg_id']}}), flush=True)";
+    print(json.dumps({'dest': message['src'], 'body': {'type': body['type'] + '_ok', 'value': elements, 'in_reply_to': body['msg_id']}}), flush=True)");
 
 fn cluster(order: &str) -> String {
     let promises = "crashes = true\npower_loss = false\ndisk_errors = false";
@@ -121,7 +121,7 @@ fn the_benchmark_counts_canaries_and_no_search_sees_them() {
 }
 
 /// A set whose recovery rewrites the journal. With `early`, it empties the journal first, so only a second kill loses elements.
-const REWRITER: &str = "import json, os, sys
+const REWRITER: &str = concat!(include_str!("quick_json.py"), "import os, sys
 journal = os.open('journal', os.O_RDWR | os.O_CREAT | os.O_APPEND)
 text = os.read(journal, 1 << 20)
 elements = sorted(set(map(int, text.split())))
@@ -133,7 +133,7 @@ for line in sys.stdin:
     message = json.loads(line)
     body = message['body']
     if body['type'] == 'add': os.write(journal, b'%d ' % body['element']), elements.append(body['element'])
-    print(json.dumps({'dest': message['src'], 'body': {'type': body['type'] + '_ok', 'value': elements, 'in_reply_to': body['msg_id']}}), flush=True)";
+    print(json.dumps({'dest': message['src'], 'body': {'type': body['type'] + '_ok', 'value': elements, 'in_reply_to': body['msg_id']}}), flush=True)");
 
 #[test]
 fn a_trigger_can_name_the_line_before_its_step() {

@@ -71,7 +71,9 @@ fn a_campaign_finds_a_race_between_two_system_calls_and_it_replays() {
 }
 
 /// A set that loses an element when it gets as many as its argument says.
-const SET: &str = "import json, sys
+const SET: &str = concat!(
+    include_str!("quick_json.py"),
+    "import sys
 elements = []
 for line in sys.stdin:
     message = json.loads(line)
@@ -80,7 +82,8 @@ for line in sys.stdin:
     if body['type'] == 'read': reply['value'] = elements
     if body['type'] == 'add': elements.append(body['element'])
     if body['type'] == 'add' and len(elements) == int(sys.argv[1]): elements[0] = elements[1]
-    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)";
+    print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)"
+);
 
 const ONE_SET: &str = "nodes = 1\nmaelstrom = true\nworkload = 'set'\ncalm = '100ms'";
 
@@ -140,7 +143,9 @@ fn all_commands_show_the_clock_of_the_machines() {
 }
 
 /// A counter that logs how many requests it gets in one read. Its client logs the sizes that it is asked for.
-const BATCHES: &str = "import _socket, json, select, sys
+const BATCHES: &str = concat!(
+    include_str!("quick_json.py"),
+    "import _socket, select, sys
 if sys.argv[1] == 'server':
     port, total = _socket.socket(type=_socket.SOCK_DGRAM), 0
     port.bind(('', 7))
@@ -155,7 +160,8 @@ for line in sys.stdin:
     request, link = json.loads(line), _socket.socket(type=_socket.SOCK_DGRAM)
     print('size', request.get('size'), file=sys.stderr)
     link.sendto(b'%d' % request.get('delta', 0), ('127.0.0.1', 7))
-    print(json.dumps({'type': request['type'] + '_ok', 'value': int(link.recv(99))}), flush=True)";
+    print(json.dumps({'type': request['type'] + '_ok', 'value': int(link.recv(99))}), flush=True)"
+);
 
 #[test]
 fn the_requests_of_a_rush_reach_a_server_at_once_and_clients_are_asked_for_large_values() {
