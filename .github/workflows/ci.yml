@@ -15,7 +15,12 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
+        with:
+          # The number of commits chooses the long checks.
+          fetch-depth: 0
       - uses: ./.github/actions/setup
+      # Some servers come from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run
   long:
     uses: ./.github/workflows/long.yml
