@@ -112,18 +112,9 @@ enum Command {
     #[cfg(feature = "tui")]
     #[command(hide = true)]
     WorkerTui,
-    /// One process of `vopr run`
-    #[command(hide = true)]
-    WorkerExplore,
-    /// Runs the cases of `vopr regress` and `vopr known`
-    #[command(hide = true)]
-    WorkerJudge,
     /// Builds a cluster for the `vopr regress` of a later build
     #[command(hide = true)]
     WorkerServer,
-    /// One process of `vopr fuzz`
-    #[command(hide = true)]
-    WorkerFuzz,
     /// One search of `vopr bench bugs`
     #[command(hide = true)]
     WorkerBench(search::bench_trial::Arguments),
@@ -162,25 +153,40 @@ fn start(is_own: bool) -> ExitCode {
     #[cfg(unix)]
     let _ = signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default());
     engine::process::crash::record();
+    ExitCode::from(serve().unwrap_or_else(|| run_line(is_own)).unwrap_or_else(|error| report(&error)))
+}
+
+fn report(error: &Error) -> u8 {
+    terminal::tell_error(error);
+    error.exit_code()
+}
+
+/// Works for the parent, if this is a worker without options. Setting clap up would take as long as dozens of runs.
+fn serve() -> Option<Result<u8, Error>> {
+    let serve: fn() -> Result<u8, Error> = match std::env::args_os().nth(1)?.to_str()? {
+        engine::search::explore_process::COMMAND => engine::__private::serve_batches,
+        engine::process::judge::COMMAND => engine::process::judge::serve,
+        "worker-fuzz" => || engine::__private::serve_search(crate::libfuzzer::drive),
+        _ => return None,
+    };
+    terminal::claim_output();
+    Some(serve())
+}
+
+/// Reads the command line, and runs its command.
+fn run_line(is_own: bool) -> Result<u8, Error> {
     let (command, line) = spellings::accept(help::arrange(commands()), std::env::args_os().collect());
-    let command = match prepare(command, &line, is_own) {
-        Ok(ControlFlow::Continue(command)) => command,
-        Ok(ControlFlow::Break(code)) => return ExitCode::from(code),
-        Err(error) => {
-            terminal::tell_error(&error);
-            return ExitCode::from(error.exit_code());
-        }
+    let command = match prepare(command, &line, is_own)? {
+        ControlFlow::Continue(command) => command,
+        ControlFlow::Break(code) => return Ok(code),
     };
     let arguments = match parse(command, line) {
         Ok(arguments) => arguments,
+        Err(error) if let Some(error) = left_out(&error) => return Err(error),
         Err(error) => {
-            if let Some(error) = left_out(&error) {
-                terminal::tell_error(&error);
-                return ExitCode::from(error.exit_code());
-            }
             // Help and version arrive here as well. clap selects the stream for each.
             let _ = error.print();
-            return ExitCode::from(if error.use_stderr() { exit::USAGE } else { exit::CLEAN });
+            return Ok(if error.use_stderr() { exit::USAGE } else { exit::CLEAN });
         }
     };
     arguments.common.color.apply();
@@ -192,11 +198,8 @@ fn start(is_own: bool) -> ExitCode {
     if here {
         terminal::hand_on();
     }
-    let code = run(arguments).unwrap_or_else(|error| {
-        terminal::tell_error(&error);
-        error.exit_code()
-    });
-    ExitCode::from(if here { exit_code_here(code) } else { code })
+    let code = run(arguments).unwrap_or_else(|error| report(&error));
+    Ok(if here { exit_code_here(code) } else { code })
 }
 
 fn commands() -> clap::Command {
@@ -309,10 +312,7 @@ fn run(arguments: Arguments) -> Result<u8, Error> {
         Command::Digests(arguments) => search::digests::run(&arguments),
         #[cfg(feature = "tui")]
         Command::WorkerTui => overview::tui::steps(),
-        Command::WorkerExplore => engine::__private::serve_batches(),
         Command::WorkerServer => build::for_later_program(),
-        Command::WorkerJudge => engine::process::judge::serve(),
-        Command::WorkerFuzz => engine::__private::serve_search(crate::libfuzzer::drive),
         Command::WorkerBench(arguments) => search::bench_trial::run(arguments),
     }
 }
