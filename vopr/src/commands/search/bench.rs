@@ -1,7 +1,5 @@
 //! `vopr bench`: benchmarks of vopr itself.
 
-use std::path::PathBuf;
-use std::sync::Mutex;
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
@@ -9,12 +7,10 @@ use sim::Bug;
 
 use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Format, stop_at_interrupt};
-use crate::commands::search::bench_without::WithoutArguments;
-use crate::commands::search::run::parse_jobs;
+use crate::commands::search::bench_options::{TrialArguments, progress_of};
 use crate::commands::search::{bench_blind, bench_canaries};
 use engine::base::error::Error;
 use engine::base::terminal;
-use engine::base::terminal::Progress;
 use engine::base::{exit, files, format};
 use engine::measure::bench::report::Report;
 use engine::measure::bench::trial::Arm;
@@ -78,16 +74,7 @@ struct Bugs {
     #[arg(long, value_name = "NAME")]
     target: Option<String>,
     #[command(flatten)]
-    without: WithoutArguments,
-    /// The seed from which the seeds of all searches are derived
-    #[arg(long, env = "VOPR_SEED", value_name = "S", default_value_t = 1)]
-    seed: u64,
-    /// The number of parallel searches, one core each
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = parse_jobs)]
-    jobs: usize,
-    /// The folder for the results; an interrupted benchmark continues from them
-    #[arg(long, value_name = "DIR", default_value = "./bench/")]
-    output_dir: PathBuf,
+    each: TrialArguments,
     /// The system under test
     #[arg(long, value_name = "NAME", default_value = default_system().name)]
     system: String,
@@ -97,7 +84,7 @@ struct Bugs {
 pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let Some(what) = arguments.what else { return bench_blind::run(common, arguments.blind) };
     let (without, benchmark) = match what {
-        ActionKind::Bugs(bugs) => (bugs.without.clone(), bugs.benchmark(false)?),
+        ActionKind::Bugs(bugs) => (bugs.each.without.clone(), bugs.benchmark(false)?),
         ActionKind::Canaries(canaries) => return bench_canaries::run(common, canaries),
         ActionKind::Needles(mut bugs) => {
             if bugs.names.is_empty() {
@@ -106,21 +93,14 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
             if bugs.names.is_empty() {
                 return Err(Error::usage(format!("system {} has no needles", format::printable(&bugs.system))));
             }
-            (bugs.without.clone(), bugs.benchmark(true)?)
+            (bugs.each.without.clone(), bugs.benchmark(true)?)
         }
     };
     let directory = &benchmark.directory;
     let next = "choose another with --output-dir";
     std::fs::create_dir_all(directory).map_err(|error| Error::io("create", directory, &error, next))?;
     let stop = stop_at_interrupt()?;
-    let trials = {
-        let progress = Mutex::new(Progress::new(0));
-        without.split().1.bugs(&benchmark, &stop, &|done, of| {
-            if let Ok(mut progress) = progress.lock() {
-                progress.set(done as u64, || format!("{done} of {of} trials"));
-            }
-        })?
-    };
+    let trials = without.split().1.bugs(&benchmark, &stop, &progress_of("trials"))?;
     let report = Report::new(&benchmark, &trials);
     let save = |name: &str, text: &str| {
         let path = directory.join(name);
@@ -169,14 +149,14 @@ impl Bugs {
             version: VERSION,
             system: system.name.to_string(),
             system_version: system.version.to_string(),
-            seed: self.seed,
+            seed: self.each.seed,
             cpu_milliseconds: limit.map(|limit| limit.as_millis() as u64),
             runs: self.runs,
             random_factor: self.random_factor.unwrap_or(if are_needles { NEEDLES_FACTOR } else { 1 }),
             target: self.target,
-            without: self.without.split().0,
+            without: self.each.without.split().0,
         };
-        let directory = self.output_dir;
+        let directory = self.each.output_dir;
         Ok(Benchmark {
             system,
             bugs,
@@ -185,7 +165,7 @@ impl Bugs {
             ratio: self.ratio,
             settings,
             directory,
-            jobs: self.jobs,
+            jobs: self.each.jobs,
         })
     }
 }

@@ -1,20 +1,18 @@
 //! `vopr bench` without a subcommand: the blind benchmark.
 
 use std::path::PathBuf;
-use std::sync::Mutex;
 use std::time::Duration;
 
 use clap::Args;
 use engine::base::error::{Error, suggestion};
-use engine::base::terminal::{self, Progress};
+use engine::base::terminal;
 use engine::base::{exit, files};
 use engine::measure::bench::blind::{Blind, HIDDEN, Hidden, Report, Search, Settings, listed};
 use engine::systems::SystemEntry;
 
 use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Format, stop_at_interrupt};
-use crate::commands::search::bench_without::WithoutArguments;
-use crate::commands::search::run::parse_jobs;
+use crate::commands::search::bench_options::{TrialArguments, progress_of};
 
 /// The version of the file of trials.
 const VERSION: u32 = 1;
@@ -41,21 +39,13 @@ pub(super) struct Arguments {
     #[arg(long, value_parser = parse_duration, value_name = "TIME", default_value = "60s")]
     limit: Duration,
     #[command(flatten)]
-    without: WithoutArguments,
-    /// The seed from which the seeds of all searches are derived
-    #[arg(long, env = "VOPR_SEED", value_name = "S", default_value_t = 1)]
-    seed: u64,
-    /// The number of parallel searches, one core each
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = parse_jobs)]
-    jobs: usize,
-    /// The folder for the results; an interrupted benchmark continues from them
-    #[arg(long, value_name = "DIR", default_value = "./bench/")]
-    output_dir: PathBuf,
+    each: TrialArguments,
 }
 
 /// Runs the command.
 pub(super) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
-    let Arguments { names, servers, mut searches, earlier, trials, limit, without, seed, jobs, output_dir } = arguments;
+    let Arguments { names, servers, mut searches, earlier, trials, limit, each } = arguments;
+    let TrialArguments { without, seed, jobs, output_dir } = each;
     if searches.is_empty() {
         searches =
             [Search::Fuzz, Search::Run].into_iter().chain(earlier.is_some().then_some(Search::Earlier)).collect();
@@ -69,14 +59,7 @@ pub(super) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let next = "choose another with --output-dir";
     files::prepare(&blind.directory, next)?;
     let stop = stop_at_interrupt()?;
-    let trials = {
-        let progress = Mutex::new(Progress::new(0));
-        others.blind(&blind, &stop, &|done, of| {
-            if let Ok(mut progress) = progress.lock() {
-                progress.set(done as u64, || format!("{done} of {of} medians"));
-            }
-        })?
-    };
+    let trials = others.blind(&blind, &stop, &progress_of("medians"))?;
     let report = Report::new(&blind, &trials);
     match common.format {
         Format::Human => terminal::print(&report.human())?,

@@ -1,20 +1,18 @@
 //! `vopr bench canaries`: how many bugs of a server one campaign triggers.
 
-use std::path::{Path, PathBuf};
-use std::sync::Mutex;
+use std::path::Path;
 use std::time::Duration;
 
 use clap::Args;
 use engine::__private::Canaries;
 use engine::base::error::Error;
-use engine::base::terminal::{self, Progress};
+use engine::base::terminal;
 use engine::base::{exit, files};
 use engine::measure::bench::blind::{Search, Settings};
 
 use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Format, stop_at_interrupt};
-use crate::commands::search::bench_without::WithoutArguments;
-use crate::commands::search::run::parse_jobs;
+use crate::commands::search::bench_options::{TrialArguments, progress_of};
 
 /// The version of the file of trials.
 const VERSION: u32 = 1;
@@ -34,21 +32,13 @@ pub(super) struct Arguments {
     #[arg(long, value_parser = parse_duration, value_name = "TIME", default_value = "10s")]
     limit: Duration,
     #[command(flatten)]
-    without: WithoutArguments,
-    /// The seed from which the seeds of all campaigns are derived
-    #[arg(long, env = "VOPR_SEED", value_name = "S", default_value_t = 1)]
-    seed: u64,
-    /// The number of parallel campaigns, one core each
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = parse_jobs)]
-    jobs: usize,
-    /// The folder for the results; an interrupted benchmark continues from them
-    #[arg(long, value_name = "DIR", default_value = "./bench/")]
-    output_dir: PathBuf,
+    each: TrialArguments,
 }
 
 /// Runs the command.
 pub(super) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
-    let Arguments { mut clusters, searches, trials, limit, without, seed, jobs, output_dir } = arguments;
+    let Arguments { mut clusters, searches, trials, limit, each } = arguments;
+    let TrialArguments { without, seed, jobs, output_dir } = each;
     clusters.sort_unstable();
     clusters.dedup();
     for cluster in &clusters {
@@ -61,14 +51,7 @@ pub(super) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     files::prepare(&output_dir, "choose another with --output-dir")?;
     let benchmark = Canaries { clusters, searches, trials, settings, without: others, directory: output_dir, jobs };
     let stop = stop_at_interrupt()?;
-    let report = {
-        let progress = Mutex::new(Progress::new(0));
-        benchmark.run(&stop, &|done, of| {
-            if let Ok(mut progress) = progress.lock() {
-                progress.set(done as u64, || format!("{done} of {of} campaigns"));
-            }
-        })?
-    };
+    let report = benchmark.run(&stop, &progress_of("campaigns"))?;
     match common.format {
         Format::Human => terminal::print(&report.human())?,
         Format::Json => terminal::print_json(&without.named_in(report.json()))?,

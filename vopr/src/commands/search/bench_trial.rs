@@ -10,7 +10,7 @@ use engine::stored::known::Entry;
 use engine::stored::named;
 
 use crate::arguments::SystemArguments;
-use crate::commands::search::bench_without::WithoutArguments;
+use crate::commands::search::bench_options::WithoutArguments;
 use crate::libfuzzer;
 
 #[derive(Args)]

@@ -10,6 +10,7 @@ use serde_json::json;
 use sim::Bug;
 
 use crate::arguments::{Common, Format, ScenarioArguments, stop_at_interrupt, write_output};
+use crate::commands::search::bench_options::progress_of;
 use crate::commands::search::run::{jobs_default, parse_jobs};
 use crate::reports::unchecked::UncheckedReport;
 use engine::__private::{Asker, Check, Doubt, Policy, run_matrix};
@@ -96,12 +97,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         jobs: arguments.jobs,
     };
     let stop = stop_at_interrupt()?;
-    let progress = std::sync::Mutex::new(terminal::Progress::new(0));
-    let results = run_matrix(&matrix, &stop, &move |done, of| {
-        if let Ok(mut progress) = progress.lock() {
-            progress.set(done as u64, || format!("{done} of {of} cells"));
-        }
-    });
+    let results = run_matrix(&matrix, &stop, &progress_of("cells"));
     let interrupted = stop.load(Ordering::Relaxed);
     let cells: Vec<_> = results.iter().map(|(cell, _)| cell.clone()).collect();
     let mut checks = Vec::from_iter(interrupted.then_some(Check::Undecided(Doubt::Interrupted)));

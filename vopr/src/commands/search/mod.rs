@@ -3,8 +3,8 @@
 pub(crate) mod bench;
 mod bench_blind;
 mod bench_canaries;
+mod bench_options;
 pub(crate) mod bench_trial;
-mod bench_without;
 pub(crate) mod corpus;
 pub(crate) mod digests;
 pub(crate) mod fuzz;
