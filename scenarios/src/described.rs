@@ -58,6 +58,11 @@ pub trait Description: Debug + Send + Sync {
     fn time_recorded(&self) -> sim::Time {
         0
     }
+    /// The node that is known to lead after the set-up of so many machines. This method is no API.
+    #[doc(hidden)]
+    fn first_leader(&'static self, _machines: u8) -> Result<Option<u8>, String> {
+        Ok(None)
+    }
     /// Its roles and operations. This method is no API.
     #[doc(hidden)]
     fn roster(&self) -> Option<&Roster> {

@@ -216,6 +216,8 @@ pub struct Scenario {
     refuses: variant::Refuses,
     /// Whether it can answer reads that have no entry in the log.
     reads_past_log: bool,
+    /// The first leader that its file states.
+    first_leader: Option<file::first_leader::FirstLeader>,
     /// What it reports.
     profile: &'static Profile,
     /// Whether the lies of scripts and plans are derived from its messages.
@@ -309,6 +311,7 @@ impl Scenario {
             lacks: |_| None,
             refuses: |_| None,
             reads_past_log: false,
+            first_leader: None,
             profile: &Profile::UNDECLARED,
             derives_lies: false,
             is_named: false,

@@ -37,6 +37,11 @@ impl Rule {
         actions.any(|action| action.what.fault() == fault)
     }
 
+    /// Whether it has the number of a node, or a set of nodes, that is the same in all runs.
+    pub(crate) fn names_a_node(&self) -> bool {
+        has_fixed_node(&self.when) || has_fixed_node(&self.what)
+    }
+
     /// Checks the rule for a cluster of so many replicas, and replaces times with units by numbers.
     ///
     /// # Errors
@@ -120,6 +125,14 @@ pub fn time(text: &str) -> Option<u64> {
 
 /// The keys of an action whose values are times.
 const TIMES: [&str; 5] = ["At", "delay", "down", "duration", "extra"];
+
+/// The keys of an action whose numbers are nodes, or sets of nodes.
+const NODES: [&str; 6] = ["Replica", "replica", "side", "members", "hears", "reaches"];
+
+fn has_fixed_node(value: &Value) -> bool {
+    let mut fields = value.as_table().into_iter().flatten();
+    fields.any(|(key, value)| NODES.contains(&key.as_str()) && value.is_integer() || has_fixed_node(value))
+}
 
 /// Whether a value has a number in it; 0 needs no unit.
 fn has_number(value: &Value) -> bool {

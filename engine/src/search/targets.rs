@@ -13,7 +13,7 @@ use crate::base::{files, format};
 use crate::cases::limits;
 use crate::search::formats;
 use crate::stored::kmb::Origin;
-use crate::systems::{SYSTEMS, SystemEntry};
+use crate::systems::{SYSTEMS, SystemEntry, described};
 
 /// The scenario with this name.
 pub fn scenario(name: &str) -> Result<Scenario, Error> {
@@ -184,7 +184,9 @@ impl Target {
 
     /// The scenario in a file, used as a target.
     pub fn of_file(system: &'static SystemEntry, path: &Path) -> Result<Target, Error> {
-        Target::of_scenario(system, scenario_file(path)?)
+        let scenario = scenario_file(path)?;
+        described::check_first_leader(system, &scenario)?;
+        Target::of_scenario(system, scenario)
     }
 
     fn restricted(system: &'static SystemEntry, target: &FuzzTarget, only: &str) -> Result<Target, Error> {

@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::sync::OnceLock;
 
+use scenarios::Scenario;
 use scenarios::described::Description;
 
 use super::SystemEntry;
@@ -48,4 +49,15 @@ impl SystemEntry {
         let hint = hints.first().copied().unwrap_or("see docs/guides/servers.md");
         Err(Error::usage(format!("these {} cannot be run: {first}; {hint}", self.name)))
     }
+}
+
+/// Refuses the scenario of a file that is written for another first leader than the system's.
+pub fn check_first_leader(system: &SystemEntry, scenario: &Scenario) -> Result<(), Error> {
+    let Some(file) = &scenario.file else { return Ok(()) };
+    let about = |message: String| format!("{}: {message}", text::path(&file.path));
+    let checked = scenarios::__private::check_first_leader(&system.scenario(scenario.clone()), system.description());
+    if let Some(warning) = checked.map_err(|why| Error::usage(about(why)))? {
+        terminal::tell(&format!("{} {}", terminal::styled(terminal::DOUBTFUL, "warning:"), about(warning)));
+    }
+    Ok(())
 }

@@ -1,6 +1,6 @@
 //! The registry of the systems under test, which gives all of them one type.
 
-mod described;
+pub(crate) mod described;
 #[cfg(vopr_edges)]
 pub mod edges;
 mod isolation;

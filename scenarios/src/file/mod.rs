@@ -21,8 +21,10 @@ use crate::palette::Palette;
 use crate::rule::{Rule, time};
 use crate::{Own, Scenario, ScenarioFile, earlier, neutral};
 
+pub(crate) mod first_leader;
 mod goal;
 
+use first_leader::FirstLeader;
 pub use goal::read_goal;
 
 /// Why a text is not a scenario.
@@ -51,6 +53,7 @@ struct File {
     #[serde(default)]
     marks: Vec<Mark>,
     toward: Option<Spanned<String>>,
+    first_leader: Option<Spanned<Value>>,
     heal_at: Option<Spanned<Value>>,
     heal_max: Option<Spanned<Value>>,
     #[serde(default)]
@@ -160,6 +163,9 @@ impl Scenario {
         let goal =
             |goal: &Spanned<String>| read_goal(goal.get_ref()).map_err(|message| wrong(goal.span().start, message));
         let toward = file.toward.as_ref().map(goal).transpose()?;
+        let leader =
+            |node: Spanned<Value>| FirstLeader::read(node.get_ref()).map_err(|why| wrong(node.span().start, why));
+        let first_leader = file.first_leader.map(leader).transpose()?;
         let mut rules = Vec::new();
         for rule in file.actions {
             let at = rule.span().start;
@@ -202,6 +208,7 @@ impl Scenario {
             lacks: |_| None,
             refuses: |_| None,
             reads_past_log: false,
+            first_leader,
             profile: &sim::Profile::UNDECLARED,
             derives_lies: false,
             is_named: true,

@@ -110,6 +110,9 @@ impl Description for Cluster {
     fn time_recorded(&self) -> sim::Time {
         self.used().time_recorded
     }
+    fn first_leader(&'static self, machines: u8) -> Result<Option<u8>, String> {
+        trial::first_leader(self, machines)
+    }
     fn roster(&self) -> Option<&Roster> {
         Some(&self.roster)
     }

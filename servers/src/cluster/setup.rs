@@ -71,6 +71,7 @@ impl Setup {
             // A real cluster was set up so long ago that Linux has written its page cache.
             setup.stage.nodes.iter_mut().for_each(|node| node.machine.files().settle());
         }
+        cluster.used().first_leaders.insert(machines, setup.leader.node());
         Ok(setup)
     }
 

@@ -15,6 +15,8 @@ use super::deployment::Site;
 use super::file::Cluster;
 use super::invariants::INVALID_MESSAGE;
 use super::replica::Servers;
+use super::setup::Setup;
+use super::shared::Shared;
 
 /// Sets the cluster up, sends some requests, and carries out each administrative operation once.
 ///
@@ -43,6 +45,16 @@ pub fn try_out(cluster: &'static Cluster) -> Result<(), String> {
         }
         _ => Ok(()),
     }
+}
+
+/// The node that is known to lead after the set-up of so many machines. Usually the trial has made that set-up.
+pub(super) fn first_leader(cluster: &'static Cluster, machines: u8) -> Result<Option<u8>, String> {
+    let known = cluster.used().first_leaders.get(&machines).copied();
+    if known.is_some() || !cluster.roster.has_leader {
+        return Ok(known.flatten());
+    }
+    let setup = Setup::run(&Shared::new(cluster), cluster.nodes_among(machines)?, machines, false);
+    setup.map(|setup| setup.leader.node()).map_err(|why| why.lines().next().unwrap_or_default().into())
 }
 
 fn operations(cluster: &Cluster) -> Vec<ActionKind> {

@@ -137,6 +137,7 @@ impl ScenarioArguments {
         for path in files {
             selection.push(targets::scenario_file(path)?);
         }
+        selection.iter().try_for_each(|scenario| engine::__private::check_first_leader(system, scenario))?;
         Ok(selection.into_iter().map(|scenario| system.scenario(scenario)).collect())
     }
 }

@@ -47,6 +47,8 @@ pub(crate) struct Used {
     pub files: BTreeSet<PathBuf>,
     /// The messages of the `always` assertions that have held.
     pub assertions: BTreeSet<&'static str>,
+    /// The leader after each set-up, by the number of machines.
+    pub first_leaders: BTreeMap<u8, Option<u8>>,
     /// The time that the latest recorded run has reached.
     pub time_recorded: Time,
 }
