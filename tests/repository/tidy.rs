@@ -49,10 +49,14 @@ fn code_inside_a_run_uses_nothing_nondeterministic() {
     let in_a_run = |krate: &&&str| krate.starts_with("systems/") || ["sim", "scenarios"].contains(*krate);
     for file in CRATES.iter().filter(in_a_run).flat_map(|krate| rust_files(&format!("{krate}/src"))) {
         let text = fs::read_to_string(&file).expect("text");
+        let mentioned: Vec<_> = forbidden.into_iter().filter(|name| text.contains(name)).collect();
+        if mentioned.is_empty() {
+            continue;
+        }
         for (number, line) in (1..).zip(text.lines()) {
             let code = line.split("//").next().unwrap_or_default();
             let words: Vec<&str> = code.split(|c: char| !c.is_alphanumeric() && c != '_' && c != ':').collect();
-            for name in forbidden {
+            for &name in &mentioned {
                 let found = words.iter().any(|word| {
                     *word == name || word.contains(&format!("{name}::")) || word.ends_with(&format!("::{name}"))
                 });
@@ -90,9 +94,9 @@ fn every_file_is_a_module() {
             let declaration = format!("mod {};", module.to_string_lossy());
             let parents = ["lib.rs", "main.rs", "mod.rs"].map(|name| parent.join(name));
             let declared = parents.into_iter().any(|file| read(file).contains(&declaration));
-            let by_path = [format!("\"{name}\"]"), format!("/{name}\"]")].iter().any(|path| whole.contains(path));
+            let by_path = || [format!("\"{name}\"]"), format!("/{name}\"]")].iter().any(|path| whole.contains(path));
             let root = ["lib.rs", "main.rs"].contains(&&*name);
-            assert!(root || declared || by_path, "{}: no `{declaration}`", file.display());
+            assert!(root || declared || by_path(), "{}: no `{declaration}`", file.display());
         }
     }
 }
