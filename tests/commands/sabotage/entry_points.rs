@@ -259,11 +259,11 @@ fn repro_of_raw_inputs() {
 #[test]
 fn repro_and_minimize_of_what_a_search_saved() {
     // A single run in which an action is not due is a pass.
-    let saves = |row: &Row| !matches!(row.truth, Passes | Known | NothingRuns) && row.file != Some(super::NEVER_DUE);
-    each_row(saves, |trial| {
+    let is_saved = |row: &Row| !matches!(row.truth, Passes | Known | NothingRuns) && row.file != Some(super::NEVER_DUE);
+    each_row(is_saved, |trial| {
         let run = trial.vopr(&format!("run -n 1 --save-failures --no-minimize {}", trial.file_or("--scenario own")));
-        let saved = ["failures", "failures/cut-off"].map(|folder| kmb_files(&trial.here.path().join(folder))).concat();
-        let Some(file) = saved.first() else { return trial.require(&run, false, "a saved run") };
+        let files = ["failures", "failures/cut-off"].map(|folder| kmb_files(&trial.here.path().join(folder))).concat();
+        let Some(file) = files.first() else { return trial.require(&run, false, "a saved run") };
         let file = file.strip_prefix(&trial.here).unwrap().display();
         let undecided = if trial.row.truth == Vacuous { 6 } else { 5 };
         trial.has_verdict(&trial.vopr(&format!("repro {file}")), &[undecided]);
