@@ -108,6 +108,11 @@ fn no_phase() -> Spanned<u8> {
     Spanned::new(0..0, 0)
 }
 
+fn invariant_named(name: &str) -> Option<&'static str> {
+    let mut all = invariants::NAMES.iter().copied().chain(invariants::under_lies());
+    all.find(|known| *known == sim::protocol::terms::stored_name(name))
+}
+
 /// Where a setting was given: its name, and its offset in the text.
 type Given = (String, usize);
 
@@ -152,13 +157,8 @@ impl Scenario {
         }
         let mut owed = Vec::new();
         for invariant in &file.invariants {
-            let known = invariants::NAMES
-                .iter()
-                .copied()
-                .chain(invariants::under_lies())
-                .find(|known| *known == sim::protocol::terms::stored_name(invariant.get_ref()));
             let unknown = || wrong(invariant.span().start, format!("there is no invariant {}", invariant.get_ref()));
-            owed.push(known.ok_or_else(unknown)?);
+            owed.push(invariant_named(invariant.get_ref()).ok_or_else(unknown)?);
         }
         let goal =
             |goal: &Spanned<String>| read_goal(goal.get_ref()).map_err(|message| wrong(goal.span().start, message));
