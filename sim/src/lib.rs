@@ -70,7 +70,7 @@ pub mod __private {
     pub use crate::observers::sites::{Deed, Site, SiteHit, SiteTally, SiteVisit, Situation};
     pub use crate::observers::timing::Timing;
     pub use crate::plan::action_kind::view::ActionView;
-    pub use crate::plan::at_site::{AtSite, WhenView};
+    pub use crate::plan::at_site::AtSite;
     pub use crate::plan::label::Label;
     pub use crate::plan::named::{Bounds, Named};
     pub use crate::plan::view::View;

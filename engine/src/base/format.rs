@@ -1,7 +1,7 @@
 //! Formats the parts of a case as text: actions, observations, marks, violations. Text from files is made safe for
 //! terminals.
 
-use sim::__private::{AtSite, View, WhenView};
+use sim::__private::AtSite;
 use sim::config::settings::Setting;
 use sim::config::spec::Workload;
 use sim::observers::trace::Note;
@@ -61,13 +61,13 @@ pub fn action(action: &Action) -> String {
 }
 
 pub(crate) fn when(when: When, clock: Clock) -> String {
-    match when.view() {
-        WhenView::At(at) => format!("at {}", clock.time(at)),
-        WhenView::Site(site) => {
+    match when {
+        When::At(at) => format!("at {}", clock.time(at)),
+        _ if let Some(site) = AtSite::of(&when) => {
             let who = site.replica.map_or("any replica".to_string(), |id| id.to_string());
             format!("{} (visit {} of {who})", at_site(site, clock), site.count)
         }
-        WhenView::After { watch, replica, count, delay } => {
+        When::After { watch, replica, count, delay } => {
             let watch = format!("{watch:?}").replace('(', " ").replace(')', "");
             let who = replica.map_or("any replica".to_string(), |ReplicaId(id)| format!("replica {id}"));
             let delay = if delay == 0 { "just".to_string() } else { clock.time(delay) };

@@ -1,12 +1,12 @@
 //! Whether a case from an untrusted file stays within bounds: `Case::check` looks at the configuration and at the numbers
 //! of things, this module at the names and at the numbers inside the actions.
 
-use sim::__private::{AtSite, Named, View, WhenView};
+use sim::__private::{AtSite, Named};
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::SECOND;
 use sim::plan::Detail;
 use sim::plan::detail::BANDWIDTH_MIN;
-use sim::{Action, BugSet, Case, Lie, ReplicaId, Target, Time};
+use sim::{Action, BugSet, Case, Lie, ReplicaId, Target, Time, When};
 
 use crate::base::text::printable;
 
@@ -82,10 +82,10 @@ pub fn check_sentence(what: &str, sentence: &str) -> Result<(), String> {
 }
 
 fn check_action(action: &Action) -> Result<(), String> {
-    match action.when.view() {
-        WhenView::At(at) => check_span(at)?,
-        WhenView::After { replica, delay, .. } | WhenView::Site(AtSite { replica, delay, .. }) => {
-            check_span(delay)?;
+    match action.when {
+        When::At(at) => check_span(at)?,
+        When::After { replica, delay, .. } => {
+            check_span(AtSite::of(&action.when).map_or(delay, |site| site.delay))?;
             replica.map_or(Ok(()), check_replica)?;
         }
     }

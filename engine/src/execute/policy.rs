@@ -6,6 +6,7 @@ use crate::execute::vacuity;
 
 /// How many runs may prove nothing.
 #[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
 pub enum Policy {
     /// The random runs of a scenario: nearly all have to reach its situation.
     Scenario,

@@ -35,6 +35,7 @@ macro_rules! stored {
             #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
             #[serde(rename = "ActionKind", deny_unknown_fields)]
             #[allow(missing_docs, reason = "`ActionKind` and `Named` describe them")]
+            #[non_exhaustive]
             pub enum ActionView {
                 $($(#[$own_doc])* $own $({ $($own_field: $own_type,)* })? $(($value_type))?,)*
                 $($name { $($field: $type),* },)*

@@ -1,7 +1,7 @@
 //! The trigger that waits for a site: a step of a server whose name is the same in every run (`observers/sites`).
 //!
 //! [`When`] is a released enum, so it gets no further variant. In memory, this trigger travels in a `When::After` whose delay is a
-//! tag. Code that reads or changes a delay matches on [`WhenView`]. Files and reports have `Site`.
+//! tag. Code that reads or changes a delay asks [`AtSite::of`] first. Files and reports have `Site`.
 
 use serde::{Deserialize, Serialize};
 
@@ -59,38 +59,37 @@ impl From<AtSite> for When {
     }
 }
 
-/// A [`When`] in files, and to match on.
-#[allow(missing_docs, reason = "`When` describes them")]
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+/// A [`When`] in files.
+#[derive(Serialize, Deserialize)]
 #[serde(rename = "When", deny_unknown_fields)]
-pub enum WhenView {
+pub(super) enum Stored {
     At(Time),
     After { watch: Trigger, replica: Option<ReplicaId>, count: u8, delay: Time },
     Site(AtSite),
 }
 
-impl From<When> for WhenView {
+impl From<When> for Stored {
     fn from(when: When) -> Self {
         match (AtSite::of(&when), when) {
-            (Some(site), _) => WhenView::Site(site),
-            (_, When::At(at)) => WhenView::At(at),
-            (_, When::After { watch, replica, count, delay }) => WhenView::After { watch, replica, count, delay },
+            (Some(site), _) => Stored::Site(site),
+            (_, When::At(at)) => Stored::At(at),
+            (_, When::After { watch, replica, count, delay }) => Stored::After { watch, replica, count, delay },
         }
     }
 }
 
-impl TryFrom<WhenView> for When {
+impl TryFrom<Stored> for When {
     type Error = &'static str;
 
-    fn try_from(stored: WhenView) -> Result<Self, Self::Error> {
+    fn try_from(stored: Stored) -> Result<Self, Self::Error> {
         match stored {
-            WhenView::At(at) => Ok(When::At(at)),
-            WhenView::After { delay, .. } if delay >> 56 == TAG => Err("the delay is more than an hour"),
-            WhenView::After { watch, replica, count, delay } => Ok(When::After { watch, replica, count, delay }),
-            WhenView::Site(site) if site.delay / MICROSECOND > MICROSECONDS_MAX => {
+            Stored::At(at) => Ok(When::At(at)),
+            Stored::After { delay, .. } if delay >> 56 == TAG => Err("the delay is more than an hour"),
+            Stored::After { watch, replica, count, delay } => Ok(When::After { watch, replica, count, delay }),
+            Stored::Site(site) if site.delay / MICROSECOND > MICROSECONDS_MAX => {
                 Err("the delay after a site is more than 16 s")
             }
-            WhenView::Site(site) => Ok(site.into()),
+            Stored::Site(site) => Ok(site.into()),
         }
     }
 }

@@ -100,7 +100,7 @@ impl Action {
 
 /// When an action is carried out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "at_site::WhenView", into = "at_site::WhenView")]
+#[serde(try_from = "at_site::Stored", into = "at_site::Stored")]
 pub enum When {
     /// At this virtual time.
     At(Time),

@@ -1,24 +1,16 @@
-//! The two halves of an action as complete enums, in which named actions and sites are variants like any other.
+//! What an action does as one enum, in which named actions are variants like any other.
 
+use crate::plan::ActionKind;
 use crate::plan::action_kind::view::ActionView;
-use crate::plan::at_site::WhenView;
-use crate::plan::{ActionKind, When};
 
-/// Offers `action.what.view()` and `action.when.view()`, without making them part of the API.
-pub trait View: Copy {
-    /// The complete enum.
-    type Complete: From<Self>;
-
+/// Offers `action.what.view()`, without making it part of the API.
+pub trait View {
     /// The value to match on.
-    fn view(self) -> Self::Complete {
-        self.into()
-    }
+    fn view(self) -> ActionView;
 }
 
 impl View for ActionKind {
-    type Complete = ActionView;
-}
-
-impl View for When {
-    type Complete = WhenView;
+    fn view(self) -> ActionView {
+        self.into()
+    }
 }
