@@ -86,7 +86,7 @@ const NEVER_DUE: &str = "[[actions]]
 when = { After = { watch = 'StateInstalled', count = 200, delay = '0ms' } }
 what = { PowerLoss = { down = '50ms' } }";
 
-const OVERFLOW: &str = "[[known]]\nrule = 'resource_limits: too many events'\nreason = 'the first bug'";
+const OVERFLOW: &str = "[[known]]\nrule = 'set: an element is lost'\nreason = 'the first bug'";
 const UNRELATED: &str = "
 [[known]]
 rule = 'diagnosis: a vote is counted twice'

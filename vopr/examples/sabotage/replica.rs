@@ -137,7 +137,7 @@ impl System for Replica {
         env.set_timer(TimerId(0), IDLE);
         match (sabotage(), self.0.requests) {
             ("overflows" | "overflows-then-panics", 2) => {
-                env.violate(("resource_limits", "too many events"), "few events".into(), "many events".into());
+                env.violate(("set", "an element is lost"), "all elements".into(), "an overflow".into());
             }
             ("panics" | "overflows-then-panics", 5) => panic!("sabotage"),
             ("aborts", 5) => std::process::abort(),

@@ -13,7 +13,7 @@ pub struct Compared {
     pub counts: Counts,
     /// This build's random runs of each scenario.
     pub(super) scenarios: Vec<(&'static str, Tally)>,
-    /// How many of the other cases this build has passed or failed.
+    /// How many of the other cases have passed or broken a rule in this build.
     pub(super) decided: u64,
 }
 

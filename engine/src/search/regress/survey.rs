@@ -85,7 +85,7 @@ pub(super) struct Survey {
     /// Whether either build has served a request.
     pub has_progress: bool,
     pub counts: Counts,
-    /// This build's random runs of each scenario, and how many of its other runs have passed or failed.
+    /// This build's random runs of each scenario, and how many of its other runs have passed or broken a rule.
     pub scenarios: Vec<(&'static str, Tally)>,
     pub decided: u64,
     /// Repeats the runs of servers in this process, where the mutator can see their sites.
@@ -195,7 +195,7 @@ impl Survey {
         let first = answers.each_ref().map(small);
         let [before, now] = &first;
         counts.add(&first);
-        self.decided += u64::from(answers[1].counted.is_none() && (now.is_clean || now.failed()));
+        self.decided += u64::from(kind != COUNTED && (now.is_clean || now.violation.is_some()));
         self.note_death(now);
         self.setbacks.extend(Setback::of(case, &origin, &answers));
         self.has_progress |= answers.iter().any(|it| it.judged.is_clean || it.committed != Some(0));

@@ -239,6 +239,9 @@ impl Report<'_> {
                 ),
             };
         }
+        if self.cells.iter().all(|cell| cell.runs == 0) {
+            text.push_str("no scenario was run, so nothing is proved\n");
+        }
         for (scenario, tally) in &self.untested {
             let _ = writeln!(text, "{scenario} {} {tally}", styled(DOUBTFUL, "proves nothing;"));
         }
