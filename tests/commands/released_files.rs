@@ -148,7 +148,7 @@ fn a_vacuous_run_of_the_second_release_is_no_death() {
 /// The log of the first has lists and its files are of version 2; that of the second has names, and files of version 3.
 #[test]
 fn data_directories_are_read_whole() {
-    for (folder, version, runs) in [("bedf03e/data", 2, 500), ("15afc60e/data", 3, 8)] {
+    for (folder, version, runs) in [("bedf03e/data", 2, 500), ("15afc60e/data", 3, 8), ("ed1ae5b9/data", 4, 8)] {
         let files = kmb_files(&stored(folder));
         assert!(files.iter().all(|file| fs::read(file).unwrap()[8] == version), "{folder}");
         let stats = json(vopr(directory().path(), "stats --format json --data-dir").arg(stored(folder)), 0);
@@ -202,8 +202,8 @@ fn each_command_has_the_json_keys_and_types_that_it_had() {
     let here = directory();
     fs::copy(stored("bedf03e/dvc-inflated-commit.kmb"), here.path().join("failure.kmb")).unwrap();
     let mut printed = std::collections::BTreeMap::new();
-    for release in Release::ALL {
-        let text = fs::read_to_string(stored(release.name()).join("json-keys.txt")).unwrap();
+    for release in ["bedf03e", "15afc60e", "ed1ae5b9"] {
+        let text = fs::read_to_string(stored(release).join("json-keys.txt")).unwrap();
         for part in text.split("$ ").skip(1) {
             let (command, wanted) = part.split_once('\n').expect("a command and its keys");
             let found = printed.entry(command.to_string()).or_insert_with(|| {
@@ -212,7 +212,7 @@ fn each_command_has_the_json_keys_and_types_that_it_had() {
                 all
             });
             let lost: Vec<_> = wanted.lines().filter(|key| !key.starts_with('#') && !found.contains(*key)).collect();
-            assert!(lost.is_empty(), "{command} of {}: {lost:?}", release.name());
+            assert!(lost.is_empty(), "{command} of {release}: {lost:?}");
         }
     }
 }
