@@ -245,3 +245,19 @@ fn untrusted_corpus_files_are_handled_safely() {
     let value = json_either_way(&mut vopr(here.path(), fuzz));
     assert_eq!((&value["runs"], &value["deaths"]), (&50.into(), &serde_json::json!([])));
 }
+
+#[test]
+fn minimizing_keeps_an_input_of_each_violation_even_if_nothing_fits() {
+    let here = directory();
+    let with_bug = |line: &str, code| {
+        json(&mut vopr(here.path(), &format!("{line} --bug dvc-inflated-commit --format json")), code)
+    };
+    with_bug("fuzz byzantine_dvc --runs 8 --seed 1 --no-minimize", 1);
+    let minimized = with_bug("corpus minimize byzantine_dvc --bytes-max 0", 0);
+    let causes = minimized["causes"].as_array().expect("a list");
+    assert!(!causes.is_empty() && minimized["after"]["inputs"] == causes.len(), "{minimized}");
+    for cause in causes {
+        let replayed = with_bug(&format!("repro {}", cause["input"].as_str().expect("a path")), 1);
+        assert_eq!(replayed["cause"], cause["id"]);
+    }
+}

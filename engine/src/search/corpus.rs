@@ -13,6 +13,7 @@ use crate::base::error::Error;
 use crate::base::files;
 use crate::execute::tally::Slots;
 use crate::search::targets::Target;
+use crate::stored::by_system;
 use crate::stored::kmb::{FILE_BYTES_MAX, Kmb, Origin, read_bounded};
 use crate::stored::packed::{self, Packed, is_packed};
 use crate::systems::Engine;
@@ -67,8 +68,8 @@ impl Found {
     }
 }
 
-/// Reads these files and the files in these folders. Does not descend into subfolders, and skips hidden files and
-/// AFL++'s `README.txt`. For a packed corpus, reads the inputs in it.
+/// Reads these files and the files in these folders. Does not descend into subfolders, and skips hidden files,
+/// AFL++'s `README.txt` and a data directory's `system.json`. For a packed corpus, reads the inputs in it.
 pub fn read(paths: &[PathBuf]) -> Result<Found, Error> {
     let failed = |path: &Path, error: &std::io::Error| Error::io("read", path, error, "check the path");
     let mut found = Found { inputs: Vec::new(), skipped: Vec::new() };
@@ -77,7 +78,9 @@ pub fn read(paths: &[PathBuf]) -> Result<Found, Error> {
         if path.is_dir() {
             let entries = path.read_dir().and_then(Iterator::collect::<Result<Vec<_>, _>>);
             let entries = entries.map_err(|error| failed(path, &error))?;
-            let kept = |name: &std::ffi::OsStr| !name.as_encoded_bytes().starts_with(b".") && name != "README.txt";
+            let kept = |name: &std::ffi::OsStr| {
+                !name.as_encoded_bytes().starts_with(b".") && name != "README.txt" && name != by_system::FIRST
+            };
             files.extend(entries.iter().filter(|entry| kept(&entry.file_name())).map(std::fs::DirEntry::path));
         } else if is_packed(path) {
             found.add_packed(path, Packed::read(path)?);

@@ -13,7 +13,7 @@ use crate::stored::kmb::provenance::Provenance;
 use crate::stored::kmb::{KmbFile, read_stored};
 
 /// Names the first system.
-const FIRST: &str = "system.json";
+pub(crate) const FIRST: &str = "system.json";
 pub(crate) const LOG: &str = "campaign.jsonl";
 
 /// The system that a result belongs to. It is only ever compared.

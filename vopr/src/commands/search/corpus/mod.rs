@@ -243,7 +243,7 @@ fn import(common: &Common, arguments: &Import) -> Result<(), Error> {
 fn export(common: &Common, arguments: &Export) -> Result<(), Error> {
     let Resolved { target, bugs, folder, .. } = arguments.place.resolve()?;
     let output = &arguments.place.output_directory;
-    output.prepare()?;
+    prepare(&output.path, "choose another with --output-dir")?;
     let from = Some(arguments.place.sources(&arguments.from)).filter(|from| !from.is_empty()).unwrap_or(vec![folder]);
     let mut written = Vec::new();
     for Input { path, bytes } in read(&from)? {
