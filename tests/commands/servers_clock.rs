@@ -64,8 +64,8 @@ fn a_saved_run_has_the_same_times_with_and_without_a_replay() {
         what = { Pause = { target = { Replica = 1 }, duration = '30ms' } }";
     let file = passed(here.path(), scenario);
     for (command, expected) in [
-        ("show", "at 500 ms: pause node 1 for 150 ms"),
-        ("show --detailed", "at 500 ms: pause node 1 for 150 ms"),
+        ("show", "at 500 ms: pause replica 1 for 150 ms"),
+        ("show --detailed", "at 500 ms: pause replica 1 for 150 ms"),
         ("show --system cluster.toml --events", "at 500 ms: pause node 1 for 150 ms"),
         ("repro --system cluster.toml --verbose", " 650.000 ms"),
         ("timeline --system cluster.toml --show-messages", " 500.000 ms  fault: pause node 1 for 150 ms"),

@@ -369,8 +369,10 @@ fn a_disk_that_fills_up_ends_a_campaign_with_an_error() {
     let Failing { bug, scenario, .. } = failing();
     let fuzz = ["fuzz", scenario, "--bug", bug, "--runs", "4000", "--seed", "3", "--output-dir", "found"];
     let (code, told) = on_a_disk_of(1, here.path(), &fuzz);
-    assert_eq!(code, Some(3), "{told}");
-    assert!(told.contains("error: cannot write to found") && told.contains("make room"), "{told}");
+    // The violation outranks the error.
+    assert_eq!(code, Some(1), "{told}");
+    assert!(told.contains("error: found `"), "{told}");
+    assert!(told.contains("cannot write to found") && told.contains("make room"), "{told}");
     assert!(!told.lines().any(|line| line.starts_with("found ")), "{told}");
     assert!(kmb_files(&here.path().join("found")).is_empty());
 }
