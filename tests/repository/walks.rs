@@ -48,8 +48,9 @@ fn walk(start: &Path, commands: &[String], expected: &[(i32, &str)]) {
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 fn a_server_is_tested_from_nothing_to_the_picture_of_a_failure() {
     let commands = commands("docs/guides/servers.md", "## From nothing to a failure", "## Your own server");
+    // The picture marks the wrong answer. Which operation that is depends on how far ten seconds of minimizing get.
     let expected =
-        [(0, ""), (0, "passed"), (1, "linearizability"), (0, "power failure"), (1, "the same digest"), (0, "read")];
+        [(0, ""), (0, "passed"), (1, "linearizability"), (0, "power failure"), (1, "the same digest"), (0, " !!")];
     walk(directory().path(), &commands, &expected);
 }
 
