@@ -199,3 +199,23 @@ fn a_checkout_of_an_earlier_release_has_the_four_suites() {
         assert!(system == "servers" || scenarios.iter().all(|it| it["runs"] == 1), "{system}");
     }
 }
+
+#[test]
+fn a_finding_does_not_hide_a_suite_that_was_not_searched() {
+    let here = project();
+    let tables =
+        "[[suite]]\nname = 'a'\nsystem = 'a/cluster.toml'\n[[suite]]\nname = 'b'\nsystem = 'vsr'\nbuild = 'false'";
+    write(here.path(), "vopr.toml", tables);
+    let mut fuzz = vopr(here.path(), "fuzz --runs 20 --seed 1 --no-minimize");
+    fuzz.assert().code(2).stderr(contains("exit codes: a 1, b 2"));
+}
+
+#[cfg(feature = "kimberlite")]
+#[test]
+fn another_part_of_kimberlite_gets_the_list_and_the_scenario_that_were_named() {
+    let here = directory();
+    let run = "run --system kimberlite --scenario client_session_eviction -n 1 --seed 1 --json --known";
+    vopr(here.path(), &format!("{run} missing.toml")).assert().code(3).stderr(contains("missing.toml"));
+    let both = json(&mut vopr(here.path(), &format!("{run} built-in --scenario all")), 0);
+    assert_eq!(runs(&both), ["kimberlite 1", "kimberlite+parts 1"]);
+}

@@ -10,6 +10,7 @@ use crate::suites::share::{self, Share};
 use crate::suites::{self, Suites, build, kimberlite};
 use engine::__private::Suite;
 use engine::base::error::Error;
+use engine::base::project::BUILT_IN;
 use engine::base::{system_file, terminal, text};
 
 /// These options are about one system.
@@ -47,11 +48,12 @@ pub(crate) fn run(line: &Line, own: &Suites, named: Option<&str>, has_code: bool
     let lists = line.values("known");
     let has_list =
         lists.iter().any(|it| !it.is_empty()) || lists.is_empty() && !own.known(&suites.all[0].system).is_empty();
+    let names_a_file = line.has("known") && lists.iter().any(|it| *it != BUILT_IN);
     let mut shares = Vec::new();
     for mut share in plan::shares(line, &suites.all, work)? {
         let suite = share.place.map(|place| &suites.all[place]);
         // The list of the first suite would hide the bugs of another.
-        if has_list && share.place != Some(0) && (share.is_divided || !covers_all) {
+        if has_list && share.place != Some(0) && (share.is_divided || !covers_all && !names_a_file) {
             share.known = suite.and_then(|suite| suite.known.clone());
         }
         if let Some(suite) = suite.filter(|suite| published.is_some() && system_file::is_one(&suite.system)) {

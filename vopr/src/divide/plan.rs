@@ -87,7 +87,8 @@ pub(super) fn by_names(line: &Line, suites: &[Suite], prefers_first: bool) -> Re
             for (place, candidate) in candidates.iter().enumerate().filter(|_| !prefers_first) {
                 work.insert(Some(place), candidate.all(suites)?.into_iter().collect());
             }
-            names.retain(|name| name != "all" && !prefers_first);
+            work.extend(prefers_first.then(|| (Some(0), ["all".into()].into())));
+            names.retain(|name| name != "all");
         }
         targets::scenarios_of(default_system(), &names, line.get("phase"))?.iter().map(|it| it.name.into()).collect()
     };

@@ -1,4 +1,4 @@
-  # The first job runs the scenarios of all suites, but for a change it searches only the replica.
+  # The first job runs the scenarios of all suites, but searches only the replica.
   search:
     runs-on: ubuntu-latest
     timeout-minutes: 120

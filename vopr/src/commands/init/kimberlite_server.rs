@@ -73,6 +73,7 @@ pub(super) fn with_jobs(mut files: Files) -> Files {
         // An earlier commit without the server has nothing to compare it with.
         *workflow = workflow
             .replace("workspaces: vopr\n", both)
+            .replace("--time 1h --jobs 4", "--time 1h --jobs 4 --system kimberlite")
             .replace("$commit:vopr.toml", "$commit:vopr/server/gate.toml")
             .replace("has no vopr.toml", "has no vopr/server/gate.toml")
             + template!("jobs.yml");
