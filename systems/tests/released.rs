@@ -9,6 +9,8 @@ mod programs {
     mod macros;
     #[path = "3ea5280a.rs"]
     mod release_3ea5280a;
+    #[path = "ed1ae5b9.rs"]
+    mod release_ed1ae5b9;
 }
 
 /// Imports the items of each module, in a scope of their own.
