@@ -20,6 +20,7 @@ mod damage;
 mod deployment;
 mod driver;
 mod ending;
+mod exits;
 mod facts;
 mod file;
 mod inspection;
