@@ -189,6 +189,9 @@ impl Scenario {
         if neutral::server_settings(&case) != self.servers {
             self.servers.state_in(&mut case.config);
         }
+        if !layout.has_clients() {
+            sim::__private::add_phases(&mut case.config);
+        }
         let (spelled_out, kills) = (self.rule_actions(case.seed), self.own.script.is_some_and(|it| it.name == KILL));
         let fitted = |action: &Action| match action.what {
             _ if spelled_out.contains(&Some(*action)) => Some(*action),

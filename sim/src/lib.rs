@@ -64,7 +64,7 @@ pub use world::system::{AdminCommand, Bug, BugSet, ClusterSpec, Env, System};
 #[doc(hidden)]
 pub mod __private {
     pub use crate::base::checking::listen_to_checks;
-    pub use crate::config::servers::ServerSettings;
+    pub use crate::config::servers::{ServerSettings, add_phases, has_phases};
     pub use crate::observers::exercised::Exercised;
     pub use crate::observers::notes::{PacketLabel, SentPacket};
     pub use crate::observers::sites::{Deed, Site, SiteHit, SiteTally, SiteVisit, Situation};
@@ -75,6 +75,7 @@ pub mod __private {
     pub use crate::plan::named::{Bounds, Named};
     pub use crate::plan::view::View;
     pub use crate::world::at_sites::{awaited, is_in_last_part, stops, visit};
+    pub use crate::world::plan_clock::{begin_plan, end_faults, extend_heal_phase, faults_so_far, pause_plan};
     pub use crate::world::traffic::{give_up_preempted, label_packet, timing};
 }
 

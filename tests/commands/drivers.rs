@@ -1,6 +1,7 @@
 //! The user's own checks of a cluster: a driver's assertions, the key `test`, and assertions that are never reached.
 
 use std::fs;
+use std::path::Path;
 
 use super::servers::python;
 use crate::support::{directory, vopr};
@@ -25,17 +26,20 @@ for _ in range(int(argument)):
     last = count
     time.sleep(0.05)";
 
-const KILLS: &str = "--scenario kill -n 3";
-const CALM: &str = "--scenario baseline -n 1";
-const IDLE: &str = "node = 'sleep 99999'";
+pub const KILLS: &str = "--scenario kill -n 3";
+pub const CALM: &str = "--scenario baseline -n 1";
+pub const IDLE: &str = "node = 'sleep 99999'";
 
 /// Asserts the exit code and some words of a run with one node. `RUN` stands for the command of [`COUNTER`].
-fn shows(keys: &str, runs: &str, code: i32, words: &str) -> String {
-    let here = directory();
-    fs::write(here.path().join("counter.py"), COUNTER).expect("a file");
+pub fn shows(keys: &str, runs: &str, code: i32, words: &str) -> String {
+    shows_in(directory().path(), keys, runs, code, words)
+}
+
+pub fn shows_in(here: &Path, keys: &str, runs: &str, code: i32, words: &str) -> String {
+    fs::write(here.join("counter.py"), COUNTER).expect("a file");
     let keys = keys.replace("RUN", "PYTHON {here}/counter.py").replace("PYTHON", &format!("{} -IS", python()));
-    fs::write(here.path().join("cluster.toml"), format!("nodes = 1\nduplicates = false\n{keys}")).expect("a file");
-    let done = vopr(here.path(), &format!("run --system cluster.toml --seed 1 --jobs 1 {runs}")).assert().code(code);
+    fs::write(here.join("cluster.toml"), format!("nodes = 1\nduplicates = false\n{keys}")).expect("a file");
+    let done = vopr(here, &format!("run --system cluster.toml --seed 1 --jobs 1 {runs}")).assert().code(code);
     let text =
         String::from_utf8_lossy(&[&done.get_output().stdout[..], &done.get_output().stderr].concat()).into_owned();
     assert!(text.contains(words), "{keys}\n{text}");

@@ -26,6 +26,8 @@ mod no_log;
 mod outside;
 mod packing;
 mod past_known;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod phases;
 mod projects;
 mod regress;
 mod released_files;
@@ -57,5 +59,7 @@ mod sharing;
 mod stored;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod suites;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod test_templates;
 mod timeline;
 mod verdicts;

@@ -13,8 +13,29 @@ fn is_ending(rule: &str) -> bool {
     STARTS.iter().any(|start| rule.starts_with(start))
 }
 
+/// The name of the test and its error, if the rule has them.
+fn failed_test(rule: &str) -> Option<(&str, &str)> {
+    rule.strip_prefix('`')?.split_once("` failed with ")
+}
+
+/// A failed test was named by its exit code, by its error or the start of that, or in Go by its heading.
+fn names_failed_test(former: &str, name: &str, error: &str) -> bool {
+    match former.strip_prefix("the test ended with exit code #") {
+        Some("") => !error.contains("Assertion"),
+        Some(rest) => rest.split_once(": ").is_some_and(|(_, start)| error.contains(start.trim_end_matches("..."))),
+        None => {
+            [error, error.trim_start_matches("AssertionError: ")].contains(&former)
+                || former.starts_with(&format!("--- FAIL: {name} "))
+        }
+    }
+}
+
 /// Whether a stored `invariant: rule` is a former name of this rule.
 pub(crate) fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
+    if let Some((name, error)) = failed_test(rule) {
+        let former = entry.strip_prefix(invariant).and_then(|rest| rest.strip_prefix(": "));
+        return former.is_some_and(|former| names_failed_test(former, name, error));
+    }
     let Some((_, former)) = entry.split_once(": ").filter(|(of, _)| *of == invariant && is_ending(rule)) else {
         return false;
     };
@@ -28,6 +49,9 @@ pub(crate) fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
 /// The rule that an earlier release saw in this run. A list may name its cause by the id, which no text can be compared with.
 pub(crate) fn former_rule(outcome: &sim::Outcome) -> Option<String> {
     let sim::Verdict::Violated(violation) = &outcome.verdict else { return None };
+    if let Some((_, error)) = failed_test(violation.rule) {
+        return Some(error.into());
+    }
     let words = || violation.seen.replacen("its last attempt ended with ", FINAL, 1);
     is_ending(violation.rule).then(|| no_panic::message(&words()))
 }
@@ -35,6 +59,18 @@ pub(crate) fn former_rule(outcome: &sim::Outcome) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_former_names_of_a_failed_test_cover_its_error_and_no_other() {
+        for (former, error) in [
+            ("the test ended with exit code #; diagnosis: TypeError: cannot u...", "TypeError: cannot unpack"),
+            ("the test ended with exit code #: KeyError: #", "KeyError: #"),
+            ("assert # == #", "AssertionError: assert # == #"),
+        ] {
+            let is_covered = |error| covers(&format!("test: {former}"), "test", &format!("`a` failed with {error}"));
+            assert!(is_covered(error) && !is_covered("AssertionError: lost"), "{former}");
+        }
+    }
 
     #[test]
     fn a_former_name_covers_its_error_wherever_it_was_cut_and_no_other_error() {

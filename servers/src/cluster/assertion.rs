@@ -2,6 +2,7 @@
 //! only the report of the language's runtime tells an assertion from a lost connection.
 
 use super::ending::{LINE_MAX, exception, short_path};
+use super::failures::Failures;
 
 /// The ends of the names of the exceptions that assertions throw.
 const CLASSES: [&str; 4] = ["AssertionError", "AssertionFailedError", "ComparisonFailure", "MultipleFailuresError"];
@@ -23,6 +24,7 @@ enum Context {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Assertions {
+    pub failures: Failures,
     context: Context,
     /// The last `assert` statement in a traceback. It names an assertion that has no message.
     source: Option<String>,
@@ -38,6 +40,7 @@ impl Assertions {
     }
 
     pub fn read(&mut self, line: &str) {
+        self.failures.read(line);
         if self.is_uncaught {
             return;
         }
@@ -92,7 +95,7 @@ impl Assertions {
     }
 }
 
-fn is_assertion(error: &str) -> bool {
+pub(super) fn is_assertion(error: &str) -> bool {
     error.split([':', ' ']).next().is_some_and(|class| CLASSES.iter().any(|end| class.ends_with(end)))
 }
 

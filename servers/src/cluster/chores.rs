@@ -27,8 +27,11 @@ const SPINS_MAX: u32 = 12;
 impl Servers {
     /// Schedules a chore after a span of the world's time.
     pub(super) fn schedule(&mut self, env: &World<'_>, chore: Chore, span: Time) {
-        let due = self.now(env) + span * self.site.run().speed;
-        self.agenda.insert(chore, due);
+        let (now, run) = (self.now(env), self.site.run());
+        // As under a supervisor, a process that keeps ending is started less and less often.
+        let backs_off = run.proof.is_open && matches!(chore, Chore::Restart | Chore::Drive) && span > 0;
+        let least = self.since[0].filter(|_| backs_off).map_or(0, |healed| (now - healed) / 4);
+        self.agenda.insert(chore, now + least.max(span * run.speed));
     }
 
     pub(super) fn booted(&mut self, env: &mut World<'_>, is_restart: bool) -> Result<(), String> {
@@ -36,11 +39,8 @@ impl Servers {
         if keys.leader.is_some() && self.id.0 < nodes {
             self.schedule(env, Chore::AskForLeader, LEADER_EVERY * Time::from(self.id.0 + 1));
         }
-        if keys.driver.is_some() && self.id.0 == nodes {
-            let start = self.site.run().test.map_or(0, |test| test.start);
-            self.schedule(env, Chore::Drive, start);
-        }
         if !is_restart {
+            self.begin_checks(env);
             return Ok(());
         }
         // The clients on this machine have died in its crash.
@@ -53,6 +53,29 @@ impl Servers {
             env.unknown(&request);
         }
         self.start_servers(env)
+    }
+
+    /// Schedules the driver, the test or the templates, and the latest start of the plan.
+    fn begin_checks(&mut self, env: &World<'_>) {
+        let keys = &self.site.cluster.keys;
+        let Run { test, window, .. } = *self.site.run();
+        if !self.is_last() {
+            return;
+        } else if keys.templates.is_some() {
+            return self.schedule(env, Chore::Compose, 0);
+        }
+        window.inspect(|window| self.schedule(env, Chore::OpenWindow, window.deadline));
+        if self.site.shared.setup_end.get().is_some_and(|end| end.of_driver) {
+            let now = self.now(env);
+            self.site.run().proof.driver_started = Some(now);
+        } else if keys.driver.is_some() {
+            self.schedule(env, Chore::Drive, test.map_or(0, |test| test.start));
+        }
+    }
+
+    /// Whether this is the driver's machine or, without one, that of the last node.
+    fn is_last(&self) -> bool {
+        self.id.0 + u8::from(!self.site.cluster.keys.has_driver()) == self.node.place.nodes
     }
 
     /// Does what the deployment has ordered since the last event, and the chores that are due.
@@ -70,6 +93,7 @@ impl Servers {
             self.obey(env, order);
         }
         self.notice(env, period);
+        self.follow_composer()?;
         let is_operating = [Chore::Operate, Chore::AbortOperation].iter().any(|chore| self.agenda.contains_key(chore));
         if let Some(step) = step.filter(|step| step.machine == self.id.0 && !is_operating) {
             self.schedule(env, Chore::Operate, AWAY * Time::from(step.failures.min(10)));
@@ -85,7 +109,15 @@ impl Servers {
         let now = self.now(env);
         if period >= Period::Healed && self.since[0].is_none() {
             self.since[0] = Some(now);
-            self.wind_driver_down(env);
+            self.site.run().healed_at = env.monotonic();
+            self.limit_test(env);
+            let has_phases = self.site.run().has_phases;
+            if has_phases && self.is_last() {
+                // By then, all servers have been restarted.
+                self.schedule(env, Chore::Prove, MILLISECOND);
+            } else if !self.site.cluster.keys.is_test {
+                self.stop_driver(env);
+            }
             self.node.machine.end_exact_faults();
             self.node.machine.end_preemption();
             self.agenda.remove(&Chore::AskForLeader);
@@ -108,12 +140,17 @@ impl Servers {
                 return Ok(());
             }
             Chore::Operate => return self.operate(env),
-            Chore::AbortOperation | Chore::AbortCheck | Chore::AbortTest => {
-                let purpose = match chore {
-                    Chore::AbortCheck => Purpose::Final,
-                    Chore::AbortTest => Purpose::Test,
-                    _ => Purpose::Admin,
-                };
+            Chore::AbortTest | Chore::OpenWindow | Chore::Compose | Chore::Prove => {
+                match chore {
+                    Chore::AbortTest => self.abort_test(env),
+                    Chore::OpenWindow => self.open_window(env),
+                    Chore::Compose => self.compose(env),
+                    _ => self.prove(env),
+                }
+                return Ok(());
+            }
+            Chore::AbortOperation | Chore::AbortCheck => {
+                let purpose = if chore == Chore::AbortCheck { Purpose::Final } else { Purpose::Admin };
                 self.node.abort(purpose).inspect(|ended| self.command_ended(env, purpose, ended));
                 return Ok(());
             }
@@ -122,8 +159,11 @@ impl Servers {
                 self.schedule(env, chore, LEADER_EVERY * Time::from(self.node.place.nodes));
                 (&cluster.keys.leader, Purpose::Leader)
             }
-            Chore::Drive if cluster.keys.is_test => (&cluster.keys.driver, Purpose::Test),
-            Chore::Drive => (&cluster.keys.driver, Purpose::Driver),
+            Chore::Drive => {
+                let now = self.now(env);
+                self.site.run().proof.driver_started = Some(now);
+                return self.node.start_driver();
+            }
             Chore::Check => {
                 self.agenda.insert(Chore::AbortCheck, self.last_chance(1));
                 (&cluster.keys.final_check, Purpose::Final)
@@ -141,6 +181,9 @@ impl Servers {
     fn start_servers(&mut self, env: &mut World<'_>) -> Result<(), String> {
         self.end_grace(env);
         self.has_failed_call = false;
+        if self.node.server(0).is_none() {
+            self.site.run().proof.restarted(self.id, env.monotonic());
+        }
         let stopped = self.site.run().damage.stopped;
         self.site.run().damage.stopped = stopped.without(ReplicaSet(1 << self.id.0));
         self.report_down(env, self.node.version == Version::Removed);
@@ -236,6 +279,7 @@ impl Servers {
             Purpose::Prepare(_) => env.cut_off(self.failure("a command of `prepare`", ended)),
             Purpose::Driver => self.driver_ended(env, ended),
             Purpose::Test => self.test_ended(env, ended),
+            Purpose::Template(place) => self.template_command_ended(env, place, ended),
             Purpose::Admin => {
                 let step = self.site.run().operator.step();
                 let Some(Step { task: Task::Run(name, _), .. }) = step else { return };

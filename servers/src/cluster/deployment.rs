@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use scenarios::__private::server_settings;
 use scenarios::described::Inspection;
-use sim::__private::Named;
+use sim::__private::{Named, has_phases};
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
@@ -15,17 +15,21 @@ use sim::protocol::observation::{Fault, SkipReason};
 use sim::world::deployment::{Deployment, Period};
 use sim::{ActionKind, Case, Config, Property, ReplicaId, ReplicaSet, Request, Target, Time};
 
+use super::composer::Composer;
 use super::damage::Damage;
 use super::file::Cluster;
 use super::last_words::LastWords;
 use super::leader::Leader;
 use super::node::{Event, Node};
 use super::operator::Operator;
-use super::pace::{self, PendingTest};
+use super::proof::Proof;
 use super::ready::{Machines, Originals, Ready};
 use super::services::Services;
 use super::shared::Shared;
-use crate::kernel::Returned;
+use super::test_command::{Test, TestState};
+use super::window::{self, Traffic, Window};
+use super::{pace, rehearsal};
+use crate::kernel::{Returned, Waiting};
 use crate::model::files::FileSystem;
 
 /// Outside of the neutral scenarios, which have kills of their own, one in this many crashes of a node is a kill.
@@ -104,7 +108,19 @@ pub(super) struct Run {
     /// How many assertions and final commands have passed.
     pub checks: u64,
     pub has_passed_final: bool,
-    pub test: Option<PendingTest>,
+    pub test: Option<Test>,
+    pub composer: Composer,
+    /// Whether the phases follow the test, the driver or the program, and have no fixed times.
+    pub has_phases: bool,
+    /// When the plan begins, while it waits.
+    pub window: Option<Window>,
+    pub traffic: Traffic,
+    /// The world's time at the end of the faults.
+    pub healed_at: Time,
+    pub proof: Proof,
+    /// How a server has last ended after the faults, and what the processes waited for at the end of the run.
+    pub last_ending: Option<String>,
+    pub waits: Vec<(u8, Waiting)>,
     /// The properties that the run lists without an observation, each with whether it counts as reached.
     pub listed: Vec<(&'static Property, bool)>,
     /// How many bytes were printed, and how often a machine has spun.
@@ -160,6 +176,24 @@ impl Site {
         Ok(ready)
     }
 
+    fn plan_phases(&self, case: &Case, run: &mut Run) -> Result<(), String> {
+        let cluster = self.cluster;
+        run.has_phases = has_phases(&case.config) && !cluster.keys.has_clients() || cluster.keys.templates.is_some();
+        self.shared.setup_end.set(None);
+        if run.has_phases || cluster.keys.is_test {
+            let rehearsal = rehearsal::of(cluster, run.has_phases)?;
+            self.shared.setup_end.set(run.has_phases.then_some(rehearsal.setup_end));
+            (run.test, run.window) = window::plan(cluster, case, rehearsal, (run.speed, run.has_phases));
+        }
+        if cluster.keys.templates.is_some() {
+            run.composer = Composer::new(cluster, case.seed);
+            // The composer knows when the drivers start.
+            let at = window::lead_in(case, run.composer.traffic_length());
+            run.window = Some(Window { requests: u64::MAX, deadline: 0, at });
+        }
+        Ok(())
+    }
+
     fn act_by_name(
         &self,
         run: &mut Run,
@@ -201,11 +235,10 @@ impl Deployment for Site {
         let nodes = cluster.nodes_among(machines);
         let has_kills = server_settings(case).kills;
         let speed = Time::from(pace::speed_of(cluster, case));
-        let test = cluster.keys.is_test.then(|| PendingTest::plan(cluster, case, speed)).transpose();
-        self.ready.replace(nodes.clone().and(test.clone()).err().map(Err));
-        let test = test.unwrap_or_default();
-        let nodes = nodes.unwrap_or(1);
-        let mut run = Run { seed: case.seed, machines, nodes, speed, has_kills, test, ..Run::default() };
+        let mut run = Run { seed: case.seed, machines, speed, has_kills, ..Run::default() };
+        run.nodes = nodes.clone().unwrap_or(1);
+        self.ready.replace(nodes.and(self.plan_phases(case, &mut run)).err().map(Err));
+        let (nodes, test) = (run.nodes, run.test);
         (run.operator.insists, run.delay_max) = (self.is_trial, config.network.delay_max);
         run.ignored.clone_from(&case.ignored);
         *self.run() = run;
@@ -219,11 +252,16 @@ impl Deployment for Site {
         cluster.clients().at(serving).calm(cluster.calm() / speed)
     }
 
+    fn delays_plan(&self) -> bool {
+        self.run().window.is_some()
+    }
+
     fn act(&self, what: ActionKind, target: Option<(ReplicaId, bool)>) -> Result<Option<Fault>, SkipReason> {
         let (run, fault) = (&mut *self.run(), what.fault());
         let (id, is_up) = target.unwrap_or_default();
         let is_exempt = target.is_some() && fault != Fault::Tuning && self.cluster.roster.exempt.has(id);
-        if is_exempt || self.cluster.layout().lacks(fault).is_some() {
+        let is_unwanted = run.composer.is_calm() && !matches!(fault, Fault::Branch | Fault::Heal);
+        if is_exempt || is_unwanted || self.cluster.layout().lacks(fault).is_some() {
             return Err(SkipReason::NotAllowed);
         }
         if id.0 >= run.nodes {
@@ -260,6 +298,7 @@ impl Deployment for Site {
         // A client that fails at the field `size` must not keep the cluster from serving again.
         (run.period, run.value_bytes) = (period, 0);
         if period == Period::Healed {
+            run.proof.is_open = run.has_phases;
             run.operator.heal((self.cluster, run.nodes), run.leader.node());
         }
     }
@@ -268,7 +307,11 @@ impl Deployment for Site {
         let (run, keys) = (self.run(), &self.cluster.keys);
         match run.period {
             Period::Faults => !keys.has_clients() || run.operator.step().is_some(),
-            Period::Healed => run.test.is_some() || run.operator.step().is_some(),
+            Period::Healed => {
+                run.proof.is_open
+                    || run.test.is_some_and(|test| test.state == TestState::Running)
+                    || run.operator.step().is_some()
+            }
             _ => keys.final_check.is_some() && !run.has_passed_final,
         }
     }
@@ -304,7 +347,7 @@ impl Deployment for Site {
 
     fn save(&self) -> Option<Box<dyn Any>> {
         // The start of a test depends on later faults, so runs with different plans have no common beginning.
-        if self.cluster.keys.is_test {
+        if self.cluster.keys.has_test() {
             return None;
         }
         let have_all_started = matches!(&*self.ready.borrow(), Some(Ok(machines)) if machines.is_empty());
@@ -314,6 +357,8 @@ impl Deployment for Site {
     fn restore(&self, saved: &dyn Any) {
         let (run, services): &(Run, Services) = saved.downcast_ref().expect("`save` has made it");
         self.run().clone_from(run);
+        let rehearsal = run.has_phases.then(|| rehearsal::of(self.cluster, true).ok()).flatten();
+        self.shared.setup_end.set(rehearsal.map(|it| it.setup_end));
         self.shared.services.replace(services.clone());
         self.ready.replace(Some(Ok(Machines::new())));
     }

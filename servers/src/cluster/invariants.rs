@@ -32,7 +32,8 @@ impl Cluster {
             ValidMessages::NAME => !self.keys.maelstrom,
             FinalCheck::NAME => self.keys.final_check.is_none(),
             DriverAssertions::NAME => self.keys.driver.is_none() || self.keys.is_test || self.keys.driver_may_fail,
-            TestPasses::NAME => !self.keys.is_test,
+            TestPasses::NAME => !self.keys.has_test(),
+            ExpectedErrors::NAME => self.keys.expected_errors.is_none() || !self.keys.has_clients(),
             _ => false,
         }
     }
@@ -146,6 +147,16 @@ impl Invariant for DriverAssertions {
     const NAME: &'static str = "driver";
     const SENTENCE: &'static str = "Driver: the command `driver` fails no assertion, and does not abort.";
     const INTERESTS: u128 = kinds::CUSTOM;
+}
+
+/// A machine does the check.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ExpectedErrors;
+
+impl Invariant for ExpectedErrors {
+    const NAME: &'static str = "expected_errors";
+    const SENTENCE: &'static str = "Expected errors: each error of a client is listed under `expected_errors`.";
+    const INTERESTS: u128 = kinds::INVOKED;
 }
 
 /// The test's machine does the check.

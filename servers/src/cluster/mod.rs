@@ -8,7 +8,9 @@
 //! | `deployment`, `shared`, `leader`, `operator`, `damage` | what the machines of a run share |
 //! | `replica`, `chores`, `invariants` | a machine in the world, and its findings |
 //! | `orders`, `visits` | the named actions that a machine carries out, and the sites that its servers come to |
-//! | `driver`, `assertion` | the user's own driver or test, and its failed assertions |
+//! | `driver`, `test_command`, `composer` | the user's own driver, test or templates |
+//! | `assertion`, `failures`, `errors`, `hang` | how these fail, and whether faults explain that |
+//! | `signals`, `rehearsal`, `window`, `proof` | their phases: the end of the set-up, the faults, and the checks after them |
 //! | `wire`, `last_words` | messages and logged errors, for people |
 //! | `runner`, `facts` | the world of a cluster, and what a failure file records of the cluster |
 //! | `trial`, `inspection` | the run without faults that precedes a search; files, processes and versions for people |
@@ -16,13 +18,17 @@
 mod assertion;
 mod chores;
 mod client;
+mod composer;
 mod damage;
 mod deployment;
 mod driver;
 mod ending;
+mod errors;
 mod exits;
 mod facts;
+mod failures;
 mod file;
+mod hang;
 mod inspection;
 mod invariants;
 mod last_words;
@@ -32,17 +38,22 @@ mod node;
 mod operator;
 mod orders;
 mod pace;
+mod proof;
 mod ready;
+mod rehearsal;
 pub(crate) mod released;
 mod replica;
 mod runner;
 mod services;
 mod setup;
 mod shared;
+mod signals;
 mod stage;
 mod statements;
+mod test_command;
 mod trial;
 mod visits;
+mod window;
 mod wire;
 
 use std::path::{Path, PathBuf};

@@ -10,11 +10,14 @@ use sim::Time;
 use super::assertion::Assertions;
 use super::client::{Client, Said};
 use super::ending::Printed;
+use super::errors::is_of_input_or_output;
+use super::failures;
 use super::file::{ANTITHESIS_VARIABLE, Cluster, Command, Place};
 use super::maelstrom::{Endpoint, Routed};
 use super::shared::Shared;
+use super::signals::{self, SHARED_OUTPUT, Signal};
 use super::statements::Statement;
-use crate::kernel::{Effect, Ending, Halt, Id, Machine, TEMPORARY, prepare};
+use crate::kernel::{Effect, Ending, Halt, Id, Machine, TEMPORARY, Waiting, prepare};
 use crate::model::files::{Content, Files};
 use crate::model::network::Packet;
 use crate::root::names_of;
@@ -61,6 +64,8 @@ pub(super) enum Purpose {
     Admin,
     Driver,
     Test,
+    /// It is the command at this position of the templates.
+    Template(usize),
     Final,
 }
 
@@ -125,6 +130,7 @@ pub(super) enum Event {
     /// Another process has printed a line, or vopr has a remark. The line begins with its source.
     Remark(String),
     Stated(Statement),
+    Signal(Signal),
     /// The reply to the request with this ticket.
     Reply(u64, Value),
     /// A node of Maelstrom's protocol has printed this line, which is no message.
@@ -152,6 +158,12 @@ pub(super) struct Node {
     now: Time,
     /// Numbers its processes and its lines.
     counter: u64,
+    /// How many packets its programs have sent to other machines, and have got from them.
+    pub sent: u64,
+    pub received: u64,
+    has_phases: bool,
+    /// The last attempt of the test.
+    test: Option<Id>,
 }
 
 impl Disk {
@@ -176,10 +188,16 @@ impl Node {
     pub fn new(
         shared: &Shared,
         (place, machines): (Place, u8),
-        Disk { files, version, is_prepared }: Disk,
+        Disk { mut files, version, is_prepared }: Disk,
         seed: u64,
     ) -> Node {
         let (cluster, shared) = (shared.cluster, shared.clone());
+        let has_phases = shared.setup_end.get().is_some();
+        let mut offsets = BTreeMap::new();
+        if has_phases {
+            signals::add_files(cluster, place, &mut files);
+            offsets.insert(SHARED_OUTPUT.into(), content_of(&files, SHARED_OUTPUT).map_or(0, Content::len));
+        }
         let endpoint =
             cluster.keys.maelstrom.then(|| Endpoint::new(place, cluster.has_topology(), shared.services.clone()));
         let mut machine = Machine::new(place.id, machines, files, seed)
@@ -187,7 +205,7 @@ impl Node {
         machine.function_entries().survey.clone_from(&shared.survey);
         // Numbers from before a crash are not used again.
         let counter = seed >> 40 << 24;
-        let (processes, offsets) = Default::default();
+        let processes = BTreeMap::new();
         Node {
             cluster,
             shared,
@@ -201,6 +219,10 @@ impl Node {
             endpoint,
             now: 0,
             counter,
+            sent: 0,
+            received: 0,
+            has_phases,
+            test: None,
         }
     }
 
@@ -279,11 +301,27 @@ impl Node {
         self.start(command, Place { target, ..self.place }, Job::Command(purpose)).map(drop)
     }
 
+    /// Starts the driver or the test.
+    pub fn start_driver(&mut self) -> Result<(), String> {
+        let keys = &self.cluster.keys;
+        let purpose = if keys.is_test { Purpose::Test } else { Purpose::Driver };
+        let Some(command) = &keys.driver else { return Ok(()) };
+        // A test that runs again must not meet the background processes of its last attempt.
+        if let Some(last) = self.test {
+            self.machine.kill(last);
+        }
+        self.test = Some(self.start(command, self.place, Job::Command(purpose))?).filter(|_| keys.is_test);
+        Ok(())
+    }
+
     fn start(&mut self, command: &'static Command, place: Place, job: Job) -> Result<Id, String> {
-        let cluster = self.cluster;
+        let (cluster, has_phases) = (self.cluster, self.has_phases);
         let launch = |file: &str| {
             let mut launch = cluster.launch(command, place)?;
             launch.environment.push((ANTITHESIS_VARIABLE.into(), file.into()));
+            if has_phases {
+                signals::add_variables(cluster, place, &mut launch.environment);
+            }
             Ok::<_, String>(launch)
         };
         self.counter += 1;
@@ -343,12 +381,22 @@ impl Node {
         Some(Ended { command, how: Exit::Stopped, assertions: failures.into(), printed })
     }
 
+    pub fn name(&self) -> String {
+        self.cluster.host_name(self.place.id)
+    }
+
+    /// Its processes, but for clients that have no request.
+    pub fn waiting(&self) -> Vec<Waiting> {
+        let busy = self.processes.iter().filter(|(_, it)| !matches!(&it.job, Job::Client(it) if it.owed.is_none()));
+        self.machine.waiting(&busy.map(|(id, _)| *id).collect::<Vec<_>>())
+    }
+
     /// The last lines of each process, and what its threads wait for. Each line begins with a newline.
     pub fn diagnosis(&self) -> String {
         let mut text = String::new();
         for (id, Process { command, printed, .. }) in &self.processes {
             let words = command.words.join(" ").split_whitespace().collect::<Vec<_>>().join(" ");
-            text.extend([format!("\nn{} runs `{words:.100}`:", self.place.id), printed.excerpt()]);
+            text.extend([format!("\n{} runs `{words:.100}`:", self.name()), printed.excerpt()]);
             text.extend(self.machine.waits_of(*id).iter().flat_map(|line| ["\n    ", line]));
         }
         text
@@ -396,7 +444,10 @@ impl Node {
 
     pub fn receive(&mut self, message: Message) {
         match message {
-            Message::Packet(packet) => self.machine.receive(packet),
+            Message::Packet(packet) => {
+                self.received += u64::from(packet.is_traffic() && packet.source.ip() != packet.target.ip());
+                self.machine.receive(packet);
+            }
             Message::Line(_, line) => self.tell(&line),
         }
     }
@@ -423,7 +474,10 @@ impl Node {
         }
         for effect in effects {
             match effect {
-                Effect::Send(target, packet) => events.push(Event::Send(target, Message::Packet(packet))),
+                Effect::Send(target, packet) => {
+                    self.sent += u64::from(packet.is_traffic() && target != self.place.id);
+                    events.push(Event::Send(target, Message::Packet(packet)));
+                }
                 Effect::Line(id, stream, line) => has_more |= self.printed(id, stream, line, events)?,
                 Effect::Ended(id, _) => has_more |= self.ended(id, events)?,
                 other => events.push(Event::Kernel(other)),
@@ -440,6 +494,10 @@ impl Node {
             events.push(Event::Stated(statement?));
             return Ok(false);
         }
+        if self.has_phases {
+            events.extend(Signal::in_line(&line).map(Event::Signal));
+        }
+        events.extend(Statement::in_log_line(&line).map(Event::Stated));
         let source = match (&mut process.job, &mut self.endpoint) {
             (Job::Server(0), Some(endpoint)) if stream == 1 => {
                 let routed = endpoint.route(&line, self.now);
@@ -460,10 +518,14 @@ impl Node {
             (Job::Command(Purpose::Admin), _) => "admin",
             (Job::Command(Purpose::Driver), _) => "driver",
             (Job::Command(Purpose::Test), _) => "test",
+            (Job::Command(Purpose::Template(place)), _) => &self.cluster.templates.0[*place].name,
             (Job::Command(Purpose::Final), _) => "final",
         };
-        if matches!(process.job, Job::Command(Purpose::Driver | Purpose::Test)) {
+        if matches!(process.job, Job::Command(Purpose::Driver | Purpose::Test | Purpose::Template(_))) {
             process.failures.read(&line);
+            if line.starts_with(failures::STATED) {
+                return Ok(false);
+            }
         }
         process.printed.add(&line, self.now);
         events.push(if source.is_empty() { Event::Log(line) } else { Event::Remark(format!("{source}: {line}")) });
@@ -493,7 +555,18 @@ impl Node {
             return Ok(false);
         };
         let how = Exit::Own(self.machine.ending(id).expect("the machine has reported the end"));
-        let ended = Ended { command, how, assertions: failures.into(), printed };
+        let mut ended = Ended { command, how, assertions: failures.into(), printed };
+        let is_check = self.has_phases && matches!(job, Job::Command(Purpose::Driver | Purpose::Test | Purpose::Final));
+        if let Some(step) = self.machine.failed_step(id).filter(|_| is_check && ended.has_succeeded())
+            && command.hides_failures()
+        {
+            ended.how = Exit::Own(step);
+            // A script may go on after a request that a fault has hit.
+            let is_hit = |it: &failures::Failure| it.assertion().is_none() && it.is(is_of_input_or_output);
+            if self.cluster.keys.expected_errors.is_none() && ended.failures(self.now).iter().all(is_hit) {
+                ended.how = how;
+            }
+        }
         events.push(match job {
             Job::Command(Purpose::Prepare(position)) if ended.has_succeeded() => {
                 return self.prepare(position + 1).map(|()| true);
@@ -508,7 +581,7 @@ impl Node {
     /// Reads the whole lines that processes have added to their files of Antithesis assertions.
     fn read_assertions(&mut self, events: &mut Vec<Event>) -> Result<(), String> {
         let files = self.machine.files();
-        for path in self.processes.values().map(|process| &process.assertions) {
+        for path in self.processes.values().map(|process| &*process.assertions).chain([SHARED_OUTPUT]) {
             let Some((content, offset)) = content_of(files, path).zip(self.offsets.get_mut(path)) else { continue };
             // A child process has truncated the file.
             if content.len() < *offset {
@@ -517,7 +590,8 @@ impl Node {
             let bytes = content.read(*offset, content.len() - *offset);
             for line in bytes.split_inclusive(|byte| *byte == b'\n').filter(|line| line.ends_with(b"\n")) {
                 *offset += line.len();
-                events.extend(Statement::of_antithesis(line).transpose()?.map(Event::Stated));
+                let signal = || Signal::of_antithesis(line).filter(|_| self.has_phases).map(Event::Signal);
+                events.extend(Statement::of_antithesis(line).transpose()?.map(Event::Stated).or_else(signal));
             }
         }
         Ok(())

@@ -4,12 +4,12 @@
 use scenarios::__private::server_settings;
 use scenarios::FAILOVER;
 use serde_json::Value;
-use sim::base::random::{below, prf};
+use sim::__private::has_phases;
 use sim::base::time::SECOND;
-use sim::base::words::time;
-use sim::{ActionKind, Case, Time, When};
+use sim::{Case, Time};
 
 use super::file::Cluster;
+use super::rehearsal::{self, Rehearsal};
 use super::setup::Setup;
 use super::shared::Shared;
 
@@ -24,72 +24,38 @@ const OUTPUT_MAX: usize = 5_000;
 const FAULTS: Time = 3 * SECOND;
 /// Messages take longer at a higher speed, and a test has timeouts of its own.
 const TEST_SPEED_MAX: Time = 8;
-/// The longest time that a test may take without faults.
-const TEST_MAX: Time = 600 * SECOND;
-/// A scenario's network and disks may be this many times as slow as those on which the test was timed.
-const SLOWDOWN_MAX: Time = 10;
-
-/// A test that has not ended yet. Both spans are in the world's time.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct PendingTest {
-    pub start: Time,
-    /// How long it may go on after the faults.
-    pub allowance: Time,
-}
-
-impl PendingTest {
-    /// A test that would be over before the first fault starts so late that this fault hits it.
-    pub fn plan(cluster: &'static Cluster, case: &Case, speed: Time) -> Result<PendingTest, String> {
-        let duration = test_duration(cluster)?;
-        let faults = case.actions.iter().filter(|it| !matches!(it.what, ActionKind::Branch { .. } | ActionKind::Heal));
-        let times = faults.filter_map(|action| if let When::At(at) = action.when { Some(at) } else { None });
-        let span = (duration / speed).max(1);
-        let first = times.min().filter(|first| (span..case.config.heal_at).contains(first));
-        Ok(PendingTest {
-            start: first.map_or(0, |first| first - 1 - below(prf(case.seed, 0, 0, 1), span)),
-            allowance: cluster.recovery() / speed + SLOWDOWN_MAX * duration,
-        })
-    }
-}
 
 /// How many times as fast as the time of a case the machines' clocks run.
 pub(super) fn speed_of(cluster: &'static Cluster, case: &Case) -> u8 {
-    cluster.keys.speed.or_else(|| server_settings(case).paced.then(|| speed(cluster))).unwrap_or(1)
+    cluster
+        .keys
+        .speed
+        .or_else(|| server_settings(case).paced.then(|| speed(cluster, has_phases(&case.config))))
+        .unwrap_or(1)
 }
 
 /// The same for a paced case. It is measured once in a process.
-pub(super) fn speed(cluster: &'static Cluster) -> u8 {
-    *cluster.measured_speed.get_or_init(|| {
+pub(super) fn speed(cluster: &'static Cluster, has_phases: bool) -> u8 {
+    let has_phases = has_phases && !cluster.keys.has_clients();
+    *cluster.measured_speed[usize::from(has_phases)].get_or_init(|| {
         let mut longest = 0;
-        // A cluster that fails here fails in the runs, too, where that is a finding.
-        let _ = measure(cluster, &mut longest);
-        if cluster.keys.is_test {
-            // The faults spread over a long test.
-            let stretch = (test_duration(cluster).unwrap_or(0) / FAULTS).min(TEST_SPEED_MAX);
+        let rehearsal = (has_phases || cluster.keys.is_test).then(|| rehearsal::of(cluster, has_phases).ok()).flatten();
+        match rehearsal {
+            // The start includes the first election.
+            Some(rehearsal) => longest = if cluster.usual_nodes() > 1 { rehearsal.startup } else { 0 },
+            // A cluster that fails here fails in the runs, too, where that is a finding.
+            None => _ = measure(cluster, &mut longest),
+        }
+        if let Some(Rehearsal { traffic, duration, .. }) = rehearsal.filter(|_| cluster.keys.is_test) {
+            // The faults spread over a long test. With phases, they wait for its traffic, so long silences do not count.
+            let busy = traffic.windows(2).map(|pair| (pair[1].0 - pair[0].0).min(SECOND)).sum();
+            let stretch =
+                (if has_phases && !traffic.is_empty() { busy } else { *duration } / FAULTS).min(TEST_SPEED_MAX);
             let step = SPEEDS.into_iter().map(Time::from).rfind(|speed| *speed <= stretch);
             longest = longest.max(step.unwrap_or(0) * FAILOVER);
         }
         SPEEDS.into_iter().find(|speed| Time::from(*speed) * FAILOVER >= longest).unwrap_or(SPEEDS[SPEEDS.len() - 1])
     })
-}
-
-/// How long the command `test` takes without faults. It is measured once in a process.
-pub(super) fn test_duration(cluster: &'static Cluster) -> Result<Time, String> {
-    let measure = || {
-        let nodes = cluster.usual_nodes();
-        let mut setup = Setup::run(&Shared::new(cluster), nodes, nodes + 1, false)?;
-        let begin = setup.stage.now;
-        // Any other failure shows in the runs, too, where it is a finding.
-        if let Ok(Some(stopped)) = setup.run_test(TEST_MAX) {
-            return Err(format!(
-                "without any fault, the test has not ended after {}{}\nhint: a command that never ends is a `driver`",
-                time(TEST_MAX),
-                stopped.printed.excerpt()
-            ));
-        }
-        Ok(setup.stage.now - begin)
-    };
-    cluster.test_duration.get_or_init(measure).clone()
 }
 
 /// Isolates one node after the other, the leader first, until the others stop serving writes for a time.
@@ -98,7 +64,7 @@ fn measure(cluster: &'static Cluster, longest: &mut Time) -> Result<(), String> 
     if nodes == 1 {
         return Ok(());
     }
-    let mut setup = Setup::run(&Shared::new(cluster), nodes, nodes + u8::from(cluster.keys.driver.is_some()), false)?;
+    let mut setup = Setup::run(&Shared::new(cluster), nodes, nodes + u8::from(cluster.keys.has_driver()), false)?;
     let is_write =
         |request: &Value| !["read", "poll", "watch", "list_committed_offsets"].iter().any(|it| request["type"] == *it);
     let writes: Vec<Value> = cluster.clients().sample(32).into_iter().filter(is_write).collect();

@@ -7,7 +7,7 @@ use sim::Time;
 use super::leader::Leader;
 use super::node::{Event, Node};
 use super::services::Services;
-use super::setup::Setup;
+use super::setup::{Setup, SetupEnd};
 use super::shared::Shared;
 
 /// The machines that the set-up has left, each with its events so far.
@@ -46,6 +46,8 @@ impl Ready {
 pub(super) struct Originals {
     /// The one that was used last is at the end.
     kept: Vec<((u8, u8), Ready)>,
+    /// How the set-up of all of them has ended.
+    setup_end: Option<SetupEnd>,
 }
 
 impl Originals {
@@ -54,6 +56,9 @@ impl Originals {
 
     /// A ready cluster for one run. The first run gets the processes of the set-up itself, as a replay does.
     pub fn next(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
+        if std::mem::replace(&mut self.setup_end, shared.setup_end.get()) != self.setup_end {
+            self.kept.clear();
+        }
         if let Some(place) = self.kept.iter().position(|(own, _)| *own == size) {
             let (_, mut original) = self.kept.remove(place);
             original.machines.values_mut().for_each(|(node, _)| node.machine.renew_breakpoints());

@@ -22,10 +22,12 @@ use sim::{
 use super::deployment::Site;
 use super::ending::untabbed;
 use super::file::{Place, Source};
-use super::invariants::{self, DriverAssertions, FinalCheck, OneLeader, OneLog, TestPasses, ValidMessages};
+use super::invariants::{
+    self, DriverAssertions, ExpectedErrors, FinalCheck, OneLeader, OneLog, TestPasses, ValidMessages,
+};
 use super::node::{Disk, Event, Message, Node, Version};
 use super::shared::{BOOTED, EPOCH};
-use super::{inspection, wire};
+use super::{inspection, signals, wire};
 use crate::kernel::{Effect, Id};
 use crate::model::files::Sync;
 
@@ -58,6 +60,10 @@ pub(super) enum Chore {
     AbortTest,
     /// Kill the servers that have not ended after `SIGTERM`.
     EndGrace,
+    /// Begin the plan, although the traffic that it waits for has not come.
+    OpenWindow,
+    Compose,
+    Prove,
 }
 
 /// A machine of a cluster of servers. Only the world of a [cluster file](super::describe) can run it.
@@ -100,6 +106,7 @@ impl System for Servers {
         OwnInvariant::of::<FinalCheck>(),
         OwnInvariant::of::<DriverAssertions>(),
         OwnInvariant::of::<TestPasses>(),
+        OwnInvariant::of::<ExpectedErrors>(),
     ];
 
     /// The cluster file names the workload.
@@ -159,6 +166,7 @@ impl System for Servers {
 
     fn crash(mut self) -> Option<Disk> {
         let run = &mut *self.site.run();
+        run.composer.machine_crashed(self.id.0);
         let (count, is_kill) = &mut run.crashes[self.id.index()];
         *count += 1;
         inspection::copy_machine(
@@ -197,6 +205,7 @@ impl System for Servers {
         if visit == Visit::Pause {
             inspection::show_processes(&self.site.inspection, &self.node.machine, self.id, &self.node.servers());
         } else {
+            self.note_waits();
             self.site.cluster.used().files.extend(self.node.machine.host_files());
             inspection::copy_machine(&self.site.inspection, &mut self.node.machine, self.id, "end");
         }
@@ -320,6 +329,7 @@ impl Servers {
         }
         let has_more = event(self, env).and_then(|()| self.attend(env)).and_then(|()| self.run(env));
         let has_more = has_more.map_err(|why| env.cut_off(why)) == Ok(true);
+        self.follow_traffic(env);
         if let Some(node) = self.node.server(0).filter(|_| env.monotonic() >= self.edges_due) {
             self.edges_due = env.monotonic() + EDGES_AFTER;
             for edge in self.node.machine.new_edges(node) {
@@ -378,16 +388,23 @@ impl Servers {
             Event::Log(line) => self.log(env, &line),
             Event::Remark(line) => self.print(env, &line),
             Event::Stated(statement) => {
-                self.site.run().checks += u64::from(statement.is_a_check());
+                if statement.is_a_check() {
+                    self.count_check(env, &statement);
+                }
                 match statement.report(self.site.cluster) {
                     Ok(Some((property, is_reached))) => self.site.run().list(property, is_reached),
                     Ok(None) => {}
                     Err(why) => env.cut_off(why),
                 }
             }
+            Event::Signal(signals::Signal::StopFaults(span)) => self.stop_faults(env, span),
+            Event::Signal(_) => {}
             Event::Reply(ticket, reply) => self.reply(env, ticket, &reply),
             Event::Invalid(line) => invariants::report_invalid(env, &line),
-            Event::ServerEnded(position, ended) => self.server_ended(env, position, &ended),
+            Event::ServerEnded(position, ended) => {
+                self.note_ending(env, &ended);
+                self.server_ended(env, position, &ended);
+            }
             Event::CommandEnded(purpose, ended) => self.command_ended(env, purpose, &ended),
             Event::ClientEnded(ticket, ended) => {
                 self.print(env, &format!("client: ended with {}", ended.how));
@@ -396,6 +413,9 @@ impl Servers {
                 let request = ticket.and_then(|ticket| run.pending.remove(&ticket));
                 drop(run);
                 request.inspect(|request| env.unknown(request));
+                if !ended.has_succeeded() {
+                    self.check_client_error(env, &ended.failures(self.now(env))[0]);
+                }
             }
         }
     }
@@ -466,6 +486,9 @@ impl Servers {
         if reply["type"] == "error" {
             self.print(env, &format!("client: {reply}"));
             self.site.run().client_trouble = format!("the last error was `{:.300}`", reply.to_string());
+            self.check_error_reply(env, reply);
+        } else {
+            self.works(env);
         }
         env.respond(&request, reply);
     }

@@ -9,9 +9,10 @@ use sim::observers::coverage::{Goal, Moment};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Trace;
 use sim::protocol::property::{Met, Properties};
-use sim::{Branch, Case, Outcome, Runner, World};
+use sim::{Branch, Case, Outcome, Runner, Verdict, World};
 
 use super::deployment::Site;
+use super::hang;
 use super::replica::Servers;
 use crate::process::Pinned;
 
@@ -44,7 +45,10 @@ impl Runner for ClusterRunner {
         let _pinned = Pinned::anywhere();
         self.site.shared.survey.iter().for_each(|survey| survey.begin_run());
         self.site.is_recorded.set(record);
-        let outcome = self.world.run_branch(case, branch, record);
+        let mut outcome = self.world.run_branch(case, branch, record);
+        if let Verdict::Violated(violation) = &mut outcome.verdict {
+            hang::explain(violation, self.site.cluster, &self.site.run().waits);
+        }
         self.properties = self.world.properties().to_vec();
         for &(property, reached) in &self.site.run().listed {
             // That an `unreachable` was never reached is no gap.

@@ -4,6 +4,7 @@
 
 use serde_json::Value;
 use sim::Time;
+use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::base::words::time;
 
@@ -11,6 +12,7 @@ use super::file::{Cluster, Command};
 use super::leader::Leader;
 use super::node::{Ended, Event, Purpose};
 use super::shared::Shared;
+use super::signals::Signal;
 use super::stage::Stage;
 use crate::kernel::Effect;
 
@@ -25,12 +27,42 @@ const KEPT_MAX: usize = 100_000;
 /// Maelstrom's codes of the errors with which a cluster that serves reports a missing key or another value.
 const DATA_ERRORS: [u64; 2] = [20, 22];
 
+/// The longest time for which the set-up waits for a report that the rehearsal has seen.
+const REPORT_MAX: Time = 600 * SECOND;
+
+/// Whose `setup_complete` the set-up waits for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct SetupEnd {
+    pub of_server: bool,
+    /// That of the driver or the test, which then starts in the set-up.
+    pub of_driver: bool,
+}
+
+/// What the processes have done so far, and when.
+#[derive(Debug, Default)]
+pub(super) struct Seen {
+    pub has_sdk: bool,
+    pub server_complete: Option<Time>,
+    pub driver_complete: Option<Time>,
+    /// When the driver's machine sent requests, each with the number of those so far.
+    pub traffic: Vec<(Time, u64)>,
+    pub first_check: Option<Time>,
+    pub last_checks: [Time; REPLICAS_MAX],
+}
+
+impl Seen {
+    pub fn has_traffic_after_setup(&self) -> bool {
+        self.traffic.last().zip(self.driver_complete).is_some_and(|((last, _), complete)| *last >= complete)
+    }
+}
+
 /// A cluster on its way to being ready.
 pub(super) struct Setup {
     cluster: &'static Cluster,
     nodes: u8,
     pub stage: Stage,
     pub leader: Leader,
+    pub seen: Seen,
     /// The lines and the statements of the set-up, each with its machine. The world gets them at time 0.
     pub kept: Vec<(u8, Event)>,
     /// Whether the system calls are kept, too.
@@ -50,8 +82,9 @@ impl Setup {
     /// What went wrong, with the last lines of the process and a hint.
     pub fn run(shared: &Shared, nodes: u8, machines: u8, keeps_calls: bool) -> Result<Setup, String> {
         let (cluster, stage) = (shared.cluster, Stage::new(shared, nodes, machines));
-        let (leader, kept, restarts, tickets, client_trouble) = Default::default();
-        let mut setup = Setup { cluster, nodes, stage, leader, kept, keeps_calls, restarts, tickets, client_trouble };
+        let (leader, seen, kept, restarts, tickets, client_trouble) = Default::default();
+        let mut setup =
+            Setup { cluster, nodes, stage, leader, seen, kept, keeps_calls, restarts, tickets, client_trouble };
         setup.start()?;
         for command in &cluster.keys.setup.0 {
             setup.repeat(command, Purpose::Setup, |_, _| true)?;
@@ -67,7 +100,9 @@ impl Setup {
             setup.repeat(command, Purpose::Leader, |setup, ended| setup.leader.read(&ended.printed, nodes))?;
         }
         setup.warm_up()?;
-        if !cluster.keys.setup.0.is_empty() {
+        let end = shared.setup_end.get().unwrap_or_default();
+        setup.await_reports(end)?;
+        if !cluster.keys.setup.0.is_empty() || end.of_driver {
             // A real cluster was set up so long ago that Linux has written its page cache.
             setup.stage.nodes.iter_mut().for_each(|node| node.machine.files().settle());
         }
@@ -81,17 +116,24 @@ impl Setup {
         self.wait(rest, |_| false).map(drop)
     }
 
-    /// Runs the command `test` for at most `span`. Returns the process if it had to be stopped.
-    pub fn run_test(&mut self, span: Time) -> Result<Option<Ended>, String> {
-        let Some(command) = &self.cluster.keys.driver else { return Ok(None) };
-        let limit = self.stage.now + span;
-        self.stage.node(self.nodes).start_command(command, None, Purpose::Test)?;
-        while self.stage.now < limit {
-            if self.step(limit)?.iter().any(|(_, event)| matches!(event, Event::CommandEnded(Purpose::Test, _))) {
-                break;
-            }
+    fn await_reports(&mut self, end: SetupEnd) -> Result<(), String> {
+        self.wait(REPORT_MAX, |setup| !end.of_server || setup.seen.server_complete.is_some())?;
+        if !end.of_driver {
+            return Ok(());
         }
-        Ok(self.stage.node(self.nodes).abort(Purpose::Test))
+        self.start_driver()?;
+        let limit = self.stage.now + REPORT_MAX;
+        let mut endings = Vec::new();
+        while self.seen.driver_complete.is_none() && endings.is_empty() && self.stage.now < limit {
+            endings = self.step(limit)?;
+        }
+        self.kept.extend(endings);
+        Ok(())
+    }
+
+    /// Starts the driver or the test, if there is one.
+    pub fn start_driver(&mut self) -> Result<(), String> {
+        if self.cluster.keys.driver.is_some() { self.stage.node(self.nodes).start_driver() } else { Ok(()) }
     }
 
     fn start(&mut self) -> Result<(), String> {
@@ -103,8 +145,9 @@ impl Setup {
         if !self.wait(startup, |setup| setup.stage.nodes.iter().all(super::node::Node::is_prepared))? {
             let late = self.stage.nodes.iter().position(|node| !node.is_prepared()).unwrap_or(0);
             return Err(format!(
-                "a command of `prepare` has not ended after {}, on n{late}{}\nhint: raise `startup`",
+                "a command of `prepare` has not ended after {}, on {}{}\nhint: raise `startup`",
                 time(startup),
+                self.cluster.host_name(late as u8),
                 self.diagnosis()
             ));
         }
@@ -239,13 +282,32 @@ impl Setup {
     }
 
     /// Goes on to the next moment. Returns the replies, and the clients and commands that have ended.
-    fn step(&mut self, limit: Time) -> Result<Vec<(u8, Event)>, String> {
+    pub fn step(&mut self, limit: Time) -> Result<Vec<(u8, Event)>, String> {
         for (_, id) in self.restarts.extract_if(.., |(due, _)| *due <= self.stage.now).collect::<Vec<_>>() {
             self.stage.node(id).start_servers()?;
         }
         let (limit, mut rest) = (self.restarts.iter().map(|(due, _)| *due).fold(limit, Time::min), Vec::new());
-        for (id, event) in self.stage.step(limit)? {
+        let events = self.stage.step(limit)?;
+        let now = self.stage.now;
+        let sent = self.stage.nodes.get(usize::from(self.nodes)).map_or(0, |driver| driver.sent);
+        if sent > self.seen.traffic.last().map_or(0, |(_, before)| *before) {
+            self.seen.traffic.push((now, sent));
+        }
+        for (id, event) in events {
             match &event {
+                Event::Signal(signal) => {
+                    match signal {
+                        Signal::SdkStarted => self.seen.has_sdk = true,
+                        Signal::SetupComplete if id < self.nodes => _ = self.seen.server_complete.get_or_insert(now),
+                        Signal::SetupComplete => _ = self.seen.driver_complete.get_or_insert(now),
+                        Signal::StopFaults(_) => {}
+                    }
+                    continue;
+                }
+                Event::Stated(statement) if statement.always().is_some() => {
+                    self.seen.first_check.get_or_insert(now);
+                    self.seen.last_checks[usize::from(id)] = now;
+                }
                 Event::Log(line) => _ = self.leader.hear(id, line, &self.cluster.keys.observations),
                 Event::Remark(_) | Event::Stated(_) => {}
                 Event::Kernel(Effect::Returned(_)) if self.keeps_calls => {}
@@ -262,7 +324,7 @@ impl Setup {
                 }
                 Event::CommandEnded(Purpose::Prepare(_), ended) => {
                     return Err(self.failure(
-                        &format!("a command of `prepare` on n{id}"),
+                        &format!("a command of `prepare` on {}", self.cluster.host_name(id)),
                         ended,
                         "it has to exit with 0",
                     ));
@@ -289,7 +351,7 @@ impl Setup {
             } else {
                 "check its command. A machine has no IPv6, no io_uring, and no user with privileges"
             };
-            return Err(self.failure(&format!("n{id} does not start: it"), ended, hint));
+            return Err(self.failure(&format!("{} does not start: it", self.cluster.host_name(id)), ended, hint));
         }
         self.kept.push((id, Event::Remark(format!("vopr: the node ended with {}", ended.how))));
         self.restarts.push((self.stage.now + RETRY.max(self.stage.now / 2), id));
@@ -297,7 +359,7 @@ impl Setup {
     }
 
     /// What each process of the cluster is doing, for the error of a start that hangs.
-    fn diagnosis(&self) -> String {
+    pub fn diagnosis(&self) -> String {
         self.stage.nodes.iter().map(super::node::Node::diagnosis).collect::<String>()
             + "\n`--trace-calls FILE` lists all system calls."
     }

@@ -1,7 +1,7 @@
 //! What the machines of a cluster have in common: the start of their clocks, Maelstrom's services, the spare clients,
 //! and the survey of their functions.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -11,6 +11,7 @@ use sim::base::time::SECOND;
 
 use super::file::{Cluster, Place};
 use super::services::Services;
+use super::setup::SetupEnd;
 use crate::functions::Survey;
 use crate::kernel::{Id, Machine, Spare};
 use crate::process::Launch;
@@ -27,6 +28,8 @@ pub(super) struct Shared {
     pub cluster: &'static Cluster,
     /// Those of the run that is under way. Whoever keeps a copy of the machines keeps the content of this cell, too.
     pub services: Rc<RefCell<Services>>,
+    /// Who ends the set-up of the run that is under way; `None` if its case has no phases.
+    pub setup_end: Rc<Cell<Option<SetupEnd>>>,
     spares: Rc<RefCell<Spares>>,
     /// The functions that the runs of a search have entered.
     pub survey: Option<Arc<Survey>>,
@@ -34,7 +37,7 @@ pub(super) struct Shared {
 
 impl Shared {
     pub fn new(cluster: &'static Cluster) -> Shared {
-        Shared { cluster, services: Rc::default(), spares: Rc::default(), survey: None }
+        Shared { cluster, services: Rc::default(), setup_end: Rc::default(), spares: Rc::default(), survey: None }
     }
 
     /// Starts a copy of the spare client of a place. Returns `None` if there is no spare.

@@ -84,6 +84,6 @@ impl Stage {
 fn in_words(node: &Node, halt: Halt) -> String {
     match halt {
         Halt::Unsupported(why) => why,
-        spin => format!("on n{}, {}{}", node.place.id, spin.observed(), node.diagnosis()),
+        spin => format!("on {}, {}{}", node.name(), spin.observed(), node.diagnosis()),
     }
 }

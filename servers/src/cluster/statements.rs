@@ -7,6 +7,7 @@ use std::sync::{Mutex, PoisonError};
 use properties::{Kind, Property};
 use scenarios::__private::{CANARY, REMARK};
 use serde_json::Value;
+use sim::base::random::prf;
 
 use super::file::Cluster;
 
@@ -21,7 +22,7 @@ const KINDS: [Kind; 7] = [
 ];
 /// Each property is kept to the end of the program.
 const PROPERTIES_MAX: usize = 2_000;
-const REMARKS_MAX: usize = 20;
+const REMARKS_MAX: usize = 60;
 const MESSAGE_MAX: usize = 200;
 
 /// A property with the value that a process has stated.
@@ -48,6 +49,15 @@ impl Statement {
         let wrong =
             || format!("a process printed `{line:.200}`, which lacks a number and 1 to 200 characters of ASCII");
         Some(statement.ok_or_else(wrong))
+    }
+
+    /// The statement behind the prefix of a logger, such as `INFO:root:`. Source code and a shell's trace only quote one.
+    pub fn in_log_line(line: &str) -> Option<Statement> {
+        let (prefix, rest) = line.split_at(line.find("vopr ")?);
+        let is_quoted =
+            prefix.contains(['\'', '"', '`', '#', '+']) || prefix.contains("echo") || prefix.contains("print");
+        let is_logged = prefix.ends_with([' ', '\t', ':']) && !prefix.starts_with([' ', '\t', '>']) && !is_quoted;
+        Statement::in_line(Some(rest).filter(|_| is_logged)?)?.ok()
     }
 
     /// The statement in a line that an Antithesis SDK has written. Other lines mark an event.
@@ -82,6 +92,12 @@ impl Statement {
     /// Whether the statement is one that can fail.
     pub fn is_a_check(&self) -> bool {
         self.value.is_some() && matches!(self.kind, Kind::Always | Kind::AlwaysOrUnreachable)
+    }
+
+    /// The hash of its message, if it is a check that has to be reached.
+    pub fn always(&self) -> Option<u64> {
+        (self.kind == Kind::Always && self.value.is_some())
+            .then(|| self.message.bytes().fold(0, |hash, byte| prf(hash, byte.into(), 0, 0)))
     }
 
     pub fn is_broken(&self) -> bool {

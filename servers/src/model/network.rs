@@ -55,6 +55,14 @@ pub(crate) struct Datagram {
 }
 
 impl Packet {
+    /// Whether a program has sent it, and not TCP by itself.
+    pub(crate) fn is_traffic(&self) -> bool {
+        match &self.body {
+            Body::Segment(_, Segment::Data { bytes, .. }) => !bytes.is_empty(),
+            body => matches!(body, Body::Datagram(..) | Body::Segment(_, Segment::Open)),
+        }
+    }
+
     /// Its size on a link, with headers.
     pub(crate) fn size(&self) -> u64 {
         match &self.body {

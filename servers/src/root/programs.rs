@@ -33,6 +33,12 @@ impl Root {
         Ok(as_path(&path).into())
     }
 
+    /// The names in a folder whose path may have links.
+    pub fn list_behind_links(&self, path: &Path) -> Vec<Vec<u8>> {
+        let folder = self.resolve(path.as_os_str().as_bytes()).filter(|(_, it)| it.kind() == libc::S_IFDIR);
+        folder.into_iter().flat_map(|(path, _)| self.list(&path)).collect()
+    }
+
     pub fn is_executable(&self, path: &Path) -> bool {
         self.resolve(path.as_os_str().as_bytes())
             .is_some_and(|(_, it)| it.kind() == libc::S_IFREG && it.mode & 0o111 != 0)

@@ -9,6 +9,8 @@ pub(super) const CARRIER: &str = "cluster.batching";
 const STATED: u8 = 0x80;
 const PACED: u8 = 0x40;
 const KILLS: u8 = 0x20;
+const PHASES: u8 = 0x10;
+const PHASES_NAME: &str = "servers.phases";
 const NAMES: [(&str, u8); 2] = [("servers.paced", PACED), ("servers.kills", KILLS)];
 
 /// What the times and the crashes of a case mean for servers.
@@ -39,6 +41,16 @@ impl ServerSettings {
     }
 }
 
+/// Whether the phases of a run follow its test, driver or program. The cases of earlier releases keep their fixed times.
+pub fn has_phases(config: &Config) -> bool {
+    config.cluster.batching & PHASES != 0
+}
+
+/// Lets a configuration [have phases](has_phases).
+pub fn add_phases(config: &mut Config) {
+    config.cluster.batching |= PHASES;
+}
+
 fn state(config: &mut Config, bit: u8, is_on: bool) {
     config.cluster.batching = config.cluster.batching & !bit | STATED | if is_on { bit } else { 0 };
 }
@@ -47,13 +59,18 @@ fn state(config: &mut Config, bit: u8, is_on: bool) {
 pub(super) fn settings(config: &Config) -> impl Iterator<Item = (&'static str, u64)> {
     let bits = config.cluster.batching;
     let setting = move |(name, bit)| (name, u64::from(bits & bit != 0));
-    NAMES.into_iter().filter(move |_| bits & STATED != 0).map(setting)
+    NAMES
+        .into_iter()
+        .filter(move |_| bits & STATED != 0)
+        .map(setting)
+        .chain(has_phases(config).then_some((PHASES_NAME, 1)))
 }
 
 /// Changes one of these settings or their carrier, and returns whether the value fits. `None` for any other name.
 pub(super) fn set(config: &mut Config, name: &str, value: u64) -> Option<bool> {
     match NAMES.iter().find(|it| it.0 == name) {
         Some((_, bit)) if value <= 1 => state(config, *bit, value == 1),
+        None if (name, value) == (PHASES_NAME, 1) => add_phases(config),
         None if name != CARRIER => return None,
         None if value <= BATCHING_BITS.into() => {
             config.cluster.batching = config.cluster.batching & !BATCHING_BITS | value as u8;

@@ -8,7 +8,7 @@ use crate::base::time::{MICROSECOND, MILLISECOND, SECOND, Time, transfer};
 const BANDWIDTH_MIN: u64 = 100_000;
 const BANDWIDTH_MAX: u64 = 1 << 40;
 /// The other bits of `batching` carry the settings of servers (`servers.rs`).
-pub(super) const BATCHING_BITS: u8 = 0x1F;
+pub(super) const BATCHING_BITS: u8 = 0x0F;
 
 /// Sizes, quorums and timeouts of the cluster under test.
 #[derive(Clone, Debug, PartialEq, Eq)]

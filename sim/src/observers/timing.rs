@@ -11,10 +11,12 @@ pub struct Timing {
     pub speed: Time,
     /// The lengths of the long timers that the servers have set, in whole seconds.
     pub timers: BTreeSet<u32>,
+    /// The seconds from a restart until the cluster worked again, if that was long after the faults.
+    pub slow_recovery: Option<u32>,
 }
 
 impl Default for Timing {
     fn default() -> Self {
-        Timing { speed: 1, timers: BTreeSet::new() }
+        Timing { speed: 1, timers: BTreeSet::new(), slow_recovery: None }
     }
 }

@@ -24,21 +24,22 @@ pub fn awaited<S: System>(env: &Env<'_, S>) -> Vec<(Label, u8)> {
 /// Whether the set-up and the last branch of the plan lie behind. A search learns of no visit before that.
 pub fn is_in_last_part<S: System>(env: &Env<'_, S>) -> bool {
     let branches = env.core.actions.iter().filter(|action| matches!(action.what, ActionKind::Branch { .. }));
-    env.core.now > 0 && env.core.sites.branches >= branches.count()
+    env.core.now > 0 && !env.core.plan_clock.is_waiting && env.core.sites.branches >= branches.count()
 }
 
 /// This replica has come to a site, in this role.
 pub fn visit<S: System>(env: &mut Env<'_, S>, site: Site, role: Label) {
     let core = &mut *env.core;
-    if core.healed {
+    if core.healed || core.plan_clock.is_waiting {
         return;
     }
+    let at = core.plan_clock.at(core.now);
     if core.coverage.counted {
-        core.sites.note((core.now, env.id), site, role);
+        core.sites.note((at, env.id), site, role);
     }
     for Fired { action, .. } in core.fire_at_site(env.id, &site) {
         let when = core.actions[usize::from(action)].when;
-        core.sites.tally.hits.push(SiteHit { action, when, at: core.now, situation: Situation { site, role } });
+        core.sites.tally.hits.push(SiteHit { action, when, at, situation: Situation { site, role } });
     }
 }
 

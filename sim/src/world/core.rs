@@ -54,6 +54,7 @@ use crate::world::applicable;
 use crate::world::case::Case;
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway, Split, TWIN};
+use crate::world::plan_clock::PlanClock;
 use crate::world::system::{BugSet, System};
 
 /// A time after the end of every run.
@@ -143,8 +144,7 @@ pub struct Core<S: System> {
     pub(crate) begun: usize,
     /// The number of actions up to the first branch. Those with a fixed time are in `planned`, later ones in the queue.
     pub(crate) first_part: usize,
-    /// By how much the action `Linger` has put off the times of the plan.
-    pub(crate) lingered: Time,
+    pub(crate) plan_clock: PlanClock,
     pub(crate) faults: Faults,
     /// Per replica, the last reported conditions: the replicas whose messages reach it, whether it is sound, and the
     /// additional delay of its links.
@@ -273,7 +273,7 @@ impl<S: System> Core<S> {
             triggered: 0,
             begun: 0,
             first_part: 0,
-            lingered: 0,
+            plan_clock: PlanClock::default(),
             faults: Faults::default(),
             conditions: [(ReplicaSet::default(), true, 0); REPLICAS_MAX],
             triggers: Triggers::default(),

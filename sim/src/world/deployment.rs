@@ -40,6 +40,11 @@ pub enum Visit {
 pub trait Deployment: Any {
     /// A run begins. The deployment may adjust the timeouts of the configuration. Returns its clients.
     fn begin(&self, case: &Case, config: &mut Config) -> Clients;
+    /// Whether the plan of the run waits until a replica begins it.
+    #[doc(hidden)]
+    fn delays_plan(&self) -> bool {
+        false
+    }
     /// An action is due; `target` comes with whether that replica is up. Returns `None` if the world is to carry the action
     /// out, and otherwise the fault as which the deployment does so itself.
     fn act(&self, what: ActionKind, target: Option<(ReplicaId, bool)>) -> Result<Option<Fault>, SkipReason>;

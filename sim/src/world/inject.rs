@@ -24,6 +24,7 @@ use crate::world::case::Case;
 use crate::world::core::{ALL_EFFECTS, Core, Mishap};
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway};
+use crate::world::plan_clock::PlanClock;
 use crate::world::system::{AdminCommand, System};
 
 /// The shortest time from the last reply or action to the heal phase.
@@ -62,11 +63,20 @@ impl<S: System> Core<S> {
         self.actions.clone_from(&case.actions);
         self.triggers.clear();
         self.sites = Sites::default();
-        (self.begun, self.lingered) = (0, 0);
+        self.begun = 0;
+        self.planned.clear();
+        self.plan_clock = PlanClock::default();
+        self.plan_clock.is_waiting = self.deployment().is_some_and(Deployment::delays_plan);
+        if !self.plan_clock.is_waiting {
+            self.arm_plan();
+        }
+        self.lies.reset(&self.keys, self.config.cluster.replicas, case.liars, replays(case));
+    }
+
+    pub(super) fn arm_plan(&mut self) {
         self.planned = self.next_part();
         self.planned.sort_unstable_by_key(|planned| std::cmp::Reverse(*planned));
         self.first_part = self.begun;
-        self.lies.reset(&self.keys, self.config.cluster.replicas, case.liars, replays(case));
     }
 
     /// Begins the next part of the plan, up to the next branch: arms the triggers, and returns the actions with a fixed time.
@@ -74,7 +84,9 @@ impl<S: System> Core<S> {
         let mut timed = Vec::new();
         for (index, action) in (0_u16..).zip(&self.actions).skip(self.begun) {
             match action.when {
-                When::At(at) if at < self.config.heal_at - self.lingered => timed.push((at + self.lingered, index)),
+                When::At(at) if self.plan_clock.due(at) < self.config.heal_at => {
+                    timed.push((self.plan_clock.due(at), index))
+                }
                 When::At(_) => {}
                 When::After { watch, replica, count, delay } => {
                     let replica = replica.map(|id| ReplicaId(id.0 % self.config.cluster.replicas));
@@ -95,7 +107,7 @@ impl<S: System> Core<S> {
     /// Queues the next action with a fixed time.
     pub(crate) fn next_planned(&mut self) {
         if let Some((at, action)) = self.planned.last() {
-            self.queue.push(*at, Event::Act { action: *action, subject: None });
+            self.queue.push(self.now.max(*at), Event::Act { action: *action, subject: None });
         }
     }
 

@@ -33,6 +33,7 @@ pub mod deployment;
 mod event;
 mod inject;
 mod ntp;
+pub(crate) mod plan_clock;
 mod requests;
 pub mod system;
 pub(crate) mod traffic;
@@ -276,8 +277,7 @@ impl<S: System> World<S> {
         for client in 0..self.core.clients().0 {
             self.core.think(ClientId(client));
         }
-        self.core.next_planned();
-        self.core.queue.push(self.core.config.heal_at, Event::Heal);
+        self.core.queue_plan();
     }
 
     fn live(&mut self, branch: Option<Branch>) -> Ending {

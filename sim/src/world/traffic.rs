@@ -9,7 +9,6 @@ use crate::plan::Action;
 use crate::plan::named::Named;
 use crate::protocol::observation::{Observation, SkipReason, Who};
 use crate::world::core::Core;
-use crate::world::event::Event;
 use crate::world::inject::Effect;
 use crate::world::system::{Env, System};
 
@@ -70,15 +69,9 @@ impl<S: System> Core<S> {
         Ok(Effect::Done)
     }
 
-    /// All that the plan has scheduled comes later by this span.
+    /// The plan and the clients stand still for this span.
     fn linger(&mut self, span: Time) {
-        let is_planned = |event: &Event<S::Message>| {
-            matches!(event, Event::Act { .. } | Event::ActEnd(_) | Event::Boot(_) | Event::Heal)
-        };
-        self.queue.postpone(span, is_planned);
-        self.planned.iter_mut().for_each(|(at, _)| *at += span);
-        self.lingered += span;
-        self.config.heal_at += span;
+        self.pause_plan(span);
         // Whoever doubles the pause between retries may by now wait as long again.
         self.config.heal_max += span;
         self.callers.iter_mut().for_each(|callers| callers.silent_until = self.now + span);

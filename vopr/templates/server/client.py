@@ -18,7 +18,7 @@ def carry_out(server: socket.socket, request: dict[str, Any]) -> dict[str, Any]:
     server.sendall(forms[request["type"]].format_map(request).encode())
     answer = server.makefile().readline().strip()
     if answer in ("", "MISMATCH"):
-        return {"type": "error", "code": MISMATCH if answer else UNKNOWN}
+        return {"type": "error", "code": MISMATCH if answer else UNKNOWN, "text": answer or "Connection closed"}
     if request["type"] == "read":
         return {"type": "read_ok", "value": None if answer == "NONE" else answer}
     return {"type": request["type"] + "_ok"}

@@ -14,6 +14,7 @@ def request(method: str, path: str) -> bytes:
             reply = service.getresponse()
             if reply.status == 200:
                 return reply.read()
+            assert reply.status == 503, f"{method} {path} got the status {reply.status}"
         time.sleep(0.5)
 
 

@@ -18,6 +18,11 @@ const IDLE: u64 = 20;
 impl Mutator {
     /// A plan that takes many times as long as the others, if such plans have had less than their share of the campaign.
     pub(super) fn costly(&mut self, draw: &mut Draw) -> Option<Plan> {
+        if self.traffic.is_turn_of_recovery() && draw.chance(50) {
+            let pairs = self.pairs.as_mut().filter(|_| draw.chance(85));
+            let at_site = pairs.and_then(|pairs| pairs.plan_in_load(&self.choice, draw));
+            return at_site.or_else(|| self.traffic.recovery(&self.choice, draw));
+        }
         let in_load = self.pairs.as_ref().is_some_and(Pairs::stays_in_load) && !self.traffic.is_overdrawn();
         if !in_load && !self.traffic.is_due() {
             return None;

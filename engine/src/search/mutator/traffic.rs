@@ -8,6 +8,7 @@ use scenarios::__private::{admits, roster_of};
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
 use sim::__private::{Named, Timing};
 use sim::base::time::MILLISECOND;
+use sim::plan::detail::TIME_UNIT;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time, When};
 
 use super::pairs::menu::{long, short};
@@ -22,6 +23,8 @@ const LOAD_MIN: u32 = 1_500;
 const GROWING: u32 = 3;
 /// The seconds of the first long fault. Leases and sessions of ten seconds are common.
 const SECONDS_MIN: u32 = 15;
+/// When a plan begins to wait for a slow recovery. An input can express this time.
+const RECOVERY_AT: Time = (2 * FAILOVER / TIME_UNIT + 32) * TIME_UNIT;
 /// The most bytes that the values of a load have together.
 const LOAD_BYTES_MAX: u32 = 8 << 20;
 /// A request of a load takes at most about this long.
@@ -51,6 +54,13 @@ pub fn is_costly(action: &Action) -> bool {
     Costly::of(action).is_some()
 }
 
+/// Whether these are the actions of a [recovery](Traffic::recovery), or of a fault within one.
+pub fn awaits_recovery(actions: &[Action]) -> bool {
+    let is_over = |it: &Action| it.what.duration().is_none_or(|span| span < FAILOVER);
+    let wait = actions.iter().position(|it| Costly::of(it) == Some(Costly::Linger) && it.when == When::At(RECOVERY_AT));
+    wait.is_some_and(|wait| wait > 0 && actions[..wait].iter().all(is_over))
+}
+
 /// What a campaign has spent, and what it has learned about time.
 #[derive(Default)]
 pub(super) struct Traffic {
@@ -62,18 +72,41 @@ pub(super) struct Traffic {
     /// How many plans of each kind were made.
     made: [u32; KINDS.len()],
     timers: BTreeSet<u32>,
+    /// The seconds of the slowest recovery that has outlasted the faults, and the events of the plans that wait for it.
+    slow_recovery: Option<u32>,
+    in_recoveries: u64,
 }
 
 impl Traffic {
     /// Takes in a run that has simulated so many events.
     pub fn saw(&mut self, plan: &Plan, events: u64, timing: &Timing) {
         self.timers.extend(&timing.timers);
+        self.slow_recovery = self.slow_recovery.max(timing.slow_recovery);
         match plan.actions.iter().find_map(Costly::of) {
+            Some(Costly::Linger) if awaits_recovery(&plan.actions) => self.in_recoveries += events,
             Some(Costly::Preempt) => self.spent[Costly::Preempt as usize] += events + EVENTS_OF_PREEMPTING,
             Some(Costly::Load) if plan.actions.iter().any(super::is_branch) => self.at_sites += events,
             Some(kind) => self.spent[kind as usize] += events,
             None => self.others += events,
         }
+    }
+
+    /// Whether a recovery is so slow that no other plan has its steps as sites, and has had fewer events than the rest.
+    pub fn is_turn_of_recovery(&self) -> bool {
+        self.slow_recovery.is_some() && self.in_recoveries < self.others
+    }
+
+    /// A plan that restarts the servers, and then waits for their slow recovery.
+    pub fn recovery(&self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
+        let (seconds, begin) = (self.slow_recovery?, draw.between(FAILOVER / 2, 2 * FAILOVER));
+        let nodes = scenarios::__private::nodes_of(&choice.scenarios()[0]);
+        let kill = |id| at(begin, Named::Restart { target: Target::Replica(ReplicaId(id)) });
+        let crash = |id| at(begin, ActionKind::Crash { target: Target::Replica(ReplicaId(id)), down: MILLISECOND });
+        let mut actions: Vec<_> =
+            if draw.chance(50) { (0..nodes).map(kill).collect() } else { (0..nodes).map(crash).collect() };
+        // Its end then comes while the plan runs again, so faults at its last steps have their usual lengths.
+        actions.push(at(RECOVERY_AT, Named::Linger { seconds: seconds.saturating_sub(1).max(1) }));
+        fitted(choice, Costly::Linger, actions, draw)
     }
 
     fn all_spent(&self) -> u64 {
@@ -243,7 +276,8 @@ mod tests {
         let layout = &*Box::leak(Box::new(Layout { nodes: Some(3), ..Layout::default() }));
         let roster = &*Box::leak(Box::new(Roster { bounds, ..Roster::default() }));
         let choice = Choice::of_neutral(|it| Some(with_roster(it.in_layout(layout), Some(roster)))).unwrap();
-        let (mut traffic, timing) = (Traffic::default(), Timing { speed: 1, timers: timers.iter().copied().collect() });
+        let (mut traffic, timing) =
+            (Traffic::default(), Timing { timers: timers.iter().copied().collect(), ..Timing::default() });
         let mut all = Vec::new();
         for seed in 0..300 {
             let plan = traffic.costly(&choice, &mut Draw::new(seed, "")).unwrap();

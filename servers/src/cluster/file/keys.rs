@@ -9,7 +9,7 @@ use toml::{Spanned, Value};
 
 use super::ANTITHESIS_VARIABLE;
 use super::observations::Patterns;
-use super::values::{Command, Commands, PowerLoss, Span};
+use super::values::{Command, Commands, Errors, PowerLoss, Span};
 use crate::model::files::FileSystem;
 
 /// The operations of the register workload.
@@ -94,6 +94,9 @@ pub(crate) struct Keys {
     /// After parsing, this is also the command of a test.
     pub driver: Option<Command>,
     pub driver_may_fail: bool,
+    pub expected_errors: Option<Errors>,
+    /// A folder of Antithesis's test templates.
+    pub templates: Option<String>,
     test: Option<Command>,
     #[serde(skip)]
     pub is_test: bool,
@@ -150,11 +153,19 @@ impl Keys {
         first_broken([
             (!keys.is_test || keys.driver.is_none(), "a `test` takes the place of the `driver`; name only one of them"),
             (!keys.driver_may_fail || keys.driver.is_some(), "`driver_may_fail` needs a `driver`"),
+            (
+                keys.templates.is_none() || !keys.is_test && keys.driver.is_none(),
+                "`templates` take the place of a `test` or a `driver`; name only one of them",
+            ),
+            (
+                !keys.driver_may_fail || keys.expected_errors.is_none(),
+                "`driver_may_fail` allows every error, so `expected_errors` would have no effect",
+            ),
         ])?;
         keys.driver = keys.driver.take().or(keys.test.take());
         let mut roles = keys.take_roles()?;
         let has_client = keys.maelstrom || roles.iter().any(|role| role.client.is_some());
-        keys.is_alone = !has_client && keys.driver.is_none() && !keys.names_workload();
+        keys.is_alone = !has_client && !keys.has_driver() && !keys.names_workload();
         if keys.is_alone {
             roles[0].nodes.get_or_insert(1);
         }
@@ -171,9 +182,19 @@ impl Keys {
         self.workload.is_some() || self.consistency.is_some() || self.operations.is_some()
     }
 
+    /// Whether a driver, a test or templates have a machine behind the nodes.
+    pub fn has_driver(&self) -> bool {
+        self.driver.is_some() || self.templates.is_some()
+    }
+
+    /// Whether a test or templates fail by their exit codes.
+    pub fn has_test(&self) -> bool {
+        self.is_test || self.templates.is_some()
+    }
+
     /// Whether vopr sends the requests of a workload.
     pub fn has_clients(&self) -> bool {
-        self.driver.is_none() && !self.is_alone
+        !self.has_driver() && !self.is_alone
     }
 
     pub fn steers_by(&self, source: Source) -> bool {
@@ -234,7 +255,7 @@ impl Keys {
                 "`client` is missing: the command of a client; or set `maelstrom = true`, or name a `driver` or a `test`",
             ),
             (!self.maelstrom || role.client.is_none(), "nodes that speak Maelstrom's protocol have no `client`"),
-            (self.driver.is_none() || role.client.is_none(), "a `driver` or a `test` takes the place of the `client`"),
+            (!self.has_driver() || role.client.is_none(), "a `driver` or a `test` takes the place of the `client`"),
             (role.nodes.is_none_or(|nodes| (1..=8).contains(&nodes)), "`nodes` must be between 1 and 8"),
             (role.member.as_ref().is_none_or(|it| !names_members(it)), "`member` cannot contain {member} or {members}"),
             (
@@ -250,7 +271,7 @@ impl Keys {
         let nodes: usize = roles.iter().map(|role| usize::from(role.nodes.unwrap_or(1))).sum();
         let has_both = |kinds: &Vec<Operation>| kinds.contains(&Operation::Read) && kinds.contains(&Operation::Write);
         let has_workload = self.names_workload();
-        let has_driver = self.driver.is_some();
+        let has_driver = self.has_driver();
         first_broken([
             (nodes <= REPLICAS_MAX, "the roles must have at most 8 nodes together"),
             (
@@ -269,6 +290,10 @@ impl Keys {
             (
                 has_driver || self.final_check.is_none(),
                 "`final` needs a `driver` or a `test`; a workload has its own final reads",
+            ),
+            (
+                !self.is_alone || self.expected_errors.is_none(),
+                "`expected_errors` needs a `test`, a `driver` or clients",
             ),
             (self.operations.as_ref().is_none_or(has_both), "`operations` needs read and write"),
             (within(self.timeout, MILLISECOND, 60 * SECOND), "`timeout` must be between 1ms and 60s"),

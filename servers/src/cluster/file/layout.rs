@@ -42,7 +42,7 @@ impl Cluster {
 
     pub(super) fn describe_layout(&self) -> Layout {
         let (keys, admin, nodes) = (&self.keys, &self.admin, self.stated_nodes());
-        let (has_driver, has_peers) = (keys.driver.is_some(), nodes != Some(1));
+        let (has_driver, has_peers) = (keys.has_driver(), nodes != Some(1));
         let operations = [
             (Fault::Transfer, has_peers && admin.transfer.is_some()),
             (Fault::Wipe, self.usual_nodes() >= 3 && admin.replaces),
@@ -108,8 +108,8 @@ impl Cluster {
                 |id| if nodes.len() == 1 { role.name.clone() } else { format!("{}-{}", role.name, id - nodes.start) };
             names.extend(nodes.clone().map(|id| (id, name(id))));
         }
-        let driver = if self.keys.is_test { "test" } else { "driver" };
-        let is_named = self.keys.driver.is_some() && names.values().all(|name| name != driver);
+        let driver = if self.keys.has_test() { "test" } else { "driver" };
+        let is_named = self.keys.has_driver() && names.values().all(|name| name != driver);
         names.extend(self.stated_nodes().filter(|_| is_named).map(|id| (id, driver.into())));
         // The role `a-0` must not share its name, and so its log, with the first node of the role `a`.
         let is_unique = names.values().collect::<BTreeSet<_>>().len() == names.len();
@@ -119,7 +119,7 @@ impl Cluster {
     fn bounds(&self) -> Bounds {
         let (keys, usual) = (&self.keys, Bounds::default());
         // A test has timeouts of its own, and the messages of Maelstrom's protocol have no field for a size.
-        let seconds = if keys.is_test { 0 } else { usual.seconds };
+        let seconds = if keys.has_test() { 0 } else { usual.seconds };
         Bounds {
             clients: keys.clients_max.unwrap_or(usual.clients),
             requests: keys.requests_max.unwrap_or(usual.requests),

@@ -8,6 +8,7 @@ pub(crate) mod observations;
 mod placeholders;
 mod roots;
 mod shell;
+mod templates;
 mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,8 +28,11 @@ pub(crate) use admin::Admin;
 pub(crate) use keys::Source;
 use keys::{Keys, Operation, Role};
 pub(crate) use placeholders::Place;
+use templates::Templates;
+pub(crate) use templates::{Prefix, TestCommand};
 pub(crate) use values::{Command, PowerLoss};
 
+use super::rehearsal::Rehearsals;
 use crate::kernel::{DATA, TEMPORARY};
 use crate::process::{Launch, Program};
 use crate::root::Root;
@@ -70,9 +74,10 @@ pub struct Cluster {
     pub(crate) roster: Roster,
     /// The programs that were checked, by their roots and their names.
     programs: Mutex<BTreeMap<(Option<String>, String), Program>>,
-    /// The speed that `pace.rs` has measured.
-    pub(crate) measured_speed: OnceLock<u8>,
-    pub(crate) test_duration: OnceLock<Result<Time, String>>,
+    /// The speed that `pace.rs` has measured, for cases without and with phases.
+    pub(crate) measured_speed: [OnceLock<u8>; 2],
+    pub(crate) rehearsals: Rehearsals,
+    pub(crate) templates: Templates,
     used: Mutex<Used>,
 }
 
@@ -107,11 +112,13 @@ impl Cluster {
             roster,
             programs,
             measured_speed,
-            test_duration: OnceLock::new(),
+            rehearsals: Rehearsals::default(),
+            templates: Templates::default(),
             used: Mutex::default(),
         };
         cluster.roster = cluster.describe_roster();
         cluster.layout = cluster.describe_layout();
+        cluster.templates = cluster.read_templates()?;
         cluster.workload()?;
         for (command, place) in cluster.commands() {
             cluster.words(command, place)?;
@@ -160,6 +167,7 @@ impl Cluster {
             }
             None if self.keys.is_alone => "none".into(),
             None if self.keys.is_test => "a test".into(),
+            None if self.keys.templates.is_some() => "templates".into(),
             None => "a driver".into(),
         }
     }
@@ -168,6 +176,7 @@ impl Cluster {
     fn commands(&self) -> Vec<(&Command, Place)> {
         let (Keys { setup, leader, driver, final_check, .. }, nodes) = (&self.keys, self.usual_nodes());
         let mut all: Vec<_> = driver.iter().chain(final_check).map(|it| (it, Place::of(nodes, nodes))).collect();
+        all.extend(self.templates.0.iter().map(|it| (&it.command, Place::of(it.node.unwrap_or(nodes), nodes))));
         all.extend(setup.0.iter().map(|command| (command, Place::of(0, nodes))));
         for place in (0..nodes).map(|id| Place::of(id, nodes)) {
             let Role { node, sidecars, prepare, join, upgrade, client, .. } = self.role(place.id, nodes);
@@ -205,7 +214,7 @@ impl Cluster {
 
     /// How many of the machines of a case run a node. Further machines of a case from an earlier release stay idle.
     pub(crate) fn nodes_among(&self, machines: u8) -> Result<u8, String> {
-        let room = machines - u8::from(self.keys.driver.is_some());
+        let room = machines - u8::from(self.keys.has_driver());
         let least = if self.roles.len() > 1 { self.usual_nodes() } else { 1 };
         if room < least {
             return Err(format!("the case has {machines} machines, which are too few for this cluster"));
@@ -355,7 +364,8 @@ impl Cluster {
     /// Advice for a command that has failed, if an argument looks like a path relative to the cluster file.
     pub(crate) fn path_hint(&self, command: &Command) -> Option<String> {
         let is_beside = |word: &&str| !word.starts_with('/') && Path::new(&self.here).join(word).is_file();
-        let word = command.words[1..].iter().flat_map(|word| word.split([' ', '='])).find(is_beside)?;
+        let words = command.words[1..].iter().flat_map(|word| word.split([' ', '=', '\n']));
+        let word = words.take_while(|word| *word != "cd").find(is_beside)?;
         let name = word.trim_start_matches("./");
         Some(format!("processes start in {DATA}; write {{here}}/{name} for the file beside the cluster file"))
     }
@@ -428,6 +438,9 @@ mod tests {
             ("environment.ANTITHESIS_SDK_LOCAL_OUTPUT = 'a'", "vopr sets"),
             ("test = 'a'\ndriver = 'b'", "a `test` takes the place"),
             ("driver_may_fail = true", "`driver_may_fail` needs"),
+            ("expected_errors = ['a|']", "line 3: `a|` would match every error"),
+            ("expected_errors = ['(']", "line 3: `(` is no regular expression"),
+            ("templates = 'a'\ntest = 'b'", "`templates` take the place"),
             ("final = 'b'", "`final` needs a `driver`"),
         ] {
             let error = Cluster::read(&format!("node = 'a'\nmaelstrom = true\n{key}"), String::new()).unwrap_err();

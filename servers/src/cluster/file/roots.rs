@@ -43,6 +43,11 @@ impl Cluster {
         names
     }
 
+    /// The name by which other machines know this one.
+    pub(crate) fn host_name(&self, id: u8) -> String {
+        self.roster.names.get(&id).cloned().unwrap_or_else(|| format!("n{id}"))
+    }
+
     /// The file's folder at the start of a path that goes on like this. Only its real path has all of its parents.
     pub(super) fn here_before(&self, rest: &str) -> &str {
         let names = rest.split('/').filter(|name| !["", "."].contains(name));

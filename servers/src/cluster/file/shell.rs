@@ -74,6 +74,15 @@ pub(super) fn command_lines(script: &str) -> Vec<&str> {
     lines.filter(|line| !line.trim().is_empty() && !line.trim().starts_with('#')).collect()
 }
 
+/// Whether a script only runs commands in turn or in a pipe, and so does not look at their exit codes.
+pub(super) fn is_plain(script: &str) -> bool {
+    const CONTROL: [&str; 10] = ["if", "while", "until", "for", "case", "set", "trap", "exit", "exec", "!"];
+    let bare = script.replace("&&", ";").replace(">&", ">");
+    let mut commands = bare.split([';', '|', '\n', '(', '{']).filter_map(|it| it.split_whitespace().next());
+    !["||", "&", "$?", "$(", "`"].iter().any(|it| bare.contains(it))
+        && !commands.any(|word| CONTROL.contains(&word) || ["true", ":"].contains(&word))
+}
+
 /// The text that a shell reads as this value, if it follows this beginning of a script.
 pub(super) fn literal(value: &str, before: &str) -> String {
     let mut scanner = Scanner::default();

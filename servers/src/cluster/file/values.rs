@@ -1,5 +1,6 @@
 //! The values of a cluster file, as people type them: commands, durations, and which nodes lose power.
 
+use regex_lite::Regex;
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 use sim::Time;
@@ -28,6 +29,16 @@ pub(crate) struct Commands(pub Vec<Command>);
 /// A duration with a unit, or a number of milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Span(pub Time);
+
+/// Regular expressions for errors.
+#[derive(Debug)]
+pub(crate) struct Errors(Vec<Regex>);
+
+impl Errors {
+    pub fn has(&self, error: &str) -> bool {
+        self.0.iter().any(|pattern| pattern.is_match(error))
+    }
+}
 
 /// The nodes whose crashes can be power failures.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -59,6 +70,11 @@ impl Command {
             return Err("the command is empty".into());
         }
         Ok(Command { words, joined: joined_lines(value.as_str().unwrap_or_default())? })
+    }
+
+    /// Whether it is a script whose exit code hides the failure of any command but the last.
+    pub fn hides_failures(&self) -> bool {
+        (0..self.words.len()).any(|position| self.is_script(position) && shell::is_plain(&self.words[position]))
     }
 
     /// Whether the word at this position is the script of a shell.
@@ -121,6 +137,16 @@ impl<'de> Deserialize<'de> for Commands {
             one => vec![one],
         };
         commands.iter().map(Command::of).collect::<Result<_, _>>().map(Commands).map_err(D::Error::custom)
+    }
+}
+
+impl<'de> Deserialize<'de> for Errors {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        let pattern = |text: &String| match Regex::new(text) {
+            Ok(pattern) if pattern.is_match("") => Err(format!("`{text}` would match every error")),
+            result => result.map_err(|error| format!("`{text}` is no regular expression: {error}")),
+        };
+        Vec::deserialize(from)?.iter().map(pattern).collect::<Result<_, _>>().map(Errors).map_err(D::Error::custom)
     }
 }
 

@@ -5,3 +5,4 @@ pub(super) mod control;
 pub(super) mod dispatch;
 pub(super) mod table;
 pub(super) mod tracing;
+pub(super) mod waits;

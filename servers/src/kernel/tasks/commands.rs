@@ -11,6 +11,9 @@ use crate::process::{Launch, Process};
 /// The memory of a machine is measured after so many turns, and whenever a process computes for long.
 const TURNS_PER_CHECK: u64 = 1024;
 
+/// Scripts run these to tidy up or to filter, and do not care whether they fail.
+const MAY_FAIL: [&str; 11] = ["cat", "grep", "kill", "killall", "ln", "ls", "mkdir", "mv", "pkill", "rm", "rmdir"];
+
 /// How a process has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -37,6 +40,8 @@ pub(in crate::kernel) struct Command {
     /// The unfinished lines of its standard output and standard error.
     pub lines: [Vec<u8>; 2],
     ending: Option<Ending>,
+    /// If it is a shell: the first failure of a program that it has run.
+    failed_step: Option<Ending>,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -72,7 +77,7 @@ impl Machine {
         let task = Task { descriptors, directory: DATA.into(), umask: 0o22, command: id, ..Task::leader(id) };
         self.tasks.insert(id, task);
         self.threads.insert(id, Thread::new(id));
-        self.commands.insert(id, Command { input, lines: Default::default(), ending: None });
+        self.commands.insert(id, Command { input, lines: Default::default(), ending: None, failed_step: None });
         self.current = id;
         id
     }
@@ -104,6 +109,24 @@ impl Machine {
     /// How the first process of a command has ended, if it has.
     pub fn ending(&self, command: Id) -> Option<Ending> {
         self.commands.get(&command)?.ending
+    }
+
+    /// The first failure of a program that this command has run as a shell.
+    pub(crate) fn failed_step(&self, command: Id) -> Option<Ending> {
+        self.commands.get(&command)?.failed_step
+    }
+
+    pub(in crate::kernel) fn note_step_of_script(&mut self, process: Id, ending: Ending) {
+        let task = &self.tasks[&process];
+        let is_shell = |it: &Task| ["sh", "dash", "bash"].contains(&&*it.program_name());
+        if ![Ending::Exited(0), Ending::Signaled(libc::SIGPIPE)].contains(&ending)
+            && task.family.parent == task.command
+            && self.tasks.get(&task.command).is_some_and(is_shell)
+            && !MAY_FAIL.contains(&&*task.program_name())
+            && let Some(command) = self.commands.get_mut(&task.command)
+        {
+            command.failed_step.get_or_insert(ending);
+        }
     }
 
     /// Adds a line to the standard input of a command.

@@ -110,7 +110,7 @@ pub struct SiteHit {
     pub action: u16,
     /// Its trigger.
     pub when: When,
-    /// The time of the visit.
+    /// The plan's time at the visit.
     pub at: Time,
     /// Where the node was.
     pub situation: Situation,
@@ -134,8 +134,8 @@ pub(crate) struct Sites {
     due: Vec<(u16, ReplicaId)>,
     pub faults: u16,
     pub steps: Steps,
-    /// The visits since a time.
-    recent: (Time, Vec<(Label, ReplicaId)>),
+    /// The number of visits to each site since a time.
+    recent: (Time, BTreeMap<(Label, ReplicaId), u32>),
     /// How often each situation was met since the last branch or fault.
     counts: BTreeMap<Situation, u32>,
     /// The first, second, fourth and so on of these visits, since the last branch.
@@ -203,14 +203,12 @@ impl Sites {
         if std::mem::replace(&mut self.recent.0, since) != since {
             self.recent.1.clear();
         }
-        if self.recent.1.len() >= u8::MAX.into() {
-            return;
-        }
-        self.recent.1.push((site.name, id));
+        let count = self.recent.1.entry((site.name, id)).or_default();
+        *count += 1;
+        let Ok(count) = u8::try_from(*count) else { return };
         let seen = self.counts.entry(situation).or_default();
         *seen += 1;
         if seen.is_power_of_two() && self.visits.len() - self.entries < VISITS_MAX {
-            let count = self.recent.1.iter().filter(|visit| **visit == (site.name, id)).count() as u8;
             let at_site = AtSite { name: site.name, replica: Some(id), count, delay: 0 };
             self.visits.push(SiteVisit { situation, since, at_site, faults: self.faults });
         }

@@ -48,7 +48,7 @@ struct Place {
     visit: SiteVisit,
     /// Where the actions of that run became due; `None` for a library.
     hits: Option<Rc<[SiteHit]>>,
-    /// Whether a load has begun before the visit.
+    /// Whether a load or the wait for a slow recovery has begun before the visit.
     is_in_load: bool,
 }
 
@@ -145,8 +145,11 @@ impl Pairs {
     ) {
         let plan = open_ended(input);
         let (hits, scenario) = (tally.map(|tally| Rc::from(&tally.hits[..])), choice.pick(plan.scenario));
-        // After `Linger`, the times of visits are not those of the plan. Preemptions would make each later try costly.
-        let is_costly = |it: &Action| matches!(it.what.view(), ActionView::Linger { .. } | ActionView::Preempt { .. });
+        // These would make each later try costly. The steps of a slow recovery cannot be reached for less.
+        let awaits_recovery = super::traffic::awaits_recovery(&plan.actions);
+        let is_costly = |it: &Action| {
+            !awaits_recovery && matches!(it.what.view(), ActionView::Linger { .. } | ActionView::Preempt { .. })
+        };
         // Runs with a branch share their first parts, and are shorter.
         let of_whole_run = tally
             .filter(|_| !plan.actions.iter().any(|it| is_branch(it) || Named::is_lengthy(&it.what) || is_costly(it)));
@@ -177,7 +180,7 @@ impl Pairs {
                 input: input.clone(),
                 visit,
                 hits: hits.clone(),
-                is_in_load: load_at.is_some_and(|at| at <= visit.since),
+                is_in_load: load_at.is_some_and(|at| at <= visit.since + TIME_UNIT * Time::from(awaits_recovery)),
             };
             if let Some(known) = self.known.get_mut(&visit.situation) {
                 known.crowds = (known.crowds.0 + crowd, known.crowds.1 + 1);

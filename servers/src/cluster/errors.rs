@@ -1,0 +1,122 @@
+//! Tells the errors that faults explain from those that are findings, and names the latter.
+
+use std::sync::LazyLock;
+
+use libc::{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP};
+use regex_lite::Regex;
+use scenarios::__private::without_ids;
+use serde_json::Value;
+use sim::base::name::Name;
+use sim::invariants::process::no_panic;
+use sim::{Invariant, Time};
+
+use super::failures::Failure;
+use super::invariants::{ExpectedErrors, report_exit, rule_of};
+use super::node::{Ended, Exit};
+use super::replica::{Servers, World};
+use crate::kernel::Ending;
+
+/// The signals with which a program aborts itself.
+const ABORTS: [i32; 6] = [SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP];
+/// Maelstrom's codes of the errors that are answers: a missing key, an existing key, another value and a conflict.
+const ANSWERS: [u64; 4] = [20, 21, 22, 30];
+
+/// Whether an error reads like one of input or output, or like that of a server which cannot serve now.
+pub(super) fn is_of_input_or_output(error: &str) -> bool {
+    static WORDS: LazyLock<Regex> = LazyLock::new(|| {
+        let words = "(?i:conn|time.?out|timed.out|deadline|socket|network|unreachable|unavailable|refused|reset|closed\
+            |broken.?pipe|errno|os.?error|input/output|i/o|no space|read.?only|leader|primary|quorum|loading|busy\
+            |try.?again|retr[yi]|shut.*down|incomplete|operational|interface.?error|transport|rpc|http|urlerror\
+            |fetch failed|end of (file|stream|json))|IO(Error|Exception)|EOF|JSONDecode|\\bE(PIPE|IO|NOSPC|\\w+UNREACH)";
+        Regex::new(words).expect("the pattern is valid")
+    });
+    WORDS.is_match(error)
+}
+
+impl Ended {
+    pub(super) fn failed_assertion(&self) -> Option<&str> {
+        self.assertions.failed(self.how != Exit::Stopped && !self.has_succeeded())
+    }
+
+    pub(super) fn has_aborted(&self) -> bool {
+        match self.how {
+            Exit::Own(Ending::Signaled(signal)) => ABORTS.contains(&signal),
+            // This is how a shell passes on the signal of its child.
+            Exit::Own(Ending::Exited(code)) => ABORTS.contains(&(i32::from(code) - 128)),
+            Exit::Stopped => false,
+        }
+    }
+
+    /// The failed tests of a command that has failed. Without any, its own error.
+    pub(super) fn failures(&self, now: Time) -> Vec<Failure> {
+        let found = &self.assertions.failures;
+        if !found.of_tests().is_empty() {
+            return found.of_tests().to_vec();
+        }
+        let of_program = self.printed.error(now).map(|error| found.chain_of(error));
+        let unknown = || Failure::of(self.printed.last_line().map_or_else(|| self.how.to_string(), Into::into));
+        vec![self.failed_assertion().map(Failure::of).or(of_program).unwrap_or_else(unknown)]
+    }
+
+    /// Its first error, without what differs from run to run.
+    pub(super) fn error_in_words(&self, now: Time) -> String {
+        no_panic::message(&without_ids(self.failures(now)[0].error()))
+    }
+}
+
+impl Servers {
+    /// The first failure of a command that faults do not explain. No fixture has to survive faults, and the tests behind
+    /// a failed one may meet what it has left.
+    pub(super) fn unexpected(&self, ended: &Ended, now: Time) -> Option<Failure> {
+        let expected = self.site.cluster.keys.expected_errors.as_ref();
+        let failures = ended.failures(now).into_iter().take_while(|it| !it.is_of_fixture || it.assertion().is_some());
+        let is_expected = |it: &Failure| expected.is_some_and(|expected| it.is(|error| expected.has(error)));
+        let abort = ended.has_aborted().then(|| Failure::of(ended.how.to_string()));
+        abort.into_iter().chain(failures).find(|it| !is_expected(it))
+    }
+
+    /// Reports the failure of a command as a violation of an invariant.
+    pub(super) fn report_failure(
+        &self,
+        env: &mut World<'_>,
+        (invariant, expected): (&'static str, &str),
+        subject: &str,
+        ended: &Ended,
+    ) {
+        let now = self.now(env);
+        let has_phases = self.site.run().has_phases;
+        let failure = self.unexpected(ended, now).filter(|_| has_phases);
+        let may_be_expected =
+            failure.as_ref().is_some_and(|it| it.assertion().is_none() && it.is(is_of_input_or_output));
+        let hint = if may_be_expected { ", unless the error is listed under `expected_errors`" } else { "" };
+        let expected = format!("{expected}{hint}");
+        match (failure.filter(|it| !it.name.is_empty()), ended.failed_assertion()) {
+            (Some(failure), _) => {
+                let (name, error) = (&failure.name, failure.error());
+                let rule = format!("`{}` failed with {}", rule_of(name), rule_of(error).trim_end());
+                let seen = format!("in {subject}, `{name}` failed with `{error}`");
+                env.violate((invariant, Name::new(&rule).as_str()), expected, seen);
+            }
+            (None, Some(text)) => {
+                env.violate((invariant, rule_of(text)), expected, format!("{subject} failed with `{text}`"));
+            }
+            (None, None) => report_exit(env, (invariant, &expected), [subject; 2], ended, now),
+        }
+    }
+
+    /// A client has replied with an error. One without a text is known by its code.
+    pub(super) fn check_error_reply(&self, env: &mut World<'_>, reply: &Value) {
+        if reply["code"].as_u64().is_none_or(|code| !ANSWERS.contains(&code)) {
+            let error = reply["text"].as_str().map_or_else(|| format!("code {}", reply["code"]), Into::into);
+            self.check_client_error(env, &Failure::of(error));
+        }
+    }
+
+    pub(super) fn check_client_error(&self, env: &mut World<'_>, failure: &Failure) {
+        if self.site.cluster.keys.expected_errors.as_ref().is_some_and(|all| !failure.is(|error| all.has(error))) {
+            let seen = format!("a client got `{:.300}`", failure.error());
+            let expected = "an error that is listed under `expected_errors`".into();
+            env.violate((ExpectedErrors::NAME, rule_of(failure.error())), expected, seen);
+        }
+    }
+}

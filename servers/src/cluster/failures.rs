@@ -1,0 +1,244 @@
+//! Reads from the output of a test runner which tests have failed, and with which errors.
+
+use std::sync::LazyLock;
+
+use regex_lite::Regex;
+use serde::Deserialize;
+
+use super::assertion::is_assertion;
+use super::ending::LINE_MAX;
+
+/// With more failed tests, the rest count as one whose error is unknown.
+const FAILURES_MAX: usize = 1_000;
+const ERRORS_MAX: usize = 8;
+/// The start of a line of vopr's plugin for pytest.
+pub(super) const STATED: &str = "vopr failed ";
+
+/// The lines with which runners begin the report of a test. The group is its name.
+static HEADING: LazyLock<Regex> = LazyLock::new(|| {
+    any_of(&[
+        // unittest and pytest
+        r"^(?:ERROR|FAIL): (\w+) \([\w.]+\)",
+        r"^_{2,} (?:ERROR at \w+ of )?([\w.]+)(?:\[.*\])? _{2,}$",
+        // Go and Rust
+        r"^\s*--- FAIL: (\S+)",
+        r"^---- (\S+) stdout ----$",
+        // TAP, Jest and Minitest
+        r"^\s*not ok \d+ (?:- )?([^#]+)$",
+        r"^  ● (.+ › .+|[^C].*)$",
+        r"^([\w:]+#test_.+?)(?: \[.*\])?:$",
+        // Mocha, RSpec, JUnit and PHPUnit
+        r"^ {0,2}\d+\) (.*[^:])$",
+        r"^  \d+\) (.+ .+):$",
+    ])
+});
+/// The lines that have an error. The group is the error.
+static ERROR: LazyLock<Regex> = LazyLock::new(|| {
+    any_of(&[
+        r"^(?:E  |Caused by:)?\s*(?:Uncaught )?((?:[\w.:$]*(?:Error|Exception|Failure)|Errno::\w+)(?: \[\w+\])?: .+)$",
+        r"^E\s+(assert .+|[\w.]*(?:Error|Exception))$",
+        r"^\s+\w+_test\.go:\d+: (.+)$",
+        r#"^\s+error: ['"](.+)['"]$"#,
+    ])
+});
+
+fn any_of(patterns: &[&str]) -> Regex {
+    Regex::new(&patterns.join("|")).expect("the patterns are valid")
+}
+
+fn group<'a>(pattern: &Regex, line: &'a str) -> Option<&'a str> {
+    Some(pattern.captures(line)?.iter().skip(1).flatten().next()?.as_str())
+}
+
+/// A failed test, or the uncaught exception of a plain program.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+pub(super) struct Failure {
+    /// Empty for a plain program.
+    pub name: String,
+    /// Each error follows from those before it.
+    pub errors: Vec<String>,
+    pub is_of_fixture: bool,
+    /// The first line of its report, which stands for an error that was not recognized.
+    #[serde(skip)]
+    first_line: String,
+}
+
+impl Failure {
+    pub fn of(error: impl Into<String>) -> Failure {
+        Failure { errors: vec![error.into()], ..Failure::default() }
+    }
+
+    pub fn assertion(&self) -> Option<&str> {
+        self.errors.iter().map(|it| &**it).find(|it| is_assertion(it) || it.starts_with("assert "))
+    }
+
+    /// The error that names it. An assertion says more than an error of the clean-up that follows it.
+    pub fn error(&self) -> &str {
+        self.assertion().unwrap_or(self.errors.last().unwrap_or(&self.first_line))
+    }
+
+    /// Whether its error, or one that has led to it, is of this kind.
+    pub fn is(&self, kind: impl Fn(&str) -> bool) -> bool {
+        kind(self.error()) || self.assertion().is_none() && self.errors.iter().any(|error| kind(error))
+    }
+}
+
+/// What the next line is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Next {
+    #[default]
+    Anything,
+    /// A frame of Python's traceback, or its exception.
+    Traceback,
+    Error,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Failures {
+    stated: Vec<Failure>,
+    printed: Vec<Failure>,
+    /// The last errors outside of a test's report.
+    loose: Vec<String>,
+    /// Whether the lines belong to the report of the last printed failure.
+    is_in_report: bool,
+    /// Whether Python has said that the next exception follows from the last one.
+    is_chained: bool,
+    next: Next,
+}
+
+impl Failures {
+    /// The tests that have failed, in their order.
+    pub fn of_tests(&self) -> &[Failure] {
+        if self.stated.is_empty() { &self.printed } else { &self.stated }
+    }
+
+    /// The errors that have led to this last exception of a plain program, and the exception.
+    pub fn chain_of(&self, error: &str) -> Failure {
+        let is_known = self.loose.last().is_some_and(|last| last == error);
+        if is_known { Failure { errors: self.loose.clone(), ..Failure::default() } } else { Failure::of(error) }
+    }
+
+    pub fn read(&mut self, line: &str) {
+        if let Some(failure) = line.strip_prefix(STATED).and_then(|it| serde_json::from_str(it).ok()) {
+            return add(&mut self.stated, failure);
+        }
+        let line = line[..line.floor_char_boundary(LINE_MAX)].trim_end();
+        let text = line.trim_start();
+        if text.is_empty() || !self.stated.is_empty() || self.next == Next::Traceback && text != line {
+            return;
+        }
+        if std::mem::take(&mut self.next) != Next::Anything {
+            return self.add_error(text);
+        }
+        if text.starts_with("Traceback (most recent call last)") {
+            self.next = Next::Traceback;
+        } else if text.starts_with("During handling of the above") || text.starts_with("The above exception was") {
+            self.is_chained = true;
+        } else if text == "error: |-" || line.starts_with("thread '") && line.contains(" panicked at ") {
+            self.next = Next::Error;
+        } else if text == "failureType: 'subtestsFailed'" {
+            self.printed.pop();
+            self.is_in_report = false;
+        } else if text.strip_suffix(" failing").is_some_and(|count| count.parse::<u32>().is_ok()) {
+            // Mocha has listed them once already, without their errors.
+            self.printed.clear();
+        } else if ["=== RUN", "ok ", "--- PASS"].iter().any(|it| text.starts_with(it)) || line.contains("- Captured ") {
+            self.is_in_report = false;
+            self.loose.clear();
+        } else if let Some(name) = group(&HEADING, line) {
+            self.begin_report(name.trim(), text.starts_with("--- FAIL"));
+        } else if let Some(error) = group(&ERROR, line) {
+            self.is_chained |= text.starts_with("Caused by:");
+            self.add_error(error);
+        } else if let Some(last) = self.printed.last_mut().filter(|it| self.is_in_report && it.error().is_empty()) {
+            match text.strip_suffix(':') {
+                // Mocha has the suite in the heading, and the test below it.
+                _ if line.starts_with("       ") && last.name.len() < LINE_MAX => {
+                    last.name.extend([" ", text.trim_end_matches(':')]);
+                }
+                None if text.contains(char::is_alphabetic) => last.first_line = text.into(),
+                _ => {}
+            }
+        }
+    }
+
+    fn begin_report(&mut self, name: &str, is_of_go: bool) {
+        let mut errors = Vec::new();
+        if is_of_go {
+            // A test fails with its subtests. With `-v`, the errors precede the heading.
+            let parent = self.printed.pop_if(|it| name.strip_prefix(&it.name).is_some_and(|it| it.starts_with('/')));
+            errors = parent.map_or_else(|| std::mem::take(&mut self.loose), |it| it.errors);
+        }
+        self.is_in_report = self.printed.len() < FAILURES_MAX;
+        add(&mut self.printed, Failure { name: name.into(), errors, ..Failure::default() });
+    }
+
+    fn add_error(&mut self, error: &str) {
+        let is_chained = std::mem::take(&mut self.is_chained);
+        let report = self.printed.last_mut().filter(|_| self.is_in_report);
+        let errors = match report {
+            Some(report) if is_chained || report.errors.is_empty() => &mut report.errors,
+            // It may be a second error of this test, which must not hide behind the first one.
+            Some(report) => {
+                let further = Failure { name: report.name.clone(), ..Failure::of(error) };
+                if !error.ends_with(report.error()) {
+                    add(&mut self.printed, further);
+                }
+                return;
+            }
+            None => &mut self.loose,
+        };
+        errors.truncate(if is_chained { ERRORS_MAX } else { 0 });
+        errors.push(error.into());
+    }
+}
+
+fn add(all: &mut Vec<Failure>, failure: Failure) {
+    all.truncate(FAILURES_MAX);
+    all.push(if all.len() < FAILURES_MAX { failure } else { Failure::of("too many tests have failed") });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_runner_names_its_failed_tests_and_their_errors() {
+        for (text, expected) in [
+            (
+                "ERROR: a (m.S.a)\n---\nTraceback (most recent call last):\n  f()\nm.Gone: b\n\nFAIL: c (m.S)\n---\n\
+                 Traceback (most recent call last):\n  f()\nAssertionError: 1 != 2\n---\nRan 2 tests",
+                "a: m.Gone: b|c: AssertionError: 1 != 2",
+            ),
+            ("___ a ___\n    def a():\nE   KeyError: 1\n-- Captured log --\nOSError: b", "a: KeyError: 1"),
+            ("--- FAIL: A (0s)\n    --- FAIL: A/b (0s)\n        a_test.go:3: lost\nFAIL", "A/b: lost"),
+            ("=== RUN A\n    a_test.go:3: lost\n--- FAIL: A (0s)\n=== RUN B\n    a_test.go:9: fine", "A: lost"),
+            ("--- FAIL: A (0s)\n    a_test.go:3: EOF\n    a_test.go:4: lost", "A: EOF|A: lost"),
+            ("---- m::a stdout ----\nthread 'm::a' panicked at a.rs:1:1:\nlost\nnote: run", "m::a: lost"),
+            (
+                "    not ok 1 - a\n      ---\n      error: |-\n        lost\nnot ok 1 - s\n  \
+                 failureType: 'subtestsFailed'\n  error: '1 subtest failed'",
+                "a: lost",
+            ),
+            ("  1) a\n  1 failing\n  1) s\n       a:\n     Error: lost\n      at f", "s a: Error: lost"),
+            ("  ● s › a\n\n    expect(received).toBe(expected)", "s › a: expect(received).toBe(expected)"),
+            ("  1) Failure:\nS#test_a [a.rb:3]:\nExpected: 1\n  Actual: 2", "S#test_a: Expected: 1"),
+            ("1) a(S)\njava.io.IOException: reset\n\tat S.a", "a(S): java.io.IOException: reset"),
+            ("ERROR: no table\nnot ok 1 - a # TODO\nOSError: b", ""),
+        ] {
+            let mut failures = Failures::default();
+            text.lines().for_each(|line| failures.read(line));
+            let seen: Vec<_> = failures.of_tests().iter().map(|it| format!("{}: {}", it.name, it.error())).collect();
+            assert_eq!(seen.join("|"), expected);
+        }
+    }
+
+    #[test]
+    fn a_cause_counts_unless_an_assertion_has_failed() {
+        let is_lost = |errors: [&str; 2]| {
+            Failure { errors: errors.map(Into::into).into(), ..Failure::default() }.is(|it| it.starts_with("OSError"))
+        };
+        assert!(is_lost(["OSError: a", "m.Failed: b"]));
+        assert!(!is_lost(["OSError: a", "AssertionError: b"]) && !is_lost(["AssertionError: b", "OSError: a"]));
+    }
+}

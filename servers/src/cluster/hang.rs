@@ -1,0 +1,46 @@
+//! Adds to the report of a hang in which call each process waits.
+
+use sim::invariants::liveness;
+use sim::{Invariant, Violation};
+
+use super::file::Cluster;
+use super::invariants::TestPasses;
+use crate::kernel::{Link, Waiting};
+use crate::model::network::address_of;
+
+/// The end of the rule that a test or a command of a template breaks if it hangs.
+pub(super) const DOES_NOT_END: &str = "does not end";
+const PROCESSES_MAX: usize = 12;
+const CONNECTIONS_MAX: usize = 3;
+
+/// `all` has the processes at the end of the run, each with its machine.
+pub(super) fn explain(violation: &mut Violation, cluster: &Cluster, all: &[(u8, Waiting)]) {
+    let is_of_test = violation.invariant == TestPasses::NAME && violation.rule.ends_with(DOES_NOT_END);
+    if !is_of_test && violation.invariant != liveness::NAME {
+        return;
+    }
+    let connection = |link: &Link| {
+        let machine = (0..u8::MAX - 1).find(|id| address_of(*id) == *link.peer.ip());
+        let host = machine.map_or_else(|| link.peer.ip().to_string(), |id| cluster.host_name(id));
+        let mut ends = all.iter().flat_map(|(_, process)| &process.connections);
+        let is_held = ends.any(|other| (other.local, other.peer) == (link.peer, link.local));
+        format!("{host}:{}{}", link.peer.port(), if is_held { "" } else { " (no process has the other end)" })
+    };
+    let line = |(id, Waiting { program, calls, connections }): &(u8, Waiting)| {
+        let calls = Vec::from_iter(calls.iter().cloned()).join(", ");
+        let state = if calls.is_empty() { "computes".into() } else { format!("waits in {calls}") };
+        let peers = distinct(connections.iter().filter(|it| it.is_outgoing).map(connection), CONNECTIONS_MAX);
+        let peers = if peers.is_empty() { String::new() } else { format!(", connected to {}", peers.join(", ")) };
+        format!("on {}, {program} {state}{peers}", cluster.roster.name(*id))
+    };
+    for line in distinct(all.iter().map(line), PROCESSES_MAX) {
+        violation.seen.extend(["; ", &line]);
+    }
+}
+
+/// The first so many different texts, and the number of the others.
+fn distinct(texts: impl Iterator<Item = String>, most: usize) -> Vec<String> {
+    let all: indexmap::IndexSet<String, rustc_hash::FxBuildHasher> = texts.collect();
+    let rest = (all.len() > most).then(|| format!("and {} more", all.len() - most));
+    all.into_iter().take(most).chain(rest).collect()
+}

@@ -1,0 +1,232 @@
+//! The recovery and the proof of a cluster without a workload. After the faults, the run goes on until its checks have
+//! held again. What held before a fault says nothing about the state after it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sim::__private::{extend_heal_phase, faults_so_far, timing};
+use sim::base::ids::REPLICAS_MAX;
+use sim::base::time::{MILLISECOND, SECOND};
+use sim::base::words::time;
+use sim::invariants::liveness;
+use sim::world::deployment::{Deployment, Period};
+use sim::{ReplicaId, Time};
+
+use super::invariants::rule_of;
+use super::node::Ended;
+use super::replica::{Chore, Servers, World};
+use super::statements::Statement;
+use super::{pace, rehearsal};
+
+/// The shortest pause between two looks at the proof, in the world's time.
+const POLL: Time = 20 * MILLISECOND;
+/// After so long without a check, a rehearsal decides whether the program has run out of work.
+const PATIENCE: Time = 5 * SECOND;
+/// The longest timer of a server that adds to the time for its recovery, in seconds.
+const TIMER_MAX: u32 = 600;
+/// A recovery that takes this much of the world's time is mostly over only after the faults.
+const SLOW: Time = 2 * SECOND;
+
+/// What a machine has checked. A check is known by the hash of its message.
+#[derive(Clone, Debug, Default)]
+struct Checks {
+    /// Whether it has stated an `always`, and whether it did so before it had got any message.
+    is_unprompted: Option<bool>,
+    /// Whether it has stated no check since its servers were restarted.
+    is_silent: bool,
+    /// When each `always` first held since then.
+    held: BTreeMap<u64, Time>,
+    /// Those that have held at several times without a restart.
+    recurring: BTreeSet<u64>,
+    /// Whether a check has held after the faults, and whether a recurring one has.
+    has_held_again: bool,
+    has_recurred: bool,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Proof {
+    /// Whether the run has to go on.
+    pub is_open: bool,
+    machines: [Checks; REPLICAS_MAX],
+    /// How often servers were restarted.
+    pub restarts: u64,
+    /// The world's time of the last restart, until the cluster works again.
+    restarted_at: Option<Time>,
+    /// When the driver was started, if it runs.
+    pub driver_started: Option<Time>,
+    /// The error with which it last ended, and how long it had run.
+    driver_error: Option<(String, Time)>,
+}
+
+/// What a run still has to show.
+enum Debt {
+    FirstCheck,
+    CheckAfterRestart(u8),
+    CheckAfterFaults(u8),
+    WorkingDriver(String),
+}
+
+impl Proof {
+    pub fn restarted(&mut self, id: ReplicaId, at: Time) {
+        let checks = &mut self.machines[id.index()];
+        checks.is_silent = !checks.has_held_again;
+        checks.held.clear();
+        self.restarts += 1;
+        self.restarted_at = Some(at);
+    }
+
+    pub fn driver_ended(&mut self, now: Time, error: Option<String>) {
+        let life = now - self.driver_started.take().unwrap_or(now);
+        self.driver_error = error.map(|error| (error, life));
+    }
+
+    /// The driver's last error, unless it has clearly outlived that attempt since.
+    fn lasting_error(&self, now: Time) -> Option<String> {
+        let (error, life) = self.driver_error.clone()?;
+        let has_survived = self.driver_started.is_some_and(|at| now > at + (life * 3 / 2).min(2 * PATIENCE) + SECOND);
+        (!has_survived).then_some(error)
+    }
+}
+
+impl Servers {
+    pub(super) fn count_check(&self, env: &mut World<'_>, statement: &Statement) {
+        let mut run = self.site.run();
+        let is_after_faults = run.period != Period::Faults;
+        run.checks += 1;
+        if !run.has_phases {
+            return;
+        }
+        let checks = &mut run.proof.machines[self.id.index()];
+        checks.is_silent = false;
+        checks.has_held_again |= is_after_faults;
+        if let Some(name) = statement.always() {
+            checks.is_unprompted.get_or_insert(self.node.received == 0);
+            if *checks.held.entry(name).or_insert(env.monotonic()) + POLL < env.monotonic() {
+                checks.recurring.insert(name);
+            }
+            checks.has_recurred |= is_after_faults && checks.recurring.contains(&name);
+        }
+        drop(run);
+        self.works(env);
+    }
+
+    /// The cluster has served a request, or passed a check. The search learns how long a slow recovery has taken.
+    pub(super) fn works(&self, env: &mut World<'_>) {
+        let mut run = self.site.run();
+        let span = run.proof.restarted_at.take().map_or(0, |at| env.monotonic().saturating_sub(at));
+        if span > SLOW && run.period != Period::Faults && env.monotonic() > run.healed_at + SLOW / 2 {
+            timing(env).slow_recovery = Some((span * run.speed).div_ceil(SECOND) as u32);
+        }
+    }
+
+    /// Ends the proof, or schedules the next look at it. The last machine does that for all.
+    pub(super) fn prove(&mut self, env: &mut World<'_>) {
+        let waited = self.now(env) - self.since[0].expect("the faults have ended");
+        let keys = &self.site.cluster.keys;
+        let is_open = match () {
+            () if keys.is_test => self.prove_test(env),
+            () if keys.templates.is_some() => !self.site.run().composer.is_done(),
+            () => self.prove_checks(env, waited),
+        };
+        if is_open {
+            let pause = POLL.max(waited / 8 / self.site.run().speed);
+            extend_heal_phase(env, pause);
+            self.schedule(env, Chore::Prove, pause);
+        } else {
+            self.stop_driver(env);
+            self.site.run().proof.is_open = false;
+        }
+    }
+
+    /// Returns whether the run has to go on.
+    fn prove_checks(&mut self, env: &mut World<'_>, waited: Time) -> bool {
+        let (cluster, now) = (self.site.cluster, self.now(env));
+        let Some(debt) = self.debt(env, waited).filter(|_| self.site.owes_service()) else { return false };
+        let timer = timing(env).timers.range(..=TIMER_MAX).next_back().filter(|_| cluster.keys.recovery.is_none());
+        let limit = cluster.recovery() + timer.map_or(0, |seconds| Time::from(*seconds) * SECOND);
+        if waited < limit {
+            // A driver need not have timeouts, so one that may wait for a lost connection is replaced.
+            let is_stale = self.site.run().proof.driver_started.is_some_and(|at| at <= now - waited);
+            if is_stale && waited > limit / 2 {
+                self.stop_driver(env);
+                self.schedule(env, Chore::Drive, 0);
+            }
+            return true;
+        }
+        let (name, waited) = (|id| cluster.roster.name(id), time(waited));
+        let (rule, seen) = match debt {
+            // Without a fault, the run is only vacuous.
+            Debt::FirstCheck if faults_so_far(env) == 0 => return false,
+            Debt::FirstCheck => ("no check held after the faults", "no process had stated a check".into()),
+            Debt::CheckAfterRestart(id) => {
+                ("no check held after the last restart", format!("{} had stated no check since its restart", name(id)))
+            }
+            Debt::CheckAfterFaults(id) => {
+                ("no check held after the faults", format!("{} had not resumed the checks that it repeats", name(id)))
+            }
+            Debt::WorkingDriver(error) => (
+                rule_of(&format!("the driver still fails after the faults: {error}")),
+                "the driver still failed".into(),
+            ),
+        };
+        let ending = self.site.run().last_ending.clone().map(|it| format!("; {it}")).unwrap_or_default();
+        self.note_waits();
+        let expected = "checks that hold again within the time `recovery`".into();
+        env.violate((liveness::NAME, rule), expected, format!("{waited} after the faults, {seen}{ending}"));
+        false
+    }
+
+    fn debt(&self, env: &World<'_>, waited: Time) -> Option<Debt> {
+        let (cluster, now) = (self.site.cluster, self.now(env));
+        let (run, keys) = (self.site.run(), &cluster.keys);
+        let machine = |id: u8| &run.proof.machines[usize::from(id)];
+        // Only a machine that would still be checking without any fault owes further checks.
+        let is_endless = |id: u8| {
+            let span = || 20 * SECOND + 6 * SECOND * Time::from(pace::speed(cluster, true));
+            let until = || rehearsal::checks_until(cluster, span())[usize::from(id)];
+            waited < PATIENCE.min(cluster.recovery()) || until() > run.healed_at * run.speed
+        };
+        let must_work = !keys.driver_may_fail && (keys.expected_errors.is_some() || keys.final_check.is_none());
+        if let Some(error) = run.proof.lasting_error(now).filter(|_| must_work) {
+            return Some(Debt::WorkingDriver(error));
+        }
+        if keys.driver.is_some() && machine(run.nodes).is_unprompted.is_some() {
+            let Checks { recurring, has_held_again, has_recurred, .. } = machine(run.nodes);
+            let has_paid = *if recurring.is_empty() { has_held_again } else { has_recurred };
+            return (!has_paid && is_endless(run.nodes)).then_some(Debt::CheckAfterFaults(run.nodes));
+        }
+        if run.checks == 0 && keys.final_check.is_none() && rehearsal::of(cluster, true).ok()?.first_check.is_some() {
+            return Some(Debt::FirstCheck);
+        }
+        let is_driven = run.traffic.messages > 0;
+        if is_driven && keys.final_check.is_some() {
+            return None;
+        }
+        (0..run.nodes).filter(|id| !run.damage.is_damaged(ReplicaId(*id))).find_map(|id| {
+            let checks = machine(id);
+            if checks.is_unprompted? && checks.is_silent && !is_driven {
+                return Some(Debt::CheckAfterRestart(id));
+            }
+            let is_idle = if checks.recurring.is_empty() { checks.is_silent } else { !checks.has_recurred };
+            // If only some nodes of a role check, such as the leader, another one may have taken over.
+            let peers =
+                || (0..run.nodes).filter(|it| cluster.role(*it, run.nodes).name == cluster.role(id, run.nodes).name);
+            let is_replaced = || peers().any(|it| machine(it).has_held_again) && !peers().all(is_endless);
+            (is_idle && is_endless(id) && !is_replaced()).then_some(Debt::CheckAfterFaults(id))
+        })
+    }
+
+    /// Records the end of a server after the faults, which explains a missing check.
+    pub(super) fn note_ending(&self, env: &World<'_>, ended: &Ended) {
+        let error = ended.printed.error(self.now(env)).map(|it| format!(": {it}")).unwrap_or_default();
+        let name = self.site.cluster.roster.name(self.id.0);
+        self.site.run().last_ending = self.since[0].map(|_| format!("{name} last ended with {}{error}", ended.how));
+    }
+
+    /// Records what the processes of this machine wait for, unless it has done so.
+    pub(super) fn note_waits(&self) {
+        let waits = &mut self.site.run().waits;
+        if waits.iter().all(|(id, _)| *id != self.id.0) {
+            waits.extend(self.node.waiting().into_iter().map(|it| (self.id.0, it)));
+        }
+    }
+}

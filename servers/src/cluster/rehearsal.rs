@@ -1,0 +1,159 @@
+//! Runs without faults, outside of the world. They show where the set-up of a test, a driver or a program ends, and when
+//! it does its work. Each is made once in a process, and does not depend on a seed.
+
+use std::sync::OnceLock;
+
+use sim::Time;
+use sim::base::ids::REPLICAS_MAX;
+use sim::base::time::SECOND;
+use sim::base::words::time;
+
+use super::file::Cluster;
+use super::node::{Event, Purpose};
+use super::setup::{RETRY, Setup, SetupEnd};
+use super::shared::Shared;
+
+/// The longest time that a test may take without faults.
+const TEST_MAX: Time = 600 * SECOND;
+/// A driver without an SDK that has sent requests for so long will not report the end of its set-up.
+const DRIVING_MAX: Time = 5 * SECOND;
+/// The most moments for which a program without an end is watched. That is as much work as a few runs.
+const STEPS_MAX: u64 = 10_000;
+
+/// Those that a process has made.
+#[derive(Debug, Default)]
+pub(crate) struct Rehearsals {
+    /// Without and with phases.
+    first: [OnceLock<Result<Rehearsal, String>>; 2],
+    is_repeatable: OnceLock<bool>,
+    last_checks: OnceLock<[Time; REPLICAS_MAX]>,
+}
+
+/// Its times count from the end of the set-up.
+#[derive(Debug, Default)]
+pub(super) struct Rehearsal {
+    pub setup_end: SetupEnd,
+    /// How long the servers took to start.
+    pub startup: Time,
+    /// How long the test took.
+    pub duration: Time,
+    /// When the driver's machine sent requests, each with the number of those so far.
+    pub traffic: Vec<(Time, u64)>,
+    pub first_check: Option<Time>,
+}
+
+/// # Errors
+/// What is wrong with the set-up or the test.
+pub(super) fn of(cluster: &'static Cluster, has_phases: bool) -> Result<&'static Rehearsal, String> {
+    let first = &cluster.rehearsals.first[usize::from(has_phases)];
+    first.get_or_init(|| rehearse(cluster, has_phases.then(SetupEnd::default))).as_ref().map_err(Clone::clone)
+}
+
+fn set_up(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Setup, String> {
+    let (shared, nodes) = (Shared::new(cluster), cluster.usual_nodes());
+    shared.setup_end.set(end);
+    let mut setup = Setup::run(&shared, nodes, nodes + u8::from(cluster.keys.has_driver()), false)?;
+    setup.start_driver()?;
+    Ok(setup)
+}
+
+fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsal, String> {
+    let mut setup = set_up(cluster, end)?;
+    let begin = setup.stage.now;
+    let mut ended = begin;
+    let mut has_passed = false;
+    if cluster.keys.is_test {
+        has_passed = finish_test(&mut setup)?;
+        ended = setup.stage.now;
+    }
+    // A test may have failed because a server was not ready.
+    if !has_passed && end.is_some() {
+        let is_patient = cluster.keys.startup.is_some();
+        drive(&mut setup, begin + cluster.startup(), |Setup { seen, stage, .. }| {
+            let has_worked = seen.first_check.is_some()
+                || seen.traffic.first().is_some_and(|(at, _)| stage.now > at + DRIVING_MAX) && !cluster.keys.is_test;
+            let is_complete = seen.driver_complete.or(seen.server_complete).is_some();
+            let has_begun = has_worked || cluster.keys.templates.is_some() || seen.has_traffic_after_setup();
+            is_complete && has_begun || has_worked && !seen.has_sdk && !is_patient
+        });
+    }
+    let seen = setup.seen;
+    let of_server = end.is_some_and(|end| end.of_server);
+    if end.is_some() && !of_server && seen.server_complete > Some(begin) {
+        let startup = begin;
+        return Ok(Rehearsal { startup, ..rehearse(cluster, Some(SetupEnd { of_server: true, of_driver: false }))? });
+    }
+    // A test that says so after its last request would never meet a fault.
+    let complete = seen.driver_complete.filter(|_| seen.traffic.is_empty() || seen.has_traffic_after_setup());
+    let origin = complete.unwrap_or(begin);
+    Ok(Rehearsal {
+        setup_end: SetupEnd { of_server, of_driver: complete.is_some() },
+        startup: begin,
+        duration: ended.saturating_sub(origin),
+        traffic: seen.traffic.iter().filter_map(|(at, sent)| Some((at.checked_sub(origin)?, *sent))).collect(),
+        first_check: seen.first_check.map(|at| at.saturating_sub(origin)),
+    })
+}
+
+/// Returns whether the test has passed. Its failure shows in the runs, too, where it is a finding.
+fn finish_test(setup: &mut Setup) -> Result<bool, String> {
+    let limit = setup.stage.now + TEST_MAX;
+    while setup.stage.now < limit {
+        let Ok(events) = setup.step(limit) else { return Ok(false) };
+        for (_, event) in events {
+            if let Event::CommandEnded(Purpose::Test, ended) = event {
+                return Ok(ended.has_succeeded());
+            }
+        }
+    }
+    Err(format!(
+        "without any fault, the test has not ended after {}{}\nhint: a command that never ends is a `driver`",
+        time(TEST_MAX),
+        setup.diagnosis()
+    ))
+}
+
+/// Runs the cluster until the limit or the condition, and restarts its driver. A failure shows in the runs, too.
+fn drive(setup: &mut Setup, limit: Time, is_done: impl Fn(&Setup) -> bool) {
+    let mut restart = None;
+    for _ in 0..STEPS_MAX {
+        let now = setup.stage.now;
+        if now >= limit
+            || is_done(setup)
+            || restart.take_if(|due| *due <= now).is_some() && setup.start_driver().is_err()
+        {
+            return;
+        }
+        let Ok(events) = setup.step(restart.unwrap_or(limit)) else { return };
+        if events.iter().any(|(_, event)| matches!(event, Event::CommandEnded(Purpose::Driver, _))) {
+            restart = Some(setup.stage.now + RETRY.max(now / 4));
+        }
+    }
+}
+
+fn set_up_again(cluster: &'static Cluster) -> Result<Setup, String> {
+    set_up(cluster, Some(SetupEnd { of_driver: false, ..of(cluster, true)?.setup_end }))
+}
+
+/// Whether the test passes a second time on the same cluster.
+pub(super) fn is_repeatable(cluster: &'static Cluster) -> bool {
+    let twice = || {
+        let mut setup = set_up_again(cluster)?;
+        finish_test(&mut setup)?;
+        setup.start_driver()?;
+        finish_test(&mut setup)
+    };
+    *cluster.rehearsals.is_repeatable.get_or_init(|| twice() == Ok(true))
+}
+
+/// For each machine, until when it is known to keep stating checks. That is 0 if it has run out of work within `span`,
+/// which has to be the same in each call.
+pub(super) fn checks_until(cluster: &'static Cluster, span: Time) -> [Time; REPLICAS_MAX] {
+    *cluster.rehearsals.last_checks.get_or_init(|| {
+        let Ok(mut setup) = set_up_again(cluster) else { return Default::default() };
+        let begin = setup.stage.now;
+        drive(&mut setup, begin + span, |_| false);
+        let late = (setup.stage.now - begin) * 2 / 3;
+        setup.seen.last_checks.map(|at| Some(at.saturating_sub(begin)).filter(|at| *at > late).unwrap_or(0))
+    })
+}

@@ -1,0 +1,187 @@
+//! The command `test`. It runs to its end, and fails by its exit code. If faults explain all of its errors, it has to
+//! pass when it runs again after them.
+
+use sim::__private::faults_so_far;
+use sim::base::time::SECOND;
+use sim::base::words::time;
+use sim::world::deployment::Deployment;
+use sim::{Invariant, Time};
+
+use super::invariants::{TestPasses, report_test_pass, rule_of};
+use super::node::{Ended, Exit, Purpose};
+use super::rehearsal;
+use super::replica::{Chore, Servers, World};
+use crate::kernel::Ending;
+
+const HANGS: &str = "the test does not end";
+
+/// The test of a run. Both spans are in the world's time.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Test {
+    pub start: Time,
+    /// How long it may go on after the faults.
+    pub allowance: Time,
+    pub state: TestState,
+    /// When it first ran again, on its machine's clock.
+    pub repeated_since: Option<Time>,
+    /// Whether an attempt has failed, and so may not have cleaned up.
+    pub has_left_state: bool,
+    pub has_passed: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum TestState {
+    #[default]
+    Running,
+    /// It has passed, when the servers had been restarted so often.
+    Passed(u64),
+    /// It has to run again after the faults.
+    Excused,
+    Judged,
+}
+
+impl Servers {
+    /// The faults have ended, so a test that still runs gets its deadline.
+    pub(super) fn limit_test(&mut self, env: &World<'_>) {
+        let test = self.site.run().test.filter(|test| test.state == TestState::Running);
+        if let Some(test) = test.filter(|_| self.is_of_driver()) {
+            let now = self.now(env);
+            self.agenda.entry(Chore::Drive).and_modify(|due| *due = now);
+            self.schedule(env, Chore::AbortTest, test.allowance);
+        }
+    }
+
+    /// After the faults, runs the test again if that is needed. Returns whether its verdict is still open.
+    pub(super) fn prove_test(&mut self, env: &World<'_>) -> bool {
+        let (site, now) = (self.site.clone(), self.now(env));
+        let keys = &site.cluster.keys;
+        let run = &mut *site.run();
+        let Some(test) = &mut run.test else { return false };
+        let is_needed = match test.state {
+            TestState::Excused => true,
+            // Only a file with `expected_errors` says that its test can run twice.
+            TestState::Passed(restarts) => {
+                restarts < run.proof.restarts && keys.expected_errors.is_some() && keys.final_check.is_none()
+            }
+            TestState::Running | TestState::Judged => false,
+        };
+        if is_needed {
+            let start = now + site.cluster.calm().max(SECOND).max(now - *test.repeated_since.get_or_insert(now));
+            test.state = TestState::Running;
+            self.agenda.insert(Chore::Drive, start);
+            self.agenda.insert(Chore::AbortTest, start + test.allowance * run.speed);
+        }
+        test.state == TestState::Running
+    }
+
+    pub(super) fn abort_test(&mut self, env: &mut World<'_>) {
+        self.note_waits();
+        self.node.abort(Purpose::Test).inspect(|ended| self.test_ended(env, ended));
+    }
+
+    pub(super) fn test_ended(&mut self, env: &mut World<'_>, ended: &Ended) {
+        let Some(mut test) = self.site.run().test.filter(|test| test.state == TestState::Running) else { return };
+        self.agenda.remove(&Chore::AbortTest);
+        self.print(env, &format!("test: ended with {}", ended.how));
+        self.follow_traffic(env);
+        test.state = if ended.has_succeeded() {
+            test.has_passed = true;
+            self.test_passed(env, test)
+        } else if let Some(since) = test.repeated_since {
+            self.repetition_failed(env, ended, (&mut test, since))
+        } else {
+            test.has_left_state = true;
+            self.test_failed(env, ended, test)
+        };
+        self.site.run().test = Some(test);
+        self.open_window(env);
+    }
+
+    fn test_passed(&self, env: &mut World<'_>, test: Test) -> TestState {
+        report_test_pass(env);
+        self.site.run().checks += 1;
+        if test.repeated_since.is_some() {
+            self.remark("the test ran again after the faults, and passed");
+            return TestState::Judged;
+        }
+        self.remark(&format!("the test passed{}", self.exposure(env)));
+        TestState::Passed(self.site.run().proof.restarts)
+    }
+
+    /// Whether faults have met the traffic so far, as the end of a sentence.
+    pub(super) fn exposure(&self, env: &World<'_>) -> &'static str {
+        match faults_so_far(env) {
+            0 => " before any fault",
+            _ if self.site.run().traffic.has_met_fault => " under faults",
+            _ => ", but no fault met its traffic",
+        }
+    }
+
+    /// The error of a failed attempt, if faults explain it.
+    fn excuse(&self, ended: &Ended, now: Time) -> Option<String> {
+        if ended.how == Exit::Stopped {
+            return self.site.cluster.keys.expected_errors.as_ref()?.has(HANGS).then(|| HANGS.into());
+        }
+        self.unexpected(ended, now).is_none().then(|| ended.error_in_words(now))
+    }
+
+    fn test_failed(&self, env: &mut World<'_>, ended: &Ended, test: Test) -> TestState {
+        let now = self.now(env);
+        let excuse = self.excuse(ended, now).filter(|_| self.site.run().has_phases);
+        // A shell exits with these codes if it cannot start a program.
+        let cannot_start = matches!(ended.how, Exit::Own(Ending::Exited(126 | 127)))
+            || self.site.cluster.path_hint(ended.command).is_some() && ended.failed_assertion().is_none();
+        if self.site.is_trial && (cannot_start || excuse.is_some()) {
+            env.cut_off(self.failure("without any fault, the test", ended));
+        } else if let Some(error) = excuse {
+            let subject = if ended.failures(now)[0].is_of_fixture { "a fixture" } else { "the test" };
+            self.remark(&format!("{subject} failed with an expected error: {error}"));
+            self.site.run().waits.clear();
+            return TestState::Excused;
+        } else if ended.how == Exit::Stopped {
+            self.report_hang(env, test);
+        } else {
+            self.report_failure(env, (TestPasses::NAME, "exit code 0"), "the test", ended);
+        }
+        TestState::Judged
+    }
+
+    fn repetition_failed(&self, env: &mut World<'_>, ended: &Ended, (test, since): (&mut Test, Time)) -> TestState {
+        let now = self.now(env);
+        let excuse = self.excuse(ended, now);
+        if !self.site.owes_service() {
+            return TestState::Judged;
+        } else if ended.how == Exit::Stopped {
+            self.report_hang(env, *test);
+            return TestState::Judged;
+        }
+        let is_recovering = excuse.is_some() && now < since + self.site.cluster.recovery();
+        // This attempt has cleaned up what the interrupted one has left.
+        if std::mem::replace(&mut test.has_left_state, is_recovering) && excuse.is_none() || is_recovering {
+            return TestState::Excused;
+        }
+        let is_repeatable = rehearsal::is_repeatable(self.site.cluster);
+        if !is_repeatable && test.has_passed {
+            self.remark("nothing checked the last restart, since the test cannot run twice");
+        } else if !is_repeatable {
+            let advice = "\nhint: after an expected error, the test runs again; let it begin with data of its own";
+            env.cut_off(self.failure("even without faults, the test cannot run twice: it", ended) + advice);
+        } else if let Some(error) = excuse {
+            let seen = format!("{} after the faults, it still failed with `{error}`", time(now - since));
+            let rule = rule_of(&format!("the test still fails after the faults: {error}"));
+            env.violate((TestPasses::NAME, rule), "a test that passes once the faults have ended".into(), seen);
+        } else {
+            self.report_failure(env, (TestPasses::NAME, "exit code 0"), "the test after the faults", ended);
+        }
+        TestState::Judged
+    }
+
+    fn report_hang(&self, env: &mut World<'_>, test: Test) {
+        if self.site.owes_service() {
+            let seen = format!("it still ran {} after the faults", time(test.allowance * self.site.run().speed));
+            env.violate((TestPasses::NAME, HANGS), "a test that ends".into(), seen);
+        } else {
+            env.cut_off("the test does not end, and a majority of the nodes has damaged files".into());
+        }
+    }
+}

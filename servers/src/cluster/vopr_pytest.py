@@ -1,0 +1,45 @@
+"""Tells vopr when the fixtures of the first test are set up, and which tests fail. `-p no:vopr` switches it off."""
+
+from __future__ import annotations
+
+import json
+import os
+from typing import Any
+
+# pytest loads its plugins before it captures the standard error.
+OUTPUT = os.dup(2)
+CAUSES_MAX = 8
+has_begun = False
+
+
+def say(line: str) -> None:
+    os.write(OUTPUT, f"\nvopr {line}\n".encode())
+
+
+def in_words(error: BaseException) -> str:
+    module, name = type(error).__module__, type(error).__qualname__
+    name = name if module == "builtins" else f"{module}.{name}"
+    try:
+        message = str(error).strip().partition("\n")[0]
+    except Exception:
+        message = ""
+    return f"{name}: {message:.300}" if message else name
+
+
+def pytest_runtest_logreport(report: Any) -> None:
+    global has_begun
+    if report.when == "setup" and report.passed and not has_begun:
+        has_begun = True
+        say("setup_complete")
+
+
+def pytest_exception_interact(node: Any, call: Any) -> None:
+    errors: list[str] = []
+    error = call.excinfo.value
+    while error is not None and len(errors) < CAUSES_MAX:
+        errors.insert(0, in_words(error))
+        error = error.__cause__ or error.__context__
+    frames = {entry.name for entry in call.excinfo.traceback}
+    is_of_fixture = call.when in ("setup", "teardown") or bool(frames & {"setUp", "tearDown"})
+    name = node.nodeid.partition("[")[0].rpartition("/")[2]
+    say("failed " + json.dumps({"name": name, "errors": errors, "is_of_fixture": is_of_fixture}))

@@ -1,0 +1,134 @@
+//! Lays the faults over the work of a test, a driver or a program. A plan has a fixed length, so each run chooses a
+//! stretch of the traffic that the rehearsal has seen, and its plan waits for that stretch.
+
+use sim::__private::{begin_plan, faults_so_far};
+use sim::base::random::{below, prf};
+use sim::base::time::{MILLISECOND, SECOND};
+use sim::{ActionKind, Case, Time, When};
+
+use super::file::Cluster;
+use super::rehearsal::Rehearsal;
+use super::replica::{Chore, Servers, World};
+use super::test_command::Test;
+
+/// A scenario's network and disks may be this many times as slow as those of the rehearsal.
+const SLOWDOWN_MAX: Time = 10;
+/// A silence of this length ends a stretch of traffic.
+const SILENCE: Time = SECOND;
+/// Traffic that begins so early needs no waiting.
+const AT_ONCE: Time = 50 * MILLISECOND;
+
+/// When a plan begins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Window {
+    /// After so many requests of the driver's machine.
+    pub requests: u64,
+    /// Or else after this span of the world's time.
+    pub deadline: Time,
+    /// The time of the plan then.
+    pub at: Time,
+}
+
+/// What the driver's machine has sent and received.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Traffic {
+    pub messages: u64,
+    pub has_met_fault: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Stretch {
+    begin: Time,
+    length: Time,
+    /// The number of its first request.
+    request: u64,
+}
+
+fn stretches(traffic: &[(Time, u64)], length_max: Time) -> Vec<Stretch> {
+    let mut all: Vec<Stretch> = Vec::new();
+    for &(at, request) in traffic {
+        match all.last_mut().filter(|it| at < it.begin + (it.length + SILENCE).min(length_max)) {
+            Some(last) => last.length = at - last.begin,
+            None => all.push(Stretch { begin: at, length: 0, request }),
+        }
+    }
+    all
+}
+
+/// The time of the plan at which work of this length begins, so that the first timed fault hits it.
+pub(super) fn lead_in(case: &Case, span: Time) -> Time {
+    let span = span.max(1);
+    let faults = case.actions.iter().filter(|it| !matches!(it.what, ActionKind::Branch { .. } | ActionKind::Heal));
+    let times = faults.filter_map(|action| if let When::At(at) = action.when { Some(at) } else { None });
+    let first = times.min().filter(|first| (span..case.config.heal_at).contains(first));
+    first.map_or(0, |first| first - 1 - below(prf(case.seed, 0, 0, 1), span))
+}
+
+/// The test of a run, and the window if the plan has to wait.
+pub(super) fn plan(
+    cluster: &Cluster,
+    case: &Case,
+    rehearsal: &Rehearsal,
+    (speed, has_phases): (Time, bool),
+) -> (Option<Test>, Option<Window>) {
+    let length = case.config.heal_at * speed;
+    let all = stretches(if has_phases { &rehearsal.traffic } else { &[] }, length);
+    let choice = prf(case.seed, 0, 0, 2);
+    let window = |stretch: &Stretch, at| Window {
+        requests: stretch.request,
+        deadline: SLOWDOWN_MAX * stretch.begin + SECOND,
+        at,
+    };
+    if !cluster.keys.is_test {
+        // The work of a program may precede its first check, or begin with it.
+        let late = rehearsal.first_check.filter(|at| *at > length && choice.is_multiple_of(2));
+        let of_check = late.map(|at| Window { requests: u64::MAX, deadline: at / speed, at: 0 });
+        return (None, of_check.or(all.first().filter(|it| it.begin > length / 8).map(|it| window(it, 0))));
+    }
+    let allowance = cluster.recovery() / speed + SLOWDOWN_MAX * rehearsal.duration;
+    let chosen = all.get(below(choice, all.len().max(1) as u64) as usize);
+    let start = lead_in(case, chosen.map_or(rehearsal.duration, |it| it.length) / speed);
+    let window = chosen.filter(|it| it.begin > AT_ONCE || rehearsal.setup_end.of_driver).map(|it| window(it, start));
+    (Some(Test { start: if window.is_some() { 0 } else { start }, allowance, ..Test::default() }), window)
+}
+
+impl Servers {
+    pub(super) fn is_of_driver(&self) -> bool {
+        self.id.0 == self.node.place.nodes
+    }
+
+    /// Takes in what the driver's machine has sent and received in this event.
+    pub(super) fn follow_traffic(&mut self, env: &mut World<'_>) {
+        if !self.is_of_driver() {
+            return;
+        }
+        let mut run = self.site.run();
+        let messages = self.node.sent + self.node.received;
+        run.traffic.has_met_fault |= messages > run.traffic.messages && faults_so_far(env) > 0;
+        run.traffic.messages = messages;
+        let is_due = run.window.is_some_and(|window| self.node.sent >= window.requests);
+        drop(run);
+        if is_due {
+            self.open_window(env);
+        }
+    }
+
+    /// Begins the plan, if it still waits.
+    pub(super) fn open_window(&mut self, env: &mut World<'_>) {
+        let Some(window) = self.site.run().window.take() else { return };
+        self.agenda.remove(&Chore::OpenWindow);
+        begin_plan(env, window.at);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stretch_ends_at_a_silence_or_with_the_length_of_the_plan() {
+        let traffic: Vec<_> = [0, 1, 60, 61, 62, 63, 64].map(|it| it * SECOND / 2).into_iter().zip(1..).collect();
+        let all: Vec<_> = stretches(&traffic, 3 * SECOND / 2).iter().map(|it| (it.request, it.length)).collect();
+        assert_eq!(all, [(1, SECOND / 2), (3, SECOND), (6, SECOND / 2)]);
+    }
+}

@@ -1,0 +1,48 @@
+//! What the processes of a machine wait for, in brief, for the report of a hang.
+
+use std::collections::BTreeSet;
+use std::net::SocketAddrV4;
+
+use crate::kernel::{Id, Kind, Machine, Wait, name_of};
+use crate::model::tcp::Phase;
+
+/// A process that waits.
+#[derive(Clone, Debug)]
+pub(crate) struct Waiting {
+    pub program: String,
+    /// The calls of its threads; empty if all of them compute.
+    pub calls: BTreeSet<String>,
+    /// Its open TCP connections.
+    pub connections: Vec<Link>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Link {
+    pub local: SocketAddrV4,
+    pub peer: SocketAddrV4,
+    /// Whether this end has connected, and not accepted.
+    pub is_outgoing: bool,
+}
+
+impl Machine {
+    /// The processes of these commands.
+    pub(crate) fn waiting(&self, commands: &[Id]) -> Vec<Waiting> {
+        let link = |kind: &Kind| {
+            let Kind::Socket(socket) = kind else { return None };
+            let end = socket.end?;
+            let it = self.network.connection(end);
+            (it.phase == Phase::Open).then_some(Link { local: it.local, peer: it.peer, is_outgoing: end.1 })
+        };
+        let waiting = |process: Id| {
+            let task = &self.tasks[&process];
+            let threads = self.threads.values().filter(|it| it.process == process);
+            let in_calls = threads.filter(|it| !matches!(it.wait, Wait::Yielded | Wait::Resume));
+            Waiting {
+                program: task.program_name(),
+                calls: in_calls.map(|it| format!("`{}`", name_of(it.call.number))).collect(),
+                connections: task.descriptors.values().filter_map(|(open, _)| link(&self.opens[open].kind)).collect(),
+            }
+        };
+        self.processes_of(commands).into_iter().map(waiting).collect()
+    }
+}
