@@ -196,7 +196,16 @@ impl Scenario {
         let fitted = |action: &Action| match action.what {
             _ if spelled_out.contains(&Some(*action)) => Some(*action),
             ActionKind::Crash { target, .. } if kills && AtSite::of(&action.when).is_none() => {
-                layout.fit(Action { what: ActionKind::Kill { target }, ..*action }, nodes)
+                let (when, target) = match action.when {
+                    // A short test has too few packets for either kill of the script, so the later one gets a time.
+                    When::After { watch: Trigger::Delivered(MessageKind::Request), count: count @ 30.., .. }
+                        if !layout.has_clients() =>
+                    {
+                        (When::At(u64::from(count) * neutral::REQUEST_EVERY), Target::Replica(ReplicaId(count)))
+                    }
+                    when => (when, target),
+                };
+                layout.fit(Action { when, what: ActionKind::Kill { target } }, nodes)
             }
             _ => layout.fit(*action, nodes),
         };

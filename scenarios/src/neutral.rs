@@ -27,6 +27,8 @@ const DISK_DAMAGE: &str = "disk_damage";
 /// Each script has at most this many variants. The first draw of a seed selects one.
 const VARIANTS: u64 = 60;
 const CLIENTS: u16 = 4;
+/// About how often some client sends a request.
+pub(crate) const REQUEST_EVERY: Time = ms(40);
 const SERVED: Mark = Mark::Committed(5);
 
 /// The scenarios and variants with which a campaign begins. Most published failures of real servers need only one of them.
@@ -273,7 +275,7 @@ fn kill(setup: &mut Setup<'_>) -> Vec<Action> {
         1 => vec![at(begin, ActionKind::Crash { target: Target::Primary, down: downtime(setup) })],
         _ => {
             let crash = ActionKind::Crash { target: Target::Subject, down: downtime(setup) };
-            vec![after(Trigger::Delivered(MessageKind::Request), begin / ms(40), setup.span(0, 2), crash)]
+            vec![after(Trigger::Delivered(MessageKind::Request), begin / REQUEST_EVERY, setup.span(0, 2), crash)]
         }
     })
 }

@@ -164,10 +164,10 @@ fn a_hang_names_the_call_and_the_connection_of_each_process() {
     let keys = "node = 'PYTHON a serve'\ntest = 'PYTHON a'\nfiles.a = '''import socket, sys, time
 if sys.argv[1:]:
     peer = socket.create_server(('', 7000)).accept()[0]
-    time.sleep(1), peer.close(), time.sleep(9999)
+    time.sleep(1), peer.send(b'.'), time.sleep(9999)
 socket.create_connection(('10.0.0.1', 7000)).recv(1)'''";
     let words = "waits in `recvfrom`, connected to n0:7000 (no process has the other end)";
-    let text = shows(keys, "--scenario power_loss -n 1", 1, words);
+    let text = shows(keys, "--scenario power_loss -n 1 --format json", 1, words);
     assert!(text.contains("waits in `accept4`"), "{text}");
 }
 

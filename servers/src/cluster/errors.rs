@@ -90,9 +90,9 @@ impl Servers {
             failure.as_ref().is_some_and(|it| it.assertion().is_none() && it.is(is_of_input_or_output));
         let hint = if may_be_expected { ", unless the error is listed under `expected_errors`" } else { "" };
         let expected = format!("{expected}{hint}");
-        match (failure.filter(|it| !it.name.is_empty()), ended.failed_assertion()) {
+        match (failure.filter(|it| ended.assertions.failures.of_tests().contains(it)), ended.failed_assertion()) {
             (Some(failure), _) => {
-                let (name, error) = (&failure.name, failure.error());
+                let (name, error) = (if failure.name.is_empty() { "a script" } else { &failure.name }, failure.error());
                 let rule = format!("`{}` failed with {}", rule_of(name), rule_of(error).trim_end());
                 let seen = format!("in {subject}, `{name}` failed with `{error}`");
                 env.violate((invariant, Name::new(&rule).as_str()), expected, seen);

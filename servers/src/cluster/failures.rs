@@ -23,8 +23,10 @@ static HEADING: LazyLock<Regex> = LazyLock::new(|| {
         // Go and Rust
         r"^\s*--- FAIL: (\S+)",
         r"^---- (\S+) stdout ----$",
-        // TAP, Jest and Minitest
+        // TAP, Perl, Jest and Minitest
         r"^\s*not ok \d+ (?:- )?([^#]+)$",
+        r"^\s*not ok (\d+)$",
+        r"^\s*#   Failed test (?:'(.+)'|(at .+)\.)$",
         r"^  ● (.+ › .+|[^C].*)$",
         r"^([\w:]+#test_.+?)(?: \[.*\])?:$",
         // Mocha, RSpec, JUnit and PHPUnit
@@ -38,9 +40,21 @@ static ERROR: LazyLock<Regex> = LazyLock::new(|| {
         r"^(?:E  |Caused by:)?\s*(?:Uncaught )?((?:[\w.:$]*(?:Error|Exception|Failure)|Errno::\w+)(?: \[\w+\])?: .+)$",
         r"^E\s+(assert .+|[\w.]*(?:Error|Exception))$",
         r"^\s+\w+_test\.go:\d+: (.+)$",
-        r#"^\s+error: ['"](.+)['"]$"#,
+        r#"^\s+(?:error|message): ['"](.+)['"],?$"#,
+        r"^\s*#\s+((?:got|died): .+)$",
+        r"^(panic: .+)$",
+        r"^  (Difference|Value is .+?)(?: \(.*\))?:$",
     ])
 });
+
+/// The names and the frames of fixtures.
+static FIXTURE: LazyLock<Regex> = LazyLock::new(|| {
+    any_of(&[r#"\b(?:before|after)(?: ?[eE]ach| all)?(?:\.always)?"? hook"#, r", in (?:setUp|tearDown)\w*$"])
+});
+/// AVA lists its failed tests so, and later heads each report with the bare name.
+const LISTED: &str = "  ✘ [fail]: ";
+/// The lines that follow the error of which a test in Perl has died.
+const DIED: [&str; 3] = ["# Tests were run but", "# Looks like your test exited", "No subtests run"];
 
 fn any_of(patterns: &[&str]) -> Regex {
     Regex::new(&patterns.join("|")).expect("the patterns are valid")
@@ -61,6 +75,9 @@ pub(super) struct Failure {
     /// The first line of its report, which stands for an error that was not recognized.
     #[serde(skip)]
     first_line: String,
+    /// Whether its report is still to come.
+    #[serde(skip)]
+    is_listed: bool,
 }
 
 impl Failure {
@@ -104,6 +121,8 @@ pub(super) struct Failures {
     /// Whether Python has said that the next exception follows from the last one.
     is_chained: bool,
     next: Next,
+    /// The last line that is not one of TAP or of its harness.
+    last_message: Option<String>,
 }
 
 impl Failures {
@@ -124,13 +143,33 @@ impl Failures {
         }
         let line = line[..line.floor_char_boundary(LINE_MAX)].trim_end();
         let text = line.trim_start();
+        if self.next == Next::Traceback && self.is_in_report && FIXTURE.is_match(line) {
+            self.printed.last_mut().into_iter().for_each(|it| it.is_of_fixture = true);
+        }
         if text.is_empty() || !self.stated.is_empty() || self.next == Next::Traceback && text != line {
             return;
         }
         if std::mem::take(&mut self.next) != Next::Anything {
             return self.add_error(text);
         }
-        if text.starts_with("Traceback (most recent call last)") {
+        if DIED.iter().any(|it| text.starts_with(it)) {
+            self.is_in_report = false;
+            return self.last_message.take().into_iter().for_each(|it| add(&mut self.printed, Failure::of(it)));
+        } else if text == line
+            && !["#", "ok ", "not ok", "Dubious"].iter().any(|it| text.starts_with(it))
+            && !text.contains(" ..")
+        {
+            self.last_message = Some(text.into());
+        }
+        let is_listed = |it: &Failure| {
+            it.is_listed && line.strip_prefix("  ").is_some_and(|name| name.len() > 2 && it.name.starts_with(name))
+        };
+        if let Some(name) = line.strip_prefix(LISTED) {
+            add(&mut self.printed, Failure { name: name.into(), is_listed: true, ..Failure::default() });
+        } else if let Some(place) = self.printed.iter().position(is_listed) {
+            self.printed.remove(place);
+            self.begin_report(text, false);
+        } else if text.starts_with("Traceback (most recent call last)") {
             self.next = Next::Traceback;
         } else if text.starts_with("During handling of the above") || text.starts_with("The above exception was") {
             self.is_chained = true;
@@ -155,6 +194,7 @@ impl Failures {
                 // Mocha has the suite in the heading, and the test below it.
                 _ if line.starts_with("       ") && last.name.len() < LINE_MAX => {
                     last.name.extend([" ", text.trim_end_matches(':')]);
+                    last.is_of_fixture |= FIXTURE.is_match(text);
                 }
                 None if text.contains(char::is_alphabetic) => last.first_line = text.into(),
                 _ => {}
@@ -163,6 +203,7 @@ impl Failures {
     }
 
     fn begin_report(&mut self, name: &str, is_of_go: bool) {
+        self.printed.pop_if(|it| it.name == name && it.error().is_empty());
         let mut errors = Vec::new();
         if is_of_go {
             // A test fails with its subtests. With `-v`, the errors precede the heading.
@@ -170,7 +211,10 @@ impl Failures {
             errors = parent.map_or_else(|| std::mem::take(&mut self.loose), |it| it.errors);
         }
         self.is_in_report = self.printed.len() < FAILURES_MAX;
-        add(&mut self.printed, Failure { name: name.into(), errors, ..Failure::default() });
+        add(
+            &mut self.printed,
+            Failure { name: name.into(), errors, is_of_fixture: FIXTURE.is_match(name), ..Failure::default() },
+        );
     }
 
     fn add_error(&mut self, error: &str) {
@@ -180,7 +224,7 @@ impl Failures {
             Some(report) if is_chained || report.errors.is_empty() => &mut report.errors,
             // It may be a second error of this test, which must not hide behind the first one.
             Some(report) => {
-                let further = Failure { name: report.name.clone(), ..Failure::of(error) };
+                let further = Failure { errors: vec![error.into()], ..report.clone() };
                 if !error.ends_with(report.error()) {
                     add(&mut self.printed, further);
                 }
@@ -224,6 +268,14 @@ mod tests {
             ("  ● s › a\n\n    expect(received).toBe(expected)", "s › a: expect(received).toBe(expected)"),
             ("  1) Failure:\nS#test_a [a.rb:3]:\nExpected: 1\n  Actual: 2", "S#test_a: Expected: 1"),
             ("1) a(S)\njava.io.IOException: reset\n\tat S.a", "a(S): java.io.IOException: reset"),
+            (
+                "  ✘ [fail]: one\n  ✘ [fail]: two Rejected\n  one\n  a.js:2\n  Difference (- a):\n  two\n    message: 'lost',",
+                "one: Difference|two: lost",
+            ),
+            (
+                "not ok 1 - a\n#   Failed test 'a'\n#     got: '1'\nlost\n# Tests were run but no plan",
+                "a: got: '1'|: lost",
+            ),
             ("ERROR: no table\nnot ok 1 - a # TODO\nOSError: b", ""),
         ] {
             let mut failures = Failures::default();

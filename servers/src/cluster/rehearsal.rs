@@ -37,7 +37,7 @@ pub(super) struct Rehearsal {
     pub startup: Time,
     /// How long the test took.
     pub duration: Time,
-    /// When the driver's machine sent requests, each with the number of those so far.
+    /// When the driver's machine sent requests and got their replies, each with the number of the request.
     pub traffic: Vec<(Time, u64)>,
     pub first_check: Option<Time>,
 }
@@ -86,11 +86,12 @@ fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsa
     // A test that says so after its last request would never meet a fault.
     let complete = seen.driver_complete.filter(|_| seen.traffic.is_empty() || seen.has_traffic_after_setup());
     let origin = complete.unwrap_or(begin);
+    let requests = seen.traffic.iter().filter(|(at, _)| *at >= origin);
     Ok(Rehearsal {
         setup_end: SetupEnd { of_server, of_driver: complete.is_some() },
         startup: begin,
         duration: ended.saturating_sub(origin),
-        traffic: seen.traffic.iter().filter_map(|(at, sent)| Some((at.checked_sub(origin)?, *sent))).collect(),
+        traffic: requests.flat_map(|&(at, sent)| [(at - origin, sent), (seen.replies[&sent] - origin, sent)]).collect(),
         first_check: seen.first_check.map(|at| at.saturating_sub(origin)),
     })
 }

@@ -2,6 +2,8 @@
 //!
 //! There are no faults yet, so whatever goes wrong is an error of the set-up, and no finding.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 use sim::Time;
 use sim::base::ids::REPLICAS_MAX;
@@ -46,6 +48,9 @@ pub(super) struct Seen {
     pub driver_complete: Option<Time>,
     /// When the driver's machine sent requests, each with the number of those so far.
     pub traffic: Vec<(Time, u64)>,
+    /// By that number, when the machine last got something before its next request.
+    pub replies: BTreeMap<u64, Time>,
+    messages: u64,
     pub first_check: Option<Time>,
     pub last_checks: [Time; REPLICAS_MAX],
 }
@@ -289,9 +294,13 @@ impl Setup {
         let (limit, mut rest) = (self.restarts.iter().map(|(due, _)| *due).fold(limit, Time::min), Vec::new());
         let events = self.stage.step(limit)?;
         let now = self.stage.now;
-        let sent = self.stage.nodes.get(usize::from(self.nodes)).map_or(0, |driver| driver.sent);
-        if sent > self.seen.traffic.last().map_or(0, |(_, before)| *before) {
-            self.seen.traffic.push((now, sent));
+        if let Some(driver) = self.stage.nodes.get(usize::from(self.nodes))
+            && std::mem::replace(&mut self.seen.messages, driver.sent + driver.received) < self.seen.messages
+        {
+            if driver.sent > self.seen.traffic.last().map_or(0, |(_, before)| *before) {
+                self.seen.traffic.push((now, driver.sent));
+            }
+            self.seen.replies.insert(driver.sent, now);
         }
         for (id, event) in events {
             match &event {

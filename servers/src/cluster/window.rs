@@ -46,8 +46,10 @@ struct Stretch {
 
 fn stretches(traffic: &[(Time, u64)], length_max: Time) -> Vec<Stretch> {
     let mut all: Vec<Stretch> = Vec::new();
+    let mut before = 0;
     for &(at, request) in traffic {
-        match all.last_mut().filter(|it| at < it.begin + (it.length + SILENCE).min(length_max)) {
+        let is_reply = std::mem::replace(&mut before, request) == request;
+        match all.last_mut().filter(|it| is_reply || at < it.begin + (it.length + SILENCE).min(length_max)) {
             Some(last) => last.length = at - last.begin,
             None => all.push(Stretch { begin: at, length: 0, request }),
         }
