@@ -59,11 +59,10 @@ unsafe extern "C" fn start(arguments: *const u64) -> ! {
             exit(failure::PROCESSOR);
         }
     }
-    // RLIMIT_CORE: a limit of one byte also stops dumps to a program. RLIMIT_DATA, of which a lower limit stays.
-    for (resource, limit) in [(4, [1_u64; 2]), (2, [8 << 30; 2])] {
-        // SAFETY: the pointer is to a live local.
-        unsafe { syscall(call::SETRLIMIT, [resource, limit.as_ptr() as u64]) };
-    }
+    // RLIMIT_CORE: a limit of one byte also stops dumps to a program.
+    let limit = [1_u64; 2];
+    // SAFETY: the pointer is to a live local.
+    unsafe { syscall(call::SETRLIMIT, [4, limit.as_ptr() as u64]) };
     set_name(NODE);
     switch::catch_signals(&raw mut STACK as u64, STACK_BYTES as u64);
     // SAFETY: PR_SET_TSC with PR_TSC_SIGSEGV has no pointers.

@@ -10,7 +10,9 @@ import select
 import signal
 import socket
 import sqlite3
+import struct
 import sys
+import termios
 import threading
 import time
 from collections.abc import Callable
@@ -436,5 +438,144 @@ def signals() -> None:
     print(caught.count(signal.SIGPIPE))
 
 
+def in_c(name: str, *arguments: Any) -> Any:
+    """The result of a function of the C library, or the name of its error."""
+    result = getattr(ctypes.CDLL(None, use_errno=True), name)(*arguments)
+    return errno.errorcode[ctypes.get_errno()] if result == -1 else result
+
+
+def message_flags() -> None:
+    for kind in "tcp", socket.SOCK_STREAM, socket.SOCK_DGRAM:
+        near, far = socket.socketpair(type=kind) if isinstance(kind, int) else pair()
+        for flag in (1 << bit for bit in range(31) if bit != 29):
+            print(kind, hex(flag))
+            show(near.send, b"ab", flag & ~socket.MSG_OOB & ~socket.MSG_MORE)
+            select.select([far], [], [], 1)
+            show(far.recv_into, bytearray(2), 2, flag)
+            show(far.recv, 9, socket.MSG_DONTWAIT)
+    near, far = pair()
+    far.setblocking(True)
+    near.send(b"a")
+    threading.Timer(0.05, near.send, [b"bc"]).start()
+    show(far.recv, 3, socket.MSG_WAITALL | socket.MSG_PEEK)
+    near.close()
+    show(far.recv, 9, socket.MSG_WAITALL | socket.MSG_PEEK)
+    show(socket.socket().recv, 1, socket.MSG_ERRQUEUE)
+
+    own = socket.socket(type=socket.SOCK_DGRAM)
+    own.bind(("127.0.0.1", 0))
+    own.connect(own.getsockname())
+    for flag in socket.MSG_OOB, socket.MSG_MORE, 0:
+        show(own.send, b"ab", flag)
+    show(own.recv, 9)
+    own.send(b"first")
+    threading.Timer(0.05, own.send, [b"second"]).start()
+    headers = (ctypes.c_long * 16)()
+    print(in_c("recvmmsg", own.fileno(), headers, 2, socket.MSG_TRUNC, None), headers[7], headers[15])
+    error_queue(socket.AF_INET, "127.0.0.1", (socket.IPPROTO_IP, 11))
+
+
+def error_queue(family: int, host: str, option: tuple[int, int]) -> None:
+    sender, deaf = (socket.socket(family, socket.SOCK_DGRAM) for _ in range(2))
+    deaf.bind((host, 0))
+    deaf.connect(deaf.getsockname())
+    sender.setsockopt(*option, 1)
+    sender.sendto(b"lost", deaf.getsockname())
+    ready(sender)
+    show(sender.recv, 9)
+    ready(sender)
+    *message, target = sender.recvmsg(3, 99, socket.MSG_ERRQUEUE)
+    print(message, target == deaf.getsockname())
+    ready(sender)
+    show(sender.recv, 9, socket.MSG_ERRQUEUE)
+
+
+def ipv6() -> None:
+    def new(host: str, only: int = 0, kind: int = socket.SOCK_STREAM) -> socket.socket:
+        made = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET, kind)
+        if only:
+            made.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
+        return made
+
+    loopbacks = ["127.0.0.1", "::1", "::ffff:127.0.0.1"]
+    bindings = [(host, 0) for host in [*loopbacks, "0.0.0.0", "::"]] + [("::", 1)]
+    for host, only in bindings:
+        first = new(host, only)
+        first.bind((host, 0))
+        print(first.getsockname()[0], first.getsockopt(socket.SOL_SOCKET, socket.SO_DOMAIN))
+        show(first.setsockopt, socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
+        for other in [*bindings, (loopbacks[2], 1), ("2001:db8::1", 0)]:
+            show(new(*other).bind, (other[0], first.getsockname()[1]))
+    for host, target in zip(loopbacks, reversed(loopbacks), strict=True):
+        server, client = new(host), new(target)
+        server.bind((host, 0))
+        server.listen()
+        client.connect((target, server.getsockname()[1]))
+        print(server.accept()[1][0], client.getsockname()[0], client.getpeername()[0])
+        show(new("::", 1).connect, (target if ":" in target else host, server.getsockname()[1]))
+        server, client = (new(it, 0, socket.SOCK_DGRAM) for it in (host, target))
+        server.bind((host, 0))
+        for option in socket.IPV6_RECVPKTINFO, socket.IPV6_RECVHOPLIMIT, socket.IPV6_RECVTCLASS:
+            show(server.setsockopt, socket.IPPROTO_IPV6, option, 1)
+        client.connect((target, server.getsockname()[1]))
+        client.send(b"a")
+        *message, source = server.recvmsg(9, 200)
+        print(message, source[0], in_c("connect", client.fileno(), bytes(28), 28), client.getsockname()[0])
+    print(sorted(str(it[4][0]) for it in socket.getaddrinfo(None, 0, type=socket.SOCK_STREAM)))
+    error_queue(socket.AF_INET6, "::1", (socket.IPPROTO_IPV6, 25))
+
+
+def orphans() -> None:
+    """A subreaper adopts a grandchild that runs and one that has ended. Its children are no subreapers."""
+    setting, reaper = ctypes.c_int(), os.getpid()
+    print(in_c("prctl", 36, 1, 0, 0, 0), in_c("prctl", 37, ctypes.byref(setting)), setting.value)
+    reader, writer = os.pipe()
+
+    def parent() -> int:
+        os.waitid(os.P_PID, child(lambda: 7), os.WEXITED | os.WNOWAIT)
+        child(lambda: len(os.read(reader, 1)) + (os.getppid() == reaper))
+        in_c("prctl", 37, ctypes.byref(setting))
+        return setting.value
+
+    print(status(child(parent)), os.wait()[1], os.write(writer, b"."), os.wait()[1])
+    show(os.wait)
+
+
+def rare() -> None:
+    orphans()
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGIO, signal.SIGALRM])
+    near, far = socket.socketpair()
+    fcntl.fcntl(near, fcntl.F_SETOWN, os.getpid())
+    for is_on in 0, 1, 0:
+        fcntl.ioctl(near, termios.FIOASYNC, struct.pack("i", is_on))
+        far.send(b".")
+        print(signal.sigtimedwait([signal.SIGIO], 0.02) is None, fcntl.fcntl(near, fcntl.F_GETOWN) == os.getpid())
+
+    timer = ctypes.c_long()
+    print(in_c("syscall", 222, time.CLOCK_THREAD_CPUTIME_ID, None, ctypes.byref(timer)))
+    print(in_c("syscall", 223, timer, 0, struct.pack("4q", 0, 0, 0, 1_000_000), None))
+    while signal.SIGALRM not in signal.sigpending():
+        pass
+
+    epolls = [select.epoll() for _ in range(7)]
+    for outer, inner in (1, 0), (2, 1), (0, 2), (3, 2), (4, 3), (5, 4):
+        show(epolls[outer].register, epolls[inner], select.EPOLLIN)
+    one, other, text = os.pipe(), os.pipe(), ctypes.create_string_buffer(b"abc", 200)
+    epolls[0].register(one[0], select.EPOLLIN)
+    print(in_c("vmsplice", one[1], struct.pack("2q", ctypes.addressof(text), 3), 1, 0), len(epolls[4].poll(0)))
+    print(in_c("tee", one[0], other[1], 2, 0), in_c("tee", *one, 2, 0), os.read(one[0], 9), os.read(other[0], 9))
+    print(in_c("tee", one[0], other[1], 2, os.SPLICE_F_NONBLOCK))
+    print(in_c("syscall", 78, os.open(".", 0), text, 200), text.raw[16:19], text.raw[23])
+    print(in_c("adjtimex", ctypes.create_string_buffer(208)) in range(6))
+    print([len(mmap.mmap(-1, 9, mmap.MAP_PRIVATE | flag)) for flag in (0x100, 0x400_0000)])
+
+    netlink = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW)
+    links = [(18, struct.pack("4i", 0, index, 0, 0)) for index in (1, 99_999)]
+    for kind, body in [*links, (26, struct.pack("2B10x2H4B", socket.AF_INET, 32, 8, 1, 127, 0, 0, 1))]:
+        netlink.send(struct.pack("i2H2i", 16 + len(body), kind, 1, 7, 0) + body)
+        print(struct.unpack_from("4x2Hi4xh", netlink.recv(9999)))
+
+
 groups = [files, tcp, udp, polling, mapped, local, timers, batches, options, waiting, processes, signals]
+groups += [message_flags, ipv6, rare]
 {group.__name__: group for group in groups}[sys.argv[1]]()

@@ -238,6 +238,51 @@ fn a_missing_facility_fails_with_enosys_and_is_named_once() {
 }
 
 #[test]
+fn flags_of_messages_and_the_error_queue_agree_with_linux() {
+    agrees_with_linux("message_flags");
+}
+
+#[test]
+fn sockets_of_ipv6_agree_with_linux() {
+    agrees_with_linux("ipv6");
+}
+
+#[test]
+fn subreapers_and_rare_calls_agree_with_linux() {
+    agrees_with_linux("rare");
+}
+
+#[test]
+fn a_terminal_multicast_and_a_long_log_line_do_not_end_the_run() {
+    let text = "import os, socket
+for call in os.openpty, lambda: socket.socket(type=socket.SOCK_DGRAM).sendto(b'', ('239.0.0.1', 9)):
+    try: call()
+    except OSError as error: print(error.errno, flush=True)
+os.write(2, b'x' * 2_000_000)";
+    let lines = script(text).unwrap();
+    assert!(lines[0].contains("for a terminal") && lines[2].contains("for multicast"));
+    assert_eq!((&*lines[1], &*lines[3], lines[4].len(), &*lines[5]), ("2", "101", 2_000_000, "exit code 0"));
+}
+
+#[test]
+fn a_search_for_files_is_no_spin_even_if_threads_hand_it_on() {
+    let source = r#"#include <semaphore.h>
+        sem_t asked, done; char path[20];
+        void *look(void *none) { for (;;) sem_wait(&asked), access(path, R_OK), sem_post(&done); }
+        int main() {
+            pthread_t other; pthread_create(&other, 0, look, 0);
+            for (int n = 0; n < 60000; n++) sprintf(path, "/vopr/%d", n % 100), sem_post(&asked), sem_wait(&done);
+        }"#;
+    assert_eq!(in_c(source, [1]), [["exit code 0"]]);
+}
+
+#[test]
+fn a_loop_that_waits_for_a_file_still_spins() {
+    let refusal = script("import os\nwhile not os.access('/vopr/a', 0): os.getppid()").unwrap_err();
+    assert!(refusal.contains("a thread spins on"), "{refusal}");
+}
+
+#[test]
 fn timers_agree_with_linux() {
     agrees_with_linux("timers");
 }

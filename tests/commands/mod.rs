@@ -44,6 +44,8 @@ mod servers_fixed;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_functions;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod servers_habits;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_leader;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_roots;

@@ -38,7 +38,8 @@ fn a_node_may_reserve_a_large_file_and_each_limit_is_named() {
         (1, "fallocate -l 1G log && echo end >> log && sync log".to_string(), 0, ""),
         // IP_FREEBIND
         (1, socket("socket().setsockopt(SOL_IP, 15, 1)"), 0, ""),
-        (1, socket("socket(AF_INET6)"), 2, "no IPv6"),
+        (1, socket("socket(AF_INET6)"), 0, ""),
+        (1, "chown daemon .".to_string(), 2, "other users only with `user = "),
         (9, "true".to_string(), 2, "between 1 and 8"),
     ] {
         let here = directory();

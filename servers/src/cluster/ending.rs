@@ -110,7 +110,8 @@ impl Printed {
             let mut before = self.lines.iter().rev().take_while(|line| !line.trim_start().starts_with("at "));
             return before.find_map(|line| exception(line)).map(|error| (Certainty::Exception, error.into()));
         }
-        let fatal = fatal(line).map(|error| (Certainty::Fatal, error));
+        let fatal =
+            fatal(line).or_else(|| crate::process::sanitizer_report(line)).map(|error| (Certainty::Fatal, error));
         fatal.or_else(|| Some((Certainty::Exception, of_main(line)?.into())))
     }
 }

@@ -183,7 +183,8 @@ impl Node {
         let endpoint =
             cluster.keys.maelstrom.then(|| Endpoint::new(place, cluster.has_topology(), shared.services.clone()));
         let mut machine = Machine::new(place.id, machines, files, seed)
-            .with(cluster.root(place).clone(), cluster.host_names(place.nodes));
+            .with(cluster.root(place).clone(), cluster.host_names(place.nodes))
+            .configured(cluster.settings(place));
         machine.function_entries().survey.clone_from(&shared.survey);
         // Numbers from before a crash are not used again.
         let counter = seed >> 40 << 24;

@@ -287,7 +287,7 @@ impl Setup {
             let hint = if ended.has_succeeded() {
                 "a server has to stay in the foreground"
             } else {
-                "check its command. A machine has no IPv6, no io_uring, and no user with privileges"
+                "check its command. A machine has no io_uring, and has other users only with `user = \"root\"`"
             };
             return Err(self.failure(&format!("n{id} does not start: it"), ended, hint));
         }

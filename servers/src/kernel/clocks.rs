@@ -24,6 +24,22 @@ pub(super) fn time_words(time: Time, unit: Time) -> [u64; 2] {
 }
 
 impl Machine {
+    /// `clock_adjtime`. The clock cannot be adjusted, and follows no time server.
+    pub(super) fn clock_state(&mut self, clock: i32, timex: Address) -> Answer {
+        let [seconds, micros] = time_words(self.read_clock(clock)?, MICROSECOND);
+        if clock != libc::CLOCK_REALTIME {
+            return Err(Errno::OPNOTSUPP.into());
+        } else if ![0, libc::ADJ_OFFSET_SS_READ].contains(&self.memory().integer(timex)?) {
+            return Err(Errno::PERM.into());
+        }
+        // Faults move the clock by any amount, so the errors are the largest that Linux reports: 16 s.
+        let (error, tolerance) = (16_000_000, 500 << 16);
+        let mut words =
+            vec![0, 0, error, error, libc::STA_UNSYNC as u64, 2, 1, tolerance, seconds, micros, TICK / MICROSECOND];
+        words.resize(size_of::<libc::timex>() / 8 - 1, 0);
+        self.report(timex + 8, &words).map(|_| libc::TIME_ERROR.into())
+    }
+
     fn read_clock(&mut self, clock: i32) -> Answer<Time> {
         // A negative number has the id of a process or of a thread, where zero stands for the caller.
         let (id, is_thread) = match clock {

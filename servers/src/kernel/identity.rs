@@ -10,7 +10,7 @@ use super::open::DESCRIPTORS_MAX;
 use super::operands::{Address, Flags};
 use super::{Answer, Id, Machine, Task};
 
-/// The id of the only user, and of its group. It has no privileges.
+/// The id of the default user, and of its group. It has no privileges.
 pub(super) const USER: u32 = 1000;
 pub(super) const PROCESSORS: u32 = 2;
 pub(super) const MEMORY_BYTES: u64 = 8 << 30;
@@ -18,8 +18,8 @@ pub(super) const MEMORY_BYTES: u64 = 8 << 30;
 pub(super) const RESIDENT_BYTES: u64 = 64 << 20;
 const UNLIMITED: u64 = u64::MAX;
 
-/// The options of `prctl` that set and get a number, with its default. Huge pages, late timers, core dumps and privileges do
-/// not exist in the model, so the numbers are only kept.
+/// The options of `prctl` that set and get a number, with its default. Huge pages, late timers and core
+/// dumps do not exist in the model, so only `PR_SET_KEEPCAPS` has an effect.
 const SETTINGS: [(i32, i32, u64); 5] = [
     (libc::PR_SET_DUMPABLE, libc::PR_GET_DUMPABLE, 1),
     (libc::PR_SET_KEEPCAPS, libc::PR_GET_KEEPCAPS, 0),
@@ -27,7 +27,6 @@ const SETTINGS: [(i32, i32, u64); 5] = [
     (libc::PR_SET_THP_DISABLE, libc::PR_GET_THP_DISABLE, 0),
     (libc::PR_SET_TIMERSLACK, libc::PR_GET_TIMERSLACK, 50_000),
 ];
-const CAP_LAST_CAP: u64 = 40;
 
 impl Task {
     /// The soft and the hard limit.
@@ -87,20 +86,6 @@ impl Machine {
         self.report(into, &[uptime, 0, 0, 0, MEMORY_BYTES, MEMORY_BYTES / 2, 0, 0, 0, 0, threads, 0, 0, 1])
     }
 
-    pub(super) fn capget(&mut self, header: Address, into: Address) -> Answer {
-        const VERSION_3: u32 = 0x2008_0522;
-        if self.memory().integer(header)? == VERSION_3 {
-            return self.report(into, &[0; 3]);
-        }
-        self.report_each(&[header], VERSION_3)?;
-        if into == 0 { Ok(0) } else { Err(Errno::INVAL.into()) }
-    }
-
-    /// A process can only change to the user or the group that it has. All bits set stand for no change.
-    pub(super) fn set_ids(ids: &[u64]) -> Answer {
-        if ids.iter().all(|id| [USER, u32::MAX].contains(&(*id as u32))) { Ok(0) } else { Err(Errno::PERM.into()) }
-    }
-
     pub(super) fn prlimit(&mut self, process: Id, resource: u32, new: Address, old: Address) -> Answer {
         if self.family_of(process)?.0 != self.thread().process {
             return Err(Errno::PERM.into());
@@ -117,7 +102,7 @@ impl Machine {
         self.report(old, &before)
     }
 
-    pub(super) fn prctl(&mut self, option: i32, argument: u64) -> Answer {
+    pub(super) fn prctl(&mut self, option: i32, argument: u64, second: u64) -> Answer {
         match option {
             libc::PR_GET_NAME => {
                 let name = self.thread().name;
@@ -137,9 +122,15 @@ impl Machine {
             _ if let Some((set, _, default)) = SETTINGS.iter().find(|(_, get, _)| *get == option) => {
                 return Ok(*self.task().settings.get(set).unwrap_or(default) as i64);
             }
-            libc::PR_CAPBSET_READ if argument <= CAP_LAST_CAP => return Ok(1),
-            libc::PR_CAPBSET_READ | libc::PR_SET_PDEATHSIG => return Err(Errno::INVAL.into()),
-            libc::PR_CAPBSET_DROP | libc::PR_SET_SECUREBITS => return Err(Errno::PERM.into()),
+            libc::PR_SET_CHILD_SUBREAPER => self.task().family.is_subreaper = argument != 0,
+            libc::PR_GET_CHILD_SUBREAPER => {
+                let is_subreaper = self.task().family.is_subreaper;
+                self.report_each(&[argument], is_subreaper.into())?;
+            }
+            libc::PR_CAPBSET_READ | libc::PR_CAPBSET_DROP => return self.control_capability(option, 0, argument),
+            libc::PR_CAP_AMBIENT => return self.control_capability(option, argument as i32, second),
+            libc::PR_SET_PDEATHSIG => return Err(Errno::INVAL.into()),
+            libc::PR_SET_SECUREBITS => return Err(Errno::PERM.into()),
             libc::PR_SET_VMA | libc::PR_SET_PTRACER | libc::PR_GET_SECCOMP | libc::PR_GET_SECUREBITS => {}
             _ => return self.lacks(&format!("`prctl` with option {option}"), Errno::INVAL, "EINVAL"),
         }

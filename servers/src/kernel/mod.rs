@@ -8,6 +8,7 @@
 
 mod calls;
 mod clocks;
+mod credentials;
 mod faults;
 mod fs;
 mod halt;
@@ -39,7 +40,7 @@ use crate::model::files::{Files, Inode, Sync};
 use crate::model::network::{Network, Packet};
 use crate::model::timer::Timer;
 use crate::process::{Call, Process, Space};
-use crate::root::{Root, RootFile};
+use crate::root::{Account, Root, RootFile};
 pub(crate) use faults::exact::Exact;
 use faults::{breakpoints, edges, entries, exact, holding, preemption, sites};
 pub use fs::paths::prepare;
@@ -50,7 +51,7 @@ use mem::{mapping, segments};
 use net::{interfaces, local, sockets};
 use open::{Open, OpenId, Pipe};
 use sched::{choice, effort, futex, spinning};
-use signal::{signals, timers};
+use signal::{sigio, signals, timers};
 pub use tasks::commands::Ending;
 pub(crate) use tasks::spare::Spare;
 use tasks::{commands, crashes, priorities, processes};
@@ -160,6 +161,8 @@ enum Wait {
     Vfork(Id),
     /// Any of these conditions of open files.
     Ready(Vec<(OpenId, u32)>),
+    /// More than so many edges of an open file.
+    Edge(OpenId, u64),
     /// The end of a sync, to return with this result.
     Sync(Sync, i64),
 }
@@ -167,7 +170,10 @@ enum Wait {
 impl Wait {
     /// Whether a signal with a handler ends it.
     fn is_interruptible(&self) -> bool {
-        matches!(self, Wait::Deadline | Wait::Futex { .. } | Wait::Signal(_) | Wait::Child | Wait::Ready(_))
+        matches!(
+            self,
+            Wait::Deadline | Wait::Futex { .. } | Wait::Signal(_) | Wait::Child | Wait::Ready(_) | Wait::Edge(..)
+        )
     }
 }
 
@@ -220,8 +226,11 @@ struct Task {
     /// The command that it is, or descends from.
     command: Id,
     family: processes::Family,
+    credentials: credentials::Credentials,
     program: Vec<u8>,
     arguments: Vec<Vec<u8>>,
+    /// The variables with which its program has started, each followed by a zero.
+    environment: Vec<u8>,
     /// Each with whether it is closed by `exec`.
     descriptors: BTreeMap<i32, (OpenId, bool)>,
     /// The epoll that it has last polled without waiting.
@@ -315,6 +324,14 @@ enum Kind {
     Signals,
 }
 
+/// What a cluster file says about the Linux of a machine.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Settings {
+    /// Without one, the machine has a single user, who owns all files and has no privileges.
+    pub account: Option<Account>,
+    pub lacks_ipv6: bool,
+}
+
 /// A machine between two losses of power.
 pub struct Machine {
     number: u8,
@@ -334,6 +351,7 @@ pub struct Machine {
     pending: Vec<signals::Pending>,
     signals_sent: u64,
     signal_readers: BTreeMap<OpenId, signals::Reader>,
+    signal_owners: BTreeMap<OpenId, sigio::Owner>,
     /// The calls that have failed with `ENOSYS`, each of which is remarked on once.
     missing: BTreeSet<String>,
     threads: BTreeMap<Id, Thread>,
@@ -348,6 +366,7 @@ pub struct Machine {
     /// Whether a process has looked up a path on the simulated disk.
     has_seen_disk: Cell<bool>,
     root: Arc<Root>,
+    settings: Settings,
     /// The real files that a process has opened or executed, each with its path in the root.
     host_files: BTreeMap<PathBuf, Vec<u8>>,
     /// Further names of machines.
@@ -394,6 +413,7 @@ impl Machine {
             pending: Vec::new(),
             signals_sent: 0,
             signal_readers: BTreeMap::new(),
+            signal_owners: BTreeMap::new(),
             missing: BTreeSet::new(),
             threads: BTreeMap::new(),
             current: 0,
@@ -404,6 +424,7 @@ impl Machine {
             files,
             has_seen_disk: Cell::new(false),
             root: Root::of_host(None).into(),
+            settings: Settings::default(),
             host_files: BTreeMap::new(),
             host_names: Vec::new(),
             mirrors: BTreeMap::new(),
@@ -429,6 +450,12 @@ impl Machine {
     /// Gives a new machine another root than the host's, and further names for the machines of its cluster.
     pub(crate) fn with(self, root: Arc<Root>, host_names: Vec<(u8, String)>) -> Self {
         Machine { root, host_names, ..self }
+    }
+
+    pub(crate) fn configured(self, settings: Settings) -> Self {
+        let mut machine = Machine { settings, ..self };
+        machine.share_data_folder();
+        machine
     }
 
     /// Sets the clocks, in nanoseconds.

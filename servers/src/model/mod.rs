@@ -1,5 +1,6 @@
 //! The devices of a machine, each by itself and without any process: files, TCP, and the ports of its network.
 
+pub(crate) mod addresses;
 pub(crate) mod files;
 pub(crate) mod locks;
 pub(crate) mod network;

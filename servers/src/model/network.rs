@@ -1,7 +1,7 @@
 //! The network of one machine: its ports, its TCP connections and its datagrams. Machine `i` has the address 10.0.0.`i + 1`.
 //! Packets to the machine itself arrive at once; the others are handed to the world, which has the delays and the faults.
 //!
-//! Left out: IPv6, broadcasts, multicast, and all of ICMP except the answer of a closed port.
+//! Left out: IPv6 between machines, multicast, and all of ICMP except the answer of a closed port.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::{Ipv4Addr, SocketAddrV4};
@@ -11,6 +11,7 @@ use sim::Time;
 use sim::base::random::prf;
 
 use super::Table;
+use super::addresses::{ANY_OF_BOTH, LOOPBACK_V6, covers, is_broadcast, is_ipv6, is_wildcard};
 use super::tcp::{Connection, Phase, Segment, Tuning};
 
 /// The ports that the machine chooses from.
@@ -18,6 +19,8 @@ pub(crate) const EPHEMERAL: std::ops::Range<u16> = 32_768..61_000;
 pub(crate) const DATAGRAM_MAX: usize = 65_507;
 /// What a datagram takes of a buffer besides its bytes.
 const DATAGRAM_OVERHEAD: usize = 256;
+/// How many bytes of a datagram come back from a closed port.
+const QUOTED_MAX: usize = 520;
 
 /// A connection, and whether this is the end that opened it.
 pub(crate) type End = (u64, bool);
@@ -33,8 +36,8 @@ pub struct Packet {
 #[derive(Clone, Debug)]
 pub(crate) enum Body {
     Datagram(Vec<u8>, Header),
-    /// The source has no socket for a datagram of the target.
-    Unreachable,
+    /// The source has no socket for a datagram of the target, which began with these bytes.
+    Unreachable(Vec<u8>),
     Segment(End, Segment),
 }
 
@@ -59,7 +62,7 @@ impl Packet {
     pub(crate) fn size(&self) -> u64 {
         match &self.body {
             Body::Datagram(bytes, _) | Body::Segment(_, Segment::Data { bytes, .. }) => 40 + bytes.len() as u64,
-            Body::Segment(..) | Body::Unreachable => 40,
+            Body::Segment(..) | Body::Unreachable(_) => 40,
         }
     }
 }
@@ -86,7 +89,15 @@ pub(crate) struct Port {
     pub peer: Option<SocketAddrV4>,
     /// Reported once.
     pub error: Option<Errno>,
+    /// The error queue: the target and the first bytes of each datagram that has met a closed port.
+    pub refused: VecDeque<(SocketAddrV4, Vec<u8>)>,
     pub edges: u64,
+}
+
+impl Port {
+    fn takes(&self, source: SocketAddrV4, target: SocketAddrV4) -> bool {
+        overlap(self.address, target) && self.peer.is_none_or(|peer| peer == source)
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -114,7 +125,7 @@ pub(crate) fn address_of(machine: u8) -> Ipv4Addr {
 }
 
 fn overlap(one: SocketAddrV4, other: SocketAddrV4) -> bool {
-    one.port() == other.port() && (one.ip() == other.ip() || one.ip().is_unspecified() || other.ip().is_unspecified())
+    one.port() == other.port() && (covers(*one.ip(), *other.ip()) || covers(*other.ip(), *one.ip()))
 }
 
 impl Network {
@@ -125,7 +136,7 @@ impl Network {
 
     fn route(&self, address: Ipv4Addr) -> Result<u8, Errno> {
         let other = || (0..self.machines).find(|machine| address_of(*machine) == address).ok_or(Errno::NETUNREACH);
-        if address.is_loopback() || address.is_unspecified() { Ok(self.machine) } else { other() }
+        if address.is_loopback() || address.is_unspecified() || is_ipv6(address) { Ok(self.machine) } else { other() }
     }
 
     pub fn is_own(&self, address: Ipv4Addr) -> bool {
@@ -159,7 +170,7 @@ impl Network {
 
     /// Port 0 stands for a free one.
     pub fn bind(&mut self, protocol: Protocol, mut address: SocketAddrV4, tuning: Tuning) -> Result<PortId, Errno> {
-        if !self.is_own(*address.ip()) {
+        if !(self.is_own(*address.ip()) || is_broadcast(*address.ip()) || address.ip().is_multicast()) {
             return Err(Errno::ADDRNOTAVAIL);
         }
         self.bindings += 1;
@@ -172,8 +183,9 @@ impl Network {
         } else if self.is_taken((protocol, address.port(), self.bindings), address, tuning) {
             return Err(Errno::ADDRINUSE);
         }
-        let (id, (connections, datagrams)) = ((protocol, address.port(), self.bindings), Default::default());
-        let port = Port { address, tuning, backlog: None, connections, datagrams, peer: None, error: None, edges: 0 };
+        let (id, (connections, datagrams, refused)) = ((protocol, address.port(), self.bindings), Default::default());
+        let port =
+            Port { address, tuning, backlog: None, connections, datagrams, peer: None, error: None, refused, edges: 0 };
         self.ports.insert(id, port);
         Ok(id)
     }
@@ -208,10 +220,18 @@ impl Network {
     /// The source and the target of packets from a bound address to this one.
     pub fn path(&self, mut source: SocketAddrV4, mut target: SocketAddrV4) -> Result<[SocketAddrV4; 2], Errno> {
         let machine = self.route(*target.ip())?;
-        if target.ip().is_unspecified() {
-            target.set_ip(if source.ip().is_unspecified() { Ipv4Addr::LOCALHOST } else { *source.ip() });
+        if is_broadcast(*source.ip()) || source.ip().is_multicast() {
+            source.set_ip(Ipv4Addr::UNSPECIFIED);
         }
-        if source.ip().is_unspecified() {
+        if is_wildcard(*target.ip()) {
+            let loopback = if is_ipv6(*target.ip()) { LOOPBACK_V6 } else { Ipv4Addr::LOCALHOST };
+            target.set_ip(if is_wildcard(*source.ip()) { loopback } else { *source.ip() });
+        }
+        if *source.ip() != ANY_OF_BOTH && is_ipv6(*source.ip()) != is_ipv6(*target.ip()) {
+            return Err(Errno::NETUNREACH);
+        } else if is_ipv6(*target.ip()) {
+            source.set_ip(LOOPBACK_V6);
+        } else if is_wildcard(*source.ip()) {
             source.set_ip(if target.ip().is_loopback() { Ipv4Addr::LOCALHOST } else { address_of(self.machine) });
         }
         if source.ip().is_loopback() && machine != self.machine { Err(Errno::INVAL) } else { Ok([source, target]) }
@@ -254,6 +274,10 @@ impl Network {
     }
 
     fn send(&mut self, packet: Packet) {
+        if is_broadcast(*packet.target.ip()) && !packet.source.ip().is_loopback() {
+            let others = (0..self.machines).filter(|machine| *machine != self.machine);
+            self.out.extend(others.map(|machine| (machine, packet.clone())));
+        }
         match self.route(*packet.target.ip()) {
             Ok(machine) if machine != self.machine => self.out.push((machine, packet)),
             _ => self.receive(packet),
@@ -265,7 +289,7 @@ impl Network {
     fn receiver(&self, protocol: Protocol, source: SocketAddrV4, target: SocketAddrV4) -> Option<PortId> {
         let takes = |(_, port): &(&PortId, &Port)| {
             let is_open = protocol == Protocol::Udp || port.backlog.is_some();
-            is_open && overlap(port.address, target) && port.peer.is_none_or(|peer| peer == source)
+            is_open && port.takes(source, target)
         };
         let rank = |(id, port): &(&PortId, &Port)| {
             let hash = || prf(self.seed, source.ip().to_bits().into(), source.port().into(), id.2);
@@ -274,24 +298,41 @@ impl Network {
         self.bound_to(protocol, target.port()).filter(takes).max_by_key(rank).map(|(id, _)| *id)
     }
 
+    fn deliver(&mut self, id: PortId, datagram: Datagram) {
+        let port = self.port_mut(id);
+        let queued: usize = port.datagrams.iter().map(|it| DATAGRAM_OVERHEAD + it.bytes.len()).sum();
+        if queued < port.tuning.receive_buffer {
+            port.datagrams.push_back(datagram);
+            port.edges += 1;
+        }
+    }
+
     pub fn receive(&mut self, Packet { source, target, body }: Packet) {
         let answer = |body| Packet { source: target, target: source, body };
         match body {
             Body::Datagram(bytes, header) => {
-                let Some(id) = self.receiver(Protocol::Udp, source, target) else {
-                    return self.send(answer(Body::Unreachable));
-                };
-                let (arrived_at, port) = (self.now, self.port_mut(id));
-                let queued: usize = port.datagrams.iter().map(|it| DATAGRAM_OVERHEAD + it.bytes.len()).sum();
-                if queued < port.tuning.receive_buffer {
-                    port.datagrams.push_back(Datagram { source, target: *target.ip(), header, bytes, arrived_at });
-                    port.edges += 1;
+                let mut datagram = Datagram { source, target: *target.ip(), header, bytes, arrived_at: self.now };
+                if is_broadcast(datagram.target) {
+                    let all =
+                        self.bound_to(Protocol::Udp, target.port()).filter(|(_, port)| port.takes(source, target));
+                    for id in all.map(|(id, _)| *id).collect::<Vec<_>>() {
+                        self.deliver(id, datagram.clone());
+                    }
+                } else if let Some(id) = self.receiver(Protocol::Udp, source, target) {
+                    self.deliver(id, datagram);
+                } else {
+                    datagram.bytes.truncate(QUOTED_MAX);
+                    self.send(answer(Body::Unreachable(datagram.bytes)));
                 }
             }
-            Body::Unreachable => {
+            Body::Unreachable(bytes) => {
                 let port = self.receiver(Protocol::Udp, source, target).map(|id| self.port_mut(id));
                 if let Some(port) = port.filter(|port| port.peer.is_some() || port.tuning.hears_errors) {
                     (port.error, port.edges) = (Some(Errno::CONNREFUSED), port.edges + 1);
+                    let queued = port.refused.len() * (DATAGRAM_OVERHEAD + QUOTED_MAX);
+                    if port.tuning.hears_errors && queued < port.tuning.receive_buffer {
+                        port.refused.push_back((source, bytes));
+                    }
                 }
             }
             Body::Segment(end, segment) if self.connections.contains_key(&end) => {

@@ -48,7 +48,8 @@ pub(crate) struct Invocation<'a> {
     pub arguments: &'a [Vec<u8>],
     pub environment: &'a [Vec<u8>],
     pub random: [u64; 2],
-    pub user: u64,
+    /// The real and the effective user, and the same for the group.
+    pub ids: [u32; 4],
     pub stack_bytes: u64,
 }
 
@@ -158,13 +159,13 @@ impl Elf {
         space.heap = end..end;
         let linker_shift = linker.map_or(Ok(0), |linker| linker.map(space, 0).map(|(shift, _)| shift))?;
         let entry = self.entry.wrapping_add(shift);
-        space.map(Request::memory(STACK_END - invocation.stack_bytes..STACK_END), None, None)?;
+        space.map(Request::memory(space.stack_end - invocation.stack_bytes..space.stack_end), None, None)?;
 
         let random = invocation.random.map(u64::to_le_bytes);
         let words = invocation.arguments.iter().chain(invocation.environment).map(Vec::as_slice);
         let texts: Vec<&[u8]> = words.chain([invocation.path, b"x86_64", random.as_flattened()]).collect();
         let bytes: Vec<u8> = texts.iter().flat_map(|text| text.iter().copied().chain([0])).collect();
-        let texts_start = STACK_END - 8 - bytes.len() as u64;
+        let texts_start = space.stack_end - 8 - bytes.len() as u64;
         let mut addresses =
             texts.iter().scan(texts_start, |next, text| Some(std::mem::replace(next, *next + text.len() as u64 + 1)));
 
@@ -175,9 +176,8 @@ impl Elf {
         table.extend(
             [libc::AT_EXECFN, libc::AT_PLATFORM, libc::AT_RANDOM].into_iter().zip(addresses).flat_map(<[_; 2]>::from),
         );
-        table.extend(
-            [libc::AT_UID, libc::AT_EUID, libc::AT_GID, libc::AT_EGID].map(|key| [key, invocation.user]).as_flattened(),
-        );
+        let keys = [libc::AT_UID, libc::AT_EUID, libc::AT_GID, libc::AT_EGID];
+        table.extend(keys.into_iter().zip(invocation.ids).flat_map(|(key, id)| [key, id.into()]));
         let others = [
             [libc::AT_SYSINFO_EHDR, LOADER.start],
             [libc::AT_PHDR, self.headers.0.wrapping_add(shift)],

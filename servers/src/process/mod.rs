@@ -11,6 +11,7 @@ mod program;
 #[allow(dead_code, reason = "some of it is for the loader")]
 mod protocol;
 mod raw;
+mod sanitizer;
 mod space;
 mod traps;
 mod turn;
@@ -39,9 +40,13 @@ pub(crate) use protocol::{
     BUSY_MILLISECONDS, Context, EXTENDED_BYTES, LOADER, SLOTS, TURN_CALLS, Turn, keeps_turn, register,
 };
 use protocol::{Order, failure, order};
+pub(crate) use sanitizer::{Sanitizer, sanitizer_report};
 pub(crate) use space::{Object, PAGE, Request, STACK_END, Source, Space};
 pub(crate) use traps::{BREAKPOINT, Patch};
 pub(crate) use turn::{Call, Event, Report, Trap};
+
+/// The most writable memory that a process can map, besides the shadow memory of a sanitizer.
+const DATA_BYTES_MAX: u64 = 8 << 30;
 
 /// What to start.
 #[derive(Clone, Debug)]
@@ -89,6 +94,9 @@ impl Process {
         };
         let process = spawn().map_err(|error| format!("vopr's loader does not start: {error}"))?;
         process.result()?;
+        process
+            .limit_data(|inherited| inherited.min(DATA_BYTES_MAX))
+            .map_err(|error| format!("the memory of a node cannot be limited: {error}"))?;
         raw::read(process.id, protocol::LOADER.start, &mut [0]).map_err(|error| {
             format!(
                 "vopr cannot read the memory of its child process ({error}); a container needs `--cap-add SYS_PTRACE`"
@@ -179,6 +187,15 @@ impl Process {
             _ => "a process was ended from outside of the run",
         }
         .into()
+    }
+
+    /// Changes how many writable bytes it can map. Linux also counts those that are never used.
+    fn limit_data(&self, change: impl FnOnce(u64) -> u64) -> Result<(), Errno> {
+        let maximum = getrlimit(Resource::Data).maximum;
+        let set = |current| rustix::process::prlimit(Some(self.id), Resource::Data, Rlimit { current, maximum });
+        // The call reports the old limit only when it sets one.
+        let old = set(maximum)?.current.unwrap_or(u64::MAX);
+        set(Some(change(old).min(maximum.unwrap_or(u64::MAX)))).map(drop)
     }
 
     /// Reads its memory. The caller bounds the length.

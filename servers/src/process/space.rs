@@ -19,13 +19,13 @@ use super::call_sites::CallSites;
 use super::protocol::LOADER;
 
 pub(crate) const PAGE: u64 = 4096;
-/// The end of the first thread's stack. Linux has put the loader's first stack above it.
+/// The usual end of the first thread's stack. Linux has put the loader's first stack above it.
 pub(crate) const STACK_END: u64 = 0x6000_0000_0000;
 /// The addresses that a program can map.
 const USER: Range<u64> = 0x1_0000..0x7FFF_FFFF_F000;
-/// Where mappings go, from the top down, if the program asks for no address. The gap leaves room for the stack.
-const ANYWHERE: Range<u64> = 1 << 32..STACK_END - (1 << 30);
-/// The same for `MAP_32BIT`.
+/// A fixed mapping of this size that reserves nothing is the shadow memory of a sanitizer.
+const SHADOW_MIN: u64 = 8 << 30;
+/// Where mappings with `MAP_32BIT` go.
 const LOW: Range<u64> = 0x4000_0000..LOADER.start;
 
 /// What several mappings can have in common.
@@ -84,6 +84,7 @@ pub(crate) struct Space {
     regions: BTreeMap<u64, Region>,
     /// What `brk` has allocated.
     pub heap: Range<u64>,
+    pub stack_end: u64,
     pub call_sites: CallSites,
 }
 
@@ -100,7 +101,13 @@ fn pages(address: u64, length: u64) -> Result<Range<u64>, Errno> {
 
 impl Space {
     pub fn new() -> Result<Space, String> {
-        Ok(Space { process: Process::spawn()?, regions: BTreeMap::new(), heap: 0..0, call_sites: CallSites::default() })
+        Ok(Space {
+            process: Process::spawn()?,
+            regions: BTreeMap::new(),
+            heap: 0..0,
+            stack_end: STACK_END,
+            call_sites: CallSites::default(),
+        })
     }
 
     pub fn fork(&self) -> Result<Space, String> {
@@ -108,6 +115,7 @@ impl Space {
             process: self.process.fork()?,
             regions: self.regions.clone(),
             heap: self.heap.clone(),
+            stack_end: self.stack_end,
             call_sites: self.call_sites.clone(),
         })
     }
@@ -162,6 +170,11 @@ impl Space {
         range.is_empty()
     }
 
+    /// Where mappings go, from the top down, if the program asks for no address. The gap leaves room for the stack.
+    fn anywhere(&self) -> Range<u64> {
+        1 << 32..self.stack_end - (1 << 30)
+    }
+
     fn is_free(&self, range: &Range<u64>) -> bool {
         self.regions.range(..range.end).next_back().is_none_or(|(_, region)| region.end <= range.start)
     }
@@ -213,12 +226,16 @@ impl Space {
         let range = if flags & (MAP_FIXED | MAP_FIXED_NOREPLACE) != 0 {
             pages(address, length)?
         } else {
-            let wish =
-                pages(address / PAGE * PAGE, length).ok().filter(|it| self.is_free(it) && it.end <= ANYWHERE.end);
-            wish.map_or_else(|| self.find_room(length, if flags & MAP_32BIT == 0 { ANYWHERE } else { LOW }), Ok)?
+            let wish = pages(address / PAGE * PAGE, length)
+                .ok()
+                .filter(|it| self.is_free(it) && it.end <= self.anywhere().end);
+            wish.map_or_else(|| self.find_room(length, if flags & MAP_32BIT == 0 { self.anywhere() } else { LOW }), Ok)?
         };
         if flags & MAP_FIXED_NOREPLACE != 0 && !self.is_free(&range) {
             return Err(Errno::EXIST);
+        }
+        if length >= SHADOW_MIN && protection & PROT_WRITE != 0 && !flags & (MAP_FIXED | MAP_NORESERVE) == 0 {
+            self.process.limit_data(|limit| limit.saturating_add(length))?;
         }
         // Without MAP_NORESERVE, success would depend on the memory of the host.
         let flags = flags & MAP_TYPE | MAP_FIXED | MAP_NORESERVE | if file.is_none() { MAP_ANONYMOUS } else { 0 };
@@ -244,7 +261,7 @@ impl Space {
         });
         let new = match (target, in_place) {
             (Some(target), _) => pages(target, length)?,
-            (None, Err(Errno::NOMEM)) if may_move => self.find_room(length, ANYWHERE)?,
+            (None, Err(Errno::NOMEM)) if may_move => self.find_room(length, self.anywhere())?,
             (None, in_place) => in_place?,
         };
         let flags = if new.start == old.start { 0 } else { MREMAP_MAYMOVE | MREMAP_FIXED };

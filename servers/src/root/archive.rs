@@ -10,11 +10,13 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use tar::EntryType;
 
-use super::{Metadata, OpenError, host_error, join, names_of};
+use super::{Metadata, OpenError, Owner, host_error, join, names_of};
 use crate::process::file_in_memory;
 
 /// The comment of a file whose content was left out. Its size follows.
 pub(super) const NOT_READ: &str = "not read; bytes: ";
+/// The name of the owner of a packed file that belongs to whoever starts the commands.
+pub(super) const NO_OWNER: &str = "vopr-node";
 /// The most bytes that the index of an archive may take.
 const INDEX_BYTES_MAX: usize = 1 << 30;
 /// The beginnings of files in the formats of gzip, xz, zstd and bzip2.
@@ -61,9 +63,14 @@ fn regular(entry: &mut tar::Entry<'_, &File>) -> io::Result<Entry> {
         mode: libc::S_IFREG | entry.header().mode()? & 0o7777,
         size: left_out.unwrap_or(entry.size()).min(i64::MAX as u64),
         modified: entry.header().mtime()?,
-        target: Vec::new(),
+        ..Metadata::default()
     };
     Ok(Entry { metadata, position: left_out.is_none().then(|| entry.raw_file_position()) })
+}
+
+fn owner(header: &tar::Header) -> Option<Owner> {
+    let ids = [header.uid().ok()?.try_into().ok()?, header.gid().ok()?.try_into().ok()?];
+    (header.username_bytes() != Some(NO_OWNER.as_bytes())).then_some(ids)
 }
 
 fn index(file: &File) -> io::Result<BTreeMap<Vec<u8>, Entry>> {
@@ -78,12 +85,12 @@ fn index(file: &File) -> io::Result<BTreeMap<Vec<u8>, Entry>> {
         bytes += paths.iter().map(Vec::len).sum::<usize>() + size_of::<Entry>();
         let Some(path) = paths.pop().filter(|_| !paths.is_empty()) else { continue };
         let wrong = |why| io::Error::other(format!("{} {why}", path.escape_ascii()));
-        let found = match entry.header().entry_type() {
+        let mut found = match entry.header().entry_type() {
             EntryType::GNUSparse => return Err(wrong("is stored as a sparse file; leave out `--sparse`")),
             _ if entry.raw_file_position().saturating_add(entry.size()) > length => return Err(wrong("is cut off")),
             _ if bytes > INDEX_BYTES_MAX => return Err(wrong("is one of too many entries")),
             EntryType::Regular | EntryType::Continuous => regular(&mut entry)?,
-            EntryType::Directory => plain(Metadata::directory()),
+            EntryType::Directory => plain(Metadata::directory(entry.header().mode().unwrap_or(0o755))),
             EntryType::Symlink => plain(Metadata::link(target)),
             EntryType::Link => {
                 let linked = paths_to(&target)?.pop().and_then(|target| entries.get(&target).cloned());
@@ -92,9 +99,10 @@ fn index(file: &File) -> io::Result<BTreeMap<Vec<u8>, Entry>> {
             // No root shows its devices and pipes.
             _ => continue,
         };
+        found.metadata.owner = owner(entry.header());
         bytes += found.metadata.target.len();
         for directory in paths {
-            entries.entry(directory).or_insert_with(|| plain(Metadata::directory()));
+            entries.entry(directory).or_insert_with(|| plain(Metadata::directory(0o755)));
         }
         entries.insert(path, found);
     }

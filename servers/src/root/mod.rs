@@ -2,6 +2,7 @@
 //!
 //! Paths are those that programs see. They are absolute and, except for [`Root::resolve`], lead through no symbolic link.
 
+mod accounts;
 mod archive;
 mod pack;
 mod programs;
@@ -14,6 +15,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+pub(crate) use accounts::Account;
 use archive::Archive;
 use libc::{S_IFDIR, S_IFLNK, S_IFMT, S_IFREG};
 use rustix::io::Errno;
@@ -27,6 +29,9 @@ pub(crate) const LINKS_MAX: u32 = 40;
 /// Other programs of the host change these folders all the time, so their entries are not listed. Every root has them.
 const SHARED: [&[u8]; 4] = [b"/run", b"/run/lock", b"/tmp", b"/var/tmp"];
 
+/// The ids of a user and of a group.
+pub(crate) type Owner = [u32; 2];
+
 /// What a program can learn of a file without reading it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Metadata {
@@ -37,16 +42,18 @@ pub(crate) struct Metadata {
     pub modified: u64,
     /// Where a symbolic link leads.
     pub target: Vec<u8>,
+    /// `None` stands for the user as whom the commands of a machine start.
+    pub owner: Option<Owner>,
 }
 
 impl Metadata {
-    /// All directories look alike, since their sizes and times depend on the host's file system.
-    fn directory() -> Metadata {
-        Metadata { mode: S_IFDIR | 0o755, size: 4096, ..Metadata::default() }
+    /// The real size and time of a directory would depend on the host's file system.
+    fn directory(mode: u32) -> Metadata {
+        Metadata { mode: S_IFDIR | mode & 0o7777, size: 4096, ..Metadata::default() }
     }
 
     fn link(target: Vec<u8>) -> Metadata {
-        Metadata { mode: S_IFLNK | 0o777, size: target.len() as u64, modified: 0, target }
+        Metadata { mode: S_IFLNK | 0o777, size: target.len() as u64, modified: 0, target, owner: None }
     }
 
     /// `S_IFDIR`, `S_IFLNK` or `S_IFREG`.
@@ -184,11 +191,22 @@ impl Root {
     pub fn metadata(&self, path: &[u8]) -> Result<Metadata, Errno> {
         self.note(path, false);
         let found = match (self.real(path), &self.base) {
+            // A run must not depend on where the project is, or on who has checked it out.
+            (Some(_), _) if self.here.is_some() && Path::new(HERE).starts_with(as_path(path)) => {
+                Some(Metadata::directory(0o755))
+            }
+            (Some(real), _) if path.starts_with(b"/vopr-host/") => {
+                of_real(&real).map(|it| Metadata { owner: None, ..it })
+            }
             (Some(real), _) => of_real(&real),
             (None, Base::Archive(archive)) => archive.metadata(path),
             (None, Base::Folder(_)) => None,
         };
-        found.or_else(|| (SHARED.contains(&path) || path == b"/var").then(Metadata::directory)).ok_or(Errno::NOENT)
+        let usual = || match path {
+            b"/var" | b"/run" => Some(0o755),
+            _ => SHARED.contains(&path).then_some(0o1777),
+        };
+        found.or_else(|| usual().map(Metadata::directory)).ok_or(Errno::NOENT)
     }
 
     pub fn open(&self, path: &[u8]) -> Result<RootFile, OpenError> {
@@ -250,12 +268,14 @@ impl Root {
 
 fn of_real(path: &Path) -> Option<Metadata> {
     let it = path.symlink_metadata().ok()?;
-    match it.mode() & S_IFMT {
-        S_IFDIR => Some(Metadata::directory()),
-        S_IFLNK => Some(Metadata::link(path.read_link().ok()?.into_os_string().into_vec())),
+    let found = match it.mode() & S_IFMT {
+        S_IFDIR => Metadata::directory(it.mode()),
+        S_IFLNK => Metadata::link(path.read_link().ok()?.into_os_string().into_vec()),
         S_IFREG => {
-            Some(Metadata { mode: it.mode(), size: it.size(), modified: it.mtime().max(0) as u64, target: Vec::new() })
+            Metadata { mode: it.mode(), size: it.size(), modified: it.mtime().max(0) as u64, ..Metadata::default() }
         }
-        _ => None,
-    }
+        _ => return None,
+    };
+    let is_own = it.uid() != 0 && it.uid() == rustix::process::geteuid().as_raw();
+    Some(Metadata { owner: (!is_own).then(|| [it.uid(), it.gid()]), ..found })
 }

@@ -8,7 +8,7 @@ use std::os::unix::fs::FileExt;
 use libc::{S_IFDIR, S_IFLNK};
 use tar::{Builder, EntryType, Header};
 
-use super::archive::NOT_READ;
+use super::archive::{NO_OWNER, NOT_READ};
 use super::{Metadata, Root, as_path, join};
 
 /// Only a packed root has this directory. It has a link for each program that was found in `PATH`.
@@ -18,8 +18,12 @@ fn append(archive: &mut Builder<impl Write>, path: &[u8], it: &Metadata, content
     let mut header = Header::new_ustar();
     header.set_mode(it.mode & 0o7777);
     header.set_mtime(it.modified);
-    header.set_uid(0);
-    header.set_gid(0);
+    let [user, group] = it.owner.unwrap_or_default();
+    header.set_uid(user.into());
+    header.set_gid(group.into());
+    if it.owner.is_none() {
+        header.set_username(NO_OWNER)?;
+    }
     header.set_size(content.unwrap_or_default().len() as u64);
     match it.kind() {
         S_IFDIR => header.set_entry_type(EntryType::Directory),
@@ -46,7 +50,7 @@ impl Root {
             }
         }
         let mut archive = Builder::new(into);
-        append(&mut archive, PROGRAMS, &Metadata::directory(), None)?;
+        append(&mut archive, PROGRAMS, &Metadata::directory(0o755), None)?;
         for (name, path) in &self.used().programs {
             append(&mut archive, &join(PROGRAMS, name.as_bytes()), &Metadata::link(path.clone()), None)?;
         }

@@ -42,6 +42,8 @@ pub(crate) struct Role {
     pub nodes: Option<u8>,
     /// The folder or the archive with the files of its machines.
     pub root: Option<Spanned<String>>,
+    /// The user of that root as whom its commands start.
+    pub user: Option<String>,
     pub node: Option<Command>,
     /// Further processes on the machine of each node.
     pub sidecars: Commands,
@@ -80,6 +82,8 @@ pub(crate) struct Keys {
     environment: BTreeMap<String, String>,
     files: BTreeMap<String, String>,
     pub root: Option<Spanned<String>>,
+    pub user: Option<String>,
+    pub ipv6: Option<bool>,
     roles: BTreeMap<Spanned<String>, Role>,
 
     pub setup: Commands,

@@ -29,7 +29,7 @@ use keys::{Keys, Operation, Role};
 pub(crate) use placeholders::Place;
 pub(crate) use values::{Command, PowerLoss};
 
-use crate::kernel::{DATA, TEMPORARY};
+use crate::kernel::{DATA, Settings, TEMPORARY};
 use crate::process::{Launch, Program};
 use crate::root::Root;
 
@@ -64,6 +64,8 @@ pub struct Cluster {
     here: String,
     /// The roots by their values of the key `root`. That of the host has none.
     roots: BTreeMap<Option<String>, Arc<Root>>,
+    /// Those of each role's machines, and then those of the driver's.
+    settings: Vec<Settings>,
     /// The file itself.
     text: String,
     layout: Layout,
@@ -98,6 +100,7 @@ impl Cluster {
         let (layout, roster, programs, measured_speed) = Default::default();
         let mut cluster = Cluster {
             roots: roots::open(&keys, &roles, Path::new(&here))?,
+            settings: Vec::new(),
             text: text.into(),
             keys,
             roles,
@@ -110,6 +113,7 @@ impl Cluster {
             test_duration: OnceLock::new(),
             used: Mutex::default(),
         };
+        cluster.settings = cluster.read_settings()?;
         cluster.roster = cluster.describe_roster();
         cluster.layout = cluster.describe_layout();
         cluster.workload()?;

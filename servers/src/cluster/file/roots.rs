@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use super::keys::{Keys, Role};
 use super::{Cluster, Place};
+use crate::kernel::Settings;
 use crate::root::{HERE, PARENTS, Root};
 
 pub(super) fn open(keys: &Keys, roles: &[Role], here: &Path) -> Result<BTreeMap<Option<String>, Arc<Root>>, String> {
@@ -31,6 +32,23 @@ impl Cluster {
 
     pub(crate) fn root(&self, place: Place) -> &Arc<Root> {
         &self.roots[&self.root_name(place)]
+    }
+
+    /// Looks up the user of each role, and then that of the driver.
+    pub(super) fn read_settings(&self) -> Result<Vec<Settings>, String> {
+        let roles = self.roles.iter().map(|role| (role.root.as_ref(), role.user.as_ref()));
+        let mut all = Vec::new();
+        for (root, user) in roles.chain(self.keys.driver.is_some().then_some((None, None))) {
+            let root = &self.roots[&root.or(self.keys.root.as_ref()).map(|name| name.get_ref().clone())];
+            let account = user.or(self.keys.user.as_ref()).map(|user| root.account(user)).transpose()?;
+            all.push(Settings { account, lacks_ipv6: self.keys.ipv6 == Some(false) });
+        }
+        Ok(all)
+    }
+
+    pub(crate) fn settings(&self, Place { id, nodes, .. }: Place) -> Settings {
+        let number = if id < nodes { self.role_number(id, nodes) } else { self.roles.len() };
+        self.settings.get(number).cloned().unwrap_or_default()
     }
 
     /// A role's name stands for its first node, and `ROLE-INDEX` for each of them.

@@ -13,6 +13,7 @@ use crate::model::files::PAGE;
 
 /// Tells the disk how long the data of a file will live, which changes only the speed.
 const F_SET_RW_HINT: i32 = 1036;
+const F_GETOWN_EX: i32 = 16;
 /// The default of `pipe-max-size`.
 const PIPE_BYTES_MAX: usize = 1 << 20;
 
@@ -21,12 +22,14 @@ impl Machine {
         let open = self.open_of(fd)?;
         match (command, &open.kind) {
             (libc::F_GETFL, _) => Ok(open.flags.into()),
-            (libc::F_SETFL, _) if argument as i32 & libc::O_ASYNC != 0 => refused(" with O_ASYNC"),
+            (libc::F_SETOWN, _) => self.set_signal_owner(fd, argument as i32),
+            (libc::F_GETOWN, _) => self.signal_owner(fd),
+            (F_GETOWN_EX, _) => self.report_signal_owner(fd, argument),
             (libc::F_SETFL, Kind::Pipe { .. }) if argument as i32 & O_DIRECT != 0 => {
                 refused(" with O_DIRECT for a pipe")
             }
             (libc::F_SETFL, _) => {
-                let changes = O_NONBLOCK | O_APPEND | O_DIRECT | O_NOATIME;
+                let changes = O_NONBLOCK | O_APPEND | O_DIRECT | O_NOATIME | libc::O_ASYNC;
                 open.flags = open.flags & !changes | argument as i32 & changes;
                 Ok(0)
             }

@@ -6,8 +6,8 @@ use libc::{AT_EMPTY_PATH, AT_REMOVEDIR, AT_SYMLINK_NOFOLLOW, CLONE_VFORK, CLONE_
 use rustix::io::Errno;
 use syscalls::Sysno;
 
+use crate::kernel::credentials::Of::{Group, User};
 use crate::kernel::fs::attributes::TimeFormat;
-use crate::kernel::identity::USER;
 use crate::kernel::io::transfer::Transfer;
 use crate::kernel::operands::{Flags, Operands};
 use crate::kernel::{Answer, Machine, refused};
@@ -43,6 +43,8 @@ calls! { |m, name, it|
     Full: sendfile => it.pass(m, Machine::send_file);
     Full: copy_file_range => it.pass(m, Machine::copy_range);
     Full: splice => it.pass(m, Machine::splice);
+    Full: tee => it.pass(m, Machine::tee);
+    Full: vmsplice => it.pass(m, Machine::vmsplice);
 
     Full: lseek => it.pass(m, Machine::seek);
     Full: truncate => m.truncate_path(it.path()?, it.get()?);
@@ -63,7 +65,7 @@ calls! { |m, name, it|
     Full: io_getevents => it.pass(m, Machine::aio_events);
     Partial("cancels nothing"): io_cancel => Err(Errno::INVAL.into());
 
-    Partial("has no IPv6"): socket => it.pass(m, Machine::socket);
+    Partial("has no raw sockets"): socket => it.pass(m, Machine::socket);
     Full: socketpair => it.pass(m, Machine::socket_pair);
     Full: bind => it.pass(m, Machine::bind);
     Full: listen => it.pass(m, Machine::listen);
@@ -108,7 +110,9 @@ calls! { |m, name, it|
     Full: getcwd => it.pass(m, Machine::working_directory);
     Full: chdir => m.change_directory(it.path()?, Flags(0));
     Full: fchdir => m.change_directory(it.file()?, Flags(AT_EMPTY_PATH));
-    Full: getdents64 => it.pass(m, Machine::list);
+    Partial("accepts only `/`"): chroot => it.pass(m, Machine::change_root);
+    Full: getdents64 => m.list(it.get()?, it.get()?, false);
+    Full: getdents => m.list(it.get()?, it.get()?, true);
 
     Full: stat => m.stat(it.path()?, it.get()?, Flags(0));
     Full: lstat => m.stat(it.path()?, it.get()?, Flags(AT_SYMLINK_NOFOLLOW));
@@ -159,6 +163,7 @@ calls! { |m, name, it|
 
     Full: set_tid_address => Ok(m.set_tid_address(it.all[0]));
     Full: set_robust_list => Ok(m.set_robust_list(it.all[0]));
+    Full: get_robust_list => it.pass(m, Machine::get_robust_list);
     Full: arch_prctl => it.pass(m, Machine::arch_prctl);
     Partial("has no priorities"): futex => it.pass(m, Machine::futex);
     Full: nanosleep => it.pass(m, Machine::nanosleep);
@@ -178,6 +183,7 @@ calls! { |m, name, it|
     Full: rt_sigtimedwait => it.pass(m, Machine::sigtimedwait);
     Full: rt_sigreturn => m.sigreturn();
     Full: sigaltstack => it.pass(m, Machine::sigaltstack);
+    Full: signalfd => m.signalfd(it.get()?, it.get()?, it.get()?, Flags(0));
     Full: signalfd4 => it.pass(m, Machine::signalfd);
 
     Full: alarm => it.pass(m, Machine::alarm);
@@ -195,6 +201,8 @@ calls! { |m, name, it|
     Full: clock_getres => it.pass(m, Machine::clock_getres);
     Full: gettimeofday => it.pass(m, Machine::gettimeofday);
     Full: time => it.pass(m, Machine::time);
+    Partial("only reads"): adjtimex => m.clock_state(libc::CLOCK_REALTIME, it.get()?);
+    Partial("only reads"): clock_adjtime => it.pass(m, Machine::clock_state);
     Full: getrusage => it.pass(m, Machine::getrusage);
     Full: times => it.pass(m, Machine::times);
 
@@ -218,7 +226,7 @@ calls! { |m, name, it|
     Full: dup => m.duplicate(it.all[0] as i32, 0, false);
     Full: dup2 => it.pass(m, Machine::dup2);
     Full: dup3 => it.pass(m, Machine::dup3);
-    Partial("has no leases, seals, notices or `O_ASYNC`"): fcntl => it.pass(m, Machine::fcntl);
+    Partial("has no leases, seals or notices"): fcntl => it.pass(m, Machine::fcntl);
     Partial("knows no terminals or devices"): ioctl => m.ioctl(it.all[0] as i32, it.all[1] & 0xFFFF_FFFF, it.all[2]);
     Full: pipe => m.pipe(it.all[0], Flags(0));
     Full: pipe2 => it.pass(m, Machine::pipe);
@@ -236,16 +244,28 @@ calls! { |m, name, it|
     Full: select => it.pass(m, Machine::select);
     Full: pselect6 => it.pass(m, Machine::pselect);
 
-    Full: getuid geteuid getgid getegid setfsuid setfsgid => Ok(USER.into());
-    Full: getresuid getresgid => m.report_each(&it.all[..3], USER);
-    Full: setuid setgid => Machine::set_ids(&it.all[..1]);
-    Full: setreuid setregid => Machine::set_ids(&it.all[..2]);
-    Full: setresuid setresgid => Machine::set_ids(&it.all[..3]);
+    Full: getuid => Ok(m.ids(User).real.into());
+    Full: geteuid => Ok(m.ids(User).effective.into());
+    Full: getresuid => m.report_ids(User, &it.all);
+    Full: setuid => m.set_id(User, it.get()?);
+    Full: setreuid => m.set_two_ids(User, it.get()?, it.get()?);
+    Full: setresuid => m.set_three_ids(User, [it.get()?, it.get()?, it.get()?]);
+    Full: setfsuid => Ok(m.set_id_for_files(User, it.get()?));
+    Full: getgid => Ok(m.ids(Group).real.into());
+    Full: getegid => Ok(m.ids(Group).effective.into());
+    Full: getresgid => m.report_ids(Group, &it.all);
+    Full: setgid => m.set_id(Group, it.get()?);
+    Full: setregid => m.set_two_ids(Group, it.get()?, it.get()?);
+    Full: setresgid => m.set_three_ids(Group, [it.get()?, it.get()?, it.get()?]);
+    Full: setfsgid => Ok(m.set_id_for_files(Group, it.get()?));
+    Full: getgroups => it.pass(m, Machine::getgroups);
+    Full: setgroups => it.pass(m, Machine::setgroups);
+    Full: capset => it.pass(m, Machine::capset);
     Full: capget => it.pass(m, Machine::capget);
     Full: getrandom => it.pass(m, Machine::getrandom);
     Full: uname => it.pass(m, Machine::uname);
     Full: sysinfo => it.pass(m, Machine::sysinfo);
-    Partial("keeps names, the signal for orphans and a few settings"): prctl => it.pass(m, Machine::prctl);
+    Partial("has names, subreapers, capabilities, the signal for orphans and a few settings"): prctl => it.pass(m, Machine::prctl);
     Partial("enforces the limits on descriptors and on the stack"): prlimit64 => it.pass(m, Machine::prlimit);
     Full: getrlimit => m.prlimit(0, it.all[0] as u32, 0, it.all[1]);
     Partial("enforces the limits on descriptors and on the stack"): setrlimit
@@ -262,7 +282,7 @@ calls! { |m, name, it|
     Full: sched_rr_get_interval => it.pass(m, Machine::sched_rr_get_interval);
     Full: sched_get_priority_min => Machine::priority_bound(it.all[0] as i32, 1);
     Full: sched_get_priority_max => Machine::priority_bound(it.all[0] as i32, 99);
-    Ignored: getgroups personality => Ok(0);
+    Ignored: personality => Ok(0);
 
     // The loader's filter passes it to Linux.
     Full: mprotect => refused("");
@@ -272,10 +292,18 @@ calls! { |m, name, it|
         set_mempolicy move_pages migrate_pages add_key request_key keyctl semget msgget mq_open
         process_vm_readv process_vm_writev process_madvise kcmp pidfd_send_signal pidfd_getfd
         futex_waitv name_to_handle_at execveat sched_getattr sched_setattr ioprio_get ioprio_set
-        quotactl pkey_mprotect cachestat
+        quotactl pkey_mprotect cachestat semop semctl semtimedop msgsnd msgrcv msgctl mq_unlink mq_timedsend
+        mq_timedreceive mq_notify mq_getsetattr inotify_add_watch inotify_rm_watch fanotify_mark open_by_handle_at
+        pkey_free io_pgetevents quotactl_fd landlock_add_rule landlock_restrict_self process_mrelease
+        set_mempolicy_home_node map_shadow_stack futex_wake futex_wait futex_requeue statmount listmount
+        lsm_get_self_attr lsm_set_self_attr lsm_list_modules mseal setxattrat getxattrat listxattrat removexattrat
+        open_tree open_tree_attr uretprobe remap_file_pages uselib ustat sysfs _sysctl create_module get_kernel_syms
+        query_module nfsservctl getpmsg putpmsg afs_syscall tuxcall security vserver set_thread_area get_thread_area
+        lookup_dcookie epoll_ctl_old epoll_wait_old
         => m.missing(&format!("`{name}`"));
-    Privileged: mount umount2 chroot pivot_root unshare setns ptrace reboot settimeofday clock_settime
-        sethostname setdomainname setgroups capset swapon swapoff syslog
+    Privileged: mount umount2 pivot_root unshare setns ptrace reboot settimeofday clock_settime
+        sethostname setdomainname swapon swapoff syslog vhangup acct iopl ioperm init_module finit_module
+        delete_module kexec_load kexec_file_load move_mount fsopen fsconfig fsmount fspick mount_setattr
         => Err(Errno::PERM.into());
 }
 
@@ -313,7 +341,7 @@ mod tests {
                 Support::Ignored => "succeeds, and has no effect on the run",
                 Support::Missing => "`ENOSYS`, as on a Linux that is built without it; named once in the timeline",
                 Support::Replaced => "`ENOSYS`; libraries then use an older call",
-                Support::Privileged => "`EPERM`, since no node has privileges",
+                Support::Privileged => "`EPERM`, also for root, as in a container",
             };
             writeln!(page, "| {words} | {} |", Vec::from_iter(calls).join(", ")).unwrap();
         }

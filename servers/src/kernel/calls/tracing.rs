@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs::File;
 use std::io::Write;
-use std::net::Ipv4Addr;
+use std::net::{Ipv4Addr, Ipv6Addr};
 use std::sync::LazyLock;
 
 use sim::base::time::{MICROSECOND, SECOND};
@@ -85,6 +85,9 @@ fn address_in_words(bytes: &[u8]) -> String {
         [2, 0, high, low, a, b, c, d, ..] => {
             format!("{}:{}", Ipv4Addr::new(a, b, c, d), u16::from_be_bytes([high, low]))
         }
+        [10, 0, high, low, _, _, _, _, ref rest @ ..] if let Some(ip) = rest.first_chunk::<16>() => {
+            format!("[{}]:{}", Ipv6Addr::from(*ip), u16::from_be_bytes([high, low]))
+        }
         [1, 0, ref path @ ..] => format!("\"{}\"", path.escape_ascii()).replace("\\x00", ""),
         _ => "no address".into(),
     }
@@ -108,6 +111,12 @@ impl Machine {
         };
         let arguments: Vec<_> = arguments_of(thread.call.number).char_indices().map(argument).collect();
         format!("{}({})", name_of(thread.call.number), arguments.join(", "))
+    }
+
+    /// The first path among the arguments of the current call.
+    pub(in crate::kernel) fn path_of_call(&self) -> Option<Vec<u8>> {
+        let call = self.threads.get(&self.current)?.call;
+        self.memory().text(call.arguments[arguments_of(call.number).find('s')?]).ok()
     }
 
     /// The start of the line for the current call, if calls are traced. The call may replace the memory that it names.

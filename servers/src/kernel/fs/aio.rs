@@ -94,14 +94,17 @@ impl Machine {
             return Err(Errno::AGAIN.into());
         }
         let open = self.open_of(fd)?;
-        let (&Kind::File(inode) | &Kind::Directory { inode: Some(inode), .. }, flags) = (&open.kind, open.flags) else {
-            return refused(" for a file that is not on the disk");
+        let flags = open.flags;
+        let inode = match open.kind {
+            _ if operation == 5 => return self.lacks("`io_submit` to poll", Errno::INVAL, "EINVAL"),
+            Kind::File(inode) | Kind::Directory { inode: Some(inode), .. } => Some(inode),
+            ref kind if kind.has_positions() => None,
+            _ => return refused(" for a pipe or a socket"),
         };
         let (transfer, writes) = match operation {
             0 | 1 => (Some(Transfer::of(buffer)), operation == 1),
             2 | 3 => (None, false),
             7 | 8 => (Some(self.vector(buffer)?), operation == 8),
-            5 => return refused(" to poll"),
             _ => return Err(Errno::INVAL.into()),
         };
         let mut result = 0;
@@ -118,7 +121,7 @@ impl Machine {
             };
             scope = Scope::of_writes(flags | transfer.open_flags).filter(|_| writes && result > 0);
         }
-        let sync = scope.map(|scope| self.begin_sync(inode, scope)).transpose()?;
+        let sync = inode.zip(scope).map(|(inode, scope)| self.begin_sync(inode, scope)).transpose()?;
         self.context(id)?.requests.push(Request { event: [word(0), address, result as u64, 0], sync, eventfd });
         if sync.is_none() {
             self.announce(eventfd);

@@ -1,15 +1,14 @@
-//! The permissions, the owner and the times of files. One user, who is not root, owns all files.
+//! The permissions, the owner and the times of files.
 
 use libc::{AT_EACCESS, AT_EMPTY_PATH, AT_SYMLINK_NOFOLLOW, R_OK, S_IFLNK, S_IFMT, S_IFREG, W_OK, X_OK};
 use rustix::io::Errno;
 
 use super::metadata::NANOSECONDS;
-use crate::kernel::identity::USER;
+use crate::kernel::credentials::{CHOWN, KEEP, or_kept};
 use crate::kernel::operands::{Address, Flags, LookupFlags, PathAt};
 use crate::kernel::{Answer, Machine};
 use crate::model::files::Inode;
 
-/// The real and the effective user are the same, so `AT_EACCESS` has no effect.
 type AccessFlags = Flags<{ AT_EACCESS | AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH }>;
 
 /// The precision of the two times in a `utimbuf`, in two `timeval` and in two `timespec`.
@@ -32,7 +31,12 @@ impl Machine {
         if wanted.has(W_OK) && is_stored && status.is_made_up() {
             return Err(Errno::ROFS.into());
         }
-        if (status.mode >> 6) as i32 & wanted.0 == wanted.0 { Ok(0) } else { Err(Errno::ACCESS.into()) }
+        let who = if flags.has(AT_EACCESS) { self.credentials() } else { &self.credentials().of_real_user() };
+        if who.allow(status.mode, self.owner(status.owner), (wanted.0 as u32) << 6) {
+            Ok(0)
+        } else {
+            Err(Errno::ACCESS.into())
+        }
     }
 
     /// The file whose attributes are to change. Nobody looks at those of pipes, sockets and devices, so they have none.
@@ -48,6 +52,7 @@ impl Machine {
 
     pub(in crate::kernel) fn change_mode(&mut self, at: PathAt, mode: u32, flags: LookupFlags) -> Answer {
         let Some(inode) = self.changeable(at, flags)? else { return Ok(0) };
+        self.permit_owner(inode)?;
         match self.files.type_of(inode) {
             S_IFLNK => return Err(Errno::OPNOTSUPP.into()),
             kind => self.files.touch(inode).mode = kind | mode & 0o7777,
@@ -57,11 +62,15 @@ impl Machine {
 
     pub(in crate::kernel) fn change_owner(&mut self, at: PathAt, user: u32, group: u32, flags: LookupFlags) -> Answer {
         let inode = self.changeable(at, flags)?;
-        if [user, group].iter().any(|id| ![USER, u32::MAX].contains(id)) {
+        let own = self.credentials();
+        let old = inode.map_or([own.user.files, own.group.files], |it| self.owner(self.files.attributes(it).owner));
+        let new = [or_kept(user, old[0]), or_kept(group, old[1])];
+        let stays_own = [old[0], new[0]] == [own.user.files; 2] && (new[1] == old[1] || own.is_in(new[1]));
+        if !(stays_own || own.can(CHOWN) || [user, group] == [KEEP; 2]) {
             return Err(Errno::PERM.into());
         }
         if let Some(inode) = inode {
-            self.files.touch(inode);
+            self.files.touch(inode).owner = Some(new);
         }
         Ok(0)
     }
@@ -92,6 +101,9 @@ impl Machine {
         // Without a path, the call is about the descriptor.
         let flags = if at.address == 0 && at.directory >= 0 { Flags(AT_EMPTY_PATH) } else { flags };
         if let Some(inode) = self.changeable(at, flags)? {
+            let is_touch = [words[1], words[3]] == [libc::UTIME_NOW as u64; 2];
+            self.permit_owner(inode)
+                .or_else(|error| if is_touch { self.permit(inode, libc::S_IWUSR) } else { Err(error) })?;
             let attributes = self.files.touch(inode);
             attributes.accessed = accessed.unwrap_or(attributes.accessed);
             attributes.modified = modified.unwrap_or(attributes.modified);

@@ -54,6 +54,7 @@ impl Machine {
         let time = i128::from(it.modified) * 1_000_000_000;
         let attributes = Attributes {
             mode: it.mode,
+            owner: it.owner,
             accessed: time,
             modified: time,
             changed: time,

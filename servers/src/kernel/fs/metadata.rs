@@ -6,12 +6,11 @@ use sim::base::random::prf;
 
 use super::paths::Place;
 use super::procfs::Entry;
-use crate::kernel::identity::USER;
 use crate::kernel::open::OpenId;
 use crate::kernel::operands::{Address, Fd, LookupFlags, PathAt, Value};
 use crate::kernel::{Answer, Kind, Machine};
 use crate::model::files::{Inode, PAGE, ROOT, SECTOR};
-use crate::root::{Metadata, join};
+use crate::root::{Metadata, Owner, join};
 
 pub(in crate::kernel) const NANOSECONDS: i128 = 1_000_000_000;
 /// The device numbers of the disk, of `/dev/shm`, of the files that the model makes up, and of pipes and sockets.
@@ -29,6 +28,7 @@ pub(in crate::kernel) struct Status {
     special: u64,
     links: u64,
     pub mode: u32,
+    pub owner: Option<Owner>,
     pub size: u64,
     /// Of the last access, the last write and the last change, in nanoseconds.
     times: [i128; 3],
@@ -80,6 +80,7 @@ fn of_root(origin: &[u8], it: &Metadata) -> Status {
         inode: number_of(origin),
         links: 1,
         mode: it.mode,
+        owner: it.owner,
         size: it.size,
         times,
         ..Status::default()
@@ -103,6 +104,7 @@ impl Machine {
                 self.files.links(inode) as u64
             },
             mode: it.mode,
+            owner: it.owner,
             size: size as u64,
             times: [it.accessed, it.modified, it.changed],
         }
@@ -143,7 +145,17 @@ impl Machine {
             Kind::Random => libc::makedev(1, 9),
             _ => 0,
         };
-        Ok(Status { device, inode, file: None, special, links: 1, mode, size, times: [self.files.now(); 3] })
+        Ok(Status {
+            device,
+            inode,
+            file: None,
+            special,
+            links: 1,
+            mode,
+            owner: None,
+            size,
+            times: [self.files.now(); 3],
+        })
     }
 
     pub(in crate::kernel) fn status_of(&mut self, fd: Fd) -> Answer<Status> {
@@ -196,9 +208,10 @@ impl Machine {
 
     pub(in crate::kernel) fn stat(&mut self, at: PathAt, into: Address, flags: LookupFlags) -> Answer {
         let status @ Status { device, inode, links, mode, size, .. } = self.status(at, flags)?;
-        let (owner, blocks) = (u64::from(USER), size.next_multiple_of(PAGE as u64) / SECTOR as u64);
+        let [user, group] = self.owner(status.owner).map(u64::from);
+        let blocks = size.next_multiple_of(PAGE as u64) / SECTOR as u64;
         let head =
-            [device, inode, links, u64::from(mode) | owner << 32, owner, status.special, size, PAGE as u64, blocks];
+            [device, inode, links, u64::from(mode) | user << 32, group, status.special, size, PAGE as u64, blocks];
         self.memory().write_words(into, &[&head[..], status.split_times().as_flattened(), &[0; 3]].concat())?;
         Ok(0)
     }
@@ -206,11 +219,12 @@ impl Machine {
     /// Gives the fields of `stat`, whichever are asked for.
     pub(in crate::kernel) fn statx(&mut self, at: PathAt, flags: LookupFlags, _wanted: u32, into: Address) -> Answer {
         let status @ Status { device, inode, links, mode, size, .. } = self.status(at, flags)?;
-        let (owner, blocks) = (u64::from(USER), size.next_multiple_of(PAGE as u64) / SECTOR as u64);
+        let [user, group] = self.owner(status.owner).map(u64::from);
+        let blocks = size.next_multiple_of(PAGE as u64) / SECTOR as u64;
         let pair = |low: u64, high: u64| low | high << 32;
         let mask = pair(libc::STATX_BASIC_STATS.into(), PAGE as u64);
         let [accessed, modified, changed] = status.split_times();
-        let mut words = vec![mask, 0, pair(links, owner), pair(owner, mode.into()), inode, size, blocks, 0];
+        let mut words = vec![mask, 0, pair(links, user), pair(group, mode.into()), inode, size, blocks, 0];
         words.extend([accessed, [0; 2], changed, modified].as_flattened());
         words.extend([status.special, device].map(|it| pair(libc::major(it).into(), libc::minor(it).into())));
         words.resize(32, 0);
@@ -277,7 +291,8 @@ impl Machine {
         Ok(entries)
     }
 
-    pub(in crate::kernel) fn list(&mut self, fd: Fd, into: Value) -> Answer {
+    /// `is_old`: the type of a file is the last byte of its entry, as `getdents` has it.
+    pub(in crate::kernel) fn list(&mut self, fd: Fd, into: Value, is_old: bool) -> Answer {
         let id = self.usable(fd)?;
         let (Kind::Directory { path, inode, entries }, position) = (&self.opens[&id].kind, self.opens[&id].position)
         else {
@@ -298,6 +313,9 @@ impl Machine {
                 let (inode, next) = (inode.to_le_bytes(), open.position.to_le_bytes());
                 bytes.extend([&inode[..], &next, &(length as u16).to_le_bytes(), &[*kind], name].concat());
                 bytes.resize(end, 0);
+                if is_old {
+                    bytes[end - length + 18..].rotate_left(1);
+                }
             }
         }
         Ok(self.memory().write(into.address, &bytes).map(|()| bytes.len() as i64)?)

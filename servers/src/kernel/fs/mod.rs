@@ -8,5 +8,6 @@ pub(super) mod metadata;
 pub(super) mod names;
 pub(super) mod opening;
 pub(super) mod paths;
+pub(super) mod permissions;
 pub(super) mod procfs;
 pub(super) mod storage;

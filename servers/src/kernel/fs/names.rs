@@ -123,7 +123,7 @@ impl Machine {
         if entry.has_slash && !is_directory {
             return Err(if self.files.is_directory(inode) { Errno::ISDIR } else { Errno::NOTDIR }.into());
         }
-        self.permit(entry.name.0, S_IWUSR)?;
+        self.permit_renaming(entry.name.0, Some(inode))?;
         if is_directory && !self.names_in_root(inode).is_empty() {
             return Err(Errno::NOTEMPTY.into());
         }
@@ -164,7 +164,7 @@ impl Machine {
         } else if replaced == Some(inode) {
             return Ok(0);
         }
-        self.permit(source.name.0, S_IWUSR).and(self.permit(target.name.0, S_IWUSR))?;
+        self.permit_renaming(source.name.0, Some(inode)).and(self.permit_renaming(target.name.0, replaced))?;
         // The `..` of a directory that moves is changed, too.
         let is_possible = exchanges || replaced.is_none_or(|it| self.files.is_directory(it) == is_directory);
         for moved in [Some(inode), replaced.filter(|_| exchanges)].into_iter().flatten() {

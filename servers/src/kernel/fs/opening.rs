@@ -54,6 +54,9 @@ impl Machine {
             return Err(Errno::INVAL.into());
         }
         let path = self.absolute(at.directory, at.address)?;
+        if path == b"/dev/ptmx" {
+            return self.lacks("`open` for a terminal", Errno::NOENT, "ENOENT");
+        }
         let follows = flags.follows();
         if flags.has(O_CREAT) {
             self.check_no_slash(&path, follows)?;
@@ -72,6 +75,7 @@ impl Machine {
                 Ok(directory) if flags.has(O_TMPFILE) => {
                     self.permit(directory, S_IWUSR | S_IXUSR)?;
                     let inode = self.files.create_unnamed(mode);
+                    self.claim(inode, directory);
                     self.files.touch(inode).is_in_memory = self.files.attributes(directory).is_in_memory;
                     Kind::File(inode)
                 }
@@ -94,6 +98,9 @@ impl Machine {
                 Kind::Pipe { .. } => return self.duplicate(fd, 0, flags.has(O_CLOEXEC)),
                 _ => return Err(Errno::NXIO.into()),
             },
+            Place::Host { ref origin, .. } if !flags.has(O_PATH) && self.is_unreadable(origin) => {
+                return Err(Errno::ACCESS.into());
+            }
             Place::Host { ref origin, .. } => match self.root.metadata(origin)?.kind() {
                 S_IFDIR => Kind::Directory { path, inode: None, entries: Vec::new() },
                 _ if flags.has(O_DIRECTORY) => return Err(Errno::NOTDIR.into()),
@@ -103,6 +110,11 @@ impl Machine {
             },
         };
         self.install(kind, flags.0)
+    }
+
+    fn is_unreadable(&self, origin: &[u8]) -> bool {
+        self.settings.account.is_some()
+            && self.root.metadata(origin).is_ok_and(|it| !self.allows(it.mode, it.owner, S_IRUSR))
     }
 
     /// `openat2`, whose `open_how` also has rules for the lookup.
@@ -158,7 +170,9 @@ impl Machine {
         }
         self.permit(name.0, S_IWUSR)?;
         self.before_change()?;
+        let directory = name.0;
         let inode = self.files.create(name, mode)?;
+        self.claim(inode, directory);
         self.after_change(Effect::Wrote);
         Ok(inode)
     }

@@ -10,8 +10,8 @@ use rustix::io::Errno;
 
 use super::procfs::Entry;
 use crate::kernel::operands::{Address, Buffer, Fd, Flags, LookupFlags, PathAt, Value};
-use crate::kernel::{Answer, Effect, Kind, Machine, refused};
-use crate::model::files::{Attributes, Files, Inode, ROOT};
+use crate::kernel::{Answer, Effect, Kind, Machine};
+use crate::model::files::{Attributes, Files, ROOT};
 use crate::root::LINKS_MAX;
 
 /// The working directory of a new process, and its directory for temporary files.
@@ -135,7 +135,6 @@ impl Machine {
             Some(Entry::Descriptor(fd)) => Place::Descriptor(fd),
             None => match names[..] {
                 [b"dev", b"shm", ..] => return Ok(None),
-                [b"dev", b"ptmx"] => return refused(" for a terminal"),
                 [b"proc" | b"sys" | b"dev", ..]
                 | [b"etc", b"resolv.conf" | b"host.conf" | b"gai.conf" | b"localtime"] => {
                     return Err(Errno::NOENT.into());
@@ -199,9 +198,9 @@ impl Machine {
     }
 
     fn step_to(&self, names: &[Vec<u8>]) -> Step {
-        let step = |mode: u32, target: &[u8]| match mode & libc::S_IFMT {
+        let step = |mode: u32, owner, target: &[u8]| match mode & libc::S_IFMT {
             S_IFLNK => Step::Link(target.into()),
-            S_IFDIR => Step::Directory { is_searchable: mode & S_IXUSR != 0 },
+            S_IFDIR => Step::Directory { is_searchable: self.allows(mode, owner, S_IXUSR) },
             _ => Step::File,
         };
         match &names[0][..] {
@@ -215,8 +214,12 @@ impl Machine {
             }
             b"etc" if !matches!(self.special(&slices(names)), Ok(None)) => Step::File,
             _ => match self.files.in_root(names) {
-                Some(origin) => self.root.metadata(&origin).map(|it| step(it.mode, &it.target)),
-                None => self.files.find(names).map(|it| self.files.attributes(it)).map(|it| step(it.mode, &it.target)),
+                Some(origin) => self.root.metadata(&origin).map(|it| step(it.mode, it.owner, &it.target)),
+                None => self
+                    .files
+                    .find(names)
+                    .map(|it| self.files.attributes(it))
+                    .map(|it| step(it.mode, it.owner, &it.target)),
             }
             .unwrap_or(Step::Nothing),
         }
@@ -227,11 +230,6 @@ impl Machine {
         let (process, path) = (self.thread().process, path.escape_ascii());
         self.effects.push(Effect::Line(process, 0, format!("vopr: {path} cannot be changed")));
         Err(Errno::ROFS.into())
-    }
-
-    /// Fails unless the owner of a file, who is the only user, has these permissions.
-    pub(in crate::kernel) fn permit(&self, inode: Inode, permissions: u32) -> Answer<()> {
-        if self.files.attributes(inode).mode & permissions == permissions { Ok(()) } else { Err(Errno::ACCESS.into()) }
     }
 
     pub(in crate::kernel) fn working_directory(&mut self, into: Buffer) -> Answer {
@@ -249,15 +247,25 @@ impl Machine {
     }
 
     pub(in crate::kernel) fn change_directory(&mut self, at: PathAt, flags: LookupFlags) -> Answer {
-        match self.status(at, flags)?.mode {
+        let status = self.status(at, flags)?;
+        match status.mode {
             mode if mode & libc::S_IFMT != S_IFDIR => return Err(Errno::NOTDIR.into()),
-            mode if mode & S_IXUSR == 0 => return Err(Errno::ACCESS.into()),
+            mode if !self.allows(mode, status.owner, S_IXUSR) => return Err(Errno::ACCESS.into()),
             _ => {}
         }
         let path =
             if at.address == 0 { self.directory_of(at.directory) } else { self.absolute(at.directory, at.address) };
         self.task().directory = join(&self.resolve(&path?, true)?.0);
         Ok(0)
+    }
+
+    /// Scripts run `chroot --userspec=USER /` only to change their user.
+    pub(in crate::kernel) fn change_root(&mut self, path: Address) -> Answer {
+        let path = self.absolute(libc::AT_FDCWD, path)?;
+        if self.credentials().user.effective != 0 {
+            return Err(Errno::PERM.into());
+        }
+        if self.resolve(&path, true)?.0.is_empty() { Ok(0) } else { self.lacks("`chroot`", Errno::PERM, "EPERM") }
     }
 
     pub(in crate::kernel) fn read_link(&mut self, at: PathAt, into: Value) -> Answer {

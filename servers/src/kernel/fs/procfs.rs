@@ -9,11 +9,11 @@ use std::path::Path;
 use sim::base::time::SECOND;
 
 use crate::kernel::clocks::{CALL_TIME, TICK};
-use crate::kernel::identity::{MEMORY_BYTES, PROCESSORS, RESIDENT_BYTES, USER};
+use crate::kernel::identity::{MEMORY_BYTES, PROCESSORS, RESIDENT_BYTES};
 use crate::kernel::signal::signals::set_of;
 use crate::kernel::{Id, Kind, Machine, Task, Thread};
 use crate::model::network::{Protocol, address_of};
-use crate::process::{Object, PAGE, STACK_END, preloaded_library};
+use crate::process::{Object, PAGE, preloaded_library};
 use crate::root::{Metadata, RootFile};
 
 const PRELOADED: &str = "/dev/vopr-preload.so";
@@ -45,8 +45,21 @@ const FIXED: &[(&str, &str)] = &[
     ("/etc/group", "root:x:0:\nvopr:x:1000:\nnogroup:x:65534:\n"),
 ];
 const OF_MACHINE: [&str; 6] = ["cpuinfo", "meminfo", "net", "self", "stat", "uptime"];
-const OF_PROCESS: [&str; 12] =
-    ["cmdline", "comm", "cwd", "exe", "fd", "limits", "maps", "mountinfo", "mounts", "stat", "statm", "status"];
+const OF_PROCESS: [&str; 13] = [
+    "cmdline",
+    "comm",
+    "cwd",
+    "environ",
+    "exe",
+    "fd",
+    "limits",
+    "maps",
+    "mountinfo",
+    "mounts",
+    "stat",
+    "statm",
+    "status",
+];
 const DEVICES: [&str; 10] = ["fd", "full", "null", "random", "shm", "stderr", "stdin", "stdout", "urandom", "zero"];
 
 #[allow(clippy::large_enum_variant, reason = "it lives only during one call")]
@@ -96,6 +109,11 @@ impl Machine {
                 let metadata =
                     Metadata { mode: libc::S_IFREG | 0o555, size: file.metadata().ok()?.len(), ..Metadata::default() };
                 Entry::File(Kind::Host(RootFile { file: file.into(), path: PRELOADED.into(), metadata, real }.into()))
+            }
+            ["etc", "passwd" | "group"]
+                if self.settings.account.is_some() && self.root.metadata(b"/etc/passwd").is_ok() =>
+            {
+                return None;
             }
             ["etc", "hosts"] => {
                 let lines = (0..self.machines).map(|machine| format!("{} n{machine}\n", address_of(machine)));
@@ -154,10 +172,14 @@ impl Machine {
             ["fd", fd] => self.link_to(process, fd.parse().ok()?)?,
             ["comm"] => Entry::File(Kind::ThreadName(id)),
             ["cmdline"] => text([task.arguments.join(&0), vec![0]].concat()),
+            ["environ"] => text(task.environment.clone()),
             ["maps"] => text(self.maps(task)?),
-            ["net"] => directory(["tcp", "udp"]),
-            ["net", "tcp"] => text(self.socket_table(Protocol::Tcp)),
-            ["net", "udp"] => text(self.socket_table(Protocol::Udp)),
+            ["net"] | ["net", "tcp6" | "udp6"] if self.settings.lacks_ipv6 => {
+                (names.len() == 1).then(|| directory(["tcp", "udp"]))?
+            }
+            ["net"] => directory(["tcp", "tcp6", "udp", "udp6"]),
+            ["net", name @ ("tcp" | "tcp6")] => text(self.socket_table(Protocol::Tcp, name == "tcp6")),
+            ["net", name @ ("udp" | "udp6")] => text(self.socket_table(Protocol::Udp, name == "udp6")),
             ["mounts"] => text(MOUNTS),
             ["mountinfo"] => text(MOUNT_INFO),
             ["limits"] => {
@@ -169,7 +191,8 @@ impl Machine {
             }
             ["statm"] => text(format!("{0} {0} 0 0 0 {0} 0\n", RESIDENT_BYTES / PAGE)),
             ["stat"] => {
-                let (used, pages, stack) = (task.calls * CALL_TIME / TICK, RESIDENT_BYTES / PAGE, STACK_END - PAGE);
+                let (used, pages) = (task.calls * CALL_TIME / TICK, RESIDENT_BYTES / PAGE);
+                let stack = self.images.get(&task.image)?.space.stack_end - PAGE;
                 let ids = format!("{id} ({name}) {state} {} {} {}", family.parent, family.group, family.session);
                 let times = format!("{used} 0 0 0 {} {} {count} 0 0", 20 + task.niceness, task.niceness);
                 text(format!(
@@ -179,9 +202,10 @@ impl Machine {
                 ))
             }
             ["status"] => {
-                let (user, size) = (format!("\t{USER}").repeat(4), RESIDENT_BYTES >> 10);
+                let (user, group) = (task.credentials.user.columns(), task.credentials.group.columns());
+                let size = RESIDENT_BYTES >> 10;
                 let ids = format!(
-                    "Tgid:\t{process}\nPid:\t{id}\nPPid:\t{}\nTracerPid:\t0\nUid:{user}\nGid:{user}",
+                    "Tgid:\t{process}\nPid:\t{id}\nPPid:\t{}\nTracerPid:\t0\nUid:{user}\nGid:{group}",
                     family.parent
                 );
                 let ignored: u64 = (1..=64).filter(|signal| task.actions.of(*signal).is_ignore()).map(set_of).sum();
@@ -228,7 +252,7 @@ impl Machine {
                 Some(Object::File(inode)) => {
                     String::from_utf8_lossy(&self.files.path_of(inode).unwrap_or_default()).into()
                 }
-                _ if end == STACK_END => "[stack]".into(),
+                _ if end == space.stack_end => "[stack]".into(),
                 _ => self
                     .host_files
                     .get(Path::new(&mapping.file))

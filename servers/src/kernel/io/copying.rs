@@ -1,4 +1,5 @@
-//! `sendfile`, `copy_file_range` and `splice`. Each peeks at its source, writes what fits, and then consumes that much.
+//! `sendfile`, `copy_file_range` and `splice` with its kin. Each peeks at its source, writes what fits, and then
+//! consumes that much.
 //!
 //! The bytes are copied at once. Linux only lends the pages of a file, so there a later write to the file may still show.
 
@@ -7,7 +8,7 @@ use rustix::io::Errno;
 
 use super::socket_data::MessageFlags;
 use super::transfer::{TRANSFER_MAX, Transfer};
-use crate::kernel::operands::{Address, Fd, Flags, Operand, Operands};
+use crate::kernel::operands::{Address, Buffer, Fd, Flags, Operand, Operands};
 use crate::kernel::{Answer, Machine, Stop};
 use crate::model::ready::{IN, OUT};
 
@@ -76,6 +77,28 @@ impl Machine {
         self.copy(source, target, most, flags.has(NONBLOCK))
     }
 
+    pub(in crate::kernel) fn tee(&mut self, source: Fd, target: Fd, most: usize, flags: SpliceFlags) -> Answer {
+        let [source, target] = [source, target].map(|fd| Side { fd, offset_at: 0 });
+        let is_same = self.status_of(source.fd)?.inode == self.status_of(target.fd)?.inode;
+        if self.types_of(source, target)? != [S_IFIFO; 2] || is_same {
+            return Err(Errno::INVAL.into());
+        }
+        Ok(self.copy_peeked(source, target, most, flags.has(NONBLOCK))? as i64)
+    }
+
+    pub(in crate::kernel) fn vmsplice(&mut self, fd: Fd, parts: Buffer, flags: SpliceFlags) -> Answer {
+        if self.status_of(fd)?.mode & S_IFMT != S_IFIFO {
+            return Err(Errno::BADF.into());
+        }
+        let reads = self.open_of(fd)?.flags & O_ACCMODE == O_RDONLY;
+        // Unlike a write, it returns once the pipe has taken any bytes.
+        let transfer = Transfer { open_flags: libc::O_NONBLOCK, ..self.vector(parts)? };
+        match if reads { self.read(fd, &transfer) } else { self.write(fd, &transfer) } {
+            Err(Stop::Error(Errno::AGAIN)) => self.block(fd, if reads { IN } else { OUT }, flags.has(NONBLOCK)),
+            answer => answer,
+        }
+    }
+
     fn transfer_at(&self, side: Side) -> Answer<Transfer> {
         let offset = (side.offset_at != 0).then(|| self.memory().words(side.offset_at)).transpose()?;
         if offset.is_some_and(|[offset]| (offset as i64) < 0) {
@@ -84,7 +107,8 @@ impl Machine {
         Ok(Transfer { offset: offset.map(|[offset]| offset as usize), ..Transfer::default() })
     }
 
-    fn copy(&mut self, source: Side, target: Side, most: usize, must_not_wait: bool) -> Answer {
+    /// Leaves the source as it is.
+    fn copy_peeked(&mut self, source: Side, target: Side, most: usize, must_not_wait: bool) -> Answer<usize> {
         let (from, to) = (self.transfer_at(source)?, self.transfer_at(target)?);
         let peek = Transfer { flags: MessageFlags(MSG_PEEK), offset: from.offset, ..Transfer::default() };
         let bytes = match self.take(source.fd, &peek, most.min(TRANSFER_MAX / 16), false) {
@@ -94,10 +118,15 @@ impl Machine {
         if bytes.is_empty() {
             return Ok(0);
         }
-        let count = match self.put(target.fd, &to, &bytes) {
-            Err(Stop::Error(Errno::AGAIN)) => return self.block(target.fd, OUT, must_not_wait),
-            other => other?,
-        };
+        match self.put(target.fd, &to, &bytes) {
+            Err(Stop::Error(Errno::AGAIN)) => self.block(target.fd, OUT, must_not_wait),
+            other => other,
+        }
+    }
+
+    fn copy(&mut self, source: Side, target: Side, most: usize, must_not_wait: bool) -> Answer {
+        let count @ 1.. = self.copy_peeked(source, target, most, must_not_wait)? else { return Ok(0) };
+        let (from, to) = (self.transfer_at(source)?, self.transfer_at(target)?);
         self.take(source.fd, &from, count, false)?;
         for (side, transfer) in [(source, &from), (target, &to)] {
             if let Some(offset) = transfer.offset {

@@ -69,9 +69,10 @@ impl Machine {
     pub(in crate::kernel) fn ioctl(&mut self, fd: i32, request: u64, argument: u64) -> Answer {
         let flags = self.usable(fd).map(|id| self.opens[&id].flags)?;
         match request as libc::Ioctl {
-            libc::FIONBIO => {
-                let bit = if self.memory().integer(argument)? == 0 { 0 } else { O_NONBLOCK };
-                self.fcntl(fd, libc::F_SETFL, (flags & !O_NONBLOCK | bit) as u64)
+            libc::FIONBIO | libc::FIOASYNC => {
+                let flag = if request as libc::Ioctl == libc::FIONBIO { O_NONBLOCK } else { libc::O_ASYNC };
+                let bit = if self.memory().integer(argument)? == 0 { 0 } else { flag };
+                self.fcntl(fd, libc::F_SETFL, (flags & !flag | bit) as u64)
             }
             libc::FIOCLEX => self.fcntl(fd, libc::F_SETFD, 1),
             libc::FIONCLEX => self.fcntl(fd, libc::F_SETFD, 0),

@@ -1,7 +1,7 @@
-//! Waiting for several files: epoll, `poll` and `select`. Left out: an epoll that watches one which watches a third.
+//! Waiting for several files: epoll, `poll` and `select`.
 
-use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rustix::io::Errno;
 use sim::Time;
@@ -10,10 +10,30 @@ use sim::base::time::MICROSECOND;
 use crate::kernel::clocks::time_words;
 use crate::kernel::open::{DESCRIPTORS_MAX, Interest, OpenId};
 use crate::kernel::operands::{Address, Fd, Flags};
-use crate::kernel::{Answer, Kind, Machine, Wait, refused};
+use crate::kernel::{Answer, Kind, Machine, Wait};
 use crate::model::ready::{ERROR, HUNG_UP, IN, OUT};
 
+/// The most epolls in a chain in which each watches the next.
+const NESTED_MAX: usize = 5;
+
 impl Machine {
+    /// Whether one epoll may watch another: that must close no circle, and make no chain too long.
+    fn may_nest(&self, outer: OpenId, inner: OpenId) -> bool {
+        let mut links = vec![(outer, inner)];
+        for (id, open) in &self.opens {
+            if let Kind::Epoll(interests) = &open.kind {
+                let epolls = interests.keys().filter(|(_, it)| matches!(self.opens[it].kind, Kind::Epoll(_)));
+                links.extend(epolls.map(|(_, watched)| (*id, *watched)));
+            }
+        }
+        // Each round takes the first link off every chain.
+        for _ in 1..NESTED_MAX {
+            let watched: BTreeSet<_> = links.iter().map(|(_, watched)| *watched).collect();
+            links.retain(|(watcher, _)| watched.contains(watcher));
+        }
+        links.is_empty()
+    }
+
     pub(in crate::kernel) fn epoll_create(&mut self, flags: Flags<{ libc::O_CLOEXEC }>) -> Answer {
         self.install(Kind::Epoll(BTreeMap::new()), flags.0 | libc::O_RDWR)
     }
@@ -24,15 +44,13 @@ impl Machine {
 
     pub(in crate::kernel) fn epoll_control(&mut self, epoll: i32, operation: i32, fd: i32, event: u64) -> Answer {
         let (own, watched) = (self.id_of(epoll)?, self.id_of(fd)?);
-        let is_epoll = |open: &OpenId| matches!(self.opens[open].kind, Kind::Epoll(_));
         match &self.opens[&watched].kind {
             Kind::File(_) | Kind::Host(_) | Kind::Text(_) | Kind::Directory { .. } | Kind::Null => {
                 return Err(Errno::PERM.into());
             }
             _ if own == watched => return Err(Errno::INVAL.into()),
-            // This also rules out circles.
-            Kind::Epoll(inner) if inner.keys().any(|(_, open)| is_epoll(open)) => {
-                return refused(" for deeply nested epolls");
+            Kind::Epoll(_) if operation == libc::EPOLL_CTL_ADD && !self.may_nest(own, watched) => {
+                return Err(Errno::LOOP.into());
             }
             _ => {}
         }

@@ -3,17 +3,14 @@
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
-use libc::{
-    AF_INET, MSG_CMSG_CLOEXEC, MSG_CONFIRM, MSG_DONTROUTE, MSG_DONTWAIT, MSG_EOR, MSG_MORE, MSG_NOSIGNAL, MSG_PEEK,
-    MSG_TRUNC, MSG_WAITALL, MSG_WAITFORONE,
-};
+use libc::AF_INET;
 use rustix::io::Errno;
 use sim::Time;
 
-use crate::kernel::identity::USER;
+use crate::kernel::Answer;
 use crate::kernel::open::OpenId;
 use crate::kernel::operands::{Fd, Operand, Operands, field};
-use crate::kernel::{Answer, Id, refused};
+use crate::model::addresses::from_ipv4;
 
 /// The family of a `sockaddr`.
 pub(in crate::kernel) fn family_of(address: &[u8]) -> Answer<i32> {
@@ -23,7 +20,9 @@ pub(in crate::kernel) fn family_of(address: &[u8]) -> Answer<i32> {
 pub(in crate::kernel) fn decode(address: &[u8]) -> Answer<SocketAddrV4> {
     match family_of(address)? {
         _ if address.len() < size_of::<libc::sockaddr_in>() => Err(Errno::INVAL.into()),
-        AF_INET => Ok(SocketAddrV4::new(field::<4>(address, 4).into(), u16::from_be_bytes(field(address, 2)))),
+        AF_INET => {
+            Ok(SocketAddrV4::new(from_ipv4(field::<4>(address, 4).into()), u16::from_be_bytes(field(address, 2))))
+        }
         _ => Err(Errno::AFNOSUPPORT.into()),
     }
 }
@@ -32,21 +31,19 @@ pub(in crate::kernel) fn encode(address: SocketAddrV4) -> Vec<u8> {
     [&[AF_INET as u8, 0], &address.port().to_be_bytes()[..], &address.ip().octets(), &[0; 8]].concat()
 }
 
+/// The ids of a process, of its user and of its group.
+pub(in crate::kernel) type Identity = [u32; 3];
+
 /// A `ucred`.
-pub(in crate::kernel) fn credentials(process: Option<Id>) -> Vec<u8> {
-    process.map_or([0, u32::MAX, u32::MAX], |process| [process, USER, USER]).map(u32::to_le_bytes).concat()
+pub(in crate::kernel) fn credentials(process: Option<Identity>) -> Vec<u8> {
+    process.unwrap_or([0, u32::MAX, u32::MAX]).map(u32::to_le_bytes).concat()
 }
 
-/// The flags of a send or a receive. Any that is neither simulated nor harmless is refused.
+/// The flags of a send or a receive. As in Linux, a socket ignores those that mean nothing to it.
 #[derive(Clone, Copy, Default)]
 pub(in crate::kernel) struct MessageFlags(pub i32);
 
 impl MessageFlags {
-    const SIMULATED: i32 =
-        MSG_DONTWAIT | MSG_PEEK | MSG_TRUNC | MSG_WAITALL | MSG_NOSIGNAL | MSG_CMSG_CLOEXEC | MSG_WAITFORONE;
-    /// Hints about when to send, and about routes.
-    const HARMLESS: i32 = MSG_MORE | MSG_EOR | MSG_CONFIRM | MSG_DONTROUTE;
-
     pub fn has(self, flag: i32) -> bool {
         self.0 & flag != 0
     }
@@ -54,13 +51,7 @@ impl MessageFlags {
 
 impl Operand for MessageFlags {
     fn decode(operands: &mut Operands) -> Answer<Self> {
-        let flags: i32 = operands.get()?;
-        match flags & !(Self::SIMULATED | Self::HARMLESS) {
-            0 => Ok(MessageFlags(flags)),
-            libc::MSG_OOB => refused(" with MSG_OOB"),
-            libc::MSG_ERRQUEUE => refused(" with MSG_ERRQUEUE"),
-            others => refused(format!(" with the flags {others:#x}")),
-        }
+        operands.get().map(MessageFlags)
     }
 }
 
@@ -94,6 +85,8 @@ pub(in crate::kernel) struct Received {
     pub control: Vec<Control>,
     /// The files that were passed. The reader owns a reference to each.
     pub rights: Vec<OpenId>,
+    /// For `msg_flags`.
+    pub flags: i32,
 }
 
 impl From<Vec<u8>> for Received {

@@ -2,7 +2,9 @@
 
 use std::os::unix::fs::FileExt;
 
-use libc::{MSG_DONTWAIT, MSG_PEEK, MSG_TRUNC, MSG_WAITALL, O_ACCMODE, O_NONBLOCK, O_RDONLY, O_WRONLY};
+use libc::{
+    MSG_DONTWAIT, MSG_ERRQUEUE, MSG_OOB, MSG_PEEK, MSG_TRUNC, MSG_WAITALL, O_ACCMODE, O_NONBLOCK, O_RDONLY, O_WRONLY,
+};
 use rustix::io::Errno;
 use sim::base::random::prf;
 
@@ -10,7 +12,7 @@ use super::socket_data::{Envelope, MessageFlags, Received};
 use crate::kernel::operands::{Buffer, Fd, Offset, Operands, field};
 use crate::kernel::{Answer, Effect, Kind, Machine, Stop, Wait, refused};
 use crate::model::files::Scope;
-use crate::model::ready::{ERROR, HUNG_UP, IN, OUT};
+use crate::model::ready::{ERROR, HUNG_UP, IN, OUT, PEER_DONE};
 
 /// The most bytes that one attempt of a call moves.
 pub(in crate::kernel) const TRANSFER_MAX: usize = 16 << 20;
@@ -117,33 +119,51 @@ impl Machine {
     /// Fills the buffers. Returns the result of the call, and the last thing that was received.
     pub(in crate::kernel) fn receive_into(&mut self, fd: Fd, transfer: &Transfer) -> Answer<(i64, Received)> {
         let (flags, is_stream) = (transfer.flags, transfer.flags.0 != 0 && self.is_stream(fd));
-        if is_stream && flags.has(MSG_WAITALL) && flags.has(MSG_PEEK) {
-            return refused(" with both MSG_WAITALL and MSG_PEEK");
+        let is_inet = flags.0 != 0 && matches!(self.open_of(fd)?.kind, Kind::Socket(_));
+        let wants_error = is_inet && flags.has(MSG_ERRQUEUE);
+        if flags.has(MSG_OOB) && !wants_error && (is_stream || !is_inet) {
+            // No urgent data ever arrives.
+            return Err(if is_stream { Errno::INVAL } else { Errno::OPNOTSUPP }.into());
+        } else if is_stream && is_inet && !wants_error && flags.has(MSG_WAITALL) && flags.has(MSG_PEEK) {
+            self.await_unread(fd, transfer)?;
         }
         loop {
             let before = self.thread().written;
             let received = match self.take(fd, transfer, (transfer.length() - before).min(TRANSFER_MAX), before > 0) {
-                Err(Stop::Error(Errno::AGAIN)) => self.block(fd, IN, transfer.must_not_wait()),
+                Err(Stop::Error(Errno::AGAIN)) if !wants_error => self.block(fd, IN, transfer.must_not_wait()),
                 other => other,
             };
             let received = match received {
                 Err(Stop::Error(_)) if before > 0 => return Ok((before as i64, Received::default())),
                 other => other?,
             };
-            let discards = flags.has(MSG_TRUNC) && is_stream && matches!(self.open_of(fd)?.kind, Kind::Socket(_));
+            let discards = flags.has(MSG_TRUNC) && is_stream && is_inet;
             let mut rest = &received.bytes[..];
             for part in transfer.window(before, if discards { 0 } else { rest.len() }) {
                 self.memory().write(part.address, rest.split_off(..part.length).unwrap_or_default())?;
             }
             let count = before + received.bytes.len();
             self.thread().end_polling();
-            let wants_more = is_stream && flags.has(MSG_WAITALL) && count < transfer.length();
+            let wants_more = is_stream && flags.has(MSG_WAITALL) && !flags.has(MSG_PEEK) && count < transfer.length();
             if !wants_more || received.bytes.is_empty() || !received.rights.is_empty() {
                 let excess = if flags.has(MSG_TRUNC) { received.excess } else { 0 };
                 return Ok(((count + excess) as i64, received));
             }
             self.thread().written = count;
         }
+    }
+
+    /// Waits until a connection has enough bytes to fill the buffers, or will get no more.
+    fn await_unread(&mut self, fd: Fd, transfer: &Transfer) -> Answer<()> {
+        let id = self.id_of(fd)?;
+        let (bits, edges) = self.ready(id);
+        let waits = !transfer.must_not_wait() && self.opens[&id].flags & O_NONBLOCK == 0;
+        if waits && bits & (PEER_DONE | ERROR | HUNG_UP) == 0 && self.unread(id).is_ok_and(|it| it < transfer.length())
+        {
+            let span = self.options_of(fd)?.receive_timeout;
+            self.wait(Wait::Edge(id, edges), span)?;
+        }
+        Ok(())
     }
 
     /// A read that does not wait. `has_bytes`: the call has some already, so an error of TCP is left for the next call.
@@ -193,6 +213,7 @@ impl Machine {
                 taken.to_le_bytes().into()
             }
             &mut Kind::Pipe { reads: Some(pipe), .. } => self.pipe_of(pipe).read(most, peeks)?,
+            Kind::Socket(_) if transfer.flags.has(MSG_ERRQUEUE) => return self.receive_error(fd, most),
             Kind::Socket(_) => return self.receive_inet(fd, most, peeks),
             Kind::Local(_) => return self.receive_local(id, most, peeks),
             Kind::Netlink(netlink) => return Ok(netlink.receive(most, peeks)?),
@@ -253,6 +274,9 @@ impl Machine {
     /// A write that does not wait. Returns how many bytes it took.
     pub(in crate::kernel) fn put(&mut self, fd: Fd, transfer: &Transfer, bytes: &[u8]) -> Answer<usize> {
         let (id, written) = (self.usable(fd)?, self.thread().written);
+        if transfer.flags.has(MSG_OOB) && !(self.is_stream(fd) && matches!(self.opens[&id].kind, Kind::Socket(_))) {
+            return Err(Errno::OPNOTSUPP.into());
+        }
         let open = self.open_of(fd)?;
         let (flags, position) = (open.flags | transfer.open_flags, open.position as usize);
         let count = match open.kind {
@@ -305,9 +329,10 @@ impl Machine {
         for part in bytes.split_inclusive(|byte| *byte == b'\n') {
             let line = &mut self.command().lines[usize::from(stream - 1)];
             line.extend(part);
-            if line.len() > LINE_MAX {
+            // The standard output may carry messages, which must stay whole. A long line of a log is broken.
+            if line.len() > LINE_MAX && stream == 1 {
                 return refused(" to print a line of more than 1 MiB");
-            } else if line.pop_if(|last| *last == b'\n').is_some() {
+            } else if line.pop_if(|last| *last == b'\n').is_some() || line.len() > LINE_MAX {
                 let line = String::from_utf8_lossy(&std::mem::take(line)).into_owned();
                 self.visit_line(stream, &line);
                 self.effects.push(Effect::Line(process, stream, line));

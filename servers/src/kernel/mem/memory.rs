@@ -7,7 +7,7 @@ use libc::{MAP_ANONYMOUS, MAP_PRIVATE, MAP_SHARED, MAP_SHARED_VALIDATE, MREMAP_F
 use rustix::io::Errno;
 
 use crate::kernel::operands::{Address, Flags};
-use crate::kernel::{Answer, Kind, Machine, refused};
+use crate::kernel::{Answer, Kind, Machine};
 use crate::process::{Object, PAGE, Request, Source, file_in_memory};
 
 /// The flags of `mmap` that have their effect.
@@ -37,7 +37,9 @@ impl Machine {
             // As on a machine without huge pages or persistent memory.
             others if others & libc::MAP_HUGETLB != 0 => return Err(Errno::NOMEM.into()),
             libc::MAP_SYNC => return Err(Errno::OPNOTSUPP.into()),
-            others => return refused(format!(" with the flags {others:#x}")),
+            _ if flags & libc::MAP_TYPE == MAP_SHARED_VALIDATE => return Err(Errno::OPNOTSUPP.into()),
+            // Linux ignores unknown flags. With `MAP_GROWSDOWN`, the mapping is one that has no room to grow.
+            _ => {}
         }
         self.note_allocation(length);
         let request = Request { address, length, protection, flags, offset };
@@ -135,6 +137,7 @@ impl Machine {
     ) -> Answer {
         self.memory().text_within(name, 250)?.ok_or(Errno::INVAL)?;
         let inode = self.files.create_unnamed(libc::S_IFREG | 0o777);
+        self.claim(inode, crate::model::files::ROOT);
         self.files.touch(inode).is_in_memory = true;
         let closes = if flags.has(libc::MFD_CLOEXEC as i32) { libc::O_CLOEXEC } else { 0 };
         self.install(Kind::File(inode), libc::O_RDWR | closes)

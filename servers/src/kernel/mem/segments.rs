@@ -3,7 +3,6 @@
 use libc::{IPC_CREAT, IPC_EXCL, IPC_PRIVATE, MAP_FIXED_NOREPLACE, MAP_SHARED, PROT_READ, PROT_WRITE, SHM_RDONLY};
 use rustix::io::Errno;
 
-use crate::kernel::identity::USER;
 use crate::kernel::operands::{Address, Flags};
 use crate::kernel::{Answer, Id, Machine};
 use crate::process::{Object, Request, Source};
@@ -18,6 +17,7 @@ pub(in crate::kernel) struct Segment {
     mode: i32,
     length: u64,
     creator: Id,
+    owner: crate::root::Owner,
     pub object: Object,
     /// A removed segment stays while it is attached.
     is_removed: bool,
@@ -57,8 +57,11 @@ impl Machine {
             None if length > 0 => {
                 let (object, creator) = (self.new_shared_memory(length)?, self.thread().process);
                 let id = self.last_object as i32;
-                self.segments
-                    .insert(id, Segment { key, mode: flags & 0o777, length, creator, object, is_removed: false });
+                let owner = [self.credentials().user.effective, self.credentials().group.effective];
+                self.segments.insert(
+                    id,
+                    Segment { key, mode: flags & 0o777, length, creator, owner, object, is_removed: false },
+                );
                 Ok(id.into())
             }
             _ => Err(Errno::INVAL.into()),
@@ -87,8 +90,9 @@ impl Machine {
             }
             libc::IPC_STAT => {
                 let pair = |low: u32, high: u32| u64::from(low) | u64::from(high) << 32;
+                let [user, group] = segment.owner;
                 let owners =
-                    [pair(segment.key as u32, USER), pair(USER, USER), pair(USER, segment.mode as u32), 0, 0, 0];
+                    [pair(segment.key as u32, user), pair(group, user), pair(group, segment.mode as u32), 0, 0, 0];
                 let state = [segment.length, 0, 0, 0, segment.creator.into(), self.attachments(&segment) as u64, 0, 0];
                 self.report(into, &[&owners[..], &state].concat())
             }

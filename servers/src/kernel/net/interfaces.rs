@@ -8,7 +8,8 @@ use rustix::io::Errno;
 
 use crate::kernel::io::socket_data::{Options, Received, encode};
 use crate::kernel::operands::{Address, Fd, field};
-use crate::kernel::{Answer, Id, Kind, Machine, refused};
+use crate::kernel::{Answer, Id, Kind, Machine, Stop};
+use crate::model::addresses::is_ipv6;
 use crate::model::network::address_of;
 
 /// The sizes of an `nlmsghdr`, of an `ifreq` and of the name in it.
@@ -29,7 +30,7 @@ struct Interface {
 
 /// The index of the interface that has an address of the machine.
 pub(in crate::kernel) fn interface_of(address: Ipv4Addr) -> u32 {
-    if address.is_loopback() { 1 } else { 2 }
+    if address.is_loopback() || is_ipv6(address) { 1 } else { 2 }
 }
 
 fn interfaces(machine: u8) -> [Interface; 2] {
@@ -61,6 +62,23 @@ fn attribute(kind: u16, data: &[u8]) -> Vec<u8> {
     let mut bytes = [&(4 + data.len() as u16).to_le_bytes()[..], &kind.to_le_bytes(), data].concat();
     bytes.resize(bytes.len().next_multiple_of(4), 0);
     bytes
+}
+
+fn find_attribute(mut rest: &[u8], wanted: u16) -> Option<&[u8]> {
+    while rest.len() >= 4 {
+        let [length, kind] = [0, 2].map(|at| u16::from_le_bytes(field(rest, at)));
+        let data = rest.get(4..length.into())?;
+        if kind == wanted {
+            return Some(data);
+        }
+        rest = rest.get(usize::from(length).next_multiple_of(4)..)?;
+    }
+    None
+}
+
+/// The types of requests come in fours: new, delete, get and set.
+fn only_reads(kind: u16) -> bool {
+    kind % 4 == 2
 }
 
 impl Interface {
@@ -95,11 +113,11 @@ impl Interface {
         [head, address, local, broadcast, attribute(libc::IFA_LABEL, &self.c_name())].concat()
     }
 
-    /// An `rtmsg` with its attributes, for the route to its own network.
-    fn route_message(&self) -> Vec<u8> {
+    /// An `rtmsg` with its attributes, for a route through it.
+    fn route_message(&self, target: Ipv4Addr, prefix: u8) -> Vec<u8> {
         let kind = [libc::RT_TABLE_MAIN, libc::RTPROT_KERNEL, libc::RT_SCOPE_LINK, libc::RTN_UNICAST];
-        let head = [[AF_INET as u8, self.prefix, 0, 0], kind, [0; 4]].concat();
-        let target = attribute(libc::RTA_DST, &(self.address & self.mask()).octets());
+        let head = [[AF_INET as u8, prefix, 0, 0], kind, [0; 4]].concat();
+        let target = attribute(libc::RTA_DST, &target.octets());
         let source = attribute(libc::RTA_PREFSRC, &self.address.octets());
         [head, target, source, attribute(libc::RTA_OIF, &self.index.to_le_bytes())].concat()
     }
@@ -126,30 +144,65 @@ impl Netlink {
 }
 
 impl Machine {
-    /// Answers a request for the list of all links, addresses or routes.
+    /// The type and the body of the reply to a request that asks for no list.
+    fn single_reply(&mut self, kind: u16, body: &[u8]) -> Answer<(u16, Vec<u8>)> {
+        let all = interfaces(self.number);
+        match kind {
+            libc::RTM_GETLINK if body.len() >= 16 => {
+                let name = find_attribute(&body[16..], libc::IFLA_IFNAME).map(|it| it.strip_suffix(&[0]).unwrap_or(it));
+                let is_asked =
+                    |it: &&Interface| field(body, 4) == it.index.to_le_bytes() || name == Some(it.name.as_bytes());
+                Ok((libc::RTM_NEWLINK, all.iter().find(is_asked).ok_or(Errno::NODEV)?.link_message()))
+            }
+            libc::RTM_GETROUTE if body.len() >= 12 => {
+                let target = find_attribute(&body[12..], libc::RTA_DST).and_then(|it| <[u8; 4]>::try_from(it).ok());
+                let target = Ipv4Addr::from(target.ok_or(Errno::NETUNREACH)?);
+                let way =
+                    all.iter().find(|it| target & it.mask() == it.address & it.mask()).ok_or(Errno::NETUNREACH)?;
+                Ok((libc::RTM_NEWROUTE, way.route_message(target, 32)))
+            }
+            _ if only_reads(kind) => {
+                self.lacks(&format!("`sendmsg` with the netlink request {kind}"), Errno::OPNOTSUPP, "EOPNOTSUPP")
+            }
+            _ => Err(Errno::PERM.into()),
+        }
+    }
+
+    /// Answers a request about links, addresses or routes. All other lists are empty, and nothing can be changed.
     pub(in crate::kernel) fn send_netlink(&mut self, fd: Fd, request: &[u8]) -> Answer<usize> {
         if request.len() <= HEADER {
             return Err(Errno::INVAL.into());
         }
         let [kind, flags] = [4, 6].map(|at| u16::from_le_bytes(field(request, at)));
         let (all, wants_ipv4) = (interfaces(self.number), [0, AF_INET].contains(&request[HEADER].into()));
+        let is_list = i32::from(flags) & libc::NLM_F_DUMP != 0 && only_reads(kind);
+        let status = |error: i32| (libc::NLMSG_ERROR as u16, [&(-error).to_le_bytes(), &request[..HEADER]].concat());
+        let mut last = Some((libc::NLMSG_DONE as u16, vec![0; 4]));
         let (reply, bodies): (_, Vec<_>) = match kind {
-            _ if i32::from(flags) & libc::NLM_F_DUMP == 0 => {
-                return refused(format!(" with the netlink request {kind}"));
+            _ if !is_list => {
+                let answer = self.single_reply(kind, &request[HEADER..]);
+                last = (answer.is_ok() && i32::from(flags) & libc::NLM_F_ACK != 0).then(|| status(0));
+                let (reply, body) =
+                    if let Err(Stop::Error(error)) = answer { status(error.raw_os_error()) } else { answer? };
+                (reply, vec![body])
             }
             libc::RTM_GETLINK => (libc::RTM_NEWLINK, all.iter().map(Interface::link_message).collect()),
-            libc::RTM_GETADDR | libc::RTM_GETROUTE if !wants_ipv4 => (0, Vec::new()),
-            libc::RTM_GETADDR => (libc::RTM_NEWADDR, all.iter().map(Interface::address_message).collect()),
-            libc::RTM_GETROUTE => (libc::RTM_NEWROUTE, vec![all[1].route_message()]),
-            _ => return refused(format!(" with the netlink request {kind}")),
+            libc::RTM_GETADDR if wants_ipv4 => {
+                (libc::RTM_NEWADDR, all.iter().map(Interface::address_message).collect())
+            }
+            libc::RTM_GETROUTE if wants_ipv4 => {
+                (libc::RTM_NEWROUTE, vec![all[1].route_message(all[1].address & all[1].mask(), all[1].prefix)])
+            }
+            _ => (0, Vec::new()),
         };
         let (sequence, process) = (u32::from_le_bytes(field(request, 8)), self.thread().process);
+        let flags = if is_list { libc::NLM_F_MULTI as u32 } else { 0 };
         let message = |kind: u16, body: &[u8]| {
-            let head =
-                [(HEADER + body.len()) as u32, u32::from(kind) | (libc::NLM_F_MULTI as u32) << 16, sequence, process];
+            let head = [(HEADER + body.len()) as u32, u32::from(kind) | flags << 16, sequence, process];
             [head.map(u32::to_le_bytes).as_flattened(), body].concat()
         };
-        let replies = bodies.iter().map(|body| message(reply, body)).chain([message(libc::NLMSG_DONE as u16, &[0; 4])]);
+        let replies =
+            bodies.iter().map(|body| message(reply, body)).chain(last.map(|(kind, body)| message(kind, &body)));
         if let Kind::Netlink(netlink) = &mut self.open_of(fd)?.kind {
             if netlink.replies.len() > 1000 {
                 return Err(Errno::NOBUFS.into());

@@ -7,10 +7,10 @@ use std::collections::VecDeque;
 use libc::{AF_UNIX, AT_FDCWD, O_CLOEXEC, O_NONBLOCK, O_RDWR, SOCK_DGRAM, SOCK_SEQPACKET, SOCK_STREAM, SOL_SOCKET};
 use rustix::io::Errno;
 
-use crate::kernel::io::socket_data::{Control, Envelope, Options, Received, credentials, family_of};
+use crate::kernel::io::socket_data::{Control, Envelope, Identity, Options, Received, credentials, family_of};
 use crate::kernel::open::OpenId;
 use crate::kernel::operands::{Address, Fd, ValueOut};
-use crate::kernel::{Answer, Id, Kind, Machine, Stop, Wait};
+use crate::kernel::{Answer, Kind, Machine, Stop, Wait};
 use crate::model::files::Inode;
 use crate::model::ready::{self, ERROR, HUNG_UP, IN, OUT, PEER_DONE, RETRY};
 
@@ -29,7 +29,7 @@ struct Peer {
     /// It may be closed.
     open: OpenId,
     path: Vec<u8>,
-    process: Id,
+    process: Identity,
 }
 
 #[derive(Clone)]
@@ -51,7 +51,7 @@ pub(in crate::kernel) struct Local {
     /// Its `sockaddr_un`, from the path on.
     path: Vec<u8>,
     /// The process that has created it, or has made it listen.
-    process: Id,
+    process: Identity,
     peer: Option<Peer>,
     /// The socket whose buffer was full at the last `sendto`.
     blocked_by: Option<OpenId>,
@@ -88,7 +88,7 @@ impl Local {
         if of_peer { self.peer.as_ref().map(|peer| encode(&peer.path)) } else { Some(encode(&self.path)) }
     }
 
-    pub fn peer_process(&self) -> Option<Id> {
+    pub fn peer_process(&self) -> Option<Identity> {
         self.peer.as_ref().map(|peer| peer.process).or(self.listens().then_some(self.process))
     }
 
@@ -107,6 +107,10 @@ impl Local {
 }
 
 impl Machine {
+    pub(super) fn identity(&self) -> Identity {
+        [self.sender().0, self.credentials().user.effective, self.credentials().group.effective]
+    }
+
     pub(in crate::kernel) fn new_local(&mut self, kind: i32, protocol: i32) -> Answer<Local> {
         let kind = match kind {
             _ if protocol != 0 && protocol != AF_UNIX => return Err(Errno::PROTONOSUPPORT.into()),
@@ -114,7 +118,7 @@ impl Machine {
             libc::SOCK_RAW => SOCK_DGRAM,
             _ => return Err(Errno::SOCKTNOSUPPORT.into()),
         };
-        Ok(Local { kind, process: self.thread().process, ..Local::default() })
+        Ok(Local { kind, process: self.identity(), ..Local::default() })
     }
 
     /// `None` if it is closed.
@@ -169,7 +173,7 @@ impl Machine {
     }
 
     pub(in crate::kernel) fn listen_local(&mut self, id: OpenId, backlog: usize) -> Answer {
-        let process = self.thread().process;
+        let process = self.identity();
         match self.local(id) {
             Local { kind: SOCK_DGRAM, .. } => return Err(Errno::OPNOTSUPP.into()),
             local @ Local { name: Some(_), peer: None, .. } => {
@@ -219,7 +223,7 @@ impl Machine {
     }
 
     pub(in crate::kernel) fn connect_local(&mut self, fd: Fd, address: &[u8]) -> Answer {
-        let (id, process) = (self.id_of(fd)?, self.thread().process);
+        let (id, process) = (self.id_of(fd)?, self.identity());
         let kind = self.local(id).kind;
         if kind == SOCK_DGRAM {
             let target = (family_of(address)? != libc::AF_UNSPEC).then(|| self.look_up(address, kind)).transpose()?;
@@ -334,7 +338,7 @@ impl Machine {
         // The descriptors travel with the first bytes.
         let fds = if self.thread().written == 0 { &envelope.rights[..] } else { &[] };
         let rights = fds.iter().map(|fd| self.share(*fd)).collect::<Answer<_>>()?;
-        let sender = Peer { process: self.thread().process, ..self.local(id).as_peer(id) };
+        let sender = Peer { process: self.identity(), ..self.local(id).as_peer(id) };
         let receiver = self.local(receiver);
         receiver.inbox.push_back(Message { bytes: bytes[..count].into(), rights, sender });
         (receiver.queued, receiver.edges) = (receiver.queued + OVERHEAD + count, receiver.edges + 1);

@@ -2,16 +2,14 @@
 
 use std::net::Ipv4Addr;
 
-use libc::{
-    IPPROTO_IP, MSG_CMSG_CLOEXEC, MSG_CTRUNC, MSG_DONTWAIT, MSG_TRUNC, MSG_WAITFORONE, O_NONBLOCK, SCM_RIGHTS,
-    SOL_SOCKET,
-};
+use libc::{IPPROTO_IP, MSG_CMSG_CLOEXEC, MSG_CTRUNC, MSG_DONTWAIT, MSG_TRUNC, MSG_WAITFORONE, SCM_RIGHTS, SOL_SOCKET};
 use rustix::io::Errno;
 
 use crate::kernel::io::socket_data::{Control, Envelope, MessageFlags, Received, credentials};
 use crate::kernel::io::transfer::Transfer;
 use crate::kernel::operands::{Address, Buffer, Fd, Value, ValueOut, field};
-use crate::kernel::{Answer, Kind, Machine, Stop, refused};
+use crate::kernel::{Answer, Kind, Machine, Stop};
+use crate::model::addresses::{from_ipv4, from_ipv6};
 
 /// The size of a `msghdr`. In an `mmsghdr`, the number of bytes follows.
 const HEADER: u64 = 56;
@@ -96,18 +94,26 @@ impl Machine {
                 envelope.rights.iter().try_for_each(|fd| self.id_of(*fd).map(drop))?;
             }
             (true, SOL_SOCKET, libc::SCM_CREDENTIALS, _) if data.len() == size_of::<libc::ucred>() => {
-                let is_own = *data == credentials(Some(self.thread().process));
+                let is_own = *data == credentials(Some(self.identity()));
                 return if is_own { Ok(()) } else { Err(Errno::PERM.into()) };
             }
             (true, SOL_SOCKET, ..) => return Err(Errno::INVAL.into()),
             (false, IPPROTO_IP, libc::IP_TOS, [value] | [value, 0, 0, 0]) => envelope.type_of_service = Some(*value),
             (false, IPPROTO_IP, libc::IP_TTL, [value @ 1..=255, 0, 0, 0]) => envelope.time_to_live = Some(*value),
             (false, IPPROTO_IP, libc::IP_PKTINFO, _) if data.len() == size_of::<libc::in_pktinfo>() => {
-                envelope.source = Some(Ipv4Addr::from(field::<4>(data, 4))).filter(|source| !source.is_unspecified());
+                envelope.source = Some(from_ipv4(field::<4>(data, 4).into())).filter(|source| !source.is_unspecified());
+            }
+            (false, libc::IPPROTO_IPV6, libc::IPV6_PKTINFO, _) if data.len() == size_of::<libc::in6_pktinfo>() => {
+                let source = from_ipv6(field::<16>(data, 0).into(), Ipv4Addr::UNSPECIFIED);
+                envelope.source = Some(source).filter(|source| !source.is_unspecified());
             }
             (false, SOL_SOCKET, SCM_RIGHTS | libc::SCM_CREDENTIALS, _) => {}
             (false, SOL_SOCKET | IPPROTO_IP | libc::SOL_UDP, ..) => {
-                return refused(format!(" with control message {kind} of level {level}"));
+                return self.lacks(
+                    &format!("`sendmsg` with control message {kind} of level {level}"),
+                    Errno::INVAL,
+                    "EINVAL",
+                );
             }
             _ => {}
         }
@@ -118,7 +124,7 @@ impl Machine {
         let Header { name, parts, control } = self.header(fd, header)?;
         let (count, received) = self.receive_into(fd, &Transfer { flags, ..self.vector(parts)? })?;
         self.report_address(ValueOut { address: name.address, length_at: header + 8 }, &received.source)?;
-        let mut results = flags.0 & MSG_CMSG_CLOEXEC | if received.excess > 0 { MSG_TRUNC } else { 0 };
+        let mut results = received.flags | flags.0 & MSG_CMSG_CLOEXEC | if received.excess > 0 { MSG_TRUNC } else { 0 };
         let (bytes, is_whole) =
             self.control_bytes(received, if control.address == 0 { 0 } else { control.length }, flags)?;
         results |= if is_whole { 0 } else { MSG_CTRUNC };
@@ -164,7 +170,7 @@ impl Machine {
         count: u32,
         flags: MessageFlags,
     ) -> Answer {
-        self.each_message(Self::send_message, fd, (headers, count), flags)
+        self.each_message(Self::send_message, fd, (headers, count), flags, false)
     }
 
     pub(in crate::kernel) fn receive_messages(
@@ -173,31 +179,37 @@ impl Machine {
         headers: Address,
         count: u32,
         flags: MessageFlags,
+        timeout: Address,
     ) -> Answer {
-        let waits = !flags.has(MSG_DONTWAIT | MSG_WAITFORONE) && self.open_of(fd)?.flags & O_NONBLOCK == 0;
-        if waits && count > 1 {
-            return refused(" to wait for several messages");
-        }
-        self.each_message(Self::receive_message, fd, (headers, count), flags)
+        // Linux looks at the timeout only after a message. Here it has always passed by then.
+        let waits_for_all = !flags.has(MSG_WAITFORONE) && timeout == 0 && count > 1 && !self.is_stream(fd);
+        self.each_message(Self::receive_message, fd, (headers, count), flags, waits_for_all)
     }
 
-    /// Only the first message may wait or fail.
+    /// Only the first message may fail. While a call waits for all datagrams, `written` counts those that it has.
     fn each_message(
         &mut self,
         transfer: fn(&mut Self, Fd, Address, MessageFlags) -> Answer,
         fd: Fd,
         (headers, count): (Address, u32),
         mut flags: MessageFlags,
+        waits_for_all: bool,
     ) -> Answer {
         let count = count.min(libc::UIO_MAXIOV as u32);
-        for done in 0..count {
+        let first = if waits_for_all { std::mem::take(&mut self.thread().written) as u32 } else { 0 };
+        for done in first..count {
             let header = headers.wrapping_add((HEADER + 8) * u64::from(done));
             let bytes = match transfer(self, fd, header, flags) {
                 Err(Stop::Error(_)) if done > 0 => return Ok(done.into()),
+                Err(stop @ Stop::Wait(_)) if waits_for_all => {
+                    self.thread().written = done as usize;
+                    return Err(stop);
+                }
                 result => result? as u32,
             };
             self.memory().write(header + HEADER, &bytes.to_le_bytes())?;
-            (self.thread().written, flags.0) = (0, flags.0 | MSG_DONTWAIT);
+            self.thread().written = 0;
+            flags.0 |= if waits_for_all { 0 } else { MSG_DONTWAIT };
         }
         Ok(count.into())
     }

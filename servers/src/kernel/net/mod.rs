@@ -1,5 +1,7 @@
 //! Sockets and network interfaces.
 
+pub(super) mod error_queue;
+pub(super) mod families;
 pub(super) mod interfaces;
 pub(super) mod local;
 pub(super) mod messages;

@@ -2,13 +2,13 @@
 
 use std::net::SocketAddrV4;
 
-use libc::{IPPROTO_IP as IP, IPPROTO_TCP as TCP, SOL_SOCKET as SOCKET, SOL_UDP as UDP};
+use libc::{IPPROTO_IP as IP, IPPROTO_IPV6 as IPV6, IPPROTO_TCP as TCP, SOL_SOCKET as SOCKET, SOL_UDP as UDP};
 use rustix::io::Errno;
 use sim::Time;
 use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
 
+use super::families::ONLY_IPV6;
 use super::sockets::Socket;
-use crate::kernel::identity::USER;
 use crate::kernel::io::socket_data::{OptionName, Options, credentials};
 use crate::kernel::operands::{Fd, Value, ValueOut, field};
 use crate::kernel::{Answer, Kind, Machine, Stop, refused};
@@ -50,6 +50,14 @@ fn rule(name: OptionName) -> Option<Rule> {
         }
         (SOCKET, libc::SO_TIMESTAMP | libc::SO_TIMESTAMPNS | libc::SO_PASSCRED)
         | (IP, libc::IP_PKTINFO | libc::IP_RECVTOS | libc::IP_RECVTTL | libc::IP_RECVERR) => Rule::Switch(false),
+        (
+            IPV6,
+            libc::IPV6_V6ONLY
+            | libc::IPV6_RECVERR
+            | libc::IPV6_RECVPKTINFO
+            | libc::IPV6_RECVTCLASS
+            | libc::IPV6_RECVHOPLIMIT,
+        ) => Rule::Switch(false),
         (SOCKET, libc::SO_SNDBUF) => Rule::Buffer { least: BUFFER_MIN[0] },
         (SOCKET, libc::SO_RCVBUF) => Rule::Buffer { least: BUFFER_MIN[1] },
         (TCP, libc::TCP_KEEPIDLE) => number(1, 32_767, 7200),
@@ -74,9 +82,16 @@ fn rule(name: OptionName) -> Option<Rule> {
         // All machines are on one link without a limit on the size of packets, and each connection gets a port of its own.
         (IP, libc::IP_MTU_DISCOVER) => number(0, 5, 1),
         (SOCKET, libc::SO_DONTROUTE) | (IP, libc::IP_BIND_ADDRESS_NO_PORT) => Rule::Switch(false),
+        // No packet of IPv6 leaves its machine.
+        (IPV6, libc::IPV6_TCLASS) => number(-1, 255, 0),
+        (IPV6, libc::IPV6_UNICAST_HOPS) => number(-1, 255, 64),
+        (IPV6, libc::IPV6_MULTICAST_HOPS) => number(-1, 255, 1),
+        (IPV6, libc::IPV6_MTU_DISCOVER) => number(0, 5, 1),
+        (IPV6, libc::IPV6_DONTFRAG | libc::IPV6_FREEBIND) => Rule::Switch(false),
+        (IPV6, libc::IPV6_MULTICAST_LOOP | libc::IPV6_MULTICAST_ALL) => Rule::Switch(true),
         // A machine has all its addresses from its start.
         (IP, libc::IP_FREEBIND) => Rule::Switch(false),
-        // These are about urgent data and multicast, which are refused when they are used, and about debugging.
+        // These are about urgent data and multicast, which cannot be sent, and about debugging.
         (SOCKET, libc::SO_OOBINLINE | libc::SO_DEBUG) => Rule::Switch(false),
         (IP, libc::IP_MULTICAST_LOOP | libc::IP_MULTICAST_ALL) => Rule::Switch(true),
         (IP, libc::IP_MULTICAST_TTL) => number(0, 255, 1),
@@ -85,7 +100,7 @@ fn rule(name: OptionName) -> Option<Rule> {
         (SOCKET, libc::SO_ZEROCOPY | libc::SO_INCOMING_NAPI_ID | libc::SO_TIMESTAMPING | libc::SO_PEERSEC)
         | (TCP, libc::TCP_INQ | libc::TCP_ULP | libc::TCP_ZEROCOPY_RECEIVE)
         | (UDP, libc::UDP_SEGMENT | libc::UDP_GRO)
-        | (libc::IPPROTO_IPV6 | libc::SOL_NETLINK, _) => Rule::Missing,
+        | (libc::SOL_NETLINK, _) => Rule::Missing,
         _ => return None,
     })
 }
@@ -107,7 +122,13 @@ const UNSIMULATED: &[(OptionName, &str)] = named! {
 
 /// [`Machine::or_unknown`] makes an error of this.
 fn refuse<T>((level, name): OptionName) -> Answer<T> {
-    let levels = [(SOCKET, "SOL_SOCKET"), (IP, "IPPROTO_IP"), (TCP, "IPPROTO_TCP"), (UDP, "IPPROTO_UDP")];
+    let levels = [
+        (SOCKET, "SOL_SOCKET"),
+        (IP, "IPPROTO_IP"),
+        (IPV6, "IPPROTO_IPV6"),
+        (TCP, "IPPROTO_TCP"),
+        (UDP, "IPPROTO_UDP"),
+    ];
     let level_name = levels.iter().find(|(known, _)| *known == level).map_or("another level", |(_, it)| it);
     let known = UNSIMULATED.iter().find(|(known, _)| *known == (level, name));
     refused(known.map_or_else(|| format!("option {name} of {level_name}"), |(_, words)| (*words).into()))
@@ -146,7 +167,7 @@ impl Options {
         Tuning {
             reuses_address: get(SOCKET, libc::SO_REUSEADDR) != 0,
             reuses_port: get(SOCKET, libc::SO_REUSEPORT) != 0,
-            hears_errors: get(IP, libc::IP_RECVERR) != 0,
+            hears_errors: get(IP, libc::IP_RECVERR) != 0 || get(IPV6, libc::IPV6_RECVERR) != 0,
             send_buffer: get(SOCKET, libc::SO_SNDBUF) as usize,
             receive_buffer: get(SOCKET, libc::SO_RCVBUF) as usize,
             keepalive: (get(SOCKET, libc::SO_KEEPALIVE) != 0).then_some(keepalive),
@@ -235,6 +256,7 @@ impl Machine {
         match (level, &self.open_of(fd)?.kind) {
             (SOCKET, _)
             | (IP, Kind::Socket(_))
+            | (IPV6, Kind::Socket(Socket { is_ipv6: true, .. }))
             | (TCP, Kind::Socket(Socket { protocol: Protocol::Tcp, .. }))
             | (UDP, Kind::Socket(Socket { protocol: Protocol::Udp, .. })) => Ok(()),
             (_, Kind::Local(_)) => Err(Errno::OPNOTSUPP.into()),
@@ -252,12 +274,17 @@ impl Machine {
     pub(in crate::kernel) fn set_option(&mut self, fd: Fd, name: OptionName, value: Value) -> Answer {
         self.check_level(fd, name.0, Errno::NOPROTOOPT)?;
         let value = self.memory().read(value.address, value.length.min(256))?;
+        if name == ONLY_IPV6 && !matches!(self.socket_of(fd)?, Socket { port: None, end: None, .. }) {
+            return Err(Errno::INVAL.into());
+        }
         let answer = self.options_of(fd)?.set(name, &value);
         self.or_unknown("setsockopt", answer)?;
         if let Kind::Socket(Socket { port, end, ref options, .. }) = self.open_of(fd)?.kind {
             let tuning = options.tuning();
             if let Some(port) = port {
-                self.network.port_mut(port).tuning = tuning;
+                let port = self.network.port_mut(port);
+                port.tuning = tuning;
+                port.refused.retain(|_| tuning.hears_errors);
             }
             if let Some(end) = end {
                 self.network.with(end, |connection, _| connection.tuning = tuning);
@@ -280,9 +307,9 @@ impl Machine {
     fn state_of(&mut self, fd: Fd, name: OptionName) -> Answer<Option<Vec<u8>>> {
         let id = self.id_of(fd)?;
         let ([family, kind, protocol], listens) = match &self.opens[&id].kind {
-            Kind::Socket(Socket { protocol: Protocol::Udp, .. }) => ([libc::AF_INET, libc::SOCK_DGRAM, UDP], false),
-            Kind::Socket(Socket { port, .. }) => (
-                [libc::AF_INET, libc::SOCK_STREAM, TCP],
+            Kind::Socket(it @ Socket { protocol: Protocol::Udp, .. }) => ([it.family(), libc::SOCK_DGRAM, UDP], false),
+            Kind::Socket(socket @ Socket { port, .. }) => (
+                [socket.family(), libc::SOCK_STREAM, TCP],
                 port.is_some_and(|it| self.network.port(it).backlog.is_some()),
             ),
             Kind::Local(local) => ([libc::AF_UNIX, local.kind, 0], local.listens()),
@@ -313,18 +340,20 @@ impl Machine {
     }
 
     /// The text of `/proc/net/tcp` or `udp`, in which scripts look for a listener. It has the sockets that are open.
-    pub(in crate::kernel) fn socket_table(&self, wanted: Protocol) -> String {
-        let hex = |it: SocketAddrV4| format!("{:08X}:{:04X}", it.ip().to_bits().swap_bytes(), it.port());
+    pub(in crate::kernel) fn socket_table(&self, wanted: Protocol, of_ipv6: bool) -> String {
+        let [user, _] = self.first_ids();
         let rows = self.opens.iter().filter_map(|(id, open)| {
-            let Kind::Socket(Socket { protocol, port, end, .. }) = open.kind else { return None };
+            let Kind::Socket(ref socket @ Socket { protocol, is_ipv6, port, end, .. }) = open.kind else { return None };
             let port = port.map(|port| self.network.port(port));
             let connection = end.map(|end| self.network.connection(end));
-            let local = hex(connection.map(|it| it.local).or(port.map(|it| it.address))?);
-            let peer = connection.map(|it| it.peer).or_else(|| port?.peer).map_or("00000000:0000".into(), hex);
+            let local = socket.in_hex(connection.map(|it| it.local).or(port.map(|it| it.address))?);
+            let peer = connection.map(|it| it.peer).or_else(|| port?.peer);
+            let peer = socket.in_hex(peer.unwrap_or(SocketAddrV4::new(socket.wildcard(), 0)));
             let state =
                 self.tcp_info(end, if port.is_some_and(|it| it.backlog.is_some()) { LISTENING } else { CLOSED })[0];
             let queues = "00000000:00000000 00:00000000 00000000";
-            (protocol == wanted).then(|| format!("{id:4}: {local} {peer} {state:02X} {queues} {USER:5} 0 {id} 1 0\n"))
+            (protocol == wanted && is_ipv6 == of_ipv6)
+                .then(|| format!("{id:4}: {local} {peer} {state:02X} {queues} {user:5} 0 {id} 1 0\n"))
         });
         let head = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n";
         [head.into()].into_iter().chain(rows).collect()

@@ -1,20 +1,20 @@
-//! The calls that set sockets up, and TCP and UDP sockets. A machine has IPv4 only, as a Linux that is started without IPv6.
+//! The calls that set sockets up, and TCP and UDP sockets.
 
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::SocketAddrV4;
 
-use libc::{AF_INET, AF_UNIX, O_CLOEXEC, O_NONBLOCK, O_RDWR, SOCK_DGRAM, SOCK_STREAM};
+use libc::{AF_INET, AF_INET6, AF_UNIX, O_CLOEXEC, O_NONBLOCK, O_RDWR, SOCK_DGRAM, SOCK_STREAM};
 use rustix::io::Errno;
 
 use super::interfaces::{Netlink, interface_of};
-use crate::kernel::io::socket_data::{Control, Options, Received, decode, encode, family_of};
+use crate::kernel::io::socket_data::{Control, Envelope, Options, Received, family_of};
 use crate::kernel::io::transfer::Transfer;
 use crate::kernel::operands::{Address, Fd, Flags, Value, ValueOut};
 use crate::kernel::{Answer, Kind, Machine, Stop, Wait, refused};
-use crate::model::network::{DATAGRAM_MAX, Datagram, End, Header, Port, PortId, Protocol};
+use crate::model::addresses::{is_broadcast, is_ipv6, is_wildcard, to_ipv6};
+use crate::model::network::{DATAGRAM_MAX, Datagram, End, Header, Port, PortId, Protocol, address_of};
 use crate::model::ready::{self, DRAINED, ERROR, HUNG_UP, IN, OUT, PEER_DONE};
 use crate::model::tcp::{Connection, Phase};
 
-const ANY: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
 /// The default of `somaxconn`.
 const BACKLOG_MAX: u32 = 4096;
 const TYPE_BITS: i32 = 0xF;
@@ -25,6 +25,11 @@ pub(in crate::kernel) type TypeFlags = Flags<{ TYPE_BITS | O_NONBLOCK | O_CLOEXE
 #[derive(Clone)]
 pub(in crate::kernel) struct Socket {
     pub protocol: Protocol,
+    pub is_ipv6: bool,
+    /// Whether `bind` has named an address that is no wildcard.
+    has_own_address: bool,
+    /// The datagram that sends with `MSG_MORE` have begun.
+    unfinished: Option<Box<(Envelope, Vec<u8>)>>,
     /// An accepted connection has no binding of its own.
     pub port: Option<PortId>,
     pub end: Option<End>,
@@ -36,9 +41,12 @@ pub(in crate::kernel) struct Socket {
 }
 
 impl Socket {
-    fn new(protocol: Protocol) -> Self {
+    fn new(protocol: Protocol, is_ipv6: bool) -> Self {
         Socket {
             protocol,
+            is_ipv6,
+            has_own_address: false,
+            unfinished: None,
             port: None,
             end: None,
             options: Options::default(),
@@ -48,16 +56,12 @@ impl Socket {
     }
 }
 
-/// Whether it is the broadcast address of any network, or of that of the machines.
-fn is_broadcast(address: Ipv4Addr) -> bool {
-    address.is_broadcast() || address.octets() == [10, 0, 0, 255]
-}
-
 impl Machine {
     pub(in crate::kernel) fn socket(&mut self, family: i32, kind: TypeFlags, protocol: i32) -> Answer {
-        let socket = match (family, kind.0 & TYPE_BITS, protocol) {
-            (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => Kind::Socket(Socket::new(Protocol::Tcp)),
-            (AF_INET, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => Kind::Socket(Socket::new(Protocol::Udp)),
+        let is_ipv6 = family == AF_INET6 && !self.settings.lacks_ipv6;
+        let socket = match (if is_ipv6 { AF_INET } else { family }, kind.0 & TYPE_BITS, protocol) {
+            (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => Kind::Socket(Socket::new(Protocol::Tcp, is_ipv6)),
+            (AF_INET, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => Kind::Socket(Socket::new(Protocol::Udp, is_ipv6)),
             (AF_INET, libc::SOCK_RAW, 1..) | (libc::AF_PACKET, ..) => return Err(Errno::PERM.into()),
             (AF_UNIX, kind, _) => Kind::Local(self.new_local(kind, protocol)?),
             (libc::AF_NETLINK, libc::SOCK_RAW | SOCK_DGRAM, libc::NETLINK_ROUTE) => Kind::Netlink(Netlink::default()),
@@ -84,7 +88,7 @@ impl Machine {
         }
     }
 
-    fn socket_of(&mut self, fd: Fd) -> Answer<&mut Socket> {
+    pub(super) fn socket_of(&mut self, fd: Fd) -> Answer<&mut Socket> {
         match &mut self.open_of(fd)?.kind {
             Kind::Socket(socket) => Ok(socket),
             Kind::Netlink(_) => Err(Errno::OPNOTSUPP.into()),
@@ -127,13 +131,12 @@ impl Machine {
             _ => {}
         }
         let Socket { protocol, port, end, ref options, .. } = *self.socket_of(fd)?;
-        let (tuning, address) = (options.tuning(), decode(&address)?);
-        if address.ip().is_multicast() || is_broadcast(*address.ip()) {
-            return refused(" with a multicast or broadcast address");
-        } else if port.is_some() || end.is_some() {
+        let (tuning, address) = (options.tuning(), self.socket_of(fd)?.decode(&address, Errno::INVAL)?);
+        if port.is_some() || end.is_some() {
             return Err(if self.network.is_own(*address.ip()) { Errno::INVAL } else { Errno::ADDRNOTAVAIL }.into());
         }
         self.socket_of(fd)?.port = Some(self.network.bind(protocol, address, tuning)?);
+        self.socket_of(fd)?.has_own_address = !is_wildcard(*address.ip());
         Ok(0)
     }
 
@@ -141,7 +144,8 @@ impl Machine {
     fn port_of(&mut self, fd: Fd) -> Answer<PortId> {
         let Socket { protocol, port, ref options, .. } = *self.socket_of(fd)?;
         let tuning = options.tuning();
-        let port = port.map_or_else(|| self.network.bind(protocol, ANY, tuning), Ok)?;
+        let any = SocketAddrV4::new(self.socket_of(fd)?.wildcard(), 0);
+        let port = port.map_or_else(|| self.network.bind(protocol, any, tuning), Ok)?;
         self.socket_of(fd)?.port = Some(port);
         Ok(port)
     }
@@ -169,15 +173,16 @@ impl Machine {
         if let Kind::Local(_) = self.open_of(fd)?.kind {
             return self.accept_local(fd, peer, flags.0);
         }
-        let Socket { protocol: Protocol::Tcp, port, ref options, .. } = *self.socket_of(fd)? else {
+        let Socket { protocol: Protocol::Tcp, is_ipv6, port, ref options, .. } = *self.socket_of(fd)? else {
             return Err(Errno::OPNOTSUPP.into());
         };
         let options = options.clone();
         let port = port.map(|port| self.network.port_mut(port)).filter(|port| port.backlog.is_some());
         let Some(end) = port.ok_or(Errno::INVAL)?.connections.pop_front() else { return self.block(fd, IN, false) };
-        let socket = Socket { end: Some(end), options, ..Socket::new(Protocol::Tcp) };
+        let socket = Socket { end: Some(end), options, ..Socket::new(Protocol::Tcp, is_ipv6) };
+        let address = socket.encode(self.network.connection(end).peer);
         let accepted = self.install(Kind::Socket(socket), flags.0 | O_RDWR)?;
-        self.report_address(peer, &encode(self.network.connection(end).peer)).map(|_| accepted)
+        self.report_address(peer, &address).map(|_| accepted)
     }
 
     pub(in crate::kernel) fn connect(&mut self, fd: Fd, address: Value) -> Answer {
@@ -191,14 +196,15 @@ impl Machine {
         let end = match end {
             _ if family_of(&address)? == libc::AF_UNSPEC => return self.disconnect(fd),
             _ if protocol == Protocol::Udp => {
-                let [source, target] = self.datagram_path(fd, decode(&address)?)?;
+                let target = self.socket_of(fd)?.decode_target(&address)?;
+                let [source, target] = self.datagram_path(fd, target)?;
                 let port = self.port_of(fd).map(|port| self.network.port_mut(port))?;
                 (port.address, port.peer) = (source, Some(target));
                 return Ok(0);
             }
             Some(end) if is_connecting => end,
             None if port.is_none_or(|port| self.network.port(port).backlog.is_none()) => {
-                let (target, port) = (decode(&address)?, self.port_of(fd)?);
+                let (target, port) = (self.socket_of(fd)?.decode_target(&address)?, self.port_of(fd)?);
                 let end = self.network.connect(port, target)?;
                 let socket = self.socket_of(fd)?;
                 (socket.end, socket.is_connecting) = (Some(end), true);
@@ -226,16 +232,19 @@ impl Machine {
         }
     }
 
-    /// `connect` with `AF_UNSPEC`. A socket keeps its address and its port.
+    /// `connect` with `AF_UNSPEC`. A socket keeps its port, and the address that it was bound to.
     fn disconnect(&mut self, fd: Fd) -> Answer {
         let socket = self.socket_of(fd)?;
         let (port, end) = (socket.port, socket.end.take());
+        let wildcard = (!socket.has_own_address).then(|| socket.wildcard());
         if let Some(end) = end {
             self.network.with(end, |connection, _| connection.reset(Errno::CONNRESET));
         }
         if let Some(port) = port {
             self.network.stop_listening(port);
-            self.network.port_mut(port).peer = None;
+            let port = self.network.port_mut(port);
+            port.peer = None;
+            port.address.set_ip(wildcard.unwrap_or(*port.address.ip()));
         }
         Ok(0)
     }
@@ -316,15 +325,15 @@ impl Machine {
         let address = match &self.opens[&id].kind {
             Kind::Local(local) => local.address(of_peer),
             Kind::Netlink(_) => Some(Netlink::address(if of_peer { 0 } else { process })),
-            Kind::Socket(Socket { port, end, .. }) => {
+            Kind::Socket(socket @ Socket { port, end, .. }) => {
                 let port = port.map(|port| self.network.port(port));
                 match (end.map(|end| self.network.connection(end)), of_peer) {
                     (Some(connection), true) => connection.is_connected().then_some(connection.peer),
                     (Some(connection), false) => Some(connection.local),
                     (None, true) => port.and_then(|port| port.peer),
-                    (None, false) => Some(port.map_or(ANY, |port| port.address)),
+                    (None, false) => Some(port.map_or(SocketAddrV4::new(socket.wildcard(), 0), |port| port.address)),
                 }
-                .map(encode)
+                .map(|address| socket.encode(address))
             }
             _ => return Err(Errno::NOTSOCK.into()),
         };
@@ -335,36 +344,55 @@ impl Machine {
         let port = self.port_of(fd)?;
         if is_broadcast(*target.ip()) && self.options_of(fd)?.number((libc::SOL_SOCKET, libc::SO_BROADCAST)) == 0 {
             return Err(Errno::ACCESS.into());
-        } else if is_broadcast(*target.ip()) || target.ip().is_multicast() {
-            return refused(" with a multicast or broadcast address");
+        } else if is_broadcast(*target.ip()) {
+            let own = SocketAddrV4::new(address_of(self.number), 0);
+            return Ok([self.network.path(self.network.port(port).address, own)?[0], target]);
+        } else if target.ip().is_multicast() {
+            // As on any machine without a default route.
+            return self.lacks("`sendto` or `connect` for multicast", Errno::NETUNREACH, "ENETUNREACH");
         }
         Ok(self.network.path(self.network.port(port).address, target)?)
     }
 
     pub(in crate::kernel) fn send_inet(&mut self, fd: Fd, transfer: &Transfer, bytes: &[u8]) -> Answer<usize> {
         let cut = if self.draw(4, 8) == 0 { self.draw(5, bytes.len() as u64 + 1) as usize } else { 0 };
-        let Socket { protocol, end, is_shut: [_, is_shut], ref options, .. } = *self.socket_of(fd)?;
-        if protocol == Protocol::Tcp {
-            return Ok(self
-                .network
-                .with(end.ok_or(Errno::PIPE)?, |connection, now| connection.write(bytes, cut, now))?);
-        } else if transfer.flags.has(libc::MSG_MORE) {
-            return refused(" with MSG_MORE for a datagram");
+        let (socket, flags) = (self.socket_of(fd)?, transfer.flags);
+        if socket.protocol == Protocol::Tcp {
+            let end = match socket.end {
+                // As with `tcp_fastopen = 0`. Programs then connect first.
+                _ if flags.has(libc::MSG_FASTOPEN) => return Err(Errno::OPNOTSUPP.into()),
+                Some(_) if flags.has(libc::MSG_OOB) => return refused(" with MSG_OOB"),
+                end => end.ok_or(Errno::PIPE)?,
+            };
+            return Ok(self.network.with(end, |connection, now| connection.write(bytes, cut, now))?);
         }
-        let envelope = &transfer.envelope;
+        let (envelope, mut whole) =
+            socket.unfinished.take().map_or_else(|| (transfer.envelope.clone(), Vec::new()), |it| *it);
+        whole.extend(bytes);
+        if flags.has(libc::MSG_MORE) && whole.len() <= DATAGRAM_MAX {
+            socket.unfinished = Some((envelope, whole).into());
+        } else {
+            self.send_datagram(fd, &envelope, whole)?;
+        }
+        Ok(bytes.len())
+    }
+
+    fn send_datagram(&mut self, fd: Fd, envelope: &Envelope, bytes: Vec<u8>) -> Answer<()> {
+        let Socket { is_shut: [_, is_shut], ref options, .. } = *self.socket_of(fd)?;
         let option = |name| options.number((libc::IPPROTO_IP, name)) as u8;
         let header = Header {
             type_of_service: envelope.type_of_service.unwrap_or_else(|| option(libc::IP_TOS)),
             time_to_live: envelope.time_to_live.unwrap_or_else(|| option(libc::IP_TTL)),
         };
         let port = self.port_of(fd)?;
-        let target = match envelope.target.as_deref().map(decode).transpose()? {
+        let target = match envelope.target.as_deref().map(|it| self.socket_of(fd)?.decode_target(it)).transpose()? {
             Some(target) if target.port() == 0 => return Err(Errno::INVAL.into()),
             target => target.or(self.network.port(port).peer).ok_or(Errno::DESTADDRREQ)?,
         };
         let mut path = self.datagram_path(fd, target)?;
         match envelope.source {
             Some(source) if !self.network.is_own(source) => return Err(Errno::NETUNREACH.into()),
+            Some(source) if is_broadcast(*target.ip()) => path[0].set_ip(source),
             Some(source) => path = self.network.path(SocketAddrV4::new(source, port.1), target)?,
             None => {}
         }
@@ -373,8 +401,8 @@ impl Machine {
         } else if let Some(error) = self.network.port_mut(port).error.take().or(is_shut.then_some(Errno::PIPE)) {
             return Err(error.into());
         }
-        self.network.send_datagram(path, bytes.into(), header);
-        Ok(bytes.len())
+        self.network.send_datagram(path, bytes, header);
+        Ok(())
     }
 
     pub(in crate::kernel) fn receive_inet(&mut self, fd: Fd, most: usize, peeks: bool) -> Answer<Received> {
@@ -398,18 +426,31 @@ impl Machine {
             |unit| [arrived_at / 1_000_000_000, arrived_at % 1_000_000_000 / unit].map(u64::to_le_bytes).concat();
         let (ip, socket) = (libc::IPPROTO_IP, libc::SOL_SOCKET);
         let information = [interface_of(target).to_le_bytes(), target.octets(), target.octets()].concat();
+        let (ipv6, place) = (libc::IPPROTO_IPV6, [&to_ipv6(target).octets()[..], &information[..4]].concat());
+        let number = |byte: u8| u32::from(byte).to_le_bytes().to_vec();
         // Each with the option that asks for it.
         let all = [
             (socket, libc::SO_TIMESTAMP, libc::SCM_TIMESTAMP, stamp(1000)),
             (socket, libc::SO_TIMESTAMPNS, libc::SCM_TIMESTAMPNS, stamp(1)),
-            (ip, libc::IP_PKTINFO, libc::IP_PKTINFO, information),
-            (ip, libc::IP_RECVTTL, libc::IP_TTL, u32::from(header.time_to_live).to_le_bytes().into()),
-            (ip, libc::IP_RECVTOS, libc::IP_TOS, vec![header.type_of_service]),
+            (ipv6, libc::IPV6_RECVPKTINFO, libc::IPV6_PKTINFO, place),
         ];
+        let of_version = if is_ipv6(target) {
+            vec![
+                (ipv6, libc::IPV6_RECVHOPLIMIT, libc::IPV6_HOPLIMIT, number(header.time_to_live)),
+                (ipv6, libc::IPV6_RECVTCLASS, libc::IPV6_TCLASS, number(header.type_of_service)),
+            ]
+        } else {
+            vec![
+                (ip, libc::IP_PKTINFO, libc::IP_PKTINFO, information),
+                (ip, libc::IP_RECVTTL, libc::IP_TTL, number(header.time_to_live)),
+                (ip, libc::IP_RECVTOS, libc::IP_TOS, vec![header.type_of_service]),
+            ]
+        };
         let options = self.options_of(fd)?;
-        let wanted = all.into_iter().filter(|(level, option, ..)| options.number((*level, *option)) != 0);
+        let wanted =
+            all.into_iter().chain(of_version).filter(|(level, option, ..)| options.number((*level, *option)) != 0);
         let control = wanted.map(|(level, _, kind, data)| Control { level, kind, data }).collect();
-        Ok(Received { control, ..Received::datagram(&bytes, most, encode(source)) })
+        Ok(Received { control, ..Received::datagram(&bytes, most, self.socket_of(fd)?.encode(source)) })
     }
 
     pub(in crate::kernel) fn socket_ready(&self, socket: &Socket) -> (u32, u64) {
@@ -420,7 +461,7 @@ impl Machine {
                 let bits = ready::of([
                     (true, OUT),
                     (port.is_some_and(|port| !port.datagrams.is_empty()), IN),
-                    (port.is_some_and(|port| port.error.is_some()), ERROR),
+                    (port.is_some_and(|port| port.error.is_some() || !port.refused.is_empty()), ERROR),
                     (socket.is_shut[0], IN | PEER_DONE),
                     (socket.is_shut == [true; 2], HUNG_UP),
                 ]);

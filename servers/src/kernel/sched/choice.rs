@@ -69,6 +69,7 @@ impl Machine {
             _ if thread.deadline.is_some_and(|deadline| deadline <= self.clocks[0]) => true,
             wait if !self.pending.is_empty() && wait.is_interruptible() && self.next_handled(id).is_some() => true,
             Wait::Ready(wanted) => wanted.iter().any(|(open, bits)| self.ready(*open).0 & bits != 0),
+            Wait::Edge(open, edges) => self.ready(*open).1 > *edges,
             Wait::Signal(wanted) => self.first_pending(id, *wanted).is_some(),
             _ => false,
         };

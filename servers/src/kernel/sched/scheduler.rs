@@ -21,6 +21,7 @@ impl Machine {
         self.pace.is_midway = false;
         while !self.pace.is_midway {
             self.fire_timers();
+            self.signal_ready_files();
             self.apply_default_actions();
             let stopped = self.sites.stopped.take().filter(|id| self.can_go_on_from_site(*id));
             let Some(id) = stopped.or_else(|| self.choose()) else {
@@ -69,6 +70,9 @@ impl Machine {
             _ => self.dispatch(&call),
         });
         self.end_trace(traced, &answer);
+        if matches!(answer, Ok(_) | Err(Stop::Error(_))) {
+            self.note_lookup();
+        }
         let result = match answer {
             Ok(result) => {
                 self.note_work(result);
@@ -178,7 +182,9 @@ impl Machine {
         let numbers = [std::mem::replace(&mut thread.previous, thread.call.number), thread.call.number];
         (thread.deadline, thread.written, thread.calls) = (None, 0, thread.calls + 1);
         (thread.step, thread.is_cut_short) = (None, false);
-        self.effects.push(Effect::Returned(Returned { thread: id, numbers, result, digest }));
+        if !self.effort.is_vast() {
+            self.effects.push(Effect::Returned(Returned { thread: id, numbers, result, digest }));
+        }
     }
 
     /// Brings the model up to date with what has happened in the loader.
@@ -211,7 +217,7 @@ impl Machine {
             }
             Event::Returned(result) => {
                 self.end_trace(self.begin_trace(), &Ok(result));
-                self.effort.calls += 1;
+                self.effort.count_call(id);
                 self.note_return(result);
             }
             Event::Entered(entry) => {

@@ -130,6 +130,11 @@ impl Machine {
         0
     }
 
+    pub(in crate::kernel) fn get_robust_list(&mut self, thread: Id, head_at: Address, length_at: Address) -> Answer {
+        let thread = self.threads.get(if thread == 0 { &self.current } else { &thread }).ok_or(Errno::SRCH)?;
+        self.report(head_at, &[thread.robust_list]).and(self.report(length_at, &[24]))
+    }
+
     pub(in crate::kernel) fn arch_prctl(&mut self, operation: i32, address: Address) -> Answer {
         let slot = self.thread().slot;
         let mut context = self.memory().context(slot)?;

@@ -5,7 +5,6 @@
 use libc::{SI_TKILL, SI_USER, SIG_DFL, SIG_IGN, SIGCONT, SIGKILL, SIGSTOP};
 use rustix::io::Errno;
 
-use crate::kernel::identity::USER;
 use crate::kernel::open::OpenId;
 use crate::kernel::operands::{Address, Flags, Operand, Operands};
 use crate::kernel::{Answer, Ending, Id, Kind, Machine, Stop, Wait};
@@ -56,8 +55,8 @@ pub(in crate::kernel) struct Info {
 }
 
 impl Info {
-    pub fn from_process(signal: i32, code: i32, sender: Id) -> Info {
-        Info { signal, code, origin: u64::from(sender) | u64::from(USER) << 32, value: 0 }
+    pub fn from_process(signal: i32, code: i32, (sender, user): (Id, u32)) -> Info {
+        Info { signal, code, origin: u64::from(sender) | u64::from(user) << 32, value: 0 }
     }
 
     pub fn from_kernel(signal: i32) -> Info {
@@ -196,10 +195,15 @@ impl Machine {
         }
     }
 
+    /// The current process with its user.
+    pub(in crate::kernel) fn sender(&self) -> (Id, u32) {
+        (self.threads[&self.current].process, self.credentials().user.real)
+    }
+
     /// Sends a signal to the current thread.
     pub(in crate::kernel) fn raise(&mut self, signal: i32) {
         let process = self.thread().process;
-        self.send(process, Some(self.current), Info::from_process(signal, SI_USER, process));
+        self.send(process, Some(self.current), Info::from_process(signal, SI_USER, self.sender()));
     }
 
     fn discard(&mut self, process: Id, set: Set) {
@@ -244,7 +248,9 @@ impl Machine {
     }
 
     pub(in crate::kernel) fn send_from_caller(&mut self, process: Id, thread: Option<Id>, info: Info) -> Answer {
-        if info.signal >= REAL_TIME && self.pending.len() >= PENDING_MAX {
+        if info.signal != SIGCONT && !self.may_signal(process) {
+            return Err(Errno::PERM.into());
+        } else if info.signal >= REAL_TIME && self.pending.len() >= PENDING_MAX {
             return Err(Errno::AGAIN.into());
         } else if info.signal != 0 {
             self.send(process, thread, info);
@@ -258,7 +264,7 @@ impl Machine {
 
     pub(in crate::kernel) fn tgkill(&mut self, process: Id, thread: Id, Signal(signal): Signal) -> Answer {
         self.threads.get(&thread).filter(|it| it.process == process).ok_or(Errno::SRCH)?;
-        let info = Info::from_process(signal, SI_TKILL, self.thread().process);
+        let info = Info::from_process(signal, SI_TKILL, self.sender());
         self.send_from_caller(process, Some(thread), info)
     }
 

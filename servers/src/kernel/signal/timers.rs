@@ -2,6 +2,8 @@
 //!
 //! Left out: steps of the wall clock while a timer runs.
 
+use std::collections::BTreeMap;
+
 use libc::{ITIMER_PROF, ITIMER_REAL, ITIMER_VIRTUAL, O_RDWR, TFD_CLOEXEC, TFD_NONBLOCK, TFD_TIMER_ABSTIME};
 use rustix::io::Errno;
 use sim::Time;
@@ -10,7 +12,7 @@ use sim::base::time::{MICROSECOND, SECOND};
 use super::signals::Info;
 use crate::kernel::clocks::{CALL_TIME, is_wall, time_words};
 use crate::kernel::operands::{Address, Flags};
-use crate::kernel::{Answer, Id, Kind, Machine, refused};
+use crate::kernel::{Answer, Id, Kind, Machine, Thread};
 use crate::model::timer::Timer;
 
 /// The most timers of `timer_create` that a process has.
@@ -34,6 +36,8 @@ pub(in crate::kernel) struct SignalTimer {
     timer: Timer,
     /// Whether it counts the processor time of its process instead of the monotonic clock.
     counts_work: bool,
+    /// The thread whose processor time it counts, if not that of all.
+    worker: Option<Id>,
     /// What it sends, with a signal of zero for nothing.
     info: Info,
     thread: Option<Id>,
@@ -58,6 +62,11 @@ impl Setting {
         timer.due = (self.left > 0).then(|| i128::from(now) + i128::from(self.left) - i128::from(since));
         (timer.period, timer.edges) = (self.period, timer.edges + 1);
     }
+}
+
+/// The processor time of a thread, or else of a process that has made so many calls.
+fn work_of(worker: Option<Id>, threads: &BTreeMap<Id, Thread>, calls: u64) -> Time {
+    CALL_TIME * worker.map_or(calls, |id| threads.get(&id).map_or(0, |thread| thread.calls))
 }
 
 impl Machine {
@@ -110,7 +119,8 @@ impl Machine {
 
     /// A timer of the current process, and what its clock shows.
     fn signal_timer(&mut self, id: TimerId) -> Answer<(&mut SignalTimer, Time)> {
-        let (now, task) = (self.clocks[0], self.task());
+        let (now, process) = (self.clocks[0], self.thread().process);
+        let task = self.tasks.get_mut(&process).expect("a thread has a process");
         if let TimerId::Interval(which) = id {
             let signal = match which {
                 ITIMER_REAL => libc::SIGALRM,
@@ -119,10 +129,17 @@ impl Machine {
                 _ => return Err(Errno::INVAL.into()),
             };
             let (timer, counts_work, info) = (Timer::default(), which != ITIMER_REAL, Info::from_kernel(signal));
-            task.timers.entry(id).or_insert(SignalTimer { timer, counts_work, info, thread: None, overruns: 0 });
+            task.timers.entry(id).or_insert(SignalTimer {
+                timer,
+                counts_work,
+                worker: None,
+                info,
+                thread: None,
+                overruns: 0,
+            });
         }
         let timer = task.timers.get_mut(&id).ok_or(Errno::INVAL)?;
-        let now = if timer.counts_work { task.calls * CALL_TIME } else { now };
+        let now = if timer.counts_work { work_of(timer.worker, &self.threads, task.calls) } else { now };
         Ok((timer, now))
     }
 
@@ -166,16 +183,20 @@ impl Machine {
             _ => return Err(Errno::INVAL.into()),
         };
         let process = self.thread().process;
-        if thread.is_some_and(|thread| !self.threads_of(process).contains(&thread)) {
+        // A negative clock has the id of a process or of a thread, where zero stands for the caller.
+        let named = Some(!(clock >> 3) as Id).filter(|id| clock < 0 && *id != 0);
+        let is_of_thread = clock == libc::CLOCK_THREAD_CPUTIME_ID || clock < 0 && clock & 4 != 0;
+        let worker = is_of_thread.then(|| named.unwrap_or(self.current));
+        if thread.iter().chain(&named).any(|thread| !self.threads_of(process).contains(thread)) {
             return Err(Errno::INVAL.into());
-        } else if clock < 0 || clock == libc::CLOCK_THREAD_CPUTIME_ID {
-            return refused(" for the processor time of a thread");
         }
         self.memory().write(id_at, &id.to_le_bytes())?;
         let timer = Timer { is_wall: is_wall(clock), ..Timer::default() };
         let info = Info { signal, code: libc::SI_TIMER, origin: id as u64, value };
-        let counts_work = clock == libc::CLOCK_PROCESS_CPUTIME_ID;
-        self.task().timers.insert(TimerId::Created(id), SignalTimer { timer, counts_work, info, thread, overruns: 0 });
+        let counts_work = clock < 0 || is_of_thread || clock == libc::CLOCK_PROCESS_CPUTIME_ID;
+        self.task()
+            .timers
+            .insert(TimerId::Created(id), SignalTimer { timer, counts_work, worker, info, thread, overruns: 0 });
         Ok(0)
     }
 
@@ -208,8 +229,8 @@ impl Machine {
     pub(in crate::kernel) fn fire_timers(&mut self) {
         let mut fired = Vec::new();
         for (process, task) in &mut self.tasks {
-            for SignalTimer { timer, counts_work, info, thread, overruns } in task.timers.values_mut() {
-                let now = if *counts_work { task.calls * CALL_TIME } else { self.clocks[0] };
+            for SignalTimer { timer, counts_work, worker, info, thread, overruns } in task.timers.values_mut() {
+                let now = if *counts_work { work_of(*worker, &self.threads, task.calls) } else { self.clocks[0] };
                 let Some(count) = timer.take(now).filter(|_| info.signal != 0) else { continue };
                 // While its signal is pending, a timer only counts.
                 let is_own =

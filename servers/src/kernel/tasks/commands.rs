@@ -70,7 +70,7 @@ impl Machine {
         let opens = kinds.into_iter().zip(modes).map(|(kind, mode)| (self.new_open(kind, mode), false));
         let descriptors = (0..).zip(opens).collect();
         let task = Task { descriptors, directory: DATA.into(), umask: 0o22, command: id, ..Task::leader(id) };
-        self.tasks.insert(id, task);
+        self.tasks.insert(id, Task { credentials: self.first_credentials(), ..task });
         self.threads.insert(id, Thread::new(id));
         self.commands.insert(id, Command { input, lines: Default::default(), ending: None });
         self.current = id;

@@ -10,12 +10,11 @@ use sim::base::random::prf;
 use crate::functions::Executable;
 use crate::kernel::faults::breakpoints::Breakpoints;
 use crate::kernel::fs::paths::{Place, join};
-use crate::kernel::identity::USER;
 use crate::kernel::mem::mapping::WHOLE;
 use crate::kernel::operands::Address;
 use crate::kernel::signal::signals::ThreadSignals;
 use crate::kernel::{Answer, Image, Machine, Stop, Thread, refused};
-use crate::process::{Elf, Format, Invocation, PAGE, Space, file_in_memory};
+use crate::process::{Elf, Format, Invocation, PAGE, Sanitizer, Space, file_in_memory};
 use crate::root::{host_error, names_of};
 
 /// The most bytes of one argument or variable, and of all together with their pointers.
@@ -57,14 +56,15 @@ impl Machine {
         let path = self.below(libc::AT_FDCWD, path.into())?;
         let (file, path) = match self.place(&path)? {
             Place::Host { names, origin } => {
-                if self.root.metadata(&origin)?.mode & 0o111 == 0 {
+                let it = self.root.metadata(&origin)?;
+                if !self.allows(it.mode, it.owner, libc::S_IXUSR) {
                     return Err(Errno::ACCESS.into());
                 }
                 (self.open_in_root(&origin)?.file.try_clone(), join(&names))
             }
             Place::Disk(names) => {
                 let inode = self.files.find(&names)?;
-                if self.files.type_of(inode) != libc::S_IFREG || self.files.attributes(inode).mode & 0o100 == 0 {
+                if self.files.type_of(inode) != libc::S_IFREG || self.permit(inode, libc::S_IXUSR).is_err() {
                     return Err(Errno::ACCESS.into());
                 }
                 self.take_stores(inode, WHOLE)?;
@@ -92,7 +92,7 @@ impl Machine {
     /// Replaces the program of the current process. After an error the process is unchanged.
     pub(in crate::kernel) fn execute(
         &mut self,
-        Execution { path, mut arguments, environment }: Execution,
+        Execution { path, mut arguments, mut environment }: Execution,
     ) -> Answer<()> {
         let (elf, program) = self.program_for(path.clone(), &mut arguments)?;
         let linker = match elf.interpreter.as_ref().map(|path| self.executable(path)).transpose()? {
@@ -101,15 +101,21 @@ impl Machine {
             None => None,
         };
         let process = self.thread().process;
+        let sanitizer = Sanitizer::of(elf.file());
+        if let Some(sanitizer) = sanitizer {
+            sanitizer.configure(&mut environment);
+        }
+        let (user, group) = (self.credentials().user, self.credentials().group);
         let invocation = Invocation {
             path: &path,
             arguments: &arguments,
             environment: &environment,
             random: [0, 1].map(|word| prf(!self.seed, process.into(), word, 1 + self.task().executions)),
-            user: USER.into(),
+            ids: [user.real, user.effective, group.real, group.effective],
             stack_bytes: self.task().limit(libc::RLIMIT_STACK)[0].clamp(8 << 20, 512 << 20).next_multiple_of(PAGE),
         };
         let mut space = Space::new().or_else(|why| refused(format!(" ({why})")))?;
+        space.stack_end = sanitizer.and_then(Sanitizer::stack_end).unwrap_or(space.stack_end);
         let (context, shift) = elf.load(linker.as_ref(), &mut space, &invocation)?;
         let in_root = self.files.in_root(&names_of(&program)).is_some();
         let executable = in_root.then(|| Executable::of(Path::new(OsStr::from_bytes(&program)), elf.file()));
@@ -130,6 +136,9 @@ impl Machine {
         let task = self.task();
         let old_image = std::mem::replace(&mut task.image, image);
         (task.program, task.arguments) = (program, arguments);
+        task.environment = environment.into_iter().flat_map(|variable| variable.into_iter().chain([0])).collect();
+        task.credentials.execute();
+        task.settings.remove(&libc::PR_SET_KEEPCAPS);
         task.executions += 1;
         task.counting_loops.clear();
         task.actions.reset_handlers();

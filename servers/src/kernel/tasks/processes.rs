@@ -22,7 +22,7 @@ const PROCESSES_MAX: usize = 256;
 pub(in crate::kernel) const INIT: Id = 1;
 /// What a thread shares with its creator, besides memory.
 const THREAD_SHARES: i32 = libc::CLONE_FS | libc::CLONE_FILES | libc::CLONE_SIGHAND | CLONE_THREAD;
-/// The flags of `clone` that threads and processes can have. The last three change nothing in the model.
+/// The flags of `clone` that threads and processes can have. The last five change nothing in the model.
 const CLONE_OPTIONS: i32 = CLONE_VM
     | CLONE_SETTLS
     | CLONE_PARENT_SETTID
@@ -30,6 +30,8 @@ const CLONE_OPTIONS: i32 = CLONE_VM
     | CLONE_CHILD_CLEARTID
     | libc::CLONE_SYSVSEM
     | libc::CLONE_UNTRACED
+    | libc::CLONE_PTRACE
+    | libc::CLONE_IO
     | 0x0040_0000;
 const NAMESPACES: i32 = libc::CLONE_NEWNS | 0x7E00_0000;
 /// These choose among kinds of children that the model does not tell apart.
@@ -45,12 +47,15 @@ pub(in crate::kernel) struct Family {
     exit_signal: i32,
     /// The signal that it gets at the end of its parent.
     pub orphan_signal: i32,
+    /// Whether it adopts the orphans among its descendants.
+    pub is_subreaper: bool,
 }
 
 /// A change of a child that its parent has not waited for.
 #[derive(Clone, Copy)]
 pub(in crate::kernel) struct Change {
     pub process: Id,
+    user: u32,
     family: Family,
     /// One of the `CLD_` codes.
     code: i32,
@@ -69,7 +74,7 @@ impl Change {
     }
 
     fn info(&self, signal: i32) -> Info {
-        Info { value: self.status as u64, ..Info::from_process(signal, self.code, self.process) }
+        Info { value: self.status as u64, ..Info::from_process(signal, self.code, (self.process, self.user)) }
     }
 }
 
@@ -117,11 +122,17 @@ impl Machine {
         tls: u64,
     ) -> Answer {
         let has = |flag: i32| flags & flag != 0;
-        let is_thread = match flags & !(CLONE_OPTIONS | libc::CSIGNAL) {
+        let is_thread = match flags & !(CLONE_OPTIONS | libc::CSIGNAL | libc::CLONE_PARENT) {
             0 | CLONE_VFORK => false,
             THREAD_SHARES if has(CLONE_VM) => true,
             _ if has(NAMESPACES) => return Err(Errno::PERM.into()),
             _ if has(libc::CLONE_PIDFD) => return Err(Errno::INVAL.into()),
+            _ if has(CLONE_THREAD) && !has(libc::CLONE_SIGHAND) || has(libc::CLONE_SIGHAND) && !has(CLONE_VM) => {
+                return Err(Errno::INVAL.into());
+            }
+            _ if has(libc::CLONE_UNTRACED) => {
+                return refused(" to trace itself (for the leak sanitizer, set LSAN_OPTIONS=detect_leaks=0)");
+            }
             _ => return refused(format!(" with the flags {flags:#x}")),
         };
         let (creator, slot) = (self.current, self.thread().slot);
@@ -169,7 +180,10 @@ impl Machine {
             self.share(fd)?;
         }
         let (parent, task) = (self.thread().process, self.task().clone());
-        let family = Family { parent, exit_signal: flags & libc::CSIGNAL, orphan_signal: 0, ..task.family };
+        let mut family = Family { orphan_signal: 0, is_subreaper: false, ..task.family };
+        if flags & libc::CLONE_PARENT == 0 {
+            (family.parent, family.exit_signal) = (parent, flags & libc::CSIGNAL);
+        }
         self.tasks.insert(id, Task { image, family, timers: BTreeMap::new(), random: 0, calls: 0, ..task });
         Ok(id)
     }
@@ -197,14 +211,14 @@ impl Machine {
     }
 
     pub(in crate::kernel) fn end_process(&mut self, process: Id, ending: Ending) {
-        let family = self.tasks[&process].family;
+        let (family, user) = (self.tasks[&process].family, self.tasks[&process].credentials.user.real);
         self.remove_process(process);
         self.report_ending(process, ending);
         let (code, status) = match ending {
             Ending::Exited(code) => (CLD_EXITED, code.into()),
             Ending::Signaled(signal) => (CLD_KILLED, signal),
         };
-        self.tell_parent(Change { process, family, code, status });
+        self.tell_parent(Change { process, user, family, code, status });
     }
 
     /// Ends a process without telling its parent or the world.
@@ -216,14 +230,26 @@ impl Machine {
         task.descriptors.values().for_each(|(open, _)| self.release(*open));
         self.leave_image(process, task.image);
         self.pending.retain(|signal| signal.process != process);
-        self.changes.retain(|change| change.family.parent != process);
+        let parent = self.reaper_from(task.family.parent);
+        for change in self.changes.extract_if(.., |change| change.family.parent == process).collect::<Vec<_>>() {
+            self.tell_parent(Change { family: Family { parent, exit_signal: SIGCHLD, ..change.family }, ..change });
+        }
         let mut orphans = Vec::new();
         for (id, child) in self.tasks.iter_mut().filter(|(_, child)| child.family.parent == process) {
-            child.family.parent = INIT;
+            (child.family.parent, child.family.exit_signal) = (parent, SIGCHLD);
             orphans.push((*id, child.family.orphan_signal));
         }
         for (orphan, signal) in orphans.into_iter().filter(|(_, signal)| *signal != 0) {
-            self.send(orphan, None, Info::from_process(signal, libc::SI_USER, process));
+            self.send(orphan, None, Info::from_process(signal, libc::SI_USER, (process, task.credentials.user.real)));
+        }
+    }
+
+    /// The nearest subreaper among a process and its ancestors.
+    fn reaper_from(&self, process: Id) -> Id {
+        match self.tasks.get(&process) {
+            Some(task) if task.family.is_subreaper => process,
+            Some(task) => self.reaper_from(task.family.parent),
+            None => INIT,
         }
     }
 
@@ -233,7 +259,8 @@ impl Machine {
         let Some(task) = self.tasks.get_mut(&process).filter(|task| task.is_stopped != stops) else { return };
         task.is_stopped = stops;
         let (family, code) = (task.family, if stops { CLD_STOPPED } else { CLD_CONTINUED });
-        self.tell_parent(Change { process, family, code, status: signal });
+        let user = task.credentials.user.real;
+        self.tell_parent(Change { process, user, family, code, status: signal });
     }
 
     fn tell_parent(&mut self, change: Change) {
@@ -279,10 +306,10 @@ impl Machine {
         };
         let targets: Vec<_> =
             self.families().filter(|(id, family)| selection.has(*id, family) && Some(*id) != spared).collect();
-        for (target, _) in &targets {
-            self.send_from_caller(*target, None, Info::from_process(signal, libc::SI_USER, sender))?;
-        }
-        if targets.is_empty() { Err(Errno::SRCH.into()) } else { Ok(0) }
+        let info = Info::from_process(signal, libc::SI_USER, self.sender());
+        // One signal that was sent makes the call succeed.
+        let answers = targets.iter().map(|(target, _)| self.send_from_caller(*target, None, info));
+        answers.reduce(Result::or).unwrap_or(Err(Errno::SRCH.into()))
     }
 
     fn await_child(&mut self, selection: Selection, options: i32) -> Answer<Option<Change>> {

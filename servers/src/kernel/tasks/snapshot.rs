@@ -97,6 +97,8 @@ impl Machine {
             entries: self.entries.clone(),
             exact: self.exact.clone(),
             root: self.root.clone(),
+            settings: self.settings.clone(),
+            signal_owners: self.signal_owners.clone(),
             host_names: self.host_names.clone(),
             host_files: self.host_files.clone(),
             locks: self.locks.clone(),

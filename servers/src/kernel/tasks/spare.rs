@@ -40,7 +40,7 @@ impl Spare {
         }
         let (started, paths) = like.root.watch(|root| {
             let machine = Machine::new(like.number, like.machines, prepare(&[]), 0).with(root, like.host_names.clone());
-            Spare::run_to_input(machine, clocks, &launch)
+            Spare::run_to_input(machine.configured(like.settings.clone()), clocks, &launch)
         });
         started.map(|(machine, id)| Spare { machine, id, paths })
     }

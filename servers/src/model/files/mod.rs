@@ -3,7 +3,7 @@
 //! `journal` says what a sync makes durable, `power` what a power failure leaves, and `damage` corrupts durable bytes.
 //! `layer` lays all of it over the machine's root.
 //!
-//! Left out: owners (all files belong to one user), and extended attributes.
+//! Left out: extended attributes.
 
 mod content;
 mod damage;
@@ -64,6 +64,8 @@ impl Change {
 pub(crate) struct Attributes {
     /// The type and the permissions.
     pub mode: u32,
+    /// `None` stands for the user as whom the commands of the machine start.
+    pub owner: Option<crate::root::Owner>,
     /// The times are nanoseconds since 1970, and may be negative.
     pub accessed: i128,
     pub modified: i128,
