@@ -33,7 +33,7 @@ pub(crate) use templates::{Prefix, TestCommand};
 pub(crate) use values::{Command, PowerLoss};
 
 use super::rehearsal::Rehearsals;
-use crate::kernel::{DATA, TEMPORARY};
+use crate::kernel::{DATA, Settings, TEMPORARY};
 use crate::process::{Launch, Program};
 use crate::root::Root;
 
@@ -68,6 +68,8 @@ pub struct Cluster {
     here: String,
     /// The roots by their values of the key `root`. That of the host has none.
     roots: BTreeMap<Option<String>, Arc<Root>>,
+    /// Those of each role's machines, and then those of the driver's.
+    settings: Vec<Settings>,
     /// The file itself.
     text: String,
     layout: Layout,
@@ -103,6 +105,7 @@ impl Cluster {
         let (layout, roster, programs, measured_speed) = Default::default();
         let mut cluster = Cluster {
             roots: roots::open(&keys, &roles, Path::new(&here))?,
+            settings: Vec::new(),
             text: text.into(),
             keys,
             roles,
@@ -116,6 +119,7 @@ impl Cluster {
             templates: Templates::default(),
             used: Mutex::default(),
         };
+        cluster.settings = cluster.read_settings()?;
         cluster.roster = cluster.describe_roster();
         cluster.layout = cluster.describe_layout();
         cluster.templates = cluster.read_templates()?;
