@@ -2,7 +2,7 @@
 //!
 //! A [`Workload`] generates operations and checks their [`History`]. A system names its workload in
 //! [`System::clients`](crate::System::clients). A run then has three phases: faults, a calm period, and final reads. At the end,
-//! the checker returns a [`Verdict`].
+//! the checker returns a [`Verdict`]. If it finds nothing, a few more calls prove that each kind of operation still works.
 //!
 //! The built-in workloads are in [`workloads`](crate::workloads). For a promise of your own, implement [`Workload`], or implement
 //! [`Model`] and let [`Modelled`](crate::workloads::Modelled) check that the history is linearizable.
@@ -19,6 +19,7 @@ pub mod import;
 pub(crate) mod linearizable;
 mod model;
 pub(crate) mod polygraph;
+pub(crate) mod proof;
 pub(crate) mod recorder;
 pub(crate) mod sequential;
 pub(crate) mod subset_sum;

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use super::evidence::Conclusion;
+use super::proof::{Progress, Proof, Setting};
 use super::{End, Footprint, History, StateMachine, Transcript, Turn, Verdict, Witness, Workload};
 use crate::base::ids::{ClientId, ReplicaId};
 use crate::base::time::Time;
@@ -31,6 +32,12 @@ pub(crate) trait Record {
     fn generate(&mut self, turn: &mut Turn<'_>) -> (Chosen, u64);
     fn final_reads(&mut self) -> Vec<Chosen>;
     fn next_final_read(&mut self, call: usize) -> Option<Chosen>;
+    /// The workload learns of no more outputs, so that each pass through its proof takes the same course.
+    fn freeze(&mut self);
+    /// The next operation of the proof, unless that is complete.
+    fn prove(&mut self, setting: &Setting) -> Option<(Chosen, Progress)>;
+    /// The number of calls.
+    fn count(&self) -> usize;
 
     /// Begins a call. Returns its index and its request.
     fn invoke(&mut self, chosen: Chosen, caller: Caller, is_final: bool, now: (Time, u64)) -> (usize, Value);
@@ -61,11 +68,12 @@ pub(crate) struct Recorder<W: Workload> {
     workload: W,
     history: History<W::Operation, W::Output>,
     chosen: Vec<W::Operation>,
+    is_frozen: bool,
 }
 
 impl<W: Workload> Recorder<W> {
     pub fn new(workload: W) -> Self {
-        Recorder { workload, history: History::default(), chosen: Vec::new() }
+        Recorder { workload, history: History::default(), chosen: Vec::new(), is_frozen: false }
     }
 
     fn choose(&mut self, operation: W::Operation) -> Chosen {
@@ -115,6 +123,21 @@ impl<W: Workload> Record for Recorder<W> {
         Some(self.choose(next))
     }
 
+    fn freeze(&mut self) {
+        self.is_frozen = true;
+    }
+
+    fn prove(&mut self, setting: &Setting) -> Option<(Chosen, Progress)> {
+        let mut proof = Proof::new(setting, &self.history);
+        self.workload.prove_service(&mut proof).err()?;
+        let (operation, progress) = (proof.next.expect("only an attempt requires something"), proof.progress);
+        Some((self.choose(operation), progress))
+    }
+
+    fn count(&self) -> usize {
+        self.history.len()
+    }
+
     fn invoke(&mut self, chosen: Chosen, caller: Caller, is_final: bool, now: (Time, u64)) -> (usize, Value) {
         let index = self.history.invoke(caller.process, self.chosen[chosen].clone());
         self.history.locate(index, caller.client.0.into(), now);
@@ -141,7 +164,7 @@ impl<W: Workload> Record for Recorder<W> {
         let call = &mut self.history.calls[index];
         call.node = Some(node);
         call.ended.iter_mut().for_each(|ended| (ended.at, ended.event) = now);
-        if let Some(output) = call.output() {
+        if let Some(output) = call.output().filter(|_| !self.is_frozen) {
             self.workload.succeeded(ClientId(call.client as u16), &call.operation, output);
         }
     }

@@ -37,6 +37,8 @@ pub(crate) struct Access {
     pub is_optional: bool,
     /// Whether it comes after all calls that succeeded before the calm period.
     pub is_final: bool,
+    /// Whether it began after all final reads.
+    pub is_late: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -144,7 +146,7 @@ fn has_order(accesses: &[Access], initial: Option<u64>, budget: &mut Budget) -> 
             }
         }
     }
-    let is_early = |call: &Access| !call.is_final && !call.is_optional;
+    let is_early = |call: &Access| !call.is_final && !call.is_optional && !call.is_late;
     let before_calm =
         sessions.iter().map(|calls| calls.iter().rposition(is_early).map_or(0, |last| last + 1)).collect();
     let search = Search { initial, sessions, readers, writers, before_calm };

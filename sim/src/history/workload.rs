@@ -6,6 +6,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use super::proof::{Halt, Proof};
 use super::{History, StateMachine, Verdict};
 use crate::base::ids::ClientId;
 use crate::base::random::{below, hash, prf};
@@ -46,6 +47,14 @@ pub trait Workload: Clone + 'static {
     /// answer to each final read is enough, so followers may refuse.
     fn is_about_each_node(&self) -> bool {
         false
+    }
+
+    /// Shows after the final reads that each kind of operation works. Only the built-in workloads override it.
+    #[doc(hidden)]
+    fn prove_service(&self, proof: &mut Proof<'_, Self::Operation, Self::Output>) -> Result<(), Halt> {
+        // A user's checker may rely on the final reads being last.
+        proof.progress.is_checked = false;
+        proof.each_kind(self)
     }
 
     /// A client has got an output. A generator can base later operations on it.

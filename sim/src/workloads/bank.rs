@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use super::replies::{conforms, field, is_refusal, no_such, refusal};
 use crate::history::import::{Entry, Importable, Names};
+use crate::history::proof::{Halt, Proof, Proven};
 use crate::history::{Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload};
 
 const ACCOUNTS: u64 = 5;
@@ -158,6 +159,20 @@ impl Workload for Bank {
 
     fn final_reads(&self) -> Vec<Operation> {
         vec![Operation::Read]
+    }
+
+    fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
+        let before = proof.ask(|_| Operation::Read)?;
+        let mut latest = before;
+        proof.until(|proof| {
+            let is_covered =
+                |account: &u64| matches!(latest, Output::ReadOk { balances } if balances.get(account) > Some(&Some(1)));
+            let from = (proof.pick(ACCOUNTS)..ACCOUNTS).chain(0..ACCOUNTS).find(is_covered).unwrap_or(0);
+            let end = proof.offer(|_| Operation::Transfer { from, to: (from + 1) % ACCOUNTS, amount: 1 })?;
+            latest = proof.ask(|_| Operation::Read)?;
+            proof.require(*end.ok_or(Halt::Again)? == Output::TransferOk, "a covered transfer is always refused")?;
+            proof.require(latest != before, "a transfer of money is never seen")
+        })
     }
 
     fn check(&self, history: &Calls) -> Verdict {

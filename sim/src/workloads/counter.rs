@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use super::replies::{conforms, field, no_such};
 use crate::history::budget::{Budget, GaveUp};
 use crate::history::import::{Entry, Importable, Names};
+use crate::history::proof::{Proof, Proven};
 use crate::history::subset_sum::{Sizes, has_sum};
 use crate::history::{Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload, evidence};
 
@@ -111,6 +112,21 @@ impl Workload for Counter {
 
     fn is_about_each_node(&self) -> bool {
         !self.is_strong
+    }
+
+    fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
+        let sum = |output: &Output| if let Output::ReadOk { value } = output { *value } else { 0 };
+        let mut before = sum(proof.ask(|_| Operation::Read)?);
+        let kinds = [(1, "an addition is never seen"), (-1, "a subtraction is never seen")];
+        for (delta, rule) in kinds.into_iter().take(1 + usize::from(self.decrements)) {
+            proof.until(|proof| {
+                proof.ask(|_| Operation::Add { delta })?;
+                let found = sum(proof.ask(|_| Operation::Read)?);
+                let change = found.saturating_sub(std::mem::replace(&mut before, found));
+                proof.require(change.signum() == delta, rule)
+            })?;
+        }
+        Ok(())
     }
 
     fn check(&self, history: &Calls) -> Verdict {

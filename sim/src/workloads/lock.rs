@@ -13,7 +13,8 @@ use super::peaks::Peaks;
 use super::replies::{conforms, field, is_refusal, list, no_such, refusal};
 use crate::base::ids::ClientId;
 use crate::history::import::{Entry, Importable, Names};
-use crate::history::{End, Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload};
+use crate::history::proof::{Halt, Proof, Proven};
+use crate::history::{Call, End, Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload};
 
 /// A state machine has no clock, so its lease ends when it has refused this many acquisitions.
 const LEASE_REFUSALS: u8 = 2;
@@ -158,6 +159,35 @@ impl Workload for Lock {
         vec![if self.has_fencing { Operation::Read } else { Operation::Release { owner: NOBODY } }]
     }
 
+    fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
+        let mut grant = acquire(proof)?;
+        if self.has_fencing {
+            let old = proof.fresh();
+            let mut is_stale = false;
+            proof.until(|proof| {
+                if is_stale {
+                    grant = acquire(proof)?;
+                }
+                is_stale = true;
+                let end = proof.offer(|value| Operation::Write { token: grant.1, value })?.ok_or(Halt::Again)?;
+                proof.require(*end == Output::WriteOk, "a write of the lock's holder is always refused")
+            })?;
+            proof.until(|proof| {
+                let read = proof.ask(|_| Operation::Read)?;
+                let is_seen = matches!(read, Output::ReadOk { values } if values.iter().any(|value| *value > old));
+                proof.require(is_seen, "a write is never seen")
+            })?;
+        }
+        let mut held = Some(grant);
+        proof.until(|proof| {
+            let (owner, _) = held.take().map_or_else(|| acquire(proof), Ok)?;
+            // A refusal is right if the lease has ended. The lock is free in either case.
+            proof.offer(|_| Operation::Release { owner })?;
+            let next = proof.offer(|owner| Operation::Acquire { owner })?.ok_or(Halt::Again)?;
+            proof.require(*next != Output::Refused, "a release never frees the lock")
+        })
+    }
+
     fn check(&self, history: &Calls) -> Verdict {
         let witness = if self.checks_tokens(history) {
             check_tokens(history).or_else(|| check_writes(history)).or_else(|| check_reads(history))
@@ -247,6 +277,33 @@ impl Workload for Lock {
     fn fails_in_jepsen(&self, output: &Output) -> bool {
         *output == Output::Refused
     }
+}
+
+/// Gets the lock in a proof, and returns the owner and the token. Whoever may hold the lock releases it first.
+fn acquire(proof: &mut Proof<'_, Operation, Output>) -> Proven<(u64, u64)> {
+    let mut was_refused = false;
+    proof.until(|proof| {
+        let is_grant = |call: &Call<_, _>| matches!(call.output(), Some(Output::AcquireOk { .. }));
+        let last_grant = proof.calls().iter().rfind(|call| is_grant(call));
+        for call in proof.calls().iter().rev().filter(|_| was_refused) {
+            let Operation::Acquire { owner } = call.operation else { continue };
+            if is_grant(call) && last_grant.is_some_and(|last| !call.precedes(last)) {
+                // The lock may belong to the client's connection.
+                proof.at_node_of(call);
+            } else if call.end != End::Unknown {
+                continue;
+            }
+            proof.as_client_of(call);
+            proof.offer(|_| Operation::Release { owner })?;
+        }
+        was_refused = true;
+        let output = proof.offer(|owner| Operation::Acquire { owner })?.ok_or(Halt::Again)?;
+        let grant = match (proof.calls().last().map(|call| call.operation), output) {
+            (Some(Operation::Acquire { owner }), Output::AcquireOk { token }) => Some((owner, token.unwrap_or(0))),
+            _ => None,
+        };
+        proof.require(grant.is_some(), "the lock is never granted again").map(|()| grant.unwrap_or_default())
+    })
 }
 
 fn function(operation: &Operation) -> &'static str {

@@ -5,6 +5,7 @@ use serde::de::DeserializeOwned;
 
 use crate::history::budget::Budget;
 use crate::history::linearizable::{Found, Item, STEPS_PER_CALL, search};
+use crate::history::proof::{Proof, Proven};
 use crate::history::{History, Model, StateMachine, Turn, Verdict, Workload, essential};
 
 type Describe<M> = fn(&<M as Model>::Operation, Option<&<M as Model>::Output>) -> String;
@@ -54,6 +55,13 @@ impl<M: Model<Operation: Serialize + DeserializeOwned, Output: Serialize + Deser
 
     fn final_reads(&self) -> Vec<M::Operation> {
         self.final_reads.clone()
+    }
+
+    fn prove_service(&self, proof: &mut Proof<'_, M::Operation, M::Output>) -> Proven {
+        let before = proof.calls().len();
+        proof.each_kind(self)?;
+        let reads = if proof.calls().len() > before { &self.final_reads[..] } else { &[] };
+        reads.iter().try_for_each(|read| proof.ask(|_| read.clone()).map(drop))
     }
 
     fn check(&self, history: &History<M::Operation, M::Output>) -> Verdict {

@@ -3,7 +3,7 @@
 //! A dequeue with an unknown outcome may have taken an element, so each such dequeue excuses one missing element. The
 //! elements of a file need not be unique.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -12,6 +12,7 @@ use super::peaks::Peaks;
 use super::replies::{conforms, field, list, no_such};
 use crate::base::ids::ClientId;
 use crate::history::import::{Entry, Importable, Names};
+use crate::history::proof::{Proof, Proven};
 use crate::history::{End, Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload};
 
 /// The final reads give up on a queue that has delivered this many elements for each enqueue.
@@ -146,6 +147,24 @@ impl Workload for Queue {
         goes_on.then_some(Operation::Dequeue)
     }
 
+    fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
+        const UNSEEN: &str = "a new element never comes out";
+        let (old, mut enqueued, mut taken) = (proof.fresh(), 0, BTreeSet::new());
+        proof.until(|proof| {
+            proof.ask(|element| Operation::Enqueue { element })?;
+            enqueued += 1;
+            drain(proof, &mut taken)?;
+            proof.require(taken.last() > Some(&old), UNSEEN)
+        })?;
+        proof.until(|proof| {
+            let is_empty = drain(proof, &mut taken)?;
+            proof.require(is_empty, "the queue never becomes empty")?;
+            let unknown =
+                proof.calls().iter().filter(|it| it.operation == Operation::Dequeue && it.end == End::Unknown);
+            proof.require(taken.range(old..).count() + unknown.count() >= enqueued, UNSEEN)
+        })
+    }
+
     fn check(&self, history: &Calls) -> Verdict {
         let trips = trips(history);
         let of_origins = trips.iter().filter_map(|(element, trip)| self.check_origins(history, *element, trip));
@@ -193,6 +212,16 @@ impl Workload for Queue {
             Operation::Enqueue { element } => ("enqueue", json!(element)),
             Operation::Dequeue => ("dequeue", json!(output.and_then(|output| output.elements().first()))),
             Operation::Drain => ("drain", json!(output.map(Output::elements))),
+        }
+    }
+}
+
+/// Dequeues in a proof until an element comes again, or none comes. Returns whether the queue is empty.
+fn drain(proof: &mut Proof<'_, Operation, Output>, taken: &mut BTreeSet<u64>) -> Proven<bool> {
+    loop {
+        match proof.ask(|_| Operation::Dequeue)?.elements().first() {
+            Some(element) if taken.insert(*element) => {}
+            element => return Ok(element.is_none()),
         }
     }
 }
@@ -286,6 +315,9 @@ fn check_losses(history: &Calls, trips: &BTreeMap<u64, Trip>) -> Verdict {
     let (lost, later): (Vec<_>, Vec<_>) =
         missing.iter().copied().partition(|it| drain.is_some_and(|drain| history[it.0].precedes(&history[drain])));
     let excused = unknown(Operation::Dequeue);
+    if drain.is_some() && missing.len() <= excused {
+        return Verdict::Valid;
+    }
     let Some(drain) = drain.filter(|_| lost.len() > excused) else {
         let undecided = |(_, element): &(usize, u64)| format!("the queue was not drained after it got {element}");
         return later.first().map(undecided).map_or(Verdict::Valid, Verdict::Undecided);

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use super::replies::{conforms, field, list, no_such};
 use crate::history::import::{Entry, Importable, Names};
+use crate::history::proof::{Proof, Proven};
 use crate::history::{Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload, evidence};
 
 /// What a client asks for.
@@ -104,6 +105,13 @@ impl Workload for Set {
 
     fn is_about_each_node(&self) -> bool {
         !self.is_strong
+    }
+
+    fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
+        let highest =
+            |output: &Output| if let Output::ReadOk { value } = output { value.last().copied() } else { None };
+        let calls = (|element| Operation::Add { element }, &Operation::Read);
+        proof.write_and_read("an addition is never seen", calls, highest).map(drop)
     }
 
     fn check(&self, history: &Calls) -> Verdict {

@@ -90,7 +90,7 @@ impl<S: System> Core<S> {
         self.callers.as_ref().is_some_and(|callers| callers.settings.no_answer == NoAnswer::GiveUp)
     }
 
-    fn lasting_faults(&self) -> ReplicaSet {
+    pub(super) fn lasting_faults(&self) -> ReplicaSet {
         let is_lasting =
             |id: &ReplicaId| self.nodes[id.index()].killed || self.cluster_view.replicas[id.index()].stranded;
         let lasting =
@@ -161,6 +161,7 @@ impl<S: System> Core<S> {
             self.coverage.call_ends(id, ending, footprint, &self.cluster_view);
         }
         self.think(id);
+        self.prove();
         self.heal_when_quiescent();
     }
 
@@ -216,6 +217,9 @@ impl<S: System> Core<S> {
 
     /// Whether the run goes on past the end of the heal phase, since the calm period has begun in time.
     pub(super) fn has_more_time(&self) -> bool {
+        if let Some(proof) = self.proof() {
+            return self.now < proof.deadline;
+        }
         let calm = self.callers.as_ref().and_then(|callers| callers.calm);
         calm.is_some_and(|(_, end)| self.now < end.saturating_add(self.config.heal_max))
     }
@@ -228,10 +232,14 @@ impl<S: System> Core<S> {
     }
 
     /// Checks the history so far. That is sound at any time, since a call that has not ended is unknown.
-    pub(super) fn check_history(&mut self) {
-        if let Some(recorder) = self.callers.as_deref().and_then(Callers::recorder) {
-            self.judged(recorder.invariant(), checking(|| recorder.check()));
-        }
+    /// Returns whether it is free of violations, including ignored ones.
+    pub(super) fn check_history(&mut self) -> bool {
+        let recorder = self.callers.as_deref().and_then(Callers::recorder);
+        let Some(recorder) = recorder.filter(|_| self.proof().is_none_or(|it| it.is_checked)) else { return true };
+        let verdict = checking(|| recorder.check());
+        let is_clean = !matches!(verdict, Verdict::Invalid(_));
+        self.judged(recorder.invariant(), verdict);
+        is_clean
     }
 
     /// The violation of liveness, if the clients have not got their answers by the end of the run.

@@ -12,6 +12,7 @@
 //!    over; only the last is a violation of liveness.
 //!
 //! For a system that names a workload, a calm period and final reads follow step 4, and the history is checked (`world/calls.rs`).
+//! If all checks hold, the run goes on with the proof (`world/proof.rs`).
 //!
 //! A panic of a correct replica is a violation. A panic of a liar also ends the run, since the call cannot be resumed.
 //! It is reported as beyond the promise, and the verdict depends on the observations until then. The trace says that
@@ -33,6 +34,7 @@ pub mod deployment;
 mod event;
 mod inject;
 mod ntp;
+mod proof;
 mod requests;
 pub mod system;
 pub(crate) mod traffic;
@@ -148,8 +150,13 @@ impl<S: System> World<S> {
         let (whole_branch, mut branch) = (branch, branch);
         loop {
             match panics::caught(|| self.live(branch)) {
-                Ok(Ending::Healed) => self.finish(),
-                Ok(Ending::Broken) if self.core.violation.is_none() => self.core.check_history(),
+                Ok(Ending::Healed) => {
+                    if self.finish() {
+                        branch = branch.filter(|branch| branch.after > self.core.event);
+                        continue;
+                    }
+                }
+                Ok(Ending::Broken) if self.core.violation.is_none() => _ = self.core.check_history(),
                 Ok(Ending::Broken) => {}
                 Err(payload) => {
                     let heard = simulation::end();
@@ -178,28 +185,43 @@ impl<S: System> World<S> {
     }
 
     /// The checks at the end of a run. A wrong answer says more than a missing one, so the history comes first.
-    fn finish(&mut self) {
+    /// Returns whether the run goes on with the proof.
+    fn finish(&mut self) -> bool {
         let core = &mut self.core;
-        core.check_history();
+        let is_clean = core.check_history();
         if core.deployment().is_some_and(|deployment| !deployment.owes_service()) {
-            return;
+            return false;
+        }
+        if core.proof().is_some() {
+            if is_clean {
+                core.judge_proof();
+            }
+            return false;
         }
         if core.is_still_delayed() {
             core.trace.cut_off.get_or_insert(CutOff::new(CutOffKind::Delayed, ""));
-            return;
+            return false;
         }
         core.step = core.stall();
         let unanswered = core.unanswered();
         if let Some(violation) =
             unanswered.or_else(|| core.checkers.finish(core.now, core.event, &core.cluster_view).map(|it| *it))
         {
-            return core.broken(violation);
+            core.broken(violation);
+            return false;
         }
+        let of_history = core.undecided.take();
         let end = Finish { at: core.now, cluster_view: &core.cluster_view };
         for (invariant, verdict) in core.checkers.finish_own(&end) {
             core.judged(invariant, verdict);
         }
         self.audit_disks();
+        let goes_on = is_clean && self.core.begin_proof();
+        // A history that is checked again may have its evidence by then.
+        if of_history.is_some() && !self.core.proof().is_some_and(|proof| proof.is_checked) {
+            self.core.undecided = of_history;
+        }
+        goes_on
     }
 
     /// The next runs count no coverage, which makes them faster. Nothing else changes.

@@ -3,10 +3,11 @@
 //! A client has one call in progress at a time. A call that does not succeed is not counted against the client's share of the
 //! workload, and the client moves on to the next node. After the faults, each client makes at least one more call, and the
 //! clients go on until every kind of operation that has failed since then has succeeded once. The calm period and the final
-//! reads follow.
+//! reads follow, and then the proof (`proving.rs`).
 //!
 //! `client.rs` has the clients of Viewstamped Replication, which all other systems get.
 
+mod proving;
 mod traffic;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -14,19 +15,19 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
+pub(crate) use self::proving::{Proving, Unproven};
 use super::client;
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet};
 use crate::base::random::{Domain, Keys, below, hash};
 use crate::base::time::Time;
 use crate::config::spec::{self, Config};
 use crate::config::workload::Request;
+use crate::history::proof::{DRAWS_MAX, after};
 use crate::history::recorder::{Caller, Chosen, Record};
 use crate::history::{Clients, End, NoAnswer, Turn};
 
 /// After a success, a client that gives up without an answer moves to another node once in so many calls.
 const MOVES: u64 = 8;
-/// How often the generator is asked for an operation of a kind that is owed.
-const DRAWS_MAX: usize = 64;
 
 /// The phases of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,6 +37,7 @@ pub(crate) enum Phase {
     Healed,
     Calm,
     FinalReads,
+    Proof,
 }
 
 /// Who has to answer a final read.
@@ -104,6 +106,10 @@ pub(crate) struct Callers {
     served: BTreeSet<u64>,
     owed: BTreeMap<u64, usize>,
     reads: VecDeque<FinalRead>,
+    /// The nodes that have answered since the faults, and the place of the last success before the calm period.
+    serving: ReplicaSet,
+    last_served: Option<(ClientId, ReplicaId)>,
+    pub proof: Option<Proving>,
     /// The number of calls that have succeeded.
     pub succeeded: u64,
     /// When the calm period began and ended.
@@ -142,6 +148,9 @@ impl Callers {
             served,
             owed,
             reads,
+            serving: ReplicaSet::default(),
+            last_served: None,
+            proof: None,
             succeeded,
             calm,
             load,
@@ -165,7 +174,7 @@ impl Callers {
     /// Schedules the next call of a client, if it is idle and has work. Returns the time of that call.
     pub fn think(&mut self, keys: &Keys, now: Time, id: ClientId) -> Option<Time> {
         let client = &self.all[id.index()];
-        if client.waiting.is_some() || !self.has_work(client) {
+        if client.waiting.is_some() || self.phase == Phase::Proof || !self.has_work(client) {
             return None;
         }
         let spec::Workload { think_min, think_max, timeout, .. } = self.timing;
@@ -186,6 +195,7 @@ impl Callers {
                 self.move_to(id, read.node);
                 read.chosen
             }
+            None if let Some(proof) = &self.proof => proof.next?.0,
             None => self.generate(keys, id)?,
         };
         let client = &mut self.all[id.index()];
@@ -295,11 +305,17 @@ impl Callers {
         if let Some(read) = next {
             self.reads.push_front(read);
         }
-        if phase == Phase::Healed && has_succeeded {
+        if phase >= Phase::Healed && has_succeeded {
+            self.serving = self.serving.or(ReplicaSet(1 << node.0));
+            if phase == Phase::Healed {
+                self.last_served = Some((id, node));
+            }
             self.served.insert(kind);
             self.owed.remove(&kind);
         } else if phase == Phase::Healed && !self.served.contains(&kind) {
             self.owed.insert(kind, call);
+        } else if let Some(proof) = &mut self.proof {
+            proof.failed = Some(call);
         }
         if has_succeeded {
             self.succeed(keys, id, (call, node));
@@ -326,7 +342,8 @@ impl Callers {
         (client.failures, client.node) = (0, node);
         let draw = keys.draw(Domain::Think, id.0.into(), u64::MAX, call as u64);
         // A load would spend its time on the timeouts of a node that is cut off.
-        if client.load == 0 && self.settings.give_up() && !self.settings.seek_a_leader && below(draw, MOVES) == 0 {
+        let may_move = client.load == 0 && self.phase != Phase::Proof;
+        if may_move && self.settings.give_up() && !self.settings.seek_a_leader && below(draw, MOVES) == 0 {
             self.move_to(id, nth(self.settings.nodes, hash(&draw.to_le_bytes())));
         }
     }
@@ -418,8 +435,4 @@ impl Callers {
 /// The node at this place of a set that is not empty, counted in a circle.
 fn nth(nodes: ReplicaSet, place: u64) -> ReplicaId {
     nodes.iter().nth((place % u64::from(nodes.len())) as usize).unwrap_or_default()
-}
-
-fn after(nodes: ReplicaSet, node: ReplicaId) -> ReplicaId {
-    nodes.iter().find(|other| other.0 > node.0).unwrap_or_else(|| nth(nodes, 0))
 }

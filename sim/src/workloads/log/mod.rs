@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use super::replies::{conforms, field};
 use crate::base::ids::ClientId;
 use crate::base::random::hash;
+use crate::history::proof::{Proof, Proven};
 use crate::history::{Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload, evidence};
 
 const KEYS: u64 = 2;
@@ -175,6 +176,29 @@ impl Workload for Log {
         };
         let offsets: Offsets = offsets.iter().filter_map(next).collect();
         (!offsets.is_empty()).then_some(Operation::Poll { offsets })
+    }
+
+    fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
+        let key = proof.pick(KEYS).to_string();
+        let sent = proof.ask(|msg| Operation::Send { key: key.clone(), msg })?;
+        let offset = if let Output::SendOk { offset } = sent { *offset } else { 0 };
+        let offsets = || Offsets::from([(key.clone(), offset)]);
+        proof.until(|proof| {
+            let polled = proof.ask(|_| Operation::Poll { offsets: offsets() })?;
+            let pairs = if let Output::PollOk { msgs } = polled { msgs.get(&key) } else { None };
+            proof.require(pairs.is_some_and(|pairs| !pairs.is_empty()), "a new message is never polled")
+        })?;
+        if !self.is_kafka {
+            return Ok(());
+        }
+        proof.until(|proof| {
+            proof.ask(|_| Operation::CommitOffsets { offsets: offsets() })?;
+            let listed = match proof.ask(|_| Operation::ListCommittedOffsets { keys: vec![key.clone()] })? {
+                Output::ListCommittedOffsetsOk { offsets } => offsets.get(&key).copied(),
+                _ => None,
+            };
+            proof.require(listed.unwrap_or(0) >= offset, "a committed offset is never listed")
+        })
     }
 
     fn check(&self, history: &Calls) -> Verdict {

@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use super::replies::{conforms, field, no_such};
 use crate::base::ids::ClientId;
 use crate::history::import::{Entry, Importable, Names};
+use crate::history::proof::{Halt, Proof, Proven};
 use crate::history::sequential::{self, Access, Finds, Order};
 use crate::history::{
     Call, Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload, essential, evidence,
@@ -190,6 +191,24 @@ impl Workload for Register {
         (0..KEYS as u64).filter(|_| self.uses[0]).map(|key| Operation::Read { key }).collect()
     }
 
+    fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
+        let [true, true, swaps] = self.uses else { return proof.each_kind(self) };
+        let key = proof.pick(KEYS as u64);
+        let (write, read) = (|value| Operation::Write { key, value }, Operation::Read { key });
+        let found = |output: &Output| if let Output::ReadOk { value } = output { *value } else { None };
+        let mut from = proof.write_and_read("a write is never seen", (write, &read), found)?;
+        if !swaps {
+            return Ok(());
+        }
+        let old = proof.fresh();
+        proof.until(|proof| {
+            let end = proof.offer(|to| Operation::Cas { key, from, to })?;
+            from = found(proof.ask(|_| read)?).unwrap_or(from);
+            end.ok_or(Halt::Again)?;
+            proof.require(from > old, "a compare-and-set is never seen")
+        })
+    }
+
     fn check(&self, history: &Calls) -> Verdict {
         if !self.is_sequential {
             real_time::check(self, history)
@@ -284,12 +303,15 @@ impl Register {
     }
 
     fn check_sequential(&self, history: &Calls) -> Verdict {
+        let last_final = history.iter().rposition(|call| call.is_final);
         let access = |(index, call): (usize, &Call<Operation, Output>)| {
             let (operation, output) = (&call.operation, call.output());
             let writes = operation.writes().filter(|_| !Cell::only_reads(operation, output));
             let (process, key, finds, is_final) =
                 (call.process, operation.key(), operation.finds(output), call.is_final);
-            let access = Access { index, process, key, finds, writes, is_optional: output.is_none(), is_final };
+            let is_late = last_final.is_some_and(|last| last < index);
+            let access =
+                Access { index, process, key, finds, writes, is_optional: output.is_none(), is_final, is_late };
             (!call.has_failed() && (output.is_some() || writes.is_some())).then_some(access)
         };
         let accesses: Vec<_> = history.iter().enumerate().filter_map(access).collect();

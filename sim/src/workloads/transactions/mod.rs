@@ -21,6 +21,7 @@ pub(super) use isolation::Level;
 use super::replies::{conforms, field, list};
 use crate::history::budget::Budget;
 use crate::history::import::{Entry, Importable, NO_INITIAL_VALUE, Names};
+use crate::history::proof::{Proof, Proven};
 use crate::history::{Footprint, FromJson, History, Model, StateMachine, Turn, Verdict, Workload, evidence};
 
 const KEYS: u64 = 5;
@@ -193,6 +194,18 @@ impl Workload for Transactions {
 
     fn final_reads(&self) -> Vec<Transaction> {
         vec![Transaction { steps: (0..KEYS).map(|key| Step::Read(key, None)).collect() }]
+    }
+
+    fn prove_service(&self, proof: &mut Proof<'_, Transaction, Vec<Step>>) -> Proven {
+        let key = proof.pick(KEYS);
+        let read = Transaction { steps: vec![Step::Read(key, None)] };
+        let write = if self.has_lists { Step::Append } else { Step::Write };
+        let highest = |steps: &Vec<Step>| steps.first()?.found()?.iter().copied().max();
+        for before in [&[], &read.steps[..]] {
+            let update = |value| Transaction { steps: [before, &[write(key, value)]].concat() };
+            proof.write_and_read("a write is never seen", (update, &read), highest)?;
+        }
+        Ok(())
     }
 
     fn check(&self, history: &Calls) -> Verdict {

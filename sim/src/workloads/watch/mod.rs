@@ -5,6 +5,7 @@
 //! the messages and the generator, and `check.rs` has the rules.
 
 mod check;
+mod proof;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,6 +15,7 @@ use serde_json::{Value, json};
 use super::replies::{conforms, field, list, no_such};
 use crate::base::ids::ClientId;
 use crate::history::import::{Entry, Importable, Names};
+use crate::history::proof::{Proof, Proven};
 use crate::history::{Footprint, FromJson, History, Model, StateMachine, Turn, Verdict, Workload};
 
 const KEYS: u64 = 3;
@@ -203,6 +205,10 @@ impl Workload for Watch {
         let (Operation::Watch { after, .. }, Output::Watched(batch)) = (read, output) else { return None };
         let goes_on = (!batch.events.is_empty() || batch.compacted.is_some()) && batch.position(*after) > *after;
         goes_on.then(|| Operation::Watch { watcher: FINAL_WATCHER, after: batch.position(*after), catch_up: true })
+    }
+
+    fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
+        proof::prove(proof, self.latest)
     }
 
     fn check(&self, history: &Calls) -> Verdict {

@@ -1,0 +1,101 @@
+//! When the calls of [the proof](crate::history::proof) are made, and what is reported if it runs out of time.
+
+use super::{Callers, Phase};
+use crate::base::ids::{ClientId, ReplicaSet};
+use crate::base::time::Time;
+use crate::history::Witness;
+use crate::history::proof::{Progress, Setting};
+use crate::history::recorder::Chosen;
+
+/// A proof gives up after so many calls. Only a stream that delivers a long history in small parts needs them.
+const CALLS_MAX: usize = 4096;
+/// A witness has at most so many calls of the last attempt.
+const SHOWN_MAX: usize = 4;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Proving {
+    setting: Setting,
+    /// The time that each step has, and the end of that time.
+    bound: Time,
+    pub deadline: Time,
+    /// The next or the present call; `None` once the proof is complete.
+    pub(super) next: Option<(Chosen, Progress)>,
+    pub is_checked: bool,
+    /// The last call that has not succeeded in the present step.
+    pub(super) failed: Option<usize>,
+}
+
+/// Why a proof is not complete.
+pub(crate) enum Unproven {
+    /// With words for the call that does not succeed.
+    NoAnswer(String),
+    NoEffect(Witness),
+    GaveUp(String),
+}
+
+impl Callers {
+    /// The final reads have found nothing. The nodes `lasting` have a fault for good.
+    pub fn begin_proof(&mut self, heal_max: Time, lasting: ReplicaSet) {
+        let Some(recorder) = &mut self.settings.recorder else { return };
+        recorder.freeze();
+        let start = recorder.count();
+        let kinds = (0..start).map(|call| recorder.footprint(call, false).kind);
+        let setting = Setting {
+            start,
+            nodes: self.settings.nodes,
+            serving: self.serving.and(self.settings.nodes).without(lasting),
+            place: self.last_served.unwrap_or((ClientId(0), self.all[0].node)),
+            clients: self.timing.clients,
+            values: self.all.iter().map(|client| client.values).max().unwrap_or(0),
+            run_key: self.run_key,
+            unserved: kinds.filter(|kind| !self.served.contains(kind)).collect(),
+        };
+        // A write may need a calm period to show, and the pauses take some time to grow that long.
+        let bound = heal_max.saturating_add(self.settings.calm.saturating_mul(4));
+        self.proof = Some(Proving { setting, bound, deadline: 0, next: None, is_checked: false, failed: None });
+        self.phase = Phase::Proof;
+        self.all.iter_mut().for_each(|client| (client.wake_at, client.failures) = (None, 0));
+    }
+
+    /// Schedules the next call of the proof, and returns its time and its client. Without one, the deadline is now.
+    pub fn prove(&mut self, now: Time) -> Option<(Time, ClientId)> {
+        let (proof, recorder) = (self.proof.as_mut()?, self.settings.recorder.as_mut()?);
+        let before = std::mem::replace(&mut proof.next, recorder.prove(&proof.setting));
+        let Some((_, progress)) = proof.next.filter(|_| recorder.count() < proof.setting.start + CALLS_MAX) else {
+            proof.deadline = now;
+            return None;
+        };
+        proof.is_checked = progress.is_checked;
+        if before.is_none_or(|(_, before)| before.steps < progress.steps) {
+            (proof.deadline, proof.failed) = (now.saturating_add(proof.bound), None);
+        }
+        let ((id, node), unit) = (progress.place, self.timing.timeout.div_ceil(16));
+        let longest = (proof.bound / 16).max(self.settings.calm);
+        let pause = unit.saturating_mul((1 << progress.attempts.min(32)) / 2).min(longest);
+        let at = now.saturating_add(pause + self.all[id.index()].failures.min(8) * unit);
+        self.move_to(id, node);
+        self.all[id.index()].wake_at = Some(at);
+        Some((at, id))
+    }
+
+    /// What the proof lacks at its deadline.
+    pub fn unproven(&self) -> Option<Unproven> {
+        let (proof, recorder) = (self.proof.as_ref()?, self.recorder()?);
+        let (_, progress) = proof.next?;
+        if recorder.count() >= proof.setting.start + CALLS_MAX {
+            return Some(Unproven::GaveUp(format!("the proof gave up after {CALLS_MAX} calls")));
+        }
+        let Some(lack) = progress.lack else {
+            let words = recorder.describe(proof.failed.or(recorder.count().checked_sub(1))?);
+            return Some(Unproven::NoAnswer(format!("no operation like `{words}` succeeds at the end of the run")));
+        };
+        let (first, last) = lack.calls;
+        let calls = (first..last).take(SHOWN_MAX - 1).chain([last]);
+        let words: Vec<_> = calls.clone().map(|call| format!("`{}`", recorder.describe(call))).collect();
+        let seen = format!("the time for recovery ran out, and the last attempt was {}", words.join(", "));
+        let witness =
+            Witness::new(lack.rule, "after the faults, each kind of operation takes effect and is seen", seen);
+        let reason = format!("From #{} on, there is no fault, and only one call at a time.", proof.setting.start);
+        Some(Unproven::NoEffect(witness.calls(calls).because(reason)))
+    }
+}
