@@ -1,5 +1,6 @@
 //! Joins a verdict with what its checker examined. Runs and files get their verdicts only through this file.
 
+use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 
 use super::{Call, Verdict, Witness};
@@ -35,20 +36,33 @@ impl Conclusion {
     }
 }
 
-/// What the checker of a store has examined. `found` says for each successful read whether it found any data. Empty
-/// reads show nothing about a store that has accepted none of its writes.
-pub(crate) fn reads<Operation, Output>(
-    calls: &[Call<Operation, Output>],
-    is_write: impl Fn(&Operation) -> bool,
-    found: impl Iterator<Item = bool>,
+/// What the checker of a store has examined. `written` returns the keys that an operation writes. `found` has each
+/// successful read: its call, its key, and whether it found any data. Empty reads show nothing about the writes, unless
+/// one of them could have seen an acknowledged write.
+pub(crate) fn reads<'a, Operation, Output, Key: Ord, Keys: IntoIterator<Item = Key>>(
+    calls: &'a [Call<Operation, Output>],
+    written: impl Fn(&'a Operation) -> Keys,
+    found: impl Iterator<Item = (usize, Key, bool)>,
 ) -> (u64, &'static str) {
-    let (count, has_data) = found.fold((0, false), |(count, any), has_data| (count + 1, any || has_data));
-    let mut writes = calls.iter().filter(|call| is_write(&call.operation)).peekable();
+    let (mut count, mut has_data, mut last_ends) = (0, false, BTreeMap::new());
+    for (index, key, is_data) in found {
+        (count, has_data) = (count + 1, has_data || is_data);
+        if !has_data {
+            let end = last_ends.entry(key).or_default();
+            *end = calls[index].succeeded_at().max(*end);
+        }
+    }
+    let writes = || calls.iter().flat_map(|call| written(&call.operation).into_iter().map(move |key| (call, key)));
+    let mut acknowledged = writes().filter(|(call, _)| call.output().is_some()).peekable();
     if count == 0 {
         (0, "successful reads")
-    } else if !has_data && writes.peek().is_some() && writes.all(|call| call.output().is_none()) {
-        (0, "successful writes")
-    } else {
+    } else if has_data || writes().next().is_none() {
         (count, "reads")
+    } else if acknowledged.peek().is_none() {
+        (0, "successful writes")
+    } else if acknowledged.any(|(call, key)| last_ends.get(&key) > Some(&Some(call.invoked.order))) {
+        (count, "reads")
+    } else {
+        (0, "reads after a write")
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::evidence::Conclusion;
-use super::{End, History, Transcript, Verdict, Workload, closing_reads};
+use super::{End, History, Transcript, Verdict, Witness, Workload, closing_reads};
 use crate::base::time::Time;
 
 /// The number of steps without progress after which the check of a file gives up. It takes some seconds.
@@ -14,6 +14,7 @@ const PATIENCE: u64 = 3_000_000;
 const DESCRIBED_MAX: usize = 2_000;
 /// Numbers from here on stand for other values. They all have 19 digits.
 const FIRST_NAME: u64 = 9_100_000_000_000_000_000;
+const RECORDED: &str = "the run has recorded a violation";
 pub(crate) const NO_INITIAL_VALUE: &str = "only registers, counters and banks have an initial value";
 
 /// The `:type` of an entry.
@@ -50,6 +51,8 @@ pub struct Entry {
     pub lacks_value: bool,
     /// Whether it lets a reader of logs begin anew, by `:seek-to-beginning?` or a `:rebalance-log`.
     pub moves_reader: bool,
+    /// The map `:vopr` of an export, with what the run knew and Jepsen's fields cannot say.
+    pub notes: Value,
     /// The `:time`, and the line in the file.
     pub place: (Time, u64),
 }
@@ -66,6 +69,7 @@ impl Entry {
             is_final: false,
             lacks_value: false,
             moves_reader: false,
+            notes: Value::Null,
             place: (0, 0),
         }
     }
@@ -78,6 +82,8 @@ pub struct Names {
     texts: Vec<String>,
     /// Whether the operations have keys, once the first one has shown it.
     has_keys: Option<bool>,
+    /// The first value that no checker has used, although it may show a violation. The file is then not valid.
+    doubt: Option<String>,
 }
 
 impl Names {
@@ -113,6 +119,11 @@ impl Names {
         Err(format!(
             "this operation {which}; a value that is a pair is read as `[key value]` unless the entry has a `key`"
         ))
+    }
+
+    /// Notes that the value of this entry cannot be checked.
+    pub(crate) fn doubt(&mut self, entry: &Entry, why: &str) {
+        self.doubt.get_or_insert_with(|| format!("the `{}` of line {} {why}", entry.function, entry.place.1));
     }
 
     /// Puts the values back in the place of their numbers. A key with a name loses the `k` that marks the number of a key.
@@ -157,6 +168,19 @@ pub(crate) trait Importable: Workload {
         true
     }
 
+    /// Whether a successful completion of this operation only repeats the value of its invocation.
+    fn repeats_its_value(operation: &Self::Operation) -> bool {
+        !Self::returns_a_value(operation)
+    }
+
+    /// The output of a refusal that an export records as a failure, if the checker uses it.
+    fn refusal(_operation: &Self::Operation) -> Option<Self::Output> {
+        None
+    }
+
+    /// The file is the export of a run, whose data begins as the workload says.
+    fn begin_as_a_run(&mut self) {}
+
     /// Sets the value that each key has before its first write.
     fn begin_with(&mut self, _value: &Value, _names: &mut Names) -> Result<(), String> {
         Err(NO_INITIAL_VALUE.into())
@@ -198,6 +222,7 @@ struct Open {
     /// The key of its history, and its index there; `None` if it does not concern the data.
     call: Option<(Option<u64>, usize)>,
     line: u64,
+    value: Value,
 }
 
 /// What a value that is a pair means in a file.
@@ -218,6 +243,10 @@ pub(crate) struct Importer<W: Importable> {
     open: BTreeMap<u32, Open>,
     /// How many entries there were. Moments of all histories are on this one scale.
     entries: u64,
+    /// Whether the file is the export of a run, which marks all of its final reads.
+    is_run: bool,
+    /// A violation that the run has found and that no entry can show, such as a bound of time that has passed.
+    recorded: Option<Witness>,
 }
 
 impl<W: Importable> Importer<W> {
@@ -227,7 +256,7 @@ impl<W: Importable> Importer<W> {
 
     fn with(workload: W, pairs: Pairs) -> Self {
         let (names, histories, open) = Default::default();
-        Importer { workload, pairs, names, histories, open, entries: 0 }
+        Importer { workload, pairs, names, histories, open, entries: 0, is_run: false, recorded: None }
     }
 
     /// Whether the file has keys in its values, if this entry shows it. It does if its reads return `[key value]`.
@@ -245,11 +274,13 @@ impl<W: Importable> Importer<W> {
         if let Some(Open { line, .. }) = self.open.get(&entry.process) {
             return Err(format!("process {} begins a call, but its call of line {line} has not ended", entry.process));
         }
+        let mut whole = None;
         let mut key = entry.key.as_ref().filter(|_| W::SPLITS).map(|key| self.names.number(key));
         if !matches!(self.pairs, Pairs::AreValues)
             && key.is_none()
             && let Some([first, second]) = entry.value.as_array_mut().map(Vec::as_mut_slice)
         {
+            whole = Some(Value::Array(vec![first.clone(), second.clone()]));
             (key, entry.value) = (Some(self.names.number(first)), second.take());
         }
         if W::SPLITS {
@@ -263,7 +294,12 @@ impl<W: Importable> Importer<W> {
             (call.invoked.at, call.invoked.event) = entry.place;
             (key, index)
         });
-        self.open.insert(entry.process, Open { function: entry.function, call, line: entry.place.1 });
+        if let Some(seen) = entry.notes["violation"].as_str() {
+            let expected = "each operation is served in time, with a reply that fits";
+            self.recorded = Some(Witness::new(RECORDED, expected, seen).calls(call.map(|it| it.1)));
+        }
+        let value = whole.unwrap_or(entry.value);
+        self.open.insert(entry.process, Open { function: entry.function, call, line: entry.place.1, value });
         Ok(())
     }
 
@@ -284,6 +320,14 @@ impl<W: Importable> Importer<W> {
             return Err(format!("the key differs from the key of line {}", open.line));
         }
         entry.is_final |= history[index].is_final;
+        let operation = &history[index].operation;
+        if entry.kind == Kind::Ok && !W::returns_a_value(operation) && entry.value != open.value {
+            if entry.value == false || entry.value["type"] == "error" || entry.value["type"] == "refused" {
+                self.names.doubt(&entry, "is `ok`, but its value looks like a refusal; record a refusal as `fail`");
+            } else if W::repeats_its_value(operation) && contradicts(&open.value, &entry.value) {
+                self.names.doubt(&entry, "ends with another value than it began with; repeat the value, or omit it");
+            }
+        }
         if is_read && entry.key.is_none() && !matches!(self.pairs, Pairs::AreValues) {
             entry.value = match entry.value.as_array_mut().map(Vec::as_mut_slice) {
                 Some([first, second]) if Some(self.names.number(first)) == key => second.take(),
@@ -294,6 +338,9 @@ impl<W: Importable> Importer<W> {
             Kind::Ok => {
                 End::Ok(self.workload.completion(&mut history.calls[index].operation, &entry, &mut self.names)?)
             }
+            Kind::Fail if entry.notes["refused"] == true => {
+                W::refusal(&history[index].operation).map_or(End::Fail, End::Ok)
+            }
             Kind::Fail => End::Fail,
             _ => End::Unknown,
         };
@@ -301,6 +348,17 @@ impl<W: Importable> Importer<W> {
         (call.end, call.ended) = (end, Some(super::Moment::new(self.entries, entry.place.0, entry.place.1)));
         call.is_final = entry.is_final;
         Ok(())
+    }
+}
+
+/// Whether a completion has other data in the form of its invocation. A value of another form is a mere receipt.
+fn contradicts(asked: &Value, got: &Value) -> bool {
+    match (asked, got) {
+        (Value::Object(asked), Value::Object(got)) => {
+            asked.iter().any(|(name, one)| got.get(name).is_some_and(|other| contradicts(one, other)))
+        }
+        (Value::Array(asked), Value::Array(got)) => asked.iter().zip(got).any(|(one, other)| contradicts(one, other)),
+        _ => asked != got && (*got == false || std::mem::discriminant(asked) == std::mem::discriminant(got)),
     }
 }
 
@@ -324,6 +382,10 @@ impl<W: Importable> Import for Importer<W> {
             }
             _ => {}
         }
+        if self.entries == 0 && entry.notes["run"] == true {
+            self.is_run = true;
+            self.workload.begin_as_a_run();
+        }
         self.entries += 1;
         if entry.kind == Kind::Invoke { self.invoke(entry) } else { self.complete(entry) }
     }
@@ -345,7 +407,13 @@ impl<W: Importable> Import for Importer<W> {
         let mut examined = (0, "");
         for (key, mut history) in self.histories {
             history.patience = patience;
-            let verdict = match closing_reads::check(&self.workload, &mut history, W::may_be_final) {
+            let verdict = if self.is_run {
+                self.workload.check(&history)
+            } else {
+                closing_reads::check(&self.workload, &mut history, W::may_be_final)
+            };
+            let verdict = match verdict {
+                Verdict::Valid if self.is_run && history.iter().any(|call| call.is_final) => Verdict::Valid,
                 Verdict::Valid => W::unchecked(&history).map_or(Verdict::Valid, Verdict::Undecided),
                 verdict => verdict,
             };
@@ -368,6 +436,11 @@ impl<W: Importable> Import for Importer<W> {
         if !has_succeeded {
             verdict = Verdict::Undecided("no operation succeeded".into());
         }
+        match (&verdict, self.recorded, &self.names.doubt) {
+            (Verdict::Valid | Verdict::Undecided(_), Some(witness), _) if key.is_none() => verdict = witness.into(),
+            (Verdict::Valid, _, Some(doubt)) => verdict = Verdict::Undecided(doubt.clone()),
+            _ => {}
+        }
         let conclusion = Conclusion::of(verdict, examined);
         let examined = conclusion.examined();
         let mut verdict = conclusion.verdict();
@@ -375,7 +448,12 @@ impl<W: Importable> Import for Importer<W> {
         let mut witness = None;
         if let Verdict::Invalid(found) = &mut verdict {
             found.seen += &of_key;
-            if let Some(value) = found.calls.last().and_then(|last| self.workload.likely_initial(&history, *last)) {
+            if let Some(value) = found
+                .calls
+                .last()
+                .filter(|_| !self.is_run)
+                .and_then(|last| self.workload.likely_initial(&history, *last))
+            {
                 found
                     .reasons
                     .push(format!("If the test begins with the value {value}, add `--initial-value {value}`."));

@@ -1,7 +1,7 @@
 //! A bank: transfers move money between accounts, and every read of all balances finds the same total.
 //!
 //! Reads may be stale, so snapshot isolation is enough. A bank that ignores transfers also keeps its total, so the
-//! final reads have to reflect the transfers, too. Whether a refusal was right is not checked.
+//! final reads have to reflect the transfers, too. Only the proof checks a refusal.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -177,8 +177,13 @@ impl Workload for Bank {
 
     fn check(&self, history: &Calls) -> Verdict {
         let of_final_reads = || match &self.opening {
-            Opening::Balances(opening) => check_final_reads(history, opening),
-            _ => None,
+            Opening::Balances(opening) => check_final_reads(history, opening, None),
+            _ => {
+                let (first, balances) = reads(history).next()?;
+                let accounts: BTreeSet<_> = reads(history).flat_map(|(_, all)| all.keys()).collect();
+                let opening = accounts.into_iter().map(|account| (*account, balance_of(balances, *account)));
+                check_final_reads(history, &opening.collect(), Some(first))
+            }
         };
         self.check_reads(history).or_else(of_final_reads).map_or(Verdict::Valid, Verdict::from)
     }
@@ -188,6 +193,9 @@ impl Workload for Bank {
         let Some((_, transfer, _)) = history.succeeded().find(|(.., output)| **output == Output::TransferOk) else {
             return (0, "successful transfers");
         };
+        if reads(history).all(|(_, all)| all.values().flatten().all(|balance| *balance == 0)) {
+            return (0, "reads that find any money");
+        }
         let compared = reads(history).skip(matches!(self.opening, Opening::Unknown).into());
         (compared.filter(|(index, _)| !history[*index].precedes(transfer)).count() as u64, "reads after a transfer")
     }
@@ -254,6 +262,11 @@ fn reads(history: &Calls) -> impl Iterator<Item = (usize, &Balances)> {
     })
 }
 
+/// An account that a read leaves out is empty.
+fn balance_of(balances: &Balances, account: u64) -> i64 {
+    balances.get(&account).copied().flatten().unwrap_or(0)
+}
+
 fn sum(balances: &Balances) -> i128 {
     balances.values().flatten().copied().map(i128::from).sum()
 }
@@ -276,7 +289,9 @@ impl Flow {
 }
 
 /// Each balance of a final read lies between the least and the most that the transfers can have left in its account.
-fn check_final_reads(history: &Calls, opening: &BTreeMap<u64, i64>) -> Option<Witness> {
+/// If the opening balances are those of the read `first`, they may already include the transfers that began by its end.
+fn check_final_reads(history: &Calls, opening: &BTreeMap<u64, i64>, first: Option<usize>) -> Option<Witness> {
+    let is_later = |index: usize| first.is_none_or(|first| history[first].precedes(&history[index]));
     // For each account, the credits and the debits that have begun, and those that have succeeded.
     let mut flows = BTreeMap::<u64, [[Flow; 2]; 2]>::new();
     let transfers = history.iter().enumerate().filter_map(|(index, call)| match call.operation {
@@ -288,24 +303,25 @@ fn check_final_reads(history: &Calls, opening: &BTreeMap<u64, i64>) -> Option<Wi
         for (side, account) in accounts.into_iter().enumerate() {
             let [begun, succeeded] = flows.entry(account).or_default();
             begun[side].0.push((history[index].invoked.order, amount));
-            succeeded[side].0.extend(history[index].succeeded_at().map(|at| (at, amount)));
+            succeeded[side].0.extend(history[index].succeeded_at().filter(|_| is_later(index)).map(|at| (at, amount)));
         }
     }
     flows.values_mut().flatten().flatten().for_each(Flow::accumulate);
     let none = Default::default();
-    reads(history).filter(|(index, _)| history[*index].is_final).find_map(|(index, balances)| {
+    reads(history).filter(|(index, _)| history[*index].is_final && is_later(*index)).find_map(|(index, balances)| {
         let (began, ended) = (history[index].invoked.order, history[index].succeeded_at()?);
         opening.iter().find_map(|(account, opened)| {
             let [[may_get, may_give], [got, gave]] = flows.get(account).unwrap_or(&none);
             let least = i128::from(*opened) + got.before(began) - may_give.before(ended);
             let most = i128::from(*opened) + may_get.before(ended) - gave.before(began);
-            let found = (*balances.get(account)?).filter(|found| !(least..=most).contains(&i128::from(*found)))?;
+            let found =
+                Some(balance_of(balances, *account)).filter(|found| !(least..=most).contains(&i128::from(*found)))?;
             let range = if least == most { least.to_string() } else { format!("between {least} and {most}") };
             let seen = format!("a final read of client {} found {found}", history[index].client);
             let expected = format!("account {account} has {range} after its transfers");
             let latest = transfers.clone().rev().filter(|it| it.1.contains(account) && it.0 < index).take(3);
             let witness = Witness::new("a final balance does not match the transfers", expected, seen);
-            Some(witness.calls(latest.map(|it| it.0)).calls([index]).because(format!(
+            Some(witness.calls(first).calls(latest.map(|it| it.0)).calls([index]).because(format!(
                 "Account {account} began with {opened}, and its transfers leave {range}, but #{index} finds {found}."
             )))
         })
@@ -356,6 +372,12 @@ impl Importable for Bank {
 
     fn returns_a_value(operation: &Operation) -> bool {
         *operation == Operation::Read
+    }
+
+    fn begin_as_a_run(&mut self) {
+        if matches!(self.opening, Opening::Unknown) {
+            *self = Bank::new(self.allows_overdrafts);
+        }
     }
 
     fn begin_with(&mut self, value: &Value, names: &mut Names) -> Result<(), String> {

@@ -172,7 +172,8 @@ impl Workload for Counter {
     }
 
     fn examined(&self, history: &Calls) -> (u64, &'static str) {
-        evidence::reads(history, |it| *it != Operation::Read, reads(history).map(|(_, sum)| sum != self.initial))
+        let found = reads(history).map(|(index, sum)| (index, 0, sum != self.initial));
+        evidence::reads(history, |it| (*it != Operation::Read).then_some(0), found)
     }
 
     fn describe(&self, operation: &Operation, output: Option<&Output>) -> String {

@@ -64,7 +64,10 @@ impl Workload for UniqueIds {
     }
 
     fn examined(&self, history: &History<Operation, Value>) -> (u64, &'static str) {
-        (history.succeeded().count() as u64, "ids")
+        match history.succeeded().count() {
+            1 => (0, "two ids"),
+            count => (count as u64, "ids"),
+        }
     }
 
     fn describe(&self, _: &Operation, output: Option<&Value>) -> String {
@@ -94,7 +97,10 @@ impl Importable for UniqueIds {
         }
     }
 
-    fn completion(&mut self, _: &mut Operation, entry: &Entry, _: &mut Names) -> Result<Value, String> {
+    fn completion(&mut self, _: &mut Operation, entry: &Entry, names: &mut Names) -> Result<Value, String> {
+        if entry.value.is_null() {
+            names.doubt(entry, "returns no id");
+        }
         Ok(entry.value.clone())
     }
 }

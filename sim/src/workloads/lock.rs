@@ -2,7 +2,7 @@
 //!
 //! A lease can end while its holder is paused, so two clients may both believe that they hold the lock. That violates a
 //! mutex. With fencing, it is allowed: each grant has a higher token, and the guarded resource, a list, refuses a write
-//! once it has accepted one with a higher token. Whether a refusal was right is not checked.
+//! once it has accepted one with a higher token. Only the proof checks a refusal.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -104,11 +104,39 @@ struct Client {
 pub(crate) struct Lock {
     has_fencing: bool,
     clients: BTreeMap<ClientId, Client>,
+    /// In a file, the value with which each process began its acquisition, and whether the first grant had a token.
+    asked: BTreeMap<u32, Value>,
+    has_tokens: Option<bool>,
 }
 
 impl Lock {
     pub fn new(has_fencing: bool) -> Self {
-        Lock { has_fencing, clients: BTreeMap::new() }
+        Lock { has_fencing, clients: BTreeMap::new(), asked: BTreeMap::new(), has_tokens: None }
+    }
+
+    /// The token of a grant in a file.
+    fn token_of(&mut self, entry: &Entry, names: &mut Names) -> Option<u64> {
+        let is_repeated = self
+            .asked
+            .remove(&entry.process)
+            .is_some_and(|asked| asked == entry.value || asked == entry.value[1] && entry.value.is_array());
+        // In a file with several locks, the value is `[key token]`.
+        let value = entry.value.get(1).unwrap_or(&entry.value);
+        let token = match (value.get("fence"), value.get("token")) {
+            // Hazelcast's test writes 0 for a lock without tokens.
+            (Some(fence), _) if *fence == 0 => &Value::Null,
+            (Some(token), _) | (_, Some(token)) => token,
+            _ if is_repeated && !value.is_number() => &Value::Null,
+            _ => value,
+        };
+        let number = whole_number(token);
+        let is_unread = number.is_none() && !token.is_null() && !token.is_boolean();
+        if self.has_fencing && is_unread {
+            names.doubt(entry, "returns no whole number as its token; without tokens, add `--consistency mutex`");
+        } else if self.has_fencing && *self.has_tokens.get_or_insert(number.is_some()) != number.is_some() {
+            names.doubt(entry, "cannot be compared with the first one, since only one of them has a token");
+        }
+        number
     }
 
     /// A file without tokens is the history of a mutex.
@@ -192,7 +220,7 @@ impl Workload for Lock {
         let witness = if self.checks_tokens(history) {
             check_tokens(history).or_else(|| check_writes(history)).or_else(|| check_reads(history))
         } else {
-            check_exclusion(history)
+            check_exclusion(history).or_else(|| self.has_fencing.then(|| check_reads(history))?)
         };
         witness.map_or(Verdict::Valid, Verdict::from)
     }
@@ -200,7 +228,9 @@ impl Workload for Lock {
     fn examined(&self, history: &Calls) -> (u64, &'static str) {
         if !self.checks_tokens(history) {
             let grants = history.succeeded().filter(|(.., output)| matches!(output, Output::AcquireOk { .. }));
-            return (grants.skip(1).count() as u64, "handovers of the lock");
+            let count = grants.skip(1).count() as u64;
+            let lacks_tokens = self.has_fencing && count > 0;
+            return (count, if lacks_tokens { "handovers of a mutex without tokens" } else { "handovers of the lock" });
         }
         let handovers = tokens(history).skip(1).count() as u64;
         if !history.iter().any(|call| matches!(call.operation, Operation::Write { .. })) {
@@ -458,13 +488,22 @@ fn check_reads(history: &Calls) -> Option<Witness> {
     })
 }
 
+/// JSON often has large numbers as strings.
+fn whole_number(value: &Value) -> Option<u64> {
+    value.as_u64().or_else(|| value.as_str()?.parse().ok())
+}
+
 impl Importable for Lock {
     const SPLITS: bool = true;
 
     fn operation(&mut self, entry: &Entry, names: &mut Names) -> Result<Option<Operation>, String> {
-        Ok(Some(match (entry.function.as_str(), entry.value["token"].as_u64(), &entry.value["value"]) {
-            ("acquire", ..) => Operation::Acquire { owner: NOBODY },
-            ("release", ..) => Operation::Release { owner: NOBODY },
+        let owner = entry.notes["owner"].as_u64().unwrap_or(NOBODY);
+        Ok(Some(match (entry.function.as_str(), whole_number(&entry.value["token"]), &entry.value["value"]) {
+            ("acquire", ..) => {
+                self.asked.insert(entry.process, entry.value.clone());
+                Operation::Acquire { owner }
+            }
+            ("release", ..) => Operation::Release { owner },
             ("read" | "final-read", ..) => Operation::Read,
             ("write", None, _) | ("write", _, Value::Null) => return Err("a write needs `token` and `value`".into()),
             ("write", Some(token), value) => Operation::Write { token, value: names.number(value) },
@@ -474,8 +513,7 @@ impl Importable for Lock {
 
     fn completion(&mut self, operation: &mut Operation, entry: &Entry, names: &mut Names) -> Result<Output, String> {
         Ok(match operation {
-            // In a file with several locks, the value is `[key token]`.
-            Operation::Acquire { .. } => Output::AcquireOk { token: entry.value.as_u64().or(entry.value[1].as_u64()) },
+            Operation::Acquire { .. } => Output::AcquireOk { token: self.token_of(entry, names) },
             Operation::Release { .. } => Output::ReleaseOk,
             Operation::Write { .. } => Output::WriteOk,
             Operation::Read => Output::ReadOk { values: names.numbers(&entry.value)? },
@@ -484,6 +522,10 @@ impl Importable for Lock {
 
     fn returns_a_value(operation: &Operation) -> bool {
         *operation == Operation::Read
+    }
+
+    fn repeats_its_value(operation: &Operation) -> bool {
+        matches!(operation, Operation::Write { .. })
     }
 
     fn may_be_final(operation: &Operation) -> bool {

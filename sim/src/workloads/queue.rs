@@ -85,11 +85,13 @@ pub(crate) struct Queue {
     delivery: Delivery,
     enqueues: u64,
     deliveries: u64,
+    /// The first `key` of a file.
+    key: Option<Value>,
 }
 
 impl Queue {
     pub fn new(delivery: Delivery) -> Self {
-        Queue { delivery, enqueues: 0, deliveries: 0 }
+        Queue { delivery, enqueues: 0, deliveries: 0, key: None }
     }
 
     /// Finds a dequeue of an element that was not in the queue.
@@ -337,6 +339,9 @@ fn check_losses(history: &Calls, trips: &BTreeMap<u64, Trip>) -> Verdict {
 
 impl Importable for Queue {
     fn operation(&mut self, entry: &Entry, names: &mut Names) -> Result<Option<Operation>, String> {
+        if entry.key.as_ref().is_some_and(|key| self.key.get_or_insert_with(|| key.clone()) != key) {
+            names.doubt(entry, "names a second queue by its `key`; give each queue a file of its own");
+        }
         match entry.function.as_str() {
             "enqueue" if entry.value.is_null() => Err("an enqueue needs a value".into()),
             "enqueue" => Ok(Some(Operation::Enqueue { element: names.number(&entry.value) })),

@@ -200,6 +200,55 @@ fn what_enters_a_queue_comes_out() {
     assert_outcomes("queue fifo", before, &rows);
 }
 
+#[test]
+fn the_first_read_of_a_bank_stands_for_its_opening_balances() {
+    let (moves, wrong) = ("transfer {'from':0,'to':1,'amount':3};", "a final balance does not match the transfers");
+    assert_outcomes("bank", &format!("read > [5,5]; {moves}"), &[("read! > [5,5]", wrong), ("read! > [2,8]", "valid")]);
+    assert_outcomes(
+        "bank",
+        &format!("read > {{'0':3}}; {moves}"),
+        &[("read! > {'0':3}", wrong), ("read! > {'1':3}", "valid")],
+    );
+    let rows = [
+        ("read > [5,5]; read! > [5,5]", "valid"),
+        ("read > [5,5]; read! > [2,8]", "valid"),
+        ("read > [5,5]; read! > [8,2]", wrong),
+        ("read > null; read > null", "undecided"),
+        ("read > {}; read > {}", "undecided"),
+        ("read > [0,0]; read > [0,0]", "undecided"),
+    ];
+    assert_outcomes("bank", moves, &rows);
+}
+
+#[test]
+fn no_token_is_dropped() {
+    for form in ["N", "'N'", "{'client':'a','fence':N}", "{'token':'N'}"] {
+        let grant = |token| format!("acquire 'a' > {}", form.replace('N', token));
+        let rows = [(&*grant("3"), "a token goes back"), (&*grant("10"), "valid"), (&*grant("-1"), "undecided")];
+        assert_outcomes("lock", &format!("{}; release; {}; release;", grant("1"), grant("5")), &rows);
+    }
+    let rows = [
+        ("acquire > 'b'; release; acquire > 'a'", "undecided"),
+        ("acquire > 1; acquire > 2; acquire", "undecided"),
+        ("acquire '2' > '2'; release; acquire '1' > '1'", "valid"),
+        ("acquire > {'fence':0}; release; acquire > {'fence':0}", "valid"),
+        ("acquire; release; acquire; read > [7]", "a write is invented"),
+    ];
+    assert_outcomes("lock", "", &rows);
+    assert_outcomes("mutex", "", &[(rows[0].0, "valid")]);
+}
+
+#[test]
+fn a_stream_reaches_its_end_and_its_progress_grows() {
+    let rows = [
+        ("watch! {'after':3} > []", "undecided"),
+        ("watch! {'after':3} > []; watch! {'after':3} > [[5,0,8],[5,1,8]]", "valid"),
+        ("watch {'after':3,'catch-up':true} > []", "an event is lost"),
+        ("watch {'after':2} > {'events':[[3,0,null]],'progress':2}", "progress goes back"),
+    ];
+    assert_outcomes("watch", &format!("{WRITES} watch {{'after':0}} > [[2,0,7]];"), &rows);
+}
+
 /// A checker with quadratic work would take minutes.
 #[test]
 fn a_violation_is_found_after_100_000_operations() {

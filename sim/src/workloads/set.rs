@@ -137,7 +137,8 @@ impl Workload for Set {
     }
 
     fn examined(&self, history: &Calls) -> (u64, &'static str) {
-        evidence::reads(history, |it| *it != Operation::Read, reads(history).map(|(_, all)| !all.is_empty()))
+        let found = reads(history).map(|(index, all)| (index, 0, !all.is_empty()));
+        evidence::reads(history, |it| (*it != Operation::Read).then_some(0), found)
     }
 
     fn describe(&self, operation: &Operation, output: Option<&Output>) -> String {

@@ -143,6 +143,7 @@ impl Reader {
         };
         let mut entry = Entry::new(kind, process, function, field("value"));
         entry.key = Some(field("key")).filter(|key| !key.is_null());
+        entry.notes = field("vopr");
         entry.lacks_value = lacks_value;
         let mut flag = |name: &str| match field(name) {
             Value::Null => Ok(false),

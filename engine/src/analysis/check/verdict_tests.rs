@@ -195,9 +195,53 @@ fn a_history_without_evidence_is_undecided() {
         ("set", "0 add 1; 1 read [1]; 0 add 2; 1 read nil > fail", "undecided"),
         ("list-append", "0 txn [[:append :x 1]]; 1 txn [[:r :x nil]] > fail", "undecided"),
         ("kafka", SENDS, "undecided"),
+        ("register", "1 read nil; 0 write 1; 0 write 2", "undecided"),
+        ("register", "0 write [:x 1]; 1 read [:y nil]", "undecided"),
+        ("set strong", "1 read []; 0 add 1", "undecided"),
+        ("counter", "1 read 0; 0 add 1", "undecided"),
+        ("list-append", "1 txn [[:r :x nil]]; 0 txn [[:append :x 1]]", "undecided"),
+        ("rw-register", "0 txn [[:w :x 1]]; 1 txn [[:r :y nil]]", "undecided"),
+        ("ids", "0 generate 1", "undecided"),
     ]);
     let checked = read(&lines("0 write 1; 1 read 1; 1 read 1"), "register").expect("well formed");
     assert_eq!(checked.examined, Some((2, "reads")));
+}
+
+#[test]
+fn a_value_that_no_checker_uses_leaves_a_history_undecided() {
+    let watched =
+        "0 put {:keys [0], :value 7} > 2; 1 watch {:after 0} > [[2 0 7]]; 1 watch {:after 2} > {:events [], X}";
+    for (trial, calls, plain, doubtful) in [
+        ("register", "0 write 1 > X; 1 read 1", ":done", "2"),
+        ("register", "0 write 1; 0 cas [1 2] > X; 1 read 2", "true", "false"),
+        ("set", "0 add [:x 1] > [:x X]; 1 read [:x [1]]", "1", "2"),
+        ("counter", "0 add 1 > X; 1 read 1", "nil", "2"),
+        ("queue", "0 enqueue 1 > X; 1 drain [1]", "1", "{:type :error}"),
+        ("mutex", "0 acquire nil; 0 release nil > X; 1 acquire nil", "true", "false"),
+        ("bank", "1 read [5 5]; 0 transfer {:from 0, :to 1, :amount 1} > {:amount X}; 1 read [4 6]", "1", "2"),
+        ("log", "0 send [[:send :x 7]] > [[:send :x [0 X]]]; 1 poll [[:poll]] > [[:poll {:x [[0 7]]}]]", "7", "8"),
+        ("ids", "0 generate 1; 0 generate X", "2", "nil"),
+        ("watch", watched, ":progress 2", ":progress 1"),
+    ] {
+        assert_outcomes(&[
+            (trial, &calls.replace('X', plain), "valid"),
+            (trial, &calls.replace('X', doubtful), "undecided"),
+        ]);
+    }
+    let [edn, ..] = notations(&lines("0 enqueue 1; 1 dequeue 1"));
+    assert_eq!(
+        outcome(&edn.replace(":enqueue", ":enqueue :key 1").replace(":dequeue", ":dequeue :key 2"), "queue"),
+        "undecided"
+    );
+}
+
+#[test]
+fn a_write_follows_the_read_of_its_key_even_if_that_read_is_dirty() {
+    let cycle = "0 txn [[:w :x 1] [:r :y 1] [:w :y 2]]; 1 txn [[:w :y 1] [:r :x 1] [:w :x 2]]";
+    assert_outcomes(&[
+        ("rw-register read-uncommitted", cycle, "write cycle (G0)"),
+        ("rw-register read-uncommitted", &cycle.replace("[:w :y 2]", "[:w :y 2] [:w :x 3]"), "valid"),
+    ]);
 }
 
 #[test]

@@ -2,14 +2,16 @@
 
 use std::fmt::Write;
 
-use serde_json::Value;
-use sim::Time;
+use serde_json::{Value, json};
 use sim::history::{Described, Transcript};
+use sim::invariants::liveness;
+use sim::world::calls::MISFIT;
+use sim::{Time, Verdict};
 
 use crate::analysis::timeline::model::Fault;
 
 /// One entry a line. A call without an end has no completion, as in the history of a test that was stopped.
-pub(super) fn history(transcript: &Transcript, faults: &[Fault]) -> String {
+pub(super) fn history(transcript: &Transcript, faults: &[Fault], verdict: &Verdict) -> String {
     let mut entries: Vec<((Time, u64), String)> = Vec::new();
     for call in &transcript.calls {
         let (function, invoked, completed) = &call.jepsen;
@@ -28,7 +30,12 @@ pub(super) fn history(transcript: &Transcript, faults: &[Fault]) -> String {
             let Some(moment) = moment else { continue };
             let (process, at, value) = (call.process, moment.at, edn(value, *function == "call"));
             let entry = format!(":type :{kind}, :process {process}, :time {at}, :f :{function}, :value {value}");
-            entries.push(((at, moment.order), entry + &node + is_final));
+            let notes = if kind == "invoke" {
+                notes(transcript, call, verdict)
+            } else {
+                json!({ "refused": (call.outcome == "ok" && kind == "fail").then_some(true) })
+            };
+            entries.push(((at, moment.order), entry + &node + is_final + &field_of(notes)));
         }
     }
     for fault in faults.iter().filter(|fault| fault.skipped.is_none()) {
@@ -46,6 +53,25 @@ pub(super) fn history(transcript: &Transcript, faults: &[Fault]) -> String {
         let _ = writeln!(text, "{{:index {index}, {entry}}}");
         text
     })
+}
+
+/// What `vopr check` needs to know at the invocation of a call to come to the verdict of the run.
+fn notes(transcript: &Transcript, call: &Described, verdict: &Verdict) -> Value {
+    let culprit = transcript.witness.as_ref().and_then(|witness| witness.calls.last().copied());
+    let violation = match verdict {
+        // A history has neither the bounds of time nor the replies that do not fit.
+        Verdict::Violated(it) if call.index + 1 == culprit.map_or(transcript.total, |index| index + 1) => {
+            (it.invariant == liveness::NAME || it.rule == MISFIT).then(|| format!("{}: {}", it.rule, it.seen))
+        }
+        _ => None,
+    };
+    json!({ "run": (call.index == 0).then_some(true), "owner": call.request["owner"].as_u64(), "violation": violation })
+}
+
+/// The field `:vopr` with the notes that have a value. Other checkers ignore it.
+fn field_of(mut notes: Value) -> String {
+    notes.as_object_mut().into_iter().for_each(|all| all.retain(|_, value| !value.is_null()));
+    if notes == json!({}) { String::new() } else { format!(", :vopr {}", edn(&notes, false)) }
 }
 
 /// Whether a call is of the older kind of workload, whose request is three numbers.

@@ -46,7 +46,9 @@ pub fn exporter(kmb: &Kmb, tool: Tool) -> Result<impl FnOnce(&mut dyn Write) -> 
     Ok(move |to: &mut dyn Write| {
         let text = match tool {
             Tool::Elle => match engine.calls().filter(|_| !histories::has_registers(engine.recorded())) {
-                Some(transcript) => jepsen::history(transcript, &build::timeline(kmb, &engine, &outcome).faults),
+                Some(transcript) => {
+                    jepsen::history(transcript, &build::timeline(kmb, &engine, &outcome).faults, &outcome.verdict)
+                }
                 None => histories::elle(engine.recorded()),
             },
             Tool::Porcupine => histories::porcupine(engine.recorded(), engine.calls()),

@@ -96,7 +96,12 @@ impl Importable for Log {
                 offsets.extend(reader.poll(&msgs, entry.is_final));
                 Ok(Output::PollOk { msgs })
             }
-            (_, rest) => {
+            (operation, rest) => {
+                if let (Operation::Send { key, msg }, [log, pair]) = (operation, rest)
+                    && (key_of(log) != *key || pair.get(1).is_some_and(|sent| names.number(sent) != *msg))
+                {
+                    names.doubt(entry, "ends with another log or message than it began with");
+                }
                 let offset = rest.get(1).and_then(|pair| pair[0].as_u64());
                 Ok(Output::SendOk { offset: offset.ok_or("a send has to end with `[[:send key [offset message]]]`")? })
             }

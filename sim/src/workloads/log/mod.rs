@@ -211,8 +211,8 @@ impl Workload for Log {
     }
 
     fn examined(&self, history: &Calls) -> (u64, &'static str) {
-        let found = polls(history).map(|(.., msgs)| msgs.values().any(|pairs| !pairs.is_empty()));
-        evidence::reads(history, |operation| matches!(operation, Operation::Send { .. }), found)
+        let found = polls(history).map(|(index, _, msgs)| (index, 0, msgs.values().any(|pairs| !pairs.is_empty())));
+        evidence::reads(history, |operation| matches!(operation, Operation::Send { .. }).then_some(0), found)
     }
 
     fn describe(&self, operation: &Operation, output: Option<&Output>) -> String {

@@ -221,12 +221,12 @@ impl Workload for Register {
     }
 
     fn examined(&self, history: &Calls) -> (u64, &'static str) {
-        let found = history.succeeded().filter_map(|(_, call, output)| match call.operation.finds(Some(output)) {
+        let found = history.succeeded().filter_map(|(index, call, output)| match call.operation.finds(Some(output)) {
             Finds::Anything => None,
-            Finds::Value(value) => Some(value != self.initial),
-            Finds::OtherThan(_) => Some(false),
+            Finds::Value(value) => Some((index, call.operation.key(), value != self.initial)),
+            Finds::OtherThan(_) => Some((index, call.operation.key(), false)),
         });
-        evidence::reads(history, |operation| operation.writes().is_some(), found)
+        evidence::reads(history, |operation| operation.writes().map(|_| operation.key()), found)
     }
 
     fn describe(&self, operation: &Operation, output: Option<&Output>) -> String {
@@ -416,6 +416,10 @@ impl Importable for Register {
 
     fn returns_a_value(operation: &Operation) -> bool {
         operation.writes().is_none()
+    }
+
+    fn refusal(operation: &Operation) -> Option<Output> {
+        matches!(operation, Operation::Cas { .. }).then_some(Output::CasMismatch)
     }
 
     fn begin_with(&mut self, value: &Value, names: &mut Names) -> Result<(), String> {

@@ -118,7 +118,8 @@ fn link_register(graph: &mut Graph, facts: &Facts<'_>, name: u64, key: &Key<'_>)
     for Read { by, values, updates } in key.reads.iter().copied() {
         let source = values.last().map(|value| key.writes[value].by);
         if let Some(source) = source.filter(|source| facts.is_committed[*source]) {
-            let is_overwritten = updates && facts.isolation.reads_commits();
+            // A transaction whose intermediate value was read may still write the key last.
+            let is_overwritten = updates && values.last().is_some_and(|value| key.writes[value].is_last);
             graph.link(source, by, if is_overwritten { Kind::WriteWrite } else { Kind::WriteRead }, name);
         }
         if !facts.isolation.has_snapshots() {

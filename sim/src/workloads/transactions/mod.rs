@@ -214,8 +214,9 @@ impl Workload for Transactions {
     }
 
     fn examined(&self, history: &Calls) -> (u64, &'static str) {
-        let found = history.succeeded().flat_map(|(.., steps)| steps).filter_map(Step::found);
-        evidence::reads(history, |it| !State::only_reads(it, None), found.map(|values| !values.is_empty()))
+        let steps = history.succeeded().flat_map(|(index, _, steps)| steps.iter().map(move |step| (index, step)));
+        let found = steps.filter_map(|(index, step)| Some((index, step.key(), !step.found()?.is_empty())));
+        evidence::reads(history, |it| it.steps.iter().filter(|step| step.written().is_some()).map(Step::key), found)
     }
 
     fn describe(&self, transaction: &Transaction, output: Option<&Vec<Step>>) -> String {

@@ -1,8 +1,7 @@
 //! The rules of watches. The replies to writes and the delivered events reveal which write each revision is. Every
 //! stream then has to be a gapless part of that one sequence.
 //!
-//! A stream may lag without bound, and revisions may have gaps. Whether a deletion should have found its key is not
-//! checked.
+//! Revisions may have gaps. Only `proof.rs` requires that an open stream catches up, and that a deletion finds its key.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Included};
@@ -57,6 +56,40 @@ pub(super) fn check(history: &Calls) -> Checked {
     batches(history).try_for_each(|(index, after, batch)| {
         check_gaps(history, &revisions, (index, after, batch))?;
         check_end(history, (&newest, &compactions), (index, after, batch))
+    })?;
+    batches(history).try_for_each(|(index, _, batch)| match (batch.events.last(), batch.progress) {
+        (Some(event), Some(progress)) if progress < event.0 => {
+            let rule = ("progress goes back", "the progress of a stream is not behind its events");
+            broken(history, rule, (None, index), &format!("{}, and then progress up to {progress}", words(*event)))
+        }
+        _ => Ok(()),
+    })
+}
+
+/// Says so if the final watches of a file stop before an acknowledged write. Without `catch_up`, they may only lag.
+pub(super) fn undelivered(history: &Calls) -> Option<String> {
+    let written = Peaks::of(history.succeeded().filter_map(|(index, call, output)| match output {
+        Output::Put { revision } | Output::Deleted { revision: Some(revision) } => {
+            Some((call.succeeded_at()?, *revision, index))
+        }
+        _ => None,
+    }));
+    let finals = batches(history).filter(|(index, ..)| history[*index].is_final);
+    let (index, after, batch) = finals.max_by_key(|(_, after, batch)| batch.position(*after))?;
+    let (revision, _) = written.before(history[index].invoked.order).filter(|it| it.0 > batch.position(after))?;
+    Some(format!("no final watch reaches revision {revision}; add `catch_up` if an empty reply means the end"))
+}
+
+/// Says so if the progress of a watcher falls between two replies. A new stream at a node that lags may do that.
+pub(super) fn falling_progress(history: &Calls) -> Option<String> {
+    let mut reached = BTreeMap::new();
+    batches(history).find_map(|(index, after, batch)| {
+        let Operation::Watch { watcher, .. } = history[index].operation else { return None };
+        let before = reached.entry((history[index].process, watcher)).or_insert(0);
+        let falls = batch.progress.is_some_and(|progress| progress < after.min(*before));
+        *before = batch.reach(*before);
+        let line = history[index].invoked.event;
+        falls.then(|| format!("the progress of the watch in line {line} goes back, which only a new stream may do"))
     })
 }
 

@@ -48,7 +48,7 @@ pub(crate) enum Operation {
         #[serde(default)]
         watcher: u64,
         after: u64,
-        #[serde(default)]
+        #[serde(default, alias = "catch-up", alias = "catch-up?")]
         catch_up: bool,
     },
 }
@@ -301,6 +301,14 @@ impl Importable for Watch {
 
     fn completion(&mut self, operation: &mut Operation, entry: &Entry, _: &mut Names) -> Result<Output, String> {
         self.output(operation, &entry.value).map_err(|why| format!("the value is no reply: {why}"))
+    }
+
+    fn repeats_its_value(_: &Operation) -> bool {
+        false
+    }
+
+    fn unchecked(history: &Calls) -> Option<String> {
+        check::undelivered(history).or_else(|| check::falling_progress(history))
     }
 
     fn returns_a_value(operation: &Operation) -> bool {
