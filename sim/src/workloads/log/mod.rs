@@ -180,6 +180,10 @@ impl Workload for Log {
 
     fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
         let key = proof.pick(KEYS).to_string();
+        if self.is_kafka {
+            // A commit of the offset 0 would look like none.
+            proof.ask(|msg| Operation::Send { key: key.clone(), msg })?;
+        }
         let sent = proof.ask(|msg| Operation::Send { key: key.clone(), msg })?;
         let offset = if let Output::SendOk { offset } = sent { *offset } else { 0 };
         let offsets = || Offsets::from([(key.clone(), offset)]);
