@@ -65,6 +65,7 @@ pub use world::system::{AdminCommand, Bug, BugSet, ClusterSpec, Env, System};
 pub mod __private {
     pub use crate::base::checking::listen_to_checks;
     pub use crate::config::servers::ServerSettings;
+    pub use crate::history::proof::PROVEN;
     pub use crate::observers::exercised::Exercised;
     pub use crate::observers::notes::{PacketLabel, SentPacket};
     pub use crate::observers::sites::{Deed, Site, SiteHit, SiteTally, SiteVisit, Situation};

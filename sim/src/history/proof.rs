@@ -9,6 +9,9 @@ use super::{Call, Turn, Workload};
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet};
 use crate::base::random::prf;
 
+/// What a violation expects if the calls of a proof are answered, and have no effect.
+pub const PROVEN: &str = "after the faults, each kind of operation takes effect and is seen";
+
 /// How often a generator is asked for an operation of a certain kind.
 pub(crate) const DRAWS_MAX: usize = 64;
 /// After a failure, the general proof pauses as after so many attempts. Longer pauses would leave it few draws.

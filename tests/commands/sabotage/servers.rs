@@ -67,6 +67,7 @@ def carry_out(op):
     if (way, workload) == ('server', 'ids') and served <= 2: return {'type': 'generate_ok', 'id': -served}
     if defect == 'stops-after-ten' and served > 10: return None
     if defect == 'only-errors': return {'type': 'error', 'code': 11}
+    if defect == 'refuses-after-ten' and served > 10 and op['type'] == 'transfer': return REFUSED
     changed = marshal.loads(marshal.dumps(state))
     reply = apply(changed, op)
     if defect == 'loses-last-write': reply = apply(marshal.loads(marshal.dumps(before)), op)
@@ -125,7 +126,7 @@ fn misjudged(way: &str, workload: &str, keys: &str) -> Vec<String> {
     // An echo has no write to lose.
     let defects = sabotages().filter(|defect| workload != "echo" || !defect.starts_with("loses"));
     let mut wrong = Vec::new();
-    for defect in defects.chain(["none"]) {
+    for defect in defects.chain(["none"]).chain((workload == "bank").then_some("refuses-after-ten")) {
         let node = format!("node = '{python} -IS {{here}}/node.py {way} {workload} {defect}'");
         let common = "nodes = 1\ncrashes = true\nduplicates = false\nstartup = '2s'\nrecovery = '4s'\ntimeout = '1s'";
         fs::write(here.path().join("cluster.toml"), [common, &node, &keys].join("\n")).expect("a file");

@@ -4,7 +4,7 @@ use super::{Callers, Phase};
 use crate::base::ids::{ClientId, ReplicaSet};
 use crate::base::time::Time;
 use crate::history::Witness;
-use crate::history::proof::{Progress, Setting};
+use crate::history::proof::{PROVEN, Progress, Setting};
 use crate::history::recorder::Chosen;
 
 /// A proof gives up after so many calls. Only a stream that delivers a long history in small parts needs them.
@@ -92,9 +92,8 @@ impl Callers {
         let (first, last) = lack.calls;
         let calls = (first..last).take(SHOWN_MAX - 1).chain([last]);
         let words: Vec<_> = calls.clone().map(|call| format!("`{}`", recorder.describe(call))).collect();
-        let seen = format!("the time for recovery ran out, and the last attempt was {}", words.join(", "));
-        let witness =
-            Witness::new(lack.rule, "after the faults, each kind of operation takes effect and is seen", seen);
+        let seen = format!("it did not in the time for recovery; the last attempt was {}", words.join(", "));
+        let witness = Witness::new(lack.rule, PROVEN, seen);
         let reason = format!("From #{} on, there is no fault, and only one call at a time.", proof.setting.start);
         Some(Unproven::NoEffect(witness.calls(calls).because(reason)))
     }
