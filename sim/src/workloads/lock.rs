@@ -2,7 +2,7 @@
 //!
 //! A lease can end while its holder is paused, so two clients may both believe that they hold the lock. That violates a
 //! mutex. With fencing, it is allowed: each grant has a higher token, and the guarded resource, a list, refuses a write
-//! once it has accepted one with a higher token. Whether a refusal was right is not checked.
+//! once it has accepted one with a higher token. Only the proof checks a refusal.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +13,8 @@ use super::peaks::Peaks;
 use super::replies::{conforms, field, is_refusal, list, no_such, refusal};
 use crate::base::ids::ClientId;
 use crate::history::import::{Entry, Importable, Names};
-use crate::history::{End, Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload};
+use crate::history::proof::{Halt, Proof, Proven};
+use crate::history::{Call, End, Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload};
 
 /// A state machine has no clock, so its lease ends when it has refused this many acquisitions.
 const LEASE_REFUSALS: u8 = 2;
@@ -103,11 +104,39 @@ struct Client {
 pub(crate) struct Lock {
     has_fencing: bool,
     clients: BTreeMap<ClientId, Client>,
+    /// In a file, the value with which each process began its acquisition, and whether the first grant had a token.
+    asked: BTreeMap<u32, Value>,
+    has_tokens: Option<bool>,
 }
 
 impl Lock {
     pub fn new(has_fencing: bool) -> Self {
-        Lock { has_fencing, clients: BTreeMap::new() }
+        Lock { has_fencing, clients: BTreeMap::new(), asked: BTreeMap::new(), has_tokens: None }
+    }
+
+    /// The token of a grant in a file.
+    fn token_of(&mut self, entry: &Entry, names: &mut Names) -> Option<u64> {
+        let is_repeated = self
+            .asked
+            .remove(&entry.process)
+            .is_some_and(|asked| asked == entry.value || asked == entry.value[1] && entry.value.is_array());
+        // In a file with several locks, the value is `[key token]`.
+        let value = entry.value.get(1).unwrap_or(&entry.value);
+        let token = match (value.get("fence"), value.get("token")) {
+            // Hazelcast's test writes 0 for a lock without tokens.
+            (Some(fence), _) if *fence == 0 => &Value::Null,
+            (Some(token), _) | (_, Some(token)) => token,
+            _ if is_repeated && !value.is_number() => &Value::Null,
+            _ => value,
+        };
+        let number = whole_number(token);
+        let is_unread = number.is_none() && !token.is_null() && !token.is_boolean();
+        if self.has_fencing && is_unread {
+            names.doubt(entry, "returns no whole number as its token; without tokens, add `--consistency mutex`");
+        } else if self.has_fencing && *self.has_tokens.get_or_insert(number.is_some()) != number.is_some() {
+            names.doubt(entry, "cannot be compared with the first one, since only one of them has a token");
+        }
+        number
     }
 
     /// A file without tokens is the history of a mutex.
@@ -158,11 +187,40 @@ impl Workload for Lock {
         vec![if self.has_fencing { Operation::Read } else { Operation::Release { owner: NOBODY } }]
     }
 
+    fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
+        let mut grant = acquire(proof)?;
+        if self.has_fencing {
+            let old = proof.fresh();
+            let mut is_stale = false;
+            proof.until(|proof| {
+                if is_stale {
+                    grant = acquire(proof)?;
+                }
+                is_stale = true;
+                let end = proof.offer(|value| Operation::Write { token: grant.1, value })?.ok_or(Halt::Again)?;
+                proof.require(*end == Output::WriteOk, "a write of the lock's holder is always refused")
+            })?;
+            proof.until(|proof| {
+                let read = proof.ask(|_| Operation::Read)?;
+                let is_seen = matches!(read, Output::ReadOk { values } if values.iter().any(|value| *value > old));
+                proof.require(is_seen, "a write is never seen")
+            })?;
+        }
+        let mut held = Some(grant);
+        proof.until(|proof| {
+            let (owner, _) = held.take().map_or_else(|| acquire(proof), Ok)?;
+            // A refusal is right if the lease has ended. The lock is free in either case.
+            proof.offer(|_| Operation::Release { owner })?;
+            let next = proof.offer(|owner| Operation::Acquire { owner })?.ok_or(Halt::Again)?;
+            proof.require(*next != Output::Refused, "a release never frees the lock")
+        })
+    }
+
     fn check(&self, history: &Calls) -> Verdict {
         let witness = if self.checks_tokens(history) {
             check_tokens(history).or_else(|| check_writes(history)).or_else(|| check_reads(history))
         } else {
-            check_exclusion(history)
+            check_exclusion(history).or_else(|| self.has_fencing.then(|| check_reads(history))?)
         };
         witness.map_or(Verdict::Valid, Verdict::from)
     }
@@ -170,7 +228,9 @@ impl Workload for Lock {
     fn examined(&self, history: &Calls) -> (u64, &'static str) {
         if !self.checks_tokens(history) {
             let grants = history.succeeded().filter(|(.., output)| matches!(output, Output::AcquireOk { .. }));
-            return (grants.skip(1).count() as u64, "handovers of the lock");
+            let count = grants.skip(1).count() as u64;
+            let lacks_tokens = self.has_fencing && count > 0;
+            return (count, if lacks_tokens { "handovers of a mutex without tokens" } else { "handovers of the lock" });
         }
         let handovers = tokens(history).skip(1).count() as u64;
         if !history.iter().any(|call| matches!(call.operation, Operation::Write { .. })) {
@@ -247,6 +307,33 @@ impl Workload for Lock {
     fn fails_in_jepsen(&self, output: &Output) -> bool {
         *output == Output::Refused
     }
+}
+
+/// Gets the lock in a proof, and returns the owner and the token. Whoever may hold the lock releases it first.
+fn acquire(proof: &mut Proof<'_, Operation, Output>) -> Proven<(u64, u64)> {
+    let mut was_refused = false;
+    proof.until(|proof| {
+        let is_grant = |call: &Call<_, _>| matches!(call.output(), Some(Output::AcquireOk { .. }));
+        let last_grant = proof.calls().iter().rfind(|call| is_grant(call));
+        for call in proof.calls().iter().rev().filter(|_| was_refused) {
+            let Operation::Acquire { owner } = call.operation else { continue };
+            if is_grant(call) && last_grant.is_some_and(|last| !call.precedes(last)) {
+                // The lock may belong to the client's connection.
+                proof.at_node_of(call);
+            } else if call.end != End::Unknown {
+                continue;
+            }
+            proof.as_client_of(call);
+            proof.offer(|_| Operation::Release { owner })?;
+        }
+        was_refused = true;
+        let output = proof.offer(|owner| Operation::Acquire { owner })?.ok_or(Halt::Again)?;
+        let grant = match (proof.calls().last().map(|call| call.operation), output) {
+            (Some(Operation::Acquire { owner }), Output::AcquireOk { token }) => Some((owner, token.unwrap_or(0))),
+            _ => None,
+        };
+        proof.require(grant.is_some(), "the lock is never granted again").map(|()| grant.unwrap_or_default())
+    })
 }
 
 fn function(operation: &Operation) -> &'static str {
@@ -401,13 +488,22 @@ fn check_reads(history: &Calls) -> Option<Witness> {
     })
 }
 
+/// JSON often has large numbers as strings.
+fn whole_number(value: &Value) -> Option<u64> {
+    value.as_u64().or_else(|| value.as_str()?.parse().ok())
+}
+
 impl Importable for Lock {
     const SPLITS: bool = true;
 
     fn operation(&mut self, entry: &Entry, names: &mut Names) -> Result<Option<Operation>, String> {
-        Ok(Some(match (entry.function.as_str(), entry.value["token"].as_u64(), &entry.value["value"]) {
-            ("acquire", ..) => Operation::Acquire { owner: NOBODY },
-            ("release", ..) => Operation::Release { owner: NOBODY },
+        let owner = entry.notes["owner"].as_u64().unwrap_or(NOBODY);
+        Ok(Some(match (entry.function.as_str(), whole_number(&entry.value["token"]), &entry.value["value"]) {
+            ("acquire", ..) => {
+                self.asked.insert(entry.process, entry.value.clone());
+                Operation::Acquire { owner }
+            }
+            ("release", ..) => Operation::Release { owner },
             ("read" | "final-read", ..) => Operation::Read,
             ("write", None, _) | ("write", _, Value::Null) => return Err("a write needs `token` and `value`".into()),
             ("write", Some(token), value) => Operation::Write { token, value: names.number(value) },
@@ -417,8 +513,7 @@ impl Importable for Lock {
 
     fn completion(&mut self, operation: &mut Operation, entry: &Entry, names: &mut Names) -> Result<Output, String> {
         Ok(match operation {
-            // In a file with several locks, the value is `[key token]`.
-            Operation::Acquire { .. } => Output::AcquireOk { token: entry.value.as_u64().or(entry.value[1].as_u64()) },
+            Operation::Acquire { .. } => Output::AcquireOk { token: self.token_of(entry, names) },
             Operation::Release { .. } => Output::ReleaseOk,
             Operation::Write { .. } => Output::WriteOk,
             Operation::Read => Output::ReadOk { values: names.numbers(&entry.value)? },
@@ -427,6 +522,10 @@ impl Importable for Lock {
 
     fn returns_a_value(operation: &Operation) -> bool {
         *operation == Operation::Read
+    }
+
+    fn repeats_its_value(operation: &Operation) -> bool {
+        matches!(operation, Operation::Write { .. })
     }
 
     fn may_be_final(operation: &Operation) -> bool {

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use super::replies::{conforms, field, list, no_such};
 use crate::history::import::{Entry, Importable, Names};
+use crate::history::proof::{Proof, Proven};
 use crate::history::{Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload, evidence};
 
 /// What a client asks for.
@@ -106,6 +107,13 @@ impl Workload for Set {
         !self.is_strong
     }
 
+    fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
+        let highest =
+            |output: &Output| if let Output::ReadOk { value } = output { value.last().copied() } else { None };
+        let calls = (|element| Operation::Add { element }, &Operation::Read);
+        proof.write_and_read("an addition is never seen", calls, highest).map(drop)
+    }
+
     fn check(&self, history: &Calls) -> Verdict {
         let known = match known_elements(history) {
             Ok(known) => known,
@@ -129,7 +137,8 @@ impl Workload for Set {
     }
 
     fn examined(&self, history: &Calls) -> (u64, &'static str) {
-        evidence::reads(history, |it| *it != Operation::Read, reads(history).map(|(_, all)| !all.is_empty()))
+        let found = reads(history).map(|(index, all)| (index, 0, !all.is_empty()));
+        evidence::reads(history, |it| (*it != Operation::Read).then_some(0), found)
     }
 
     fn describe(&self, operation: &Operation, output: Option<&Output>) -> String {

@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use super::replies::{conforms, field};
 use crate::base::ids::ClientId;
 use crate::base::random::hash;
+use crate::history::proof::{Proof, Proven};
 use crate::history::{Footprint, History, Model, StateMachine, Turn, Verdict, Witness, Workload, evidence};
 
 const KEYS: u64 = 2;
@@ -177,6 +178,33 @@ impl Workload for Log {
         (!offsets.is_empty()).then_some(Operation::Poll { offsets })
     }
 
+    fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
+        let key = proof.pick(KEYS).to_string();
+        if self.is_kafka {
+            // A commit of the offset 0 would look like none.
+            proof.ask(|msg| Operation::Send { key: key.clone(), msg })?;
+        }
+        let sent = proof.ask(|msg| Operation::Send { key: key.clone(), msg })?;
+        let offset = if let Output::SendOk { offset } = sent { *offset } else { 0 };
+        let offsets = || Offsets::from([(key.clone(), offset)]);
+        proof.until(|proof| {
+            let polled = proof.ask(|_| Operation::Poll { offsets: offsets() })?;
+            let pairs = if let Output::PollOk { msgs } = polled { msgs.get(&key) } else { None };
+            proof.require(pairs.is_some_and(|pairs| !pairs.is_empty()), "a new message is never polled")
+        })?;
+        if !self.is_kafka {
+            return Ok(());
+        }
+        proof.until(|proof| {
+            proof.ask(|_| Operation::CommitOffsets { offsets: offsets() })?;
+            let listed = match proof.ask(|_| Operation::ListCommittedOffsets { keys: vec![key.clone()] })? {
+                Output::ListCommittedOffsetsOk { offsets } => offsets.get(&key).copied(),
+                _ => None,
+            };
+            proof.require(listed.unwrap_or(0) >= offset, "a committed offset is never listed")
+        })
+    }
+
     fn check(&self, history: &Calls) -> Verdict {
         let checked = place_messages(history).and_then(|places| {
             self.check_sends(history)?;
@@ -187,8 +215,8 @@ impl Workload for Log {
     }
 
     fn examined(&self, history: &Calls) -> (u64, &'static str) {
-        let found = polls(history).map(|(.., msgs)| msgs.values().any(|pairs| !pairs.is_empty()));
-        evidence::reads(history, |operation| matches!(operation, Operation::Send { .. }), found)
+        let found = polls(history).map(|(index, _, msgs)| (index, 0, msgs.values().any(|pairs| !pairs.is_empty())));
+        evidence::reads(history, |operation| matches!(operation, Operation::Send { .. }).then_some(0), found)
     }
 
     fn describe(&self, operation: &Operation, output: Option<&Output>) -> String {

@@ -21,6 +21,7 @@ pub(super) use isolation::Level;
 use super::replies::{conforms, field, list};
 use crate::history::budget::Budget;
 use crate::history::import::{Entry, Importable, NO_INITIAL_VALUE, Names};
+use crate::history::proof::{Proof, Proven};
 use crate::history::{Footprint, FromJson, History, Model, StateMachine, Turn, Verdict, Workload, evidence};
 
 const KEYS: u64 = 5;
@@ -195,14 +196,27 @@ impl Workload for Transactions {
         vec![Transaction { steps: (0..KEYS).map(|key| Step::Read(key, None)).collect() }]
     }
 
+    fn prove_service(&self, proof: &mut Proof<'_, Transaction, Vec<Step>>) -> Proven {
+        let key = proof.pick(KEYS);
+        let read = Transaction { steps: vec![Step::Read(key, None)] };
+        let write = if self.has_lists { Step::Append } else { Step::Write };
+        let highest = |steps: &Vec<Step>| steps.first()?.found()?.iter().copied().max();
+        for before in [&[], &read.steps[..]] {
+            let update = |value| Transaction { steps: [before, &[write(key, value)]].concat() };
+            proof.write_and_read("a write is never seen", (update, &read), highest)?;
+        }
+        Ok(())
+    }
+
     fn check(&self, history: &Calls) -> Verdict {
         let steps = STEPS_PER_PATIENCE * history.patience + STEPS_PER_CALL * history.len() as u64;
         check_level(history, self.isolation, &mut Budget::of(steps))
     }
 
     fn examined(&self, history: &Calls) -> (u64, &'static str) {
-        let found = history.succeeded().flat_map(|(.., steps)| steps).filter_map(Step::found);
-        evidence::reads(history, |it| !State::only_reads(it, None), found.map(|values| !values.is_empty()))
+        let steps = history.succeeded().flat_map(|(index, _, steps)| steps.iter().map(move |step| (index, step)));
+        let found = steps.filter_map(|(index, step)| Some((index, step.key(), !step.found()?.is_empty())));
+        evidence::reads(history, |it| it.steps.iter().filter(|step| step.written().is_some()).map(Step::key), found)
     }
 
     fn describe(&self, transaction: &Transaction, output: Option<&Vec<Step>>) -> String {

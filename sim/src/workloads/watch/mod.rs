@@ -5,6 +5,7 @@
 //! the messages and the generator, and `check.rs` has the rules.
 
 mod check;
+mod proof;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,6 +15,7 @@ use serde_json::{Value, json};
 use super::replies::{conforms, field, list, no_such};
 use crate::base::ids::ClientId;
 use crate::history::import::{Entry, Importable, Names};
+use crate::history::proof::{Proof, Proven};
 use crate::history::{Footprint, FromJson, History, Model, StateMachine, Turn, Verdict, Workload};
 
 const KEYS: u64 = 3;
@@ -46,7 +48,7 @@ pub(crate) enum Operation {
         #[serde(default)]
         watcher: u64,
         after: u64,
-        #[serde(default)]
+        #[serde(default, alias = "catch-up", alias = "catch-up?")]
         catch_up: bool,
     },
 }
@@ -205,6 +207,10 @@ impl Workload for Watch {
         goes_on.then(|| Operation::Watch { watcher: FINAL_WATCHER, after: batch.position(*after), catch_up: true })
     }
 
+    fn prove_service(&self, proof: &mut Proof<'_, Operation, Output>) -> Proven {
+        proof::prove(proof, self.latest)
+    }
+
     fn check(&self, history: &Calls) -> Verdict {
         check::check(history).map_or_else(Verdict::Invalid, |()| Verdict::Valid)
     }
@@ -295,6 +301,14 @@ impl Importable for Watch {
 
     fn completion(&mut self, operation: &mut Operation, entry: &Entry, _: &mut Names) -> Result<Output, String> {
         self.output(operation, &entry.value).map_err(|why| format!("the value is no reply: {why}"))
+    }
+
+    fn repeats_its_value(_: &Operation) -> bool {
+        false
+    }
+
+    fn unchecked(history: &Calls) -> Option<String> {
+        check::undelivered(history).or_else(|| check::falling_progress(history))
     }
 
     fn returns_a_value(operation: &Operation) -> bool {
