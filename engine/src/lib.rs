@@ -41,13 +41,17 @@ pub mod __private {
     pub use crate::campaigns::evidence::Evidence;
     pub use crate::campaigns::functions::{PackageReach, ProgramReach};
     pub use crate::campaigns::pairs::{Extent, Ledger, Row};
+    use crate::cases::cause::Cause;
+    use crate::cases::violation::Violation;
     pub use crate::execute::policy::Policy;
     pub use crate::execute::replay::recheck::{Recheck, Recorded};
     pub use crate::measure::bench::canaries::{Canaries, CanaryReport};
     pub use crate::measure::bench::without::Without;
+    pub use crate::process::needed::{cause_of_file, minimized_file, without_needless_faults};
     pub use crate::process::report::report_on;
     pub use crate::search::batches::child::serve as serve_batches;
     pub use crate::search::corpus_runs::CorpusRuns;
+    use crate::search::fuzzing::campaign::{Share, Summary};
     pub use crate::search::regress::failures::compare_failures;
     pub use crate::search::regress::outcome::Compared;
     pub use crate::stored::by_system::{Owner, create_system_folder, system_folder};
@@ -95,6 +99,16 @@ pub mod __private {
     /// Runs a worker of a campaign, whose order arrives at the standard input.
     pub fn serve_search(driver: crate::search::fuzzing::Driver) -> Result<u8, crate::base::error::Error> {
         crate::search::fuzzing::worker::serve(driver)
+    }
+
+    /// A violation of each cause that the runs of a target have shown, and for which no file could be written.
+    pub fn unsaved<'a>(summary: &Summary, share: &'a Share) -> Vec<(&'a Cause, &'a Violation)> {
+        crate::search::fuzzing::campaign::unsaved(summary, share).into_iter().collect()
+    }
+
+    /// The cause of a replay's violation.
+    pub fn cause_of_replay(replay: &crate::execute::replay::Replay) -> Option<&Cause> {
+        replay.result.cause()
     }
 
     /// Runs all cells of a matrix, and returns each with its tally.

@@ -11,6 +11,14 @@ pub use crate::roster::{Roster, admits, exact_fault, has_clients, last_heal, nod
 
 /// A `reachable` property whose message begins like this is a remark of vopr on a run, and no assertion of the system.
 pub const REMARK: &str = "vopr: ";
+/// In the remark on a server that had the right to end, the reason follows these words.
+pub const EXCUSED_BY: &str = ", excused by ";
+
+/// In the diagnosis of a server's ending, the name of a function follows these words.
+pub const CRASH_IN: &str = "a crash in `";
+
+/// With this among the ignored entries of a case, each power failure is only a kill, at the same time and of the same length.
+pub const KILLS_ONLY: &str = "kills-only";
 
 /// A `reachable` property whose message begins like this says that a bug would have struck. No search is told of it.
 pub const CANARY: &str = "canary ";

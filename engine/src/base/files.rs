@@ -206,6 +206,15 @@ pub fn try_to_write(folder: &Path) -> io::Result<()> {
     tempfile::tempfile_in(folder)?.write_all(&[0])
 }
 
+/// The result of a write that a search can do without. A full disk must not keep it from finding a bug.
+pub(crate) fn unless_full<T: Default>(result: io::Result<T>) -> io::Result<T> {
+    use io::ErrorKind::{FileTooLarge, QuotaExceeded, StorageFull};
+    match result {
+        Err(error) if matches!(error.kind(), StorageFull | QuotaExceeded | FileTooLarge) => Ok(T::default()),
+        other => other,
+    }
+}
+
 fn write_temporary(
     directory: &Path,
     content: impl FnOnce(&mut dyn Write) -> io::Result<()>,

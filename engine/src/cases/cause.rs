@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use sim::invariants::process::no_panic;
 use sim::{Outcome, Step, Verdict};
 
+use crate::cases::needs::Needs;
 use crate::cases::revision;
 
 /// The outcome of a run, with the step at which it broke an invariant.
@@ -35,6 +36,7 @@ pub struct Cause {
     /// Which rule of it. For a panic: its file and its words, without the line, which moves with every edit.
     pub rule: String,
     /// The [step](sim::Step) in words, if the violation [has one](Stepped::step). Files before version 4 have none.
+    /// For servers: the kinds of faults that the failure needs.
     pub step: Option<String>,
 }
 
@@ -54,6 +56,19 @@ impl Cause {
     /// The same cause without its diagnosis.
     pub(crate) fn symptom(&self) -> Cause {
         Cause { rule: sim::invariants::diagnosis::split(&self.rule).0.to_string(), ..self.clone() }
+    }
+
+    pub(crate) fn needs(&self) -> Option<Needs> {
+        Needs::in_step(self.step.as_deref())
+    }
+
+    pub(crate) fn needing(&self, needs: Needs) -> Cause {
+        Cause { step: Some(needs.to_string()), ..self.clone() }
+    }
+
+    /// The cause as a single run shows it.
+    pub(crate) fn without_needs(&self) -> Cause {
+        Cause { step: self.step.clone().filter(|_| self.needs().is_none()), ..self.clone() }
     }
 
     /// Twelve hex digits that stand for it in names of files and in reports.

@@ -1,6 +1,6 @@
 //! The names that earlier releases gave to the end of a process. They had the letters of its ids, and each item of its lists.
 
-use scenarios::__private::without_ids;
+use scenarios::__private::{CRASH_IN, without_ids};
 use sim::invariants::ignored;
 use sim::invariants::process::no_panic;
 
@@ -13,8 +13,16 @@ fn is_ending(rule: &str) -> bool {
     STARTS.iter().any(|start| rule.starts_with(start))
 }
 
+/// The rule without the function that has crashed, if that follows a logged error in its diagnosis.
+pub(crate) fn without_function(rule: &str) -> Option<&str> {
+    rule.split_once(CRASH_IN)?.0.strip_suffix("; ")
+}
+
 /// Whether a stored `invariant: rule` is a former name of this rule.
 pub(crate) fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
+    if without_function(rule).is_some_and(|former| ignored::covers(entry, invariant, former)) {
+        return true;
+    }
     let Some((_, former)) = entry.split_once(": ").filter(|(of, _)| *of == invariant && is_ending(rule)) else {
         return false;
     };

@@ -6,6 +6,7 @@ pub mod crash;
 pub(crate) mod endings;
 pub mod fault_classes;
 pub mod limits;
+pub(crate) mod needs;
 pub mod observed;
 pub mod revision;
 pub mod seeds;

@@ -2,7 +2,8 @@
 
 use sim::{Branch, Case, Verdict, Violation};
 
-use crate::cases::cause::Stepped;
+use crate::cases::cause::{Cause, Stepped};
+use crate::execute::needed::{self, Examined};
 use crate::execute::past_known;
 use crate::execute::result::RunResult;
 use crate::stored::kmb::{KmbFile, Origin};
@@ -13,7 +14,7 @@ use crate::systems::Engine;
 pub(crate) struct Executor {
     pub engine: Engine,
     pub known: Known,
-    /// Runs cases past known causes, so that the states of a broken cluster do not steer a search.
+    /// Runs cases past known causes or with fewer faults, so that the states of those runs do not steer a search.
     pub engine_past_known: Option<Engine>,
 }
 
@@ -25,6 +26,8 @@ pub(crate) struct Run<'a> {
     pub result: RunResult,
     /// Whether the violation follows a known cause. `case` is then one that shows it without the list.
     pub is_behind_known: bool,
+    /// Whether its cause has the needs of a familiar bug, without a run that confirms them.
+    pub is_presumed: bool,
     /// Whether it reached the situation that its scenario tests, perhaps after a known cause.
     pub reached_situation: bool,
     /// The states, the sites and the clock of the run, up to its first violation.
@@ -52,6 +55,7 @@ impl Executor {
             result: RunResult::of(&outcome, self.engine.cut_off(), &self.known),
             outcome,
             is_behind_known: false,
+            is_presumed: false,
             reached_situation: self.engine.reached_its_situation(),
             engine: &self.engine,
             known: &self.known,
@@ -61,6 +65,36 @@ impl Executor {
 }
 
 impl Run<'_> {
+    /// Completes the cause of a failure of servers by the faults that it [needs](needed). Unless `is_thorough`, a run that has
+    /// the faults of a familiar bug counts for that bug. A bug that needs less also shows in the runs that lack them.
+    pub fn with_needs(mut self, examined: &mut Examined, is_thorough: bool, is_over: impl Fn() -> bool) -> Self {
+        let system = self.engine.system();
+        let cause = match &self.result {
+            RunResult::Violated(cause) if needed::applies(system, cause) => cause.clone(),
+            _ => return self,
+        };
+        let case = needed::as_run(&self.case, self.engine);
+        let earlier = examined.needs.entry(cause.clone()).or_default();
+        let familiar: Vec<_> = self.known.needs_of(&cause).chain(earlier.iter().copied()).collect();
+        let presumed = familiar.iter().copied().find(|needs| needed::kinds_in(system, &case).has(*needs));
+        let mut is_cut_short = false;
+        let found = needed::find(system, &case, &familiar, |variant| {
+            is_cut_short |= !is_thorough && presumed.is_some() || is_over();
+            if is_cut_short {
+                return false;
+            }
+            examined.runs += 1;
+            let engine = self.engine_past_known.get_or_insert_with(|| Engine::without_coverage(system));
+            Cause::of(&engine.run_with_step(variant, false)).as_ref() == Some(&cause)
+        });
+        let presumed = presumed.filter(|_| is_cut_short);
+        self.is_presumed = presumed.is_some();
+        let needs = presumed.unwrap_or(found);
+        earlier.insert(needs);
+        self.result = RunResult::of_cause(cause.needing(needs), self.known);
+        self
+    }
+
     /// If the run ended at a known cause, looks for a new bug [behind it](past_known).
     pub fn past_known(mut self) -> Self {
         let RunResult::Known(cause, _) = &self.result else { return self };
@@ -93,6 +127,8 @@ impl Run<'_> {
     }
 
     pub fn kmb(&self) -> KmbFile {
-        KmbFile::new(self.case.clone(), self.engine.system().version, self.origin.clone(), Some(&self.outcome))
+        let file =
+            KmbFile::new(self.case.clone(), self.engine.system().version, self.origin.clone(), Some(&self.outcome));
+        KmbFile { step: self.result.cause().and_then(|cause| cause.step.clone()), ..file }
     }
 }

@@ -6,6 +6,7 @@
 
 pub mod executor;
 pub mod idle;
+pub mod needed;
 pub mod past_known;
 pub mod policy;
 pub mod replay;

@@ -34,6 +34,13 @@ impl RunResult {
         }
     }
 
+    pub fn of_cause(cause: Cause, known: &Known) -> Self {
+        match known.find(&cause) {
+            Some(entry) => RunResult::Known(cause, entry.clone()),
+            None => RunResult::Violated(cause),
+        }
+    }
+
     /// The cause at which the run ended, known or not.
     pub fn cause(&self) -> Option<&Cause> {
         match self {

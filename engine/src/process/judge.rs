@@ -23,6 +23,7 @@ use crate::execute::result::RunResult;
 use crate::execute::tally::Tally;
 use crate::process::subprocess::Limits;
 use crate::process::worker::{self, Died, Worker};
+use crate::stored::kmb::provenance::Identity;
 use crate::stored::kmb::{Kmb, KmbFile, Origin};
 use crate::stored::known::Known;
 use crate::systems::Engine;
@@ -123,6 +124,8 @@ pub(crate) struct Answer {
     pub committed: Option<u64>,
     /// The tally of the run, and what became of each action.
     pub counted: Option<(Tally, Vec<Fate>)>,
+    /// The cluster that has run it, in the first answer of a process.
+    pub cluster: Option<Identity>,
 }
 
 /// A program that runs cases.
@@ -222,6 +225,7 @@ pub fn serve() -> Result<u8, Error> {
 fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Result<Answer, Error> {
     let (bytes, kind, branch) = parts(frame).ok_or_else(|| Error::usage("a frame without a case"))?;
     let Kmb { case, origin, .. } = Kmb::decode(bytes).map_err(|error| Error::usage(error.to_string()))?;
+    let is_first = kept.iter().all(Option::is_none);
     let kept = &mut kept[usize::from(kind == COVERAGE)];
     let same = kept.take().filter(|(it, bugs)| it.engine.system().name == case.system && *bugs == case.bugs);
     let new = |engine| (Executor::new(engine, Known::default()), case.bugs.clone());
@@ -245,8 +249,9 @@ fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Resul
         tally.add_run(0, &run, None);
         (tally, Fate::of_actions(&run.case, run.engine))
     });
+    let cluster = is_first.then(|| Identity::of(run.engine.system(), &run.case)).flatten();
     // A system without a log reports no commits.
-    Ok(Answer { judged, committed: Some(run.outcome.committed.max(run.outcome.service.answered)), counted })
+    Ok(Answer { judged, committed: Some(run.outcome.committed.max(run.outcome.service.answered)), counted, cluster })
 }
 
 /// The failure file in a frame, the frame's last byte, and its branch.

@@ -2,6 +2,7 @@
 
 pub mod crash;
 pub mod judge;
+pub(crate) mod needed;
 pub(crate) mod pool;
 pub(crate) mod report;
 pub mod subprocess;

@@ -28,6 +28,7 @@ const PATIENCE: Duration = Duration::from_secs(2);
 
 /// The parent's side. The process starts with the first request.
 pub(crate) struct Worker {
+    /// A build of vopr, or a cluster file for this build.
     pub program: PathBuf,
     command: &'static str,
     stderr: fn() -> Stdio,
@@ -74,8 +75,9 @@ impl Worker {
         if self.process.is_some() {
             return Ok(());
         }
-        let mut command = Command::new(&self.program);
-        command.envs(system_file::variables());
+        let cluster = Some(&self.program).filter(|program| system_file::is_one(program));
+        let mut command = Command::new(if cluster.is_some() { own_program()? } else { self.program.clone() });
+        command.envs(system_file::variables()).envs(cluster.map(|file| (system_file::VARIABLE, file)));
         command.arg(self.command).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr((self.stderr)());
         // Ctrl-C is for the parent: it would look like a death of the system here.
         #[cfg(unix)]

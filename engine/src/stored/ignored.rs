@@ -12,6 +12,7 @@ use toml::value::{Date, Datetime};
 use crate::base::error::Error;
 use crate::base::files;
 use crate::base::format;
+use crate::cases::needs::Needs;
 use crate::cases::{crash, limits};
 use crate::stored::named::{self, Named};
 use crate::systems::SystemEntry;
@@ -59,7 +60,10 @@ pub fn check(system: &SystemEntry, entry: &str) -> Result<(), Error> {
 
 /// An invariant, a rule or a cause as cases store it, from what the user wrote. `place` is where that was, for warnings.
 pub fn stored(system: &SystemEntry, text: &str, place: &str) -> Result<String, Error> {
-    let named = Named::parse(system, text).map_err(Error::Usage)?;
+    let mut named = Named::parse(system, text).map_err(Error::Usage)?;
+    if let Some(needs) = named.step.take_if(|step| Needs::in_step(Some(step)).is_some()) {
+        named::warn_once(&format!("{place}: `{named}` applies under any faults, and not only on {needs}"));
+    }
     if named::is_id(&named.rule) || named.step.is_some() && !named.rule.contains(':') {
         return Err(Error::usage(format!("`{named}` names no rule; give `invariant: rule`")));
     }

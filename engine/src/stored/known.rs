@@ -19,6 +19,7 @@ use crate::base::project::BUILT_IN;
 use crate::base::terminal::tell;
 use crate::base::{files, format, text};
 use crate::cases::cause::{Cause, Stepped};
+use crate::cases::needs::Needs;
 use crate::cases::{crash, endings};
 use crate::stored::built_in;
 use crate::stored::by_system::system_folder;
@@ -85,7 +86,8 @@ impl Entry {
     /// The entry that covers exactly this cause, or all causes with its diagnosis.
     pub fn of(cause: &Cause, reason: &str) -> Self {
         if let Some(found) = diagnosis::split(&cause.rule).1 {
-            return Entry { rule: format!("{}: {found}", diagnosis::NAME), step: None, reason: reason.to_string() };
+            let step = cause.needs().map(|needs| needs.to_string());
+            return Entry { rule: format!("{}: {found}", diagnosis::NAME), step, reason: reason.to_string() };
         }
         Entry {
             rule: format!("{}: {}", cause.invariant, cause.rule),
@@ -95,7 +97,9 @@ impl Entry {
     }
 
     fn covers(&self, cause: &Cause) -> bool {
-        named::names(&self.rule, cause) && (self.step.is_none() || self.step == cause.step)
+        let needs = || Needs::in_step(self.step.as_deref()).zip(cause.needs());
+        named::names(&self.rule, cause)
+            && (self.step.is_none() || self.step == cause.step || needs().is_some_and(|(own, its)| own.explains(its)))
     }
 
     /// Where a data directory keeps a run that ends at this cause.
@@ -205,7 +209,15 @@ impl Known {
             return None;
         }
         let covering = self.entries.iter().filter(|entry| entry.covers(cause));
-        covering.max_by_key(|entry| (entry.step.is_some(), entry.rule.len()))
+        covering.max_by_key(|entry| (entry.step.is_some(), entry.step == cause.step, entry.rule.len()))
+    }
+
+    /// The kinds of faults with which entries list a cause that a single run of servers has shown.
+    pub(crate) fn needs_of(&self, cause: &Cause) -> impl Iterator<Item = Needs> {
+        self.entries.iter().filter_map(|entry| match Needs::in_step(entry.step.as_deref()) {
+            None if named::is_id(&entry.rule) => Needs::all().find(|needs| cause.needing(*needs).id() == entry.rule),
+            needs => needs.filter(|_| named::names(&entry.rule, cause)),
+        })
     }
 
     /// Whether a cause is known.
@@ -227,6 +239,10 @@ impl Known {
     pub fn note_misspelling(&self, cause: &Cause) {
         if let Some(entry) = self.entries.iter().find(|entry| entry.covers(cause)).filter(|_| !self.covers(cause)) {
             tell(&format::printable(&format!("note: the known cause `{entry}` does not apply: {UNMARKED_STALL}")));
+        } else if let Some(needs) = self.needs_of(cause).next().filter(|_| !self.covers(cause)) {
+            tell(&format::printable(&format!(
+                "note: `{cause}` is new, since the known bug with this rule shows on {needs}"
+            )));
         } else if let Some(entry) = self.resembling(cause) {
             let note = format!("note: the known cause `{entry}` does not match `{cause}`; is it misspelt?");
             tell(&format::printable(&note));

@@ -15,7 +15,8 @@ use sim::protocol::terms::stored_name;
 use crate::base::terminal::{DOUBTFUL, styled, tell};
 use crate::base::{error, format};
 use crate::cases::cause::Cause;
-use crate::cases::{crash, limits, revision};
+use crate::cases::needs::Needs;
+use crate::cases::{crash, endings, limits, revision};
 use crate::systems::rules::Spelling;
 use crate::systems::{SystemEntry, Wording};
 
@@ -49,8 +50,9 @@ impl Named {
         let text = serde_json::from_str::<Cause>(text).map_or_else(|_| text.to_string(), |cause| cause.to_string());
         let line = text.trim().lines().next().unwrap_or_default().trim_end();
         if line.split_once(": ").is_some_and(|(first, _)| first == diagnosis::NAME) {
-            limits::check_ignored(line)?;
-            return Ok(Named { rule: line.to_string(), step: None });
+            let (rule, step) = split_needs(system, line).map_or((line, None), |(rule, step)| (rule, Some(step)));
+            limits::check_ignored(rule)?;
+            return Ok(Named { rule: rule.to_string(), step });
         }
         let Some(line) = from_invariant(system, line) else {
             let first = line.split([' ', ':']).next().unwrap_or_default();
@@ -63,6 +65,7 @@ impl Named {
         let (wording, line) = (system.wording(), without_tail(line));
         let split = line.rsplit_once(ON).and_then(|(rule, step)| Some((rule, stored_step(wording, step).ok()?)));
         let (line, step) = match split {
+            _ if let Some((rule, needs)) = split_needs(system, line) => (rule, Some(needs)),
             Some((rule, step)) if !is_in_own_words(invariant(line)) => (rule, Some(step)),
             _ => (line, None),
         };
@@ -92,6 +95,9 @@ impl Named {
         if let Some((_, step)) = self.rule.rsplit_once(ON).filter(|_| Wording::translates(invariant)) {
             return stored_step(system.wording(), step).err();
         }
+        if Needs::in_step(self.step.as_deref()).is_some() {
+            return (!system.is_described()).then(|| "only the causes of servers name faults; remove the step".into());
+        }
         let has_steps = !is_in_own_words(invariant) && (!is_absence(invariant) || invariant == "liveness");
         (self.step.is_some() && !has_steps).then(|| format!("the causes of `{invariant}` have no step; remove it"))
     }
@@ -103,7 +109,13 @@ impl Named {
     }
 }
 
-fn warn_once(line: &str) {
+/// A cause of servers without the faults that it needs, and those.
+fn split_needs<'a>(system: &SystemEntry, line: &'a str) -> Option<(&'a str, String)> {
+    let (rule, step) = line.rsplit_once(ON).filter(|_| system.is_described())?;
+    Some((rule, Needs::in_step(step.split(" in ").next())?.to_string()))
+}
+
+pub(super) fn warn_once(line: &str) {
     static TOLD: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
     if TOLD.lock().is_ok_and(|mut told| told.insert(line.to_string())) {
         tell(&format!("{} {}", styled(DOUBTFUL, "warning:"), format::printable(line)));
@@ -145,7 +157,14 @@ pub fn names(text: &str, cause: &Cause) -> bool {
     let rule = cause.step.as_ref().and_then(|step| text.strip_suffix(step)?.strip_suffix(ON)).unwrap_or(text);
     revision::covers(rule, &cause.invariant, &cause.rule)
         || crash::covers(rule, cause)
-        || is_id(rule) && [cause.id(), cause.symptom().id()].iter().any(|id| id == rule)
+        || is_id(rule) && has_id(cause, rule)
+}
+
+/// Earlier releases made the id of a cause from fewer of its parts.
+fn has_id(cause: &Cause, id: &str) -> bool {
+    let shown = cause.without_needs();
+    let former = endings::without_function(&shown.rule).map(|rule| Cause { rule: rule.into(), ..shown.clone() });
+    [cause, &shown, &shown.symptom()].into_iter().chain(&former).any(|it| it.id() == id)
 }
 
 /// Whether a word has the form of the [id](Cause::id) of a cause.
@@ -162,12 +181,16 @@ pub(super) fn no_invariant(system: &SystemEntry, name: &str) -> String {
 
 /// A step as files store it.
 pub(super) fn stored_step(wording: Wording, step: &str) -> Result<String, String> {
+    if let Some(needs) = Needs::in_step(Some(step)) {
+        return Ok(needs.to_string());
+    }
     let (stored, steps) = (wording.stored_step(step), Step::all().map(|step| step.to_string()).collect::<Vec<_>>());
     if steps.contains(&stored) {
         return Ok(stored);
     }
     let shown: Vec<_> = steps.iter().map(|step| wording.text(step)).collect();
-    let next = error::suggestion(step, shown.iter().map(String::as_str), "`known add` writes it for a failure file");
+    let shown = shown.iter().map(String::as_str).chain(Needs::KINDS.map(|(_, words)| words));
+    let next = error::suggestion(step, shown, "`known add` writes it for a failure file");
     Err(format!("there is no step `{}`; {next}", format::printable(step)))
 }
 

@@ -7,6 +7,8 @@ use scenarios::__private::error_in;
 use sim::Time;
 use sim::base::time::SECOND;
 
+use super::memory_reports::MemoryReport;
+
 /// How many of the last lines are kept, and how many characters of each.
 const LINES: usize = 8;
 pub(super) const LINE_MAX: usize = 300;
@@ -41,6 +43,7 @@ pub(crate) struct Printed {
     error: Option<(Certainty, Time, String)>,
     /// The last error of its log that says more than that the process ends.
     logged: Option<(Time, String)>,
+    memory_report: Option<Box<MemoryReport>>,
 }
 
 /// Stack traces are indented with tabs, which would be shown as control characters.
@@ -62,6 +65,10 @@ impl Printed {
         if let Some(error) = error_in(line).filter(|error| !only_says_exit(error)) {
             self.logged = Some((now, error.chars().take(LINE_MAX).collect()));
         }
+        match MemoryReport::begun_by(line, now) {
+            Some(report) => self.memory_report = Some(report.into()),
+            None => self.memory_report.iter_mut().for_each(|report| report.add(line)),
+        }
         if self.lines.len() == LINES {
             self.lines.pop_front();
         }
@@ -77,6 +84,11 @@ impl Printed {
     pub fn logged_error(&self, now: Time) -> Option<&str> {
         let (at, logged) = self.logged.as_ref().filter(|_| self.error(now).is_none_or(only_says_exit))?;
         (now < at + SURVIVED).then_some(logged)
+    }
+
+    /// The memory fault that the process has just reported.
+    pub(super) fn memory_report(&self, now: Time) -> Option<&MemoryReport> {
+        self.memory_report.as_deref().filter(|report| now < report.at + SURVIVED)
     }
 
     pub fn last_line(&self) -> Option<&str> {

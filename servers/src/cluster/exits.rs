@@ -1,21 +1,48 @@
 //! Decides whether a server had the right to end.
 
+use libc::{SIGABRT, SIGTERM};
+use scenarios::__private::{CRASH_IN, EXCUSED_BY};
+use sim::base::name::Name;
+use sim::invariants::process::no_panic;
+use sim::invariants::{diagnosis, ignored};
+
 use super::chores::AWAY;
-use super::invariants;
-use super::node::Ended;
+use super::invariants::{rule_of, words_of_exit};
+use super::node::{Ended, Exit};
 use super::replica::{Chore, Servers, World};
+use super::statements;
+use crate::kernel::{Crash, Ending};
+
+/// A failure file has no room for a longer rule.
+const RULE_BYTES_MAX: usize = 256;
 
 impl Servers {
     /// A server that ends by itself is a finding, unless the disk has failed a call since it started, its files are damaged, it is
-    /// being removed or stopped, or the file says `restarts = true`.
+    /// being removed or stopped, or the file says `restarts = true`. None of that excuses a memory fault.
     pub(super) fn server_ended(&mut self, env: &mut World<'_>, position: usize, ended: &Ended) {
         let run = self.site.run();
         let (is_damaged, is_leaving) = (run.damage.is_damaged(self.id), run.operator.is_leaving(self.id.0));
         drop(run);
         let is_leaving = is_leaving || !self.terminating.is_empty();
         let subject = if position == 0 { "node" } else { "sidecar" };
-        if !(self.has_failed_call || is_damaged || is_leaving || self.site.cluster.keys.restarts) {
-            invariants::report_ending(env, subject, ended, self.now(env));
+        let excuses = [
+            (is_leaving, "the order to stop"),
+            (self.has_failed_call, "a failed disk call"),
+            (is_damaged, "damaged files"),
+            (self.site.cluster.keys.restarts, "`restarts = true`"),
+        ];
+        let has_obeyed = is_leaving && matches!(ended.how, Exit::Own(Ending::Exited(0) | Ending::Signaled(SIGTERM)));
+        let (is_memory_fault, function) = self.crash_behind(env, ended);
+        match excuses.iter().find(|(applies, _)| *applies && !is_memory_fault) {
+            Some(_) if has_obeyed => {}
+            Some((_, excuse)) => {
+                let remark = statements::remark(&format!("a {subject} ended with {}{EXCUSED_BY}{excuse}", ended.how));
+                self.site.run().list(remark, true);
+            }
+            None => {
+                let words = words_of_exit(env, no_panic::NAME, [&*format!("a {subject}"); 2], ended, self.now(env));
+                self.report_ending(env, words, function);
+            }
         }
         self.print(env, &format!("vopr: the {subject} ended with {}", ended.how));
         if is_damaged && !self.has_failed_call {
@@ -24,5 +51,46 @@ impl Servers {
         } else if !is_leaving {
             self.schedule(env, Chore::Restart, AWAY);
         }
+    }
+
+    /// Whether a memory fault has ended the server, and the function that has crashed.
+    fn crash_behind(&mut self, env: &mut World<'_>, ended: &Ended) -> (bool, Option<String>) {
+        let (now, crash) = (self.now(env), self.node.machine.take_crash(true));
+        let has_aborted = crash.as_ref().is_some_and(|crash| crash.signal == SIGABRT);
+        let report = ended.printed.memory_report(now).filter(|report| has_aborted || !report.needs_abort);
+        let fault = crash.as_ref().filter(|crash| crash.is_fault()).map(|crash| Ending::Signaled(crash.signal));
+        if let Some(signal) = fault.filter(|signal| ended.how != Exit::Own(*signal)) {
+            self.print(env, &format!("vopr: a process has crashed with {signal}"));
+        }
+        let is_memory_fault = report.is_some() || fault.is_some();
+        // An abort is better named by its message.
+        let is_silent = ended.printed.error(now).or(ended.printed.logged_error(now)).is_none();
+        let function = report.and_then(|report| report.function.clone()).or(crash.and_then(|crash| crash.function));
+        (is_memory_fault, function.filter(|_| is_memory_fault || is_silent))
+    }
+
+    /// Reports the memory fault of a process whose parent goes on, such as a worker under its supervisor. Before any fault, that
+    /// may be a child that probes the processor, or that tests a crash handler.
+    pub(super) fn watch_children(&mut self, env: &mut World<'_>) {
+        let crash = self.node.machine.take_crash(false).filter(|it| it.is_fault() && self.site.run().has_faults);
+        if let Some(Crash { signal, function }) = crash.filter(|crash| crash.signal != libc::SIGILL) {
+            let seen = format!("a child process ended with {}", Ending::Signaled(signal));
+            self.print(env, &format!("vopr: {seen}"));
+            self.report_ending(env, (rule_of(&seen), seen), function);
+        }
+    }
+
+    /// As a diagnosis, the function leaves the rule as stored failures and lists of known causes have it.
+    fn report_ending(&self, env: &mut World<'_>, (mut rule, seen): (&'static str, String), function: Option<String>) {
+        let has_diagnosis = diagnosis::split(rule).1.is_some();
+        let is_ignored = self.site.run().ignored.iter().any(|entry| ignored::covers(entry, no_panic::NAME, rule));
+        if let Some(function) = function.filter(|_| !is_ignored) {
+            let separator = if has_diagnosis { "; ".into() } else { format!("; {}: ", diagnosis::NAME) };
+            let start = format!("{rule}{separator}{CRASH_IN}");
+            if let Some(room) = RULE_BYTES_MAX.checked_sub(start.len() + 1) {
+                rule = Name::new(&format!("{start}{:.room$}`", function.escape_default().to_string())).as_str();
+            }
+        }
+        env.violate((no_panic::NAME, rule), "a server that keeps running".into(), seen);
     }
 }

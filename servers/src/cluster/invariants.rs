@@ -65,13 +65,25 @@ pub(super) fn report_exit(
     ended: &Ended,
     now: Time,
 ) {
+    let (rule, seen) = words_of_exit(env, invariant, subjects, ended, now);
+    env.violate((invariant, rule), expected.into(), seen);
+}
+
+/// The rule that the end of a process breaks, and what was seen.
+pub(super) fn words_of_exit(
+    env: &Env<'_, impl System>,
+    invariant: &str,
+    subjects: [&str; 2],
+    ended: &Ended,
+    now: Time,
+) -> (&'static str, String) {
     let error = ended.printed.error(now);
     let how = error.map_or_else(|| ended.how.to_string(), |error| format!("{}: {error}", ended.how));
     let [words, seen] = subjects.map(|subject| format!("{subject} ended with {how}"));
     let rule = if is_listed(env, invariant, &words) { no_panic::rule_of_ending(&words) } else { rule_of(&words) };
     // A process does not announce a signal such as `SIGSEGV`, so an error before that is chance.
     let is_deliberate = matches!(ended.how, Exit::Own(Ending::Exited(_) | Ending::Signaled(libc::SIGABRT)));
-    let (rule, seen) = match (ended.printed.logged_error(now).filter(|_| is_deliberate), ended.printed.last_line()) {
+    match (ended.printed.logged_error(now).filter(|_| is_deliberate), ended.printed.last_line()) {
         // As a diagnosis, the error leaves the rule as lists of known causes have it.
         (Some(logged), _) => {
             let rule = format!("{rule}; {}: {}", diagnosis::NAME, rule_of(logged).trim_end());
@@ -79,8 +91,7 @@ pub(super) fn report_exit(
         }
         (None, Some(line)) if error.is_none() => (rule, format!("{seen}; its last line was `{line}`")),
         _ => (rule, seen),
-    };
-    env.violate((invariant, rule), expected.into(), seen);
+    }
 }
 
 /// Whether the case names this ending with the letters of its ids, as earlier releases did.
@@ -91,12 +102,6 @@ fn is_listed(env: &Env<'_, impl System>, invariant: &str, words: &str) -> bool {
         covers(&former) && !covers(rule_of(words))
     };
     env.deployment::<Site>().is_some_and(|site| site.run().ignored.iter().any(names))
-}
-
-/// Reports a server that has ended by itself. Its error names the cause.
-pub(super) fn report_ending(env: &mut Env<'_, impl System>, subject: &str, ended: &Ended, now: Time) {
-    let subject = format!("a {subject}");
-    report_exit(env, (no_panic::NAME, "a server that keeps running"), [&subject, &subject], ended, now);
 }
 
 pub(super) fn report_spin(env: &mut Env<'_, impl System>, seen: String) {

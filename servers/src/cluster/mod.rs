@@ -28,6 +28,7 @@ mod invariants;
 mod last_words;
 mod leader;
 mod maelstrom;
+mod memory_reports;
 mod node;
 mod operator;
 mod orders;

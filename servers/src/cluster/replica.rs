@@ -167,6 +167,7 @@ impl System for Servers {
             self.id,
             &format!("crash-{count}-before"),
         );
+        *is_kill |= run.ignored.iter().any(|entry| entry == scenarios::__private::KILLS_ONLY);
         let of = self.site.cluster.keys.power_loss;
         Some(self.node.crash(!std::mem::take(is_kill) && run.damage.cuts_power(self.id, run.nodes, of)))
     }
@@ -366,6 +367,9 @@ impl Servers {
             Err(halt) => self.stuck(env, halt).map(|()| false),
             Ok(has_more) => {
                 self.spins = 0;
+                if !has_more && self.deferred.is_empty() {
+                    self.watch_children(env);
+                }
                 Ok(has_more || !self.deferred.is_empty())
             }
         }

@@ -21,7 +21,7 @@ const KINDS: [Kind; 7] = [
 ];
 /// Each property is kept to the end of the program.
 const PROPERTIES_MAX: usize = 2_000;
-const REMARKS_MAX: usize = 20;
+const REMARKS_MAX: usize = 40;
 const MESSAGE_MAX: usize = 200;
 
 /// A property with the value that a process has stated.
@@ -117,7 +117,7 @@ pub(super) fn remark(sentence: &str) -> &'static Property {
     let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
     let mut sentence = plain(sentence);
     if known.len() >= REMARKS_MAX && !known.contains_key(&sentence) {
-        sentence = "the driver ended in another way".into();
+        sentence = "a process ended in another way".into();
     }
     known.entry(sentence).or_insert_with_key(|sentence| {
         let message = plain(&format!("{REMARK}{sentence}")).leak();

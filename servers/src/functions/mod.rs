@@ -5,6 +5,7 @@
 //! | `executable` | which programs have function sites, and the cache of their tables |
 //! | `sections`, `go` | the functions of an ELF file, by its symbols and `.eh_frame`, or by Go's own table |
 //! | `names` | symbols as names and packages |
+//! | `stack` | the function of a stack frame, and its caller |
 //! | `table` | the entries of a program, by address and by site |
 //! | `survey` | which entries get a breakpoint in the runs of a search |
 
@@ -12,9 +13,11 @@ mod executable;
 mod go;
 mod names;
 mod sections;
+mod stack;
 mod survey;
 mod table;
 
 pub(crate) use executable::Executable;
+pub(crate) use stack::{Frame, Unwound};
 pub(crate) use survey::{Round, Survey};
 pub(crate) use table::Table;

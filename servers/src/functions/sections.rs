@@ -22,7 +22,7 @@ pub(super) struct Code {
     pub digest: blake3::Hash,
 }
 
-struct Elf<'a> {
+pub(super) struct Elf<'a> {
     file: &'a ReadCache<File>,
     sections: SectionTable<'a, FileHeader64<Le>, &'a ReadCache<File>>,
 }
@@ -34,11 +34,7 @@ fn damaged(error: impl std::fmt::Display) -> String {
 /// The error completes the sentence "the program has no function sites, since".
 pub(super) fn read(file: File, program: &str) -> Result<Code, String> {
     let file = &ReadCache::new(file);
-    let header = FileHeader64::<Le>::parse(file).map_err(damaged)?;
-    if header.shnum(Le, file).map_err(damaged)? > u16::MAX.into() {
-        return Err(damaged("too many sections"));
-    }
-    let elf = Elf { file, sections: header.sections(Le, file).map_err(damaged)? };
+    let elf = Elf::parse(file)?;
     let (start, text) = elf.named(".text")?.ok_or("it has no section `.text`")?;
     let build = elf.named(".go.buildinfo")?.map(|(_, bytes)| bytes);
     let functions = match elf.named(".gopclntab")?.or(elf.named(".data.rel.ro.gopclntab")?) {
@@ -59,6 +55,30 @@ pub(super) fn read(file: File, program: &str) -> Result<Code, String> {
 }
 
 impl<'a> Elf<'a> {
+    pub fn parse(file: &'a ReadCache<File>) -> Result<Self, String> {
+        let header = FileHeader64::<Le>::parse(file).map_err(damaged)?;
+        if header.shnum(Le, file).map_err(damaged)? > u16::MAX.into() {
+            return Err(damaged("too many sections"));
+        }
+        Ok(Elf { file, sections: header.sections(Le, file).map_err(damaged)? })
+    }
+
+    /// The address at which the byte at this offset of the file is linked.
+    pub fn address_of(&self, offset: u64) -> Option<u64> {
+        self.sections.iter().find_map(|section| {
+            let (start, bytes) = section.file_range(Le)?;
+            section.sh_addr(Le).checked_add(offset.checked_sub(start).filter(|within| *within < bytes)?)
+        })
+    }
+
+    /// The symbol of the function that has this address.
+    pub fn symbol_at(&self, address: u64) -> Option<&'a str> {
+        let (symbols, strings) = self.symbol_table().ok()?;
+        let has_it =
+            |it: &&Sym64<Le>| it.st_type() == STT_FUNC && address.wrapping_sub(it.st_value(Le)) < it.st_size(Le);
+        names::at(strings, symbols.iter().find(has_it)?.st_name(Le).into())
+    }
+
     fn bytes(&self, section: &Section) -> Result<&'a [u8], String> {
         if section.sh_size(Le) > SECTION_BYTES_MAX {
             return Err(format!("it has a section of more than {} MiB", SECTION_BYTES_MAX >> 20));
@@ -67,7 +87,7 @@ impl<'a> Elf<'a> {
     }
 
     /// The address and the content of a section.
-    fn named(&self, name: &str) -> Result<Option<(u64, &'a [u8])>, String> {
+    pub fn named(&self, name: &str) -> Result<Option<(u64, &'a [u8])>, String> {
         let section = self.sections.section_by_name(Le, name.as_bytes());
         section.map(|(_, section)| Ok((section.sh_addr(Le), self.bytes(section)?))).transpose()
     }
@@ -82,13 +102,19 @@ impl<'a> Elf<'a> {
         Ok(all.into_iter().filter_map(|(address, function)| Some((address, function?))).collect())
     }
 
-    /// The addresses that have a symbol, each with its function if that is one of the program's own.
-    fn symbols(&self, program: &str) -> Result<BTreeMap<u64, Option<Function>>, String> {
+    /// The symbols, and the strings that have their names.
+    fn symbol_table(&self) -> Result<(&'a [Sym64<Le>], &'a [u8]), String> {
         let of_kind = |kind| self.sections.iter().find(|section| section.sh_type(Le) == kind);
-        let Some(table) = of_kind(SHT_SYMTAB).or(of_kind(SHT_DYNSYM)) else { return Ok(BTreeMap::new()) };
+        let Some(table) = of_kind(SHT_SYMTAB).or(of_kind(SHT_DYNSYM)) else { return Ok((&[], &[])) };
         let strings = self.bytes(self.sections.section(table.link(Le)).map_err(damaged)?)?;
         let symbols: &[Sym64<Le>] =
             object::pod::slice_from_all_bytes(self.bytes(table)?).map_err(|()| damaged("a symbol is cut off"))?;
+        Ok((symbols, strings))
+    }
+
+    /// The addresses that have a symbol, each with its function if that is one of the program's own.
+    fn symbols(&self, program: &str) -> Result<BTreeMap<u64, Option<Function>>, String> {
+        let (symbols, strings) = self.symbol_table()?;
         let mut all = BTreeMap::new();
         for (count, symbol) in symbols.iter().filter(|it| it.st_type() == STT_FUNC).enumerate() {
             if count == FUNCTIONS_MAX {

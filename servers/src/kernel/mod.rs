@@ -50,6 +50,7 @@ use mem::{mapping, segments};
 use net::{interfaces, local, sockets};
 use open::{Open, OpenId, Pipe};
 use sched::{choice, effort, futex, spinning};
+pub(crate) use signal::fatal::Crash;
 use signal::{signals, timers};
 pub use tasks::commands::Ending;
 pub(crate) use tasks::spare::Spare;

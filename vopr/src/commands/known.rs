@@ -9,7 +9,7 @@ use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed};
 use crate::commands::failure::{kmb_files, read_kmb};
-use engine::__private::{UNMARKED_STALL, is_unmarked_stall};
+use engine::__private::{UNMARKED_STALL, cause_of_file, is_unmarked_stall};
 use engine::base::error::Error;
 use engine::base::terminal::{DOUBTFUL, styled};
 use engine::base::{exit, files, format, terminal};
@@ -61,8 +61,9 @@ pub(crate) fn run(common: &Common, Command::Add(arguments): &Command) -> Result<
     for file in kmb_files(&arguments.from)? {
         let kmb = read_kmb(&file)?;
         let system = SystemEntry::find(&kmb.case.system)?;
-        let cause = match judge.run(&kmb.case)?.ended {
-            Ended::Violated(cause) => cause,
+        let run = judge.run(&kmb.case)?;
+        let cause = match run.ended {
+            Ended::Violated(cause) => cause_of_file(&mut judge, &kmb, cause, run.digest)?,
             Ended::Passed => return Err(refused(&file, "its run breaks no invariant")),
             Ended::Died(how) => crash::cause_in(&how).ok_or_else(|| {
                 refused(&file, &format!("its process dies ({how}), but not at a crash in the code of the system"))

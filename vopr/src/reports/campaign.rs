@@ -99,11 +99,20 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
         _ => Ending::Skipped,
     };
     let file = campaign.scenario_file.as_deref().map(format::path).unwrap_or_default();
-    let remarks = if broken {
+    let mut remarks = if broken {
         String::new()
     } else {
         notes::idle_actions(&file, &fates(share).never()) + &vacuous(target, share)
     };
+    for (cause, violation) in engine::__private::unsaved(summary, share) {
+        let (cause, violation) = (target.system.wording().cause(cause), target.system.wording().violation(violation));
+        let [cause, expected, seen] =
+            [&cause.to_string(), &violation.expected, &violation.seen].map(|it| format::printable(it));
+        let _ = writeln!(
+            remarks,
+            "{cause}\n    expected: {expected}\n    seen:     {seen}\n    its file could not be written"
+        );
+    }
     why.push_str(&remarks);
     Part {
         name: target.name.clone(),

@@ -89,6 +89,13 @@ fn fuzz(campaign: &Campaign, summary: &Summary) -> Value {
             "saturated": share.saturated(), "ignored": share.ignored, "undecided": share.undecided, "properties": share.properties, "corpus": share.corpus, "corpus_directory": campaign.corpus(target).to_string_lossy(),
         });
         entry["pairs"] = json!(Ledger::read(&campaign.output_directory, &target.name).extent());
+        let violation = |(cause, violation)| json!({ "cause": cause, "violation": violation });
+        let unsaved = engine::__private::unsaved(summary, share).into_iter().map(violation).collect();
+        for (key, list) in [("excused_exits", super::notes::excused_exits(&share.properties)), ("unsaved", unsaved)] {
+            if !list.is_empty() {
+                entry[key] = list.into();
+            }
+        }
         entry
     });
     let again = summary.again.iter().map(|finding| WithStep { finding, step: summary.step(&finding.file) });

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use scenarios::__private::REMARK;
+use scenarios::__private::{EXCUSED_BY, REMARK};
 use sim::invariants::ignored::ONLY;
 use sim::invariants::needs::NextStep;
 
@@ -57,12 +57,25 @@ pub(super) fn properties_briefly(reached: &Counts, verbose: bool) -> String {
     text + &remarks
 }
 
-/// The system's own properties, and a line for each remark on a driver or a test.
+fn remark_in(property: &str) -> Option<&str> {
+    property.strip_prefix("reachable \"")?.strip_prefix(REMARK)?.strip_suffix('"')
+}
+
+/// For each way in which a server has ended without a violation: the ending, its excuse, and the number of runs.
+pub(super) fn excused_exits(reached: &Counts) -> Vec<serde_json::Value> {
+    let exit = |(name, runs): (&String, &u64)| {
+        let (ending, excuse) = remark_in(name)?.split_once(EXCUSED_BY)?;
+        Some(serde_json::json!({ "ending": ending, "excuse": excuse, "runs": runs }))
+    };
+    reached.iter().filter_map(exit).collect()
+}
+
+/// The system's own properties, and a line for each remark on a server, a driver or a test.
 fn without_remarks(reached: &Counts) -> (Counts, String) {
     let mut stated = Counts::new();
     let mut lines = String::new();
     for (name, runs) in reached {
-        match name.strip_prefix("reachable \"").and_then(|rest| rest.strip_prefix(REMARK)?.strip_suffix('"')) {
+        match remark_in(name) {
             Some(remark) => {
                 _ = writeln!(lines, "in {}, {}", count(*runs as usize, "run", "runs"), format::printable(remark));
             }

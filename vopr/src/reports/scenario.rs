@@ -8,6 +8,7 @@ use std::time::Duration;
 use serde::ser::SerializeMap;
 use serde::{Serialize, Serializer};
 
+use crate::reports::notes::excused_exits;
 use engine::__private::{Check, Doubt, Policy};
 use engine::base::terminal::rate;
 use engine::base::text;
@@ -189,6 +190,7 @@ impl Serialize for ScenarioReport {
             "ignored": tally.ignored, if !tally.ignored.is_empty();
             "known": tally.known, if !tally.known.is_empty();
             "properties": tally.properties, if !tally.properties.is_empty();
+            "excused_exits": excused_exits(&tally.properties), if !excused_exits(&tally.properties).is_empty();
             "actions_never_done": tally.fates.never(), if !tally.fates.never().is_empty();
             "settings_without_effect": tally.ignored_settings, if !tally.ignored_settings.is_empty();
             "events": tally.events;

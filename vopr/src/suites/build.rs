@@ -35,6 +35,9 @@ pub(crate) fn for_later_program() -> Result<u8, Error> {
 /// Has the earlier program of `regress` build its cluster. That program gets the same path of the cluster file, so it
 /// compares the cluster with itself unless it starts in a checkout of its own.
 pub(crate) fn earlier(program: &Path, cluster: &Path) -> Result<(), Error> {
+    if engine::base::system_file::is_one(program) {
+        return Ok(());
+    }
     let output =
         Command::new(program).arg("worker-server").env("VOPR_SYSTEM", cluster).stderr(Stdio::inherit()).output();
     let output = output.map_err(|error| Error::io("start", program, &error, "check the path"))?;

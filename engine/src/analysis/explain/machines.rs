@@ -6,6 +6,8 @@ use crate::analysis::story::{Entry, Kind, Story};
 use crate::systems::Wording;
 
 const ERRORS_MAX: usize = 5;
+/// Only a server that ends at each start has more.
+const ENDINGS_MAX: usize = 32;
 const CHANGES_MAX: usize = 4;
 /// The most log lines and messages.
 const EXCHANGE_MAX: usize = 18;
@@ -14,7 +16,8 @@ const TEXT_MAX: usize = 300;
 /// With a witness, the calls of the clients take the place of messages and ordinary lines.
 pub(super) fn steps(story: &Story, wording: Wording, has_witness: bool) -> OfMachines {
     let best = |most, is_wanted: fn(&Entry) -> bool| story.heaviest(most, |entry| entry.weight > 0 && is_wanted(entry));
-    let mut places = best(REMARKS_MAX, |entry| matches!(entry.kind, Kind::Remark | Kind::Loss));
+    let mut places = best(REMARKS_MAX, |entry| matches!(entry.kind, Kind::Remark | Kind::Loss) && !entry.is_ending());
+    places.extend(best(ENDINGS_MAX, Entry::is_ending));
     places.extend(best(ERRORS_MAX, |entry| entry.kind == Kind::Error));
     if !has_witness {
         places.extend(best(CHANGES_MAX, |entry| entry.kind == Kind::Return));

@@ -38,7 +38,7 @@ use causality::Past;
 use facts::Facts;
 use focus::Focus;
 
-/// The maximum number of sentences of an explanation, unless its witness needs more.
+/// The maximum number of sentences of an explanation, unless its witness or the crashes of servers need more.
 pub const STEPS_MAX: usize = 15;
 /// The number of facts that there is room for beside any witness.
 const FACTS_MIN: usize = 6;
@@ -136,7 +136,8 @@ fn tell(
         |others: &[Step]| transcript.map(|it| witness::steps(it, recorded, others, wording)).unwrap_or_default();
     // Selects by weight; on a tie, the facts nearer to the violation.
     facts.sort_by_key(|fact| std::cmp::Reverse((fact.weight, fact.index)));
-    facts.truncate(STEPS_MAX.saturating_sub(of_witness(&[]).0.len()).max(FACTS_MIN));
+    let crashes = facts.iter().filter(|fact| fact.weight == facts::ALWAYS_TOLD).count();
+    facts.truncate(STEPS_MAX.saturating_sub(of_witness(&[]).0.len()).max(crashes + FACTS_MIN));
     facts.sort_by_key(|fact| fact.index);
     let left_out = total - facts.len();
     // If a message made a replica do several things, it is named once.

@@ -92,6 +92,12 @@ impl Entry {
         Some(Entry::new(&note, kind, verb))
     }
 
+    /// Whether it says that a server has ended by itself.
+    pub fn is_ending(&self) -> bool {
+        self.kind == Kind::Remark
+            && ["the node ended ", "the sidecar ended "].iter().any(|it| self.text.starts_with(it))
+    }
+
     pub fn packet(&self) -> Option<&Packet> {
         if let Kind::Packet(packet) = &self.kind { Some(packet) } else { None }
     }

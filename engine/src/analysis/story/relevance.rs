@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use scenarios::__private::{error_in, without_ids};
+use sim::base::time::MILLISECOND;
 use sim::{Observation, ReplicaId, Violation};
 
 use super::{Entry, Kind};
@@ -46,6 +47,19 @@ pub(super) fn weigh(entries: &mut [Entry], engine: &Engine, violation: Option<&V
         follow_ids(entries, &violation.seen);
     }
     weigh_by_kind(entries);
+    drop_survived_calls(entries, violation);
+}
+
+/// Programs ask for optional features at each start, and do without. Such a call matters only if it is new, and the violation
+/// follows at once.
+fn drop_survived_calls(entries: &mut [Entry], violation: Option<&Violation>) {
+    let mut seen = BTreeSet::new();
+    for entry in entries.iter_mut().filter(|entry| entry.text.contains(" is not simulated, and fails with ")) {
+        let is_last = violation.is_some_and(|it| it.replicas.has(entry.machine) && it.at <= entry.at + MILLISECOND);
+        if !(seen.insert(entry.text.clone()) && is_last) {
+            entry.weight = 0;
+        }
+    }
 }
 
 /// Gives the first of these entries that concern a machine falling weights. Of a poll or a retry, only the first counts.

@@ -1,13 +1,17 @@
 //! Whether a run without a violation has put the stored bug to the test.
 
+use scenarios::__private::CRASH_IN;
+use sim::__private::AtSite;
 use sim::observers::outcomes::ActionOutcome;
 use sim::protocol::observation::SkipReason;
-use sim::{Action, ActionKind, Mark, When};
+use sim::{Action, ActionKind, Mark, Observation, When};
 
 use crate::base::format;
+use crate::cases::needs::Needs;
 use crate::cases::violation::Violation;
 use crate::execute::replay::Replay;
 use crate::execute::result::RunResult;
+use crate::stored::kmb::KmbFile;
 use crate::systems::Engine;
 
 /// What a run shows about a stored violation that it does not have.
@@ -38,6 +42,25 @@ pub(super) struct Demands<'a> {
     pub ruled_out: Vec<usize>,
     /// Whether the run has to reach the assertion that was broken.
     pub needs_assertion: bool,
+    /// The kinds of faults that the failure needs, if the file says.
+    pub needs: Option<Needs>,
+    pub needs_failed_call: bool,
+    /// Whether it needs each fault of its plan.
+    pub is_minimized: bool,
+}
+
+/// Whether an action does something to the cluster, and not only to the plan.
+pub(crate) fn is_fault(action: &Action) -> bool {
+    !matches!(action.what, ActionKind::Branch { .. } | ActionKind::Heal)
+}
+
+/// Whether a file's failure needs a call to fail. Such a fault counts as done while it still waits for its call, so only the
+/// record of a run shows that it has come.
+pub(super) fn needs_failed_call(file: &KmbFile) -> bool {
+    let mut kinds = file.case.actions.iter().map(|it| Needs::of(&it.what)).filter(|it| *it != Needs::NONE);
+    let has_no_other = kinds.next() == Some(Needs::FAILED_CALL) && kinds.all(|kind| kind == Needs::FAILED_CALL);
+    let is_crash = file.expected.as_ref().is_some_and(|it| it.rule.contains(CRASH_IN));
+    file.needs().map_or(is_crash && has_no_other, |needs| needs.has(Needs::FAILED_CALL))
 }
 
 impl Demands<'_> {
@@ -56,11 +79,27 @@ impl Demands<'_> {
         self.of_faults(engine, &replay.case.actions)
     }
 
+    /// Whether the action at this position may have had a part in the violation.
+    fn matters(&self, place: usize, action: &Action) -> bool {
+        let is_needed =
+            |needs: Needs| self.is_minimized || needs.keeps(&action.what) && Needs::of(&action.what) != Needs::NONE;
+        let is_kill = |needs: Needs| needs == Needs::RESTART && Needs::of(&action.what).completed().has(needs);
+        is_fault(action) && !self.ruled_out.contains(&place) && self.needs.is_none_or(|it| is_needed(it) || is_kill(it))
+    }
+
+    /// The positions of the faults that have waited in vain for a site of servers in the engine's last run. A campaign saves
+    /// only the faults whose sites its run has come to.
+    pub fn missed_sites(&self, engine: &Engine, actions: &[Action]) -> Vec<usize> {
+        let is_missed = |place: &usize| {
+            let has_come = engine.tally().hits.iter().any(|hit| usize::from(hit.action) == *place);
+            !has_come && AtSite::of(&actions[*place].when).is_some() && self.matters(*place, &actions[*place])
+        };
+        (0..actions.len()).filter(|_| engine.system().is_described()).filter(is_missed).collect()
+    }
+
     fn of_faults(&self, engine: &Engine, actions: &[Action]) -> Evidence {
         let all = actions.iter().zip(engine.outcomes().actions()).enumerate();
-        let faults = all.filter(|(place, (action, _))| {
-            !self.ruled_out.contains(place) && !matches!(action.what, ActionKind::Branch { .. } | ActionKind::Heal)
-        });
+        let faults = all.filter(|(place, (action, _))| self.matters(*place, action));
         let (done, missed): (Vec<_>, Vec<_>) =
             faults.map(|(_, fault)| fault).partition(|(_, outcome)| matches!(outcome, ActionOutcome::Done { .. }));
         let mut evidence = Evidence::Full;
@@ -71,16 +110,22 @@ impl Demands<'_> {
                 _ => (0, None),
             };
             // A later fault had no part in the violation.
-            if at > self.expected.at {
+            if at > self.expected.at && !self.is_minimized {
                 continue;
             }
             let is_unsupported = why == Some(SkipReason::NotAllowed)
                 && done.iter().all(|(other, _)| other.what.fault() != action.what.fault());
-            if done.is_empty() || is_unsupported {
+            let kind = Needs::of(&action.what);
+            let has_kind = |(other, _): &(&Action, _)| Needs::of(&other.what).completed().has(kind);
+            let lacks_kind = self.needs.is_some_and(|needs| needs.has(kind)) && !done.iter().any(has_kind);
+            if done.is_empty() || is_unsupported || lacks_kind || self.is_minimized {
                 let how = why.map_or("never became due".into(), |why| format!("was skipped: {}", format::skipped(why)));
                 return Evidence::None(format!("the fault \"{}\" {how}", engine.wording().action(action)));
             }
             evidence = Evidence::Partial;
+        }
+        if self.needs_failed_call && !engine.recorded().iter().any(|seen| seen.what == Observation::DiskFailed) {
+            return Evidence::None("the failure needs a failed disk call, and no call has failed".into());
         }
         evidence
     }

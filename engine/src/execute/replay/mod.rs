@@ -8,11 +8,13 @@
 //! also needs similar runs.
 
 mod fix_evidence;
+mod other_sites;
 pub(crate) mod recheck;
 mod similar;
 
 use std::time::Duration;
 
+use sim::__private::Label;
 use sim::invariants::process::property;
 use sim::invariants::{diagnosis, has_panics};
 use sim::{Case, Verdict};
@@ -24,13 +26,16 @@ use crate::cases::limits::IGNORED_MAX;
 use crate::cases::revision::{self, REVISION};
 use crate::cases::seeds;
 use crate::cases::violation::{BrokenRule, Violation};
+use crate::execute::needed;
 use crate::execute::result::RunResult;
 use crate::stored::comparison::Comparison;
 use crate::stored::description;
 use crate::stored::kmb::KmbFile;
 use crate::stored::known::{Entry, Known};
 use crate::systems::{Engine, SystemEntry, wording};
+pub(crate) use fix_evidence::is_fault;
 use fix_evidence::{Demands, Evidence};
+use other_sites::OtherSites;
 use recheck::Recorded;
 
 /// A replay goes on past at most so many other rules. Each takes another run.
@@ -91,7 +96,9 @@ pub struct Replay {
     pub cut_off: Option<String>,
     /// Whether the run is the one that an earlier revision stored. What it passed was then part of the failure from the start.
     is_earlier_step: bool,
-    result: RunResult,
+    /// The actions that were moved from a site that is gone, each with that site.
+    moved: Vec<(usize, Label)>,
+    pub(crate) result: RunResult,
 }
 
 impl Replay {
@@ -111,10 +118,11 @@ impl Replay {
 
     /// The known cause that explains the violation, if there is one.
     pub fn known<'a>(&self, known: &'a Known) -> Option<&'a Entry> {
-        let Some(first) = self.passed.first() else { return known.ends(&self.outcome) };
+        let last = known.ends(&self.outcome).or_else(|| known.find(self.result.cause()?));
+        let Some(first) = self.passed.first() else { return last };
         // A search would end at the first violation, so that has to be known in any case.
         let first = known.find(first)?;
-        known.ends(&self.outcome).or(self.is_earlier_step.then_some(first))
+        last.or(self.is_earlier_step.then_some(first))
     }
 
     /// A line for each way in which the run differs from a plain run of the stored case.
@@ -126,7 +134,11 @@ impl Replay {
             let cause = format::printable(&wording(&self.case.system).cause(cause).to_string());
             format!("the run goes on past an earlier violation: {cause}")
         });
-        bugs.chain(passed).collect()
+        let moved = self.moved.iter().map(|(place, site)| {
+            let action = wording(&self.case.system).action(&self.case.actions[*place]);
+            format::printable(&format!("the fault at \"{site}\" no longer comes, and has become \"{action}\""))
+        });
+        bugs.chain(passed).chain(moved).collect()
     }
 }
 
@@ -211,6 +223,9 @@ impl<'a> Replayer<'a> {
             needs_assertion: is_described
                 && expected.invariant == property::NAME
                 && provenance.is_none_or(|it| it.has_held),
+            needs: self.kmb.needs(),
+            needs_failed_call: fix_evidence::needs_failed_call(self.kmb),
+            is_minimized: self.recorded.is_some_and(|recorded| recorded.is_minimized),
         };
         let own = demands.evidence(engine, &plain);
         if own == Evidence::Full && !is_described {
@@ -218,22 +233,35 @@ impl<'a> Replayer<'a> {
         }
         let mut other_seeds = 0;
         let mut has_evidence = own == Evidence::Partial && !is_described;
+        let missed = demands.missed_sites(engine, &plain.case.actions);
+        let (other_sites, mut never_come) = (OtherSites::of(engine, &plain.case, &missed), missed.clone());
         while self.has_room(other_seeds) {
-            let similar = self.run(engine, similar::case(&plain.case, other_seeds));
+            let mut case = similar::case(&plain.case, other_seeds);
+            if other_seeds.is_multiple_of(2) {
+                case = other_sites.moved(case, &missed, other_seeds / 2);
+            }
+            let moved = other_sites::renamed(&plain.case, &case);
+            let similar = self.run(engine, case);
             other_seeds += 1;
             // One bug often breaks several rules of its invariant.
             let is_akin =
                 matches!(&similar.outcome.verdict, Verdict::Violated(it) if it.invariant == expected.invariant);
             if is_described && is_akin && similar.known(self.known).is_none() {
-                return Replay { other_seeds, ..similar };
+                return Replay { other_seeds, moved, ..similar };
             }
             let similar = self.past_others(engine, similar, Some(expected));
             if self.is_found(&similar) {
-                return Replay { other_seeds, ..similar };
+                return Replay { other_seeds, moved, ..similar };
             }
-            let has_ended = !matches!(similar.outcome.verdict, Verdict::Violated(_));
-            has_evidence |= has_ended && !matches!(demands.evidence(engine, &similar), Evidence::None(_));
+            // A fault at another site can show the bug, but not its absence.
+            let has_ended = moved.is_empty() && !matches!(similar.outcome.verdict, Verdict::Violated(_));
+            if has_ended && !matches!(demands.evidence(engine, &similar), Evidence::None(_)) {
+                has_evidence = true;
+                let missed = demands.missed_sites(engine, &similar.case.actions);
+                never_come.retain(|place| missed.contains(place));
+            }
         }
+        has_evidence &= never_come.is_empty();
         if other_seeds > 0 {
             plain = Replay { other_seeds, ..self.run(engine, plain.case) };
         }
@@ -241,6 +269,9 @@ impl<'a> Replayer<'a> {
             plain.verdict = Replayed::Undecided;
             plain.cut_off = Some(match own {
                 Evidence::None(why) => why,
+                _ if let Some(place) = never_come.first() => {
+                    format!("the fault \"{}\" never became due", engine.wording().action(&plain.case.actions[*place]))
+                }
                 _ => "no similar run was checked to its end; --other-seeds and --time-limit allow more".into(),
             });
         }
@@ -346,7 +377,7 @@ impl<'a> Replayer<'a> {
                 break;
             }
             replay.case.ignored.push(rule);
-            replay.passed.extend(Cause::of(&replay.outcome));
+            replay.passed.extend(replay.result.cause().cloned());
             replay = Replay { passed: replay.passed, former_bugs: replay.former_bugs, ..self.run(engine, replay.case) };
         }
         let is_same_run = matches!(&replay.outcome.verdict, Verdict::Violated(violation) if expected.is_some_and(|it| it.at == violation.at));
@@ -355,7 +386,7 @@ impl<'a> Replayer<'a> {
     }
 
     fn run(&self, engine: &mut Engine, case: Case) -> Replay {
-        let outcome = engine.run_with_step(&case, self.record);
+        let outcome = engine.run_with_step(&case, self.record || fix_evidence::needs_failed_call(self.kmb));
         let cut_off = engine.cut_off().map(ToString::to_string);
         let verdict = if cut_off.is_some() {
             Replayed::CutOff
@@ -363,7 +394,8 @@ impl<'a> Replayer<'a> {
             Replayed::Compared(Comparison::of_file(self.kmb, &outcome))
         };
         Replay {
-            result: RunResult::of(&outcome, engine.cut_off(), self.known),
+            result: self.result_of(engine, &case, &outcome),
+            moved: Vec::new(),
             verdict,
             case,
             outcome,
@@ -373,6 +405,23 @@ impl<'a> Replayer<'a> {
             cut_off,
             is_earlier_step: false,
         }
+    }
+
+    /// The result of the engine's last run. It takes further runs only if a known cause depends on the faults that it needs.
+    fn result_of(&self, engine: &Engine, case: &Case, outcome: &Stepped) -> RunResult {
+        let system = engine.system();
+        let cause = match RunResult::of(outcome, engine.cut_off(), self.known) {
+            RunResult::Violated(cause) if needed::applies(system, &cause) => cause,
+            result => return result,
+        };
+        let listed: Vec<_> = self.known.needs_of(&cause).collect();
+        let mut needs = self.kmb.needs().filter(|_| self.kmb.is_reproduced_by(outcome));
+        if !listed.is_empty() && (needs.is_none() || self.kmb.digest != Some(outcome.digest)) {
+            let mut other = Engine::without_coverage(system);
+            let fails = |case: &Case| Cause::of(&other.run_with_step(case, false)).as_ref() == Some(&cause);
+            needs = Some(needed::find(system, case, &listed, fails));
+        }
+        RunResult::of_cause(needs.map(|needs| cause.needing(needs)).unwrap_or(cause), self.known)
     }
 
     fn is_found(&self, replay: &Replay) -> bool {

@@ -9,12 +9,15 @@ use crate::stored::kmb::{KmbError, KmbFile};
 use crate::systems::{Engine, SystemEntry};
 
 const MARKED: &str = "marked_fixed";
+const MINIMIZED: &str = "minimized";
 
 /// The notes of a failure file that only a replay needs.
 #[derive(Clone, Debug, Default)]
 pub struct Recorded {
     /// `None` for a library, and in the files of earlier releases.
     pub(super) provenance: Option<Provenance>,
+    /// Whether the plan is minimized, and each of its faults has come.
+    pub(super) is_minimized: bool,
     /// Whether the user has said that the bug is fixed, although no replay can show that.
     pub is_marked_fixed: bool,
     /// Whether the case is just what a fuzzer's input means. The caller sets this.
@@ -22,18 +25,25 @@ pub struct Recorded {
 }
 
 impl Recorded {
+    /// The notes for a file that this process has made.
+    pub(crate) fn of_new(kmb: &KmbFile, is_minimized: bool) -> Recorded {
+        Recorded { provenance: Provenance::of_new(kmb), is_minimized, ..Recorded::default() }
+    }
+
     /// What the bytes of a failure file mean.
     pub fn decode(bytes: &[u8]) -> Result<(KmbFile, Recorded), KmbError> {
         let (kmb, notes) = KmbFile::decode_with_notes(bytes)?;
         let provenance =
             Provenance::in_notes(&notes).map_err(|_| KmbError::Malformed("the record of its cluster".into()))?;
-        Ok((kmb, Recorded { provenance, is_marked_fixed: notes.contains_key(MARKED), is_plain_input: false }))
+        let [is_minimized, is_marked_fixed] = [MINIMIZED, MARKED].map(|name| notes.contains_key(name));
+        Ok((kmb, Recorded { provenance, is_minimized, is_marked_fixed, is_plain_input: false }))
     }
 
     /// The bytes of a failure file with these notes.
     pub fn encode(&self, kmb: &KmbFile) -> Result<Vec<u8>, KmbError> {
         let mut notes = provenance::notes(self.provenance.as_ref());
         notes.extend(self.is_marked_fixed.then(|| (MARKED.to_string(), String::new())));
+        notes.extend(self.is_minimized.then(|| (MINIMIZED.to_string(), String::new())));
         kmb.encode_with(notes)
     }
 

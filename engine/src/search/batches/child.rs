@@ -12,6 +12,7 @@ use crate::base::format;
 use crate::cases::fault_classes::FaultClass;
 use crate::execute::executor::Executor;
 use crate::execute::idle;
+use crate::execute::needed::{self, Examined};
 use crate::execute::tally::Tally;
 use crate::process::worker;
 use crate::search::explore::Exploration;
@@ -100,6 +101,7 @@ impl Child {
                 if exploration.coverage {
                     run.engine.reached().iter().for_each(|slot| _ = tally.slots.insert(*slot));
                 }
+                let run = run.with_needs(&mut Examined::default(), needed::is_sampled(number), || false);
                 tally.add_run(number, &run.past_known(), scenario);
             }));
             done.map_err(|_| Error::Internal(format!("vopr panicked in {} with seed {seed}", order.name)))

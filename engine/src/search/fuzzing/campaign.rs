@@ -21,7 +21,7 @@ use crate::campaigns::finding::Finding;
 use crate::campaigns::reached::States;
 use crate::campaigns::unchecked::Unchecked;
 use crate::cases::cause::Cause;
-use crate::cases::violation::BrokenRule;
+use crate::cases::violation::{BrokenRule, Violation};
 use crate::execute::policy::Policy;
 use crate::execute::tally::Tally;
 use crate::search::fuzzing::last_input::Hashes;
@@ -100,6 +100,8 @@ pub struct Share {
     pub(super) ended: usize,
     /// The step of each finding that has one, by its file.
     pub(super) steps: BTreeMap<PathBuf, String>,
+    /// Whether a worker has ended because it could not write a file.
+    pub(super) lacks_a_file: bool,
     /// The totals of its runs. The public counts are copies, see [`Share::add`].
     pub(crate) tally: Tally,
 }
@@ -243,6 +245,14 @@ impl Summary {
         self.shares.iter().for_each(|share| all.merge(&share.unchecked));
         all.fails_search_of(self.runs())
     }
+}
+
+/// A violation of each cause that the runs of a target have shown, and for which no file could be written.
+pub(crate) fn unsaved<'a>(summary: &Summary, share: &'a Share) -> BTreeMap<&'a Cause, &'a Violation> {
+    let again = summary.again.iter().map(|known| summary.cause_again(known));
+    let saved: BTreeSet<_> = summary.findings.iter().map(|finding| summary.cause(finding)).chain(again).collect();
+    let all = share.tally.failures_with_causes().into_iter().filter(|_| share.lacks_a_file);
+    all.filter(|(cause, _)| !saved.contains(cause)).map(|(cause, failure)| (cause, &failure.violation)).collect()
 }
 
 /// A running campaign: the state that its turns share.

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use sim::Time;
 
+use crate::base::files::unless_full;
 use crate::campaigns::finding::Finding;
 use crate::cases::cause::Cause;
 use crate::cases::violation::BrokenRule;
@@ -34,10 +35,13 @@ pub(super) struct Findings {
 impl Findings {
     /// Saves the worker's run with this number, unless there are enough files like it. Returns the news for the parent.
     pub fn keep(&mut self, run: &Run<'_>, number: u64, inbox: Option<&Inbox>) -> io::Result<Option<Report>> {
+        if run.is_presumed {
+            return Ok(None);
+        }
         if let RunResult::Known(_, entry) = &run.result
             && self.met.insert(entry.to_string())
         {
-            entry.save(&run.kmb(), &self.directory)?;
+            unless_full(entry.save(&run.kmb(), &self.directory))?;
         }
         let (RunResult::Violated(cause), Some(violation)) = (&run.result, run.violation()) else { return Ok(None) };
         let rule = BrokenRule::from(violation);
@@ -60,8 +64,10 @@ impl Findings {
     fn found_before(&self, cause: &Cause, run: &Run<'_>, inbox: Option<&Inbox>) -> Option<PathBuf> {
         let shows = |kmb: KmbFile| {
             kmb.is_reproduced_by(&run.outcome)
-                && Engine::for_case(&kmb.case)
-                    .is_ok_and(|mut engine| Cause::of(&engine.run_with_step(&kmb.case, false)).as_ref() == Some(cause))
+                && kmb.needs().is_none_or(|needs| Some(needs) == cause.needs())
+                && Engine::for_case(&kmb.case).is_ok_and(|mut engine| {
+                    Cause::of(&engine.run_with_step(&kmb.case, false)) == Some(cause.without_needs())
+                })
         };
         let received = inbox.map(|inbox| self.directory.join(inbox.finding(&cause.id())));
         let file = self.earlier.iter().chain(&received).find(|file| KmbFile::read_stored(file).is_ok_and(shows))?;

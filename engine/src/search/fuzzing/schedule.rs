@@ -104,9 +104,9 @@ impl Campaign {
             let Some(programs) = programs else { continue };
             if self.system.is_described() {
                 let failed = |error| Error::io("write the reached functions in", &self.output_directory, &error, OTHER);
-                functions::begin(&self.output_directory, &programs).map_err(failed)?;
+                files::unless_full(functions::begin(&self.output_directory, &programs)).map_err(failed)?;
             }
-            let had_others = Ledger::begin(&self.output_directory, &target.name, &programs);
+            let had_others = files::unless_full(Ledger::begin(&self.output_directory, &target.name, &programs));
             if had_others
                 .map_err(|error| Error::io("write the tried pairs in", &self.output_directory, &error, OTHER))?
             {

@@ -15,6 +15,7 @@ use crate::campaigns::unchecked::Unchecked;
 use crate::cases::crash;
 use crate::cases::violation::BrokenRule;
 use crate::execute::tally::Tally;
+use crate::search::corpus::hash_name;
 use crate::search::fuzzing::campaign::{Campaign, Known, Running, files_in};
 use crate::search::fuzzing::process::{Event, PATIENCE, Process, Start};
 use crate::search::fuzzing::worker::Search;
@@ -210,6 +211,7 @@ impl Workers<'_, '_> {
             }
             progress.set(0, || self.line());
         }
+        self.remove_unwritten_inputs();
         self.add_up(Duration::ZERO);
         self.note();
         Ok(())
@@ -290,6 +292,7 @@ impl Workers<'_, '_> {
             }
             Report::NotSaved(error) => {
                 worker.done = true;
+                self.running.summary.shares[self.turn.index].lacks_a_file = true;
                 let error = Error::Io(format!("{error}; make room or choose another --output-dir"));
                 self.running.summary.failed.get_or_insert(error);
                 self.ask_to_leave();
@@ -396,6 +399,21 @@ impl Workers<'_, '_> {
                 styled(DOUBTFUL, "warning:")
             ));
             self.corpus_unwritable = true;
+        }
+    }
+
+    /// Removes the empty files that a full disk has left in the corpus. The name of each is the hash of its intended content.
+    fn remove_unwritten_inputs(&self) {
+        if !self.corpus_unwritable && try_to_write(&self.corpus).is_ok() {
+            return;
+        }
+        let empty = hash_name(&[]);
+        let is_hash =
+            |name: &str| name != empty && name.len() == empty.len() && name.bytes().all(|it| it.is_ascii_hexdigit());
+        for entry in self.corpus.read_dir().into_iter().flatten().map_while(Result::ok) {
+            if entry.file_name().to_str().is_some_and(is_hash) && entry.metadata().is_ok_and(|it| it.len() == 0) {
+                let _ = std::fs::remove_file(entry.path());
+            }
         }
     }
 

@@ -11,11 +11,13 @@ use sim::observers::coverage::{GOAL, MET, slot_of_waypoint};
 
 use crate::base::error::Error;
 use crate::base::exit;
+use crate::base::files::unless_full;
 use crate::campaigns::functions::Recorder;
 use crate::campaigns::pairs::Ledger;
 use crate::campaigns::reached::States;
 use crate::cases::violation::BrokenRule;
 use crate::execute::executor::Executor;
+use crate::execute::needed::Examined;
 use crate::execute::past_known;
 use crate::execute::result::RunResult;
 use crate::execute::tally::Tally;
@@ -39,6 +41,8 @@ pub use crate::released::{Judging, Options, run, work, work_sharing};
 
 /// The interval at which the worker reports its progress to the parent.
 pub(super) const STATUS_EVERY: Duration = Duration::from_millis(500);
+/// How long after the end of its time a worker still finds out which faults its last failure needs.
+const EXAMINED_LATE: Duration = Duration::from_secs(10);
 /// The default memory limit of a worker. An engine takes about ten megabytes, and so does libFuzzer with its corpus.
 pub const MEMORY_MEGABYTES_MAX: u64 = 2048;
 
@@ -75,6 +79,7 @@ pub(crate) struct Search {
 struct Worker {
     search: Search,
     executor: Executor,
+    examined: Examined,
     target: Target,
     bugs: Vec<String>,
     mutator: Mutator,
@@ -129,6 +134,7 @@ pub(crate) fn start(
     let seeds = search.corpora.iter().map(|corpus| files_in(corpus.as_ref()) as u64).sum();
     let mut worker = Box::new(Worker {
         executor: Executor::new(engine, known),
+        examined: Examined::default(),
         bugs,
         mutator: Mutator::new(&target.choice).with_ledger(Ledger::open(&directory, &target.name)),
         functions: Recorder::new(&directory),
@@ -260,7 +266,11 @@ impl Harness for Worker {
 impl Worker {
     /// Runs an input, and saves what is new about it. Returns whether it was cut off for a new reason.
     fn run(&mut self, input: &[u8]) -> Result<bool, String> {
-        let mut run = self.executor.run_once(self.target.decoded(&self.bugs, input), None);
+        let run = self.executor.run_once(self.target.decoded(&self.bugs, input), None);
+        let is_late = |time: Duration| self.started.elapsed() >= time.saturating_add(EXAMINED_LATE);
+        let is_over = || self.stop.load(Ordering::Relaxed) || self.search.time.is_some_and(is_late);
+        let is_thorough = self.examined.has_room(self.runs);
+        let mut run = run.with_needs(&mut self.examined, is_thorough, is_over);
         let reached = run.engine.reached();
         self.inbox.iter_mut().for_each(|inbox| inbox.saw(input, reached));
         self.mutator.saw_run(input, run.engine, run.has_met_known());
@@ -288,7 +298,7 @@ impl Worker {
         if let Some(reason) = &cut_off {
             reason.save(&run.kmb(), directory).map_err(failed)?;
         }
-        self.functions.record(&run.engine.take_entered()).map_err(failed)?;
+        unless_full(self.functions.record(&run.engine.take_entered())).map_err(failed)?;
         Ok(cut_off.is_some())
     }
 

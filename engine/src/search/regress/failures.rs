@@ -7,6 +7,7 @@ use super::survey::{Flip, Survey};
 use super::{Basis, Counts, Difference, Kind, Rates, Regress, Side};
 use crate::base::error::Error;
 use crate::process::judge::Ended;
+use crate::process::needed::without_needless_faults;
 use crate::stored::kmb::KmbFile;
 
 /// Replays the files in both builds, and tells `found` one difference for each unlisted cause that this build shows.
@@ -19,10 +20,15 @@ pub fn compare_failures(
     let mut counts = Counts::default();
     let mut causes: BTreeMap<Ended, Vec<Flip>> = BTreeMap::new();
     for file in files {
-        let results = builds.run(&file.case)?;
+        let case = without_needless_faults(file, regress.limits)?;
+        let results = builds.run(&case)?;
         counts.add(&results);
-        if results[1].failed() && !regress.is_listed(&results[1].ended) {
-            let flip = Flip { case: file.case.clone(), origin: file.origin.clone(), first: results.clone(), results };
+        let is_listed = match (&results[1].ended, file.needs()) {
+            (Ended::Violated(cause), Some(needs)) => regress.known.covers(&cause.needing(needs)),
+            (ended, _) => regress.is_listed(ended),
+        };
+        if results[1].failed() && !is_listed {
+            let flip = Flip { case, origin: file.origin.clone(), first: results.clone(), results };
             causes.entry(flip.results[1].ended.clone()).or_default().push(flip);
         }
     }

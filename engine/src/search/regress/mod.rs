@@ -21,6 +21,7 @@ use crate::stored::kmb::KmbFile;
 use crate::stored::known::Known;
 use crate::systems::SystemEntry;
 
+mod clusters;
 mod examine;
 pub(crate) mod failures;
 mod new_cause;
@@ -41,7 +42,7 @@ const TRIES: usize = 3;
 pub struct Regress<'a> {
     /// The system under test.
     pub system: &'static SystemEntry,
-    /// The program that was built before the change.
+    /// The program that was built before the change, or the cluster file of the earlier servers.
     pub before: &'a Path,
     /// The planted bugs that are switched on in that build, and in this one.
     pub bugs: [Vec<String>; 2],
@@ -253,13 +254,15 @@ impl Regress<'_> {
     }
 
     fn start_builds(&self) -> Result<Builds<'_>, Error> {
-        Ok(Builds {
+        let mut builds = Builds {
             system: self.system,
             judges: [Judge::of(self.before, self.limits)?, Judge::of_this_program(self.limits)?],
             bugs: &self.bugs,
             seen: Default::default(),
             has_regression: false,
-        })
+        };
+        self.check_clusters(&mut builds)?;
+        Ok(builds)
     }
 
     #[doc(hidden)]
@@ -278,7 +281,7 @@ impl Regress<'_> {
 
     fn is_listed(&self, ended: &Ended) -> bool {
         match ended {
-            Ended::Violated(cause) => self.known.covers(cause),
+            Ended::Violated(cause) => self.known.covers(cause) || self.known.needs_of(cause).next().is_some(),
             Ended::Died(how) => self.known.of_death(how).is_some(),
             Ended::Passed => false,
         }

@@ -20,6 +20,7 @@ use sim::{Action, Case, Outcome, Verdict};
 use crate::base::files;
 use crate::cases::cause::{Cause, Stepped};
 use crate::cases::limits;
+use crate::cases::needs::Needs;
 use crate::cases::revision::REVISION;
 use crate::cases::violation::Violation;
 use provenance::Provenance;
@@ -246,10 +247,16 @@ impl KmbFile {
         self.expected.as_ref().map(|expected| Cause::new(&expected.invariant, &expected.rule, self.step.clone()))
     }
 
+    /// The kinds of faults that its failure needs, if it says.
+    pub(crate) fn needs(&self) -> Option<Needs> {
+        Needs::in_step(self.step.as_deref())
+    }
+
     /// Whether a run ended at the cause that the file expects. A file without a step fits any step.
     pub fn is_reproduced_by(&self, outcome: &Stepped) -> bool {
         let (Some(expected), Verdict::Violated(violation)) = (&self.expected, &outcome.verdict) else { return false };
-        expected.matches(violation) && (self.step.is_none() || self.step == outcome.step.map(|step| step.to_string()))
+        let fits_any = self.step.is_none() || self.needs().is_some();
+        expected.matches(violation) && (fits_any || self.step == outcome.step.map(|step| step.to_string()))
     }
 
     /// The bytes of the file. A file of servers also records the cluster that this process runs.

@@ -123,6 +123,26 @@ pub(crate) fn digest_of_cluster(system: &SystemEntry, case: &Case) -> Option<Str
     Some(format!("{:.16}", blake3::hash(&all).to_hex()))
 }
 
+/// Which cluster a process runs, for a comparison of two.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Identity {
+    /// A digest of its keys, and of where it and its programs are. Two checkouts differ in this even if a change leaves their
+    /// servers as they were.
+    pub place: String,
+    /// What decides how a case without faults is run and checked.
+    pub conditions: Texts,
+}
+
+impl Identity {
+    pub fn of(system: &SystemEntry, case: &Case) -> Option<Identity> {
+        let facts = system.description()?.facts(&Case { actions: Vec::new(), ..case.clone() }, None);
+        let file = system_file::named()?.canonicalize().ok()?;
+        let programs: BTreeSet<_> = facts.named.iter().filter_map(|path| path.canonicalize().ok()).collect();
+        let place = blake3::hash(format!("{:?}", (file.parent(), keys_of(&file), programs)).as_bytes());
+        Some(Identity { place: place.to_string(), conditions: bounded(facts.conditions.into_iter()) })
+    }
+}
+
 /// A digest of a library as this program has it. Its size and time stand for the program, which takes long to read.
 pub(crate) fn digest_of_build(system: &SystemEntry, bugs: &[String]) -> String {
     let program = std::env::current_exe().and_then(std::fs::metadata).ok().map(|it| (it.len(), it.modified().ok()));

@@ -14,14 +14,14 @@ use crate::process::register::{RAX, RDI, RDX, RIP, RSI, RSP};
 const RED_ZONE: u64 = 128;
 /// The places of the parts of a `ucontext_t`, in words.
 const STACK: usize = 2;
-const REGISTERS: std::ops::Range<usize> = 5..28;
+pub(super) const REGISTERS: std::ops::Range<usize> = 5..28;
 const EXTENDED: usize = 28;
 const MASK: usize = 37;
 const CONTEXT_WORDS: usize = 38;
 const SS_AUTODISARM: i32 = 1 << 31;
 
 impl Stack {
-    fn has(self, pointer: Address) -> bool {
+    pub(super) fn has(self, pointer: Address) -> bool {
         pointer > self.start && pointer - self.start <= self.bytes
     }
 
@@ -123,6 +123,7 @@ impl Machine {
         if (switches || stack.has(pointer)) && !stack.has(frame) {
             return Err(Errno::FAULT);
         }
+        self.note_handler(info, frame + 8, context.registers[RIP]);
         self.memory().write_words(frame, &words)?;
         self.memory().write(extended, &context.extended)?;
 
@@ -148,6 +149,7 @@ impl Machine {
     fn leave_handler(&mut self) -> Result<(), Errno> {
         let slot = self.thread().slot;
         let mut context = self.memory().context(slot)?;
+        self.thread().signals.fault.take_if(|fault| fault.context == context.registers[RSP]);
         let saved: [u64; CONTEXT_WORDS] = self.memory().words(context.registers[RSP])?;
         context.registers[..REGISTERS.len()].copy_from_slice(&saved[REGISTERS]);
         if saved[EXTENDED] != 0 {

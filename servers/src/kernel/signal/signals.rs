@@ -157,12 +157,13 @@ pub(in crate::kernel) struct ThreadSignals {
     /// The mask that comes back after a call such as `ppoll`.
     pub saved_mask: Option<Set>,
     pub stack: Stack,
+    pub fault: Option<super::fatal::Handled>,
 }
 
 impl ThreadSignals {
     pub fn inherit(creator: &ThreadSignals, has_own_stack: bool) -> ThreadSignals {
         let stack = if has_own_stack { Stack::default() } else { creator.stack };
-        ThreadSignals { mask: creator.mask, saved_mask: None, stack }
+        ThreadSignals { mask: creator.mask, saved_mask: None, stack, fault: None }
     }
 }
 

@@ -5,7 +5,7 @@ use std::fmt;
 
 use super::exec::Execution;
 use crate::kernel::signal::signals::{Info, signal_name};
-use crate::kernel::{DATA, Effect, Id, Kind, Machine, Stop, Task, Thread};
+use crate::kernel::{Crash, DATA, Effect, Id, Kind, Machine, Stop, Task, Thread};
 use crate::process::{Launch, Process};
 
 /// The memory of a machine is measured after so many turns, and whenever a process computes for long.
@@ -37,6 +37,7 @@ pub(in crate::kernel) struct Command {
     /// The unfinished lines of its standard output and standard error.
     pub lines: [Vec<u8>; 2],
     ending: Option<Ending>,
+    pub crash: Option<Crash>,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -72,7 +73,7 @@ impl Machine {
         let task = Task { descriptors, directory: DATA.into(), umask: 0o22, command: id, ..Task::leader(id) };
         self.tasks.insert(id, task);
         self.threads.insert(id, Thread::new(id));
-        self.commands.insert(id, Command { input, lines: Default::default(), ending: None });
+        self.commands.insert(id, Command { input, lines: Default::default(), ending: None, crash: None });
         self.current = id;
         id
     }

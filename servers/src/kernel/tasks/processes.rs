@@ -198,6 +198,7 @@ impl Machine {
 
     pub(in crate::kernel) fn end_process(&mut self, process: Id, ending: Ending) {
         let family = self.tasks[&process].family;
+        self.note_crash(process, ending);
         self.remove_process(process);
         self.report_ending(process, ending);
         let (code, status) = match ending {

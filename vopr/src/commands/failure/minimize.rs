@@ -13,7 +13,7 @@ use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Printed, write_output};
 use crate::commands::failure::guard;
 use crate::commands::search::run::{jobs_default, parse_jobs};
-use engine::__private::{Clock, MachineNames};
+use engine::__private::{Clock, MachineNames, minimized_file, without_needless_faults};
 use engine::analysis::minimize::{Minimizer, Shrunk, Strategy};
 use engine::base::error::Error;
 use engine::base::terminal;
@@ -81,7 +81,7 @@ fn run_here(
                 progress.set(runs, || format!("{actions} of {total} actions left, {} runs", grouped(runs)));
             },
         };
-        minimizer.minimize_under(&kmb.case, limits)?
+        minimizer.minimize_under(&without_needless_faults(kmb, limits)?, limits)?
     };
     let minimized = minimized.map_err(|ended| match ended {
         Ended::Died(how) => guard::did_not_end(&arguments.file, &how, limits),
@@ -91,8 +91,8 @@ fn run_here(
         )),
     })?;
     let system = SystemEntry::find(&kmb.case.system)?;
-    let small = minimized.judged.kmb(minimized.case.clone(), system.version, kmb.origin.clone());
-    let bytes = small.encode().map_err(|error| Error::Internal(error.to_string()))?;
+    let mut small = minimized.judged.kmb(minimized.case.clone(), system.version, kmb.origin.clone());
+    let bytes = minimized_file(&mut small, kmb, minimized.minimal, limits)?;
     write_output(&path, &bytes)?;
     let elapsed = started.elapsed();
     let is_out_of_time = arguments.time.is_some_and(|time| elapsed >= time);

@@ -21,8 +21,12 @@ use crate::analysis::explain::Step;
 use crate::analysis::explain::causality::{Cone, Past};
 use crate::analysis::explain::focus::Focus;
 use crate::analysis::explain::phrase;
-use crate::base::format;
+use crate::base::{format, system_file};
+use crate::cases::needs::Needs;
 use crate::systems::{Narrator, Wording};
+
+/// The weight of a fact that no explanation leaves out. Without the crash of a server, its next start would be a riddle.
+pub(super) const ALWAYS_TOLD: u32 = u32::MAX;
 
 /// What precedes an observation that only one system has.
 const REPORTS: &str = " this: ";
@@ -324,6 +328,7 @@ impl<'a> Facts<'a> {
                 let what = site.map(|site| format!("{what}, {}", format::at_site(site, clock))).unwrap_or(what);
                 // Among many faults, one that was aimed at a site is more likely the cause.
                 let weight = if self.begun_in_all() > 8 { if site.is_some() { 73 } else { 72 } } else { 88 };
+                let weight = if self.stops_a_server(&what_of(begun)) { ALWAYS_TOLD } else { weight };
                 let (number, of) = (begun.action + 1, self.case.actions.len());
                 self.add_sentence(seen, weight, format!("fault, action {number} of {of}: {what}"));
             }
@@ -354,6 +359,11 @@ impl<'a> Facts<'a> {
             }
             _ => {}
         }
+    }
+
+    fn stops_a_server(&self, what: &ActionKind) -> bool {
+        let stops = [Needs::POWER, Needs::RESTART, Needs::SHUTDOWN].contains(&Needs::of(what));
+        self.case.system == system_file::SYSTEM && (stops || matches!(what, ActionKind::Wipe { .. }))
     }
 
     fn begun_in_all(&self) -> usize {

@@ -9,7 +9,7 @@ use sim::{Case, Verdict};
 use super::report::Report;
 use super::{Arguments, attach};
 use crate::arguments::{Common, Printed};
-use engine::__private::{Recheck, Recorded};
+use engine::__private::{Recheck, Recorded, cause_of_replay};
 use engine::base::error::Error;
 use engine::base::{debugger, exit, files, printed, terminal};
 use engine::search::past_known;
@@ -98,7 +98,8 @@ fn to_store(arguments: &Arguments, kmb: &KmbFile, replay: &Replay, code: u8) -> 
         Replayed::Compared(Comparison::New) | Replayed::CutOff => !arguments.rewrites() && code != exit::CLEAN,
         _ => false,
     };
-    is_stored.then(|| KmbFile::new(replay.case.clone(), &kmb.system_version, kmb.origin.clone(), Some(&replay.outcome)))
+    let file = KmbFile::new(replay.case.clone(), &kmb.system_version, kmb.origin.clone(), Some(&replay.outcome));
+    is_stored.then(|| KmbFile { step: cause_of_replay(replay).and_then(|cause| cause.step.clone()), ..file })
 }
 
 /// A file that is `marked` as fixed keeps these notes, since it still describes the run that failed.

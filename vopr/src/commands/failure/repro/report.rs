@@ -4,10 +4,10 @@ use std::fmt::Write;
 use std::path::Path;
 
 use serde_json::{Value, json};
-use sim::{Outcome, Step, Verdict, Violation};
+use sim::{Outcome, Verdict, Violation};
 
 use crate::arguments::{Common, Format, Printed};
-use engine::__private::{Clock, MachineNames};
+use engine::__private::{Clock, MachineNames, cause_of_replay};
 use engine::base::error::Error;
 use engine::base::format;
 use engine::base::terminal::{self, BAD, DOUBTFUL, GOOD, count, styled};
@@ -77,13 +77,13 @@ impl Printed for Report<'_> {
     fn json(&self) -> Value {
         let Report { kmb, replay, .. } = *self;
         let outcome = &replay.outcome;
-        let cause = self.violation().and_then(|_| Cause::of(outcome));
+        let cause = self.violation().and(cause_of_replay(replay));
         json!({
             "version": terminal::JSON_VERSION, "command": "repro", "name": kmb.name(), "result": self.result(),
             "file": self.file.map(Path::to_string_lossy), "digest": format!("{:016x}", outcome.digest),
             "same_digest": kmb.digest == Some(outcome.digest),
             "violation": self.violation().map(engine::cases::violation::Violation::from), "events": outcome.events,
-            "cause": cause.as_ref().map(Cause::id), "step": cause.as_ref().map(|cause| &cause.step), "known": self.known,
+            "cause": cause.map(Cause::id), "step": cause.map(|cause| &cause.step), "known": self.known,
             "other_seeds": replay.other_seeds, "other_seed": self.other_seed().map(|seed| seed.to_string()),
             "ignored": outcome.ignored, "committed": outcome.committed, "virtual_nanoseconds": outcome.time,
             "expected": kmb.expected, "went_past": replay.passed, "former_bugs": replay.former_bugs,
@@ -138,7 +138,7 @@ impl Report<'_> {
         let Report { kmb, replay, .. } = *self;
         let wording = self.engine.system().wording();
         if let Some(violation) = self.violation() {
-            explain(violation, replay.outcome.step, self.engine, text);
+            explain(violation, cause_of_replay(replay).and_then(|cause| cause.step.as_deref()), self.engine, text);
             if let Some(entry) = self.known {
                 let _ = writeln!(text, "a known cause, so no failure: {}", format::printable(&entry.reason));
             }
@@ -252,7 +252,7 @@ fn describe(kmb: &KmbFile, outcome: &Outcome, clock: Clock, text: &mut String) {
     }
 }
 
-fn explain(violation: &Violation, step: Option<Step>, engine: &Engine, text: &mut String) {
+fn explain(violation: &Violation, step: Option<&str>, engine: &Engine, text: &mut String) {
     let wording = engine.system().wording();
     let violation = wording.violation(&violation.into());
     let _ = writeln!(

@@ -29,9 +29,10 @@ use report::{Report, Saved, Verdict};
 Examples:
   vopr regress --before ./vopr-of-main
   vopr regress --before ./vopr-of-main --iterations 100 --runs 10000    a longer look
-  vopr regress --before ./vopr-of-main --failures failures              did a change cause these failures?")]
+  vopr regress --before ./vopr-of-main --failures failures              did a change cause these failures?
+  vopr regress --before old.toml --system new.toml                      two versions of a server")]
 pub(crate) struct Arguments {
-    /// This program as it was built before the change
+    /// This program as it was built before the change; for servers, a cluster file that starts their earlier version
     #[arg(long, value_name = "PROGRAM")]
     before: PathBuf,
     /// Switch on a planted bug in the earlier build; --bug applies to this build (repeatable)
@@ -73,6 +74,10 @@ pub(crate) struct Arguments {
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let (system, bugs) = arguments.system.resolve()?;
+    // The seeds are those of the reference protocol. Real processes would take minutes to run them.
+    if system.is_described() {
+        seed_corpus::leave_out_built_in();
+    }
     let mut scenarios = arguments.scenarios.resolve(system)?;
     scenarios.retain(|scenario| system.not_applicable(scenario).is_none());
     let failures = failures(system, &arguments.failures)?;

@@ -137,7 +137,11 @@ impl Report<'_> {
         let _ = writeln!(text, "\n    {}", format::replay(&saved.file));
         if let Some(file) = &saved.file_before {
             let (program, file) = (format::path_argument(self.regress.before), format::path_argument(file));
-            let _ = writeln!(text, "    in the earlier build: {program} repro {file}");
+            let _ = if engine::base::system_file::is_one(self.regress.before) {
+                writeln!(text, "    in the earlier version: vopr repro {file} --system {program}")
+            } else {
+                writeln!(text, "    in the earlier build: {program} repro {file}")
+            };
         }
     }
 }

@@ -1,0 +1,65 @@
+//! The faults that the failure in a file [needs](crate::execute::needed), found by runs in another process.
+
+use sim::Case;
+use sim::observers::outcomes::ActionOutcome;
+
+use crate::base::error::Error;
+use crate::cases::cause::Cause;
+use crate::execute::needed;
+use crate::execute::replay::is_fault;
+use crate::execute::replay::recheck::Recorded;
+use crate::process::judge::{Ended, Judge};
+use crate::process::subprocess::Limits;
+use crate::stored::kmb::KmbFile;
+use crate::systems::{Engine, SystemEntry};
+
+/// The whole cause of a file, whose case has just ended at `cause` with this digest.
+pub fn cause_of_file(judge: &mut Judge, file: &KmbFile, cause: Cause, digest: u64) -> Result<Cause, Error> {
+    let system = SystemEntry::find(&file.case.system)?;
+    if !needed::applies(system, &cause) {
+        return Ok(cause);
+    }
+    let (wanted, mut failed) = (Ended::Violated(cause.clone()), None);
+    let fails =
+        |case: &Case| judge.run(case).map_err(|error| failed = Some(error)).is_ok_and(|run| run.ended == wanted);
+    let stored = file.needs().filter(|_| file.digest == Some(digest));
+    let needs = stored.unwrap_or_else(|| needed::find(system, &file.case, &[], fails));
+    failed.map_or(Ok(cause.needing(needs)), Err)
+}
+
+/// The case of a file with only the faults that its failure needs. The others may lead to another bug with the same symptom.
+pub fn without_needless_faults(file: &KmbFile, limits: Limits) -> Result<Case, Error> {
+    let reduced = file.needs().map(|needs| needed::reduced(&file.case, needs)).filter(|case| *case != file.case);
+    if let Some((case, cause)) = reduced.zip(file.cause())
+        && Judge::of_this_program(limits)?.run(&case)?.ended == Ended::Violated(cause.without_needs())
+    {
+        return Ok(case);
+    }
+    Ok(file.case.clone())
+}
+
+/// Completes the cause of a minimized file, and returns its bytes. `is_minimal` says that it can spare no action.
+pub fn minimized_file(
+    small: &mut KmbFile,
+    before: &KmbFile,
+    is_minimal: bool,
+    limits: Limits,
+) -> Result<Vec<u8>, Error> {
+    let system = SystemEntry::find(&small.case.system)?;
+    if let Some((needs, cause)) = before.needs().zip(small.cause()) {
+        let is_kept = before.cause() == Some(cause.needing(needs)) && needed::kinds_in(system, &small.case).has(needs);
+        small.step = if is_kept {
+            before.step.clone()
+        } else {
+            cause_of_file(&mut Judge::of_this_program(limits)?, small, cause, 0)?.step
+        };
+    }
+    let has_each_come = || {
+        let mut engine = Engine::without_coverage(system);
+        engine.run(&small.case, false);
+        let mut fates = small.case.actions.iter().zip(engine.outcomes().actions());
+        fates.all(|(action, fate)| !is_fault(action) || matches!(fate, ActionOutcome::Done { .. }))
+    };
+    let needs_each_fault = small.expected.is_some() && (is_minimal || system.is_described()) && has_each_come();
+    Recorded::of_new(small, needs_each_fault).encode(small).map_err(|error| Error::Internal(error.to_string()))
+}
