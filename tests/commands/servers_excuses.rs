@@ -15,6 +15,8 @@ type Action = (&'static str, &'static str);
 const RUN: &str = "run --system cluster.toml --scenario-file mine.toml --seed 1 --jobs 1 -n 1";
 const FULL: Action = ("Site = { name = 'before the write to `data`', count = 2 }", "NoSpace = { target = 'Subject' }");
 const POWER: Action = ("At = '450ms'", "Crash = { target = { Replica = 0 }, down = '10ms' }");
+/// A single power failure may happen to keep all writes.
+const LATER: [Action; 2] = [("At = '700ms'", POWER.1), ("At = '950ms'", POWER.1)];
 const PAUSE: Action = ("At = '20ms'", "Pause = { target = { Replica = 0 }, duration = '5ms' }");
 
 fn project(actions: &[Action]) -> TempDir {
@@ -89,13 +91,13 @@ fn a_known_crash_hides_no_other_function_unless_an_earlier_release_has_listed_it
     stdout(&mut with(&here, "close", &gate), 1);
     list(&here, "no_panic: a node ended with SIGSEGV");
     stdout(&mut with(&here, "close", &gate), 0);
-    list(&here, "diagnosis: a fatal signal has arrived");
+    list(&here, "diagnosis: ERROR: a fatal signal has arrived");
     stdout(&mut with(&here, "close handler", &gate), 0);
 }
 
 #[test]
 fn a_known_cause_excuses_no_failure_that_needs_less_or_other_faults() {
-    let (here, gate) = (project(&[PAUSE, FULL, POWER]), format!("{RUN} --known known.toml"));
+    let (here, gate) = (project(&[PAUSE, FULL, POWER, LATER[0], LATER[1]]), format!("{RUN} --known known.toml"));
     let repro = "repro found.kmb --system cluster.toml --known known.toml";
     assert!(find(&here, "no-sync").contains("property: no count is lost, on a power failure"));
     stdout(&mut vopr(here.path(), "known add found.kmb --system cluster.toml --reason x"), 0);
@@ -116,8 +118,9 @@ fn a_known_cause_excuses_no_failure_that_needs_less_or_other_faults() {
 
 #[test]
 fn a_campaign_tells_two_bugs_with_one_symptom_apart() {
-    let here = project(&[]);
-    let fuzz = "fuzz --system cluster.toml --seed 1 --runs 30 --no-minimize";
+    // Each run provokes both.
+    let here = project(&[FULL, POWER, LATER[0], LATER[1]]);
+    let fuzz = "fuzz --system cluster.toml --scenario-file mine.toml --seed 1 --runs 8 --no-minimize";
     let text = stdout(&mut with(&here, "no-sync ignores", fuzz), 1);
     assert!(text.contains("on a power failure in") && text.contains("on a failed disk call in"), "{text}");
     stdout(&mut vopr(here.path(), "known add failures --system cluster.toml --reason x"), 0);
@@ -135,6 +138,17 @@ fn a_fix_needs_each_fault_to_come_again() {
     plan(here.path(), &[("At = '150ms'", "NoSpace = { target = { Replica = 0 } }"), POWER]);
     find(&here, "ignores");
     with(&here, "idle", repro).assert().code(6).stdout(contains("no call has failed"));
+}
+
+#[test]
+fn a_minimized_file_keeps_its_cause_and_needs_each_of_its_faults() {
+    let here = project(&[PAUSE, FULL, POWER]);
+    find(&here, "ignores no-sync");
+    let text = stdout(&mut vopr(here.path(), "minimize found.kmb --system cluster.toml --jobs 1"), 0);
+    assert!(text.contains("no count is lost, on a failed disk call"), "{text}");
+    let repro = "repro found.min.kmb --system cluster.toml --other-seeds 4";
+    stdout(&mut with(&here, "no-sync", repro), 0);
+    with(&here, "renamed", repro).assert().code(6).stdout(contains("never became due"));
 }
 
 #[test]

@@ -94,6 +94,11 @@ impl Needs {
         if self.0 & Needs::RESTARTING.0 == 0 { self } else { self.with(Needs::RESTART) }
     }
 
+    /// Without the kinds that set this bug apart from a mere matter of timing.
+    pub fn avoiding(self, bug: Needs) -> Needs {
+        self.without(Needs(bug.0 & !Needs::TIMING.0))
+    }
+
     pub fn has(self, other: Needs) -> bool {
         self.with(other) == self
     }

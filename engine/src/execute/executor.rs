@@ -76,7 +76,10 @@ impl Run<'_> {
         let case = needed::as_run(&self.case, self.engine);
         let earlier = examined.needs.entry(cause.clone()).or_default();
         let familiar: Vec<_> = self.known.needs_of(&cause).chain(earlier.iter().copied()).collect();
-        let presumed = familiar.iter().copied().find(|needs| needed::kinds_in(system, &case).has(*needs));
+        let kinds = needed::kinds_in(system, &case);
+        let presumed = familiar.iter().copied().find(|needs| kinds.has(*needs));
+        let plain = presumed.filter(|needs| needs.explains(kinds));
+        let is_thorough = plain.is_none_or(|needs| examined.add_plain(cause.needing(needs))) && is_thorough;
         let mut is_cut_short = false;
         let found = needed::find(system, &case, &familiar, |variant| {
             is_cut_short |= !is_thorough && presumed.is_some() || is_over();
@@ -90,7 +93,7 @@ impl Run<'_> {
         let presumed = presumed.filter(|_| is_cut_short);
         self.is_presumed = presumed.is_some();
         let needs = presumed.unwrap_or(found);
-        earlier.insert(needs);
+        examined.needs.entry(cause.clone()).or_default().insert(needs);
         self.result = RunResult::of_cause(cause.needing(needs), self.known);
         self
     }

@@ -53,16 +53,20 @@ pub(crate) fn reduced(case: &Case, kinds: Needs) -> Case {
     case
 }
 
-/// The ways to run a case with only these kinds. A shutdown or a failed call may matter only as a reason for a restart.
-fn variants(case: &Case, kinds: Needs) -> Vec<Case> {
+/// The same with kills for the faults of the kinds `replaced`, which may matter only as a reason for a restart.
+pub(crate) fn with_kills(case: &Case, kinds: Needs, replaced: &[Needs]) -> Case {
     let as_kill = |action: &Action| match (Needs::of(&action.what), action.what.target()) {
-        (kind @ (Needs::SHUTDOWN | Needs::FAILED_CALL), Some(target)) if !kinds.has(kind) => {
+        (kind, Some(target)) if replaced.contains(&kind) && !kinds.has(kind) => {
             Action { what: Named::Restart { target }.into(), ..*action }
         }
         _ => *action,
     };
-    let with_kills = Case { actions: case.actions.iter().map(as_kill).collect(), ..case.clone() };
-    let mut all = vec![reduced(case, kinds), reduced(&with_kills, kinds)];
+    reduced(&Case { actions: case.actions.iter().map(as_kill).collect(), ..case.clone() }, kinds)
+}
+
+/// The ways to run a case with only these kinds.
+fn variants(case: &Case, kinds: Needs) -> Vec<Case> {
+    let mut all = vec![reduced(case, kinds), with_kills(case, kinds, &[Needs::SHUTDOWN, Needs::FAILED_CALL])];
     all.dedup();
     for case in &mut all {
         let has_crash = case.actions.iter().any(|action| Needs::of(&action.what) == Needs::POWER);
@@ -88,8 +92,11 @@ pub(crate) fn find(
         result
     };
     let (mut smallest, mut needs) = (case.clone(), kinds_in(system, case));
-    // Guesses come first, since a right one saves a run for each other kind.
-    let guesses = [Needs::NONE].into_iter().chain(familiar.iter().copied()).map(|guess| (Some(guess), Needs::NONE));
+    // Guesses come first, since a right one saves a run for each other kind. A plan may provoke both a familiar bug and a new
+    // one, so it is tried without the faults of the familiar ones before it is tried with only those.
+    let unfamiliar = familiar.iter().copied().fold(needs, Needs::avoiding);
+    let guesses =
+        [Needs::NONE, unfamiliar].into_iter().chain(familiar.iter().copied()).map(|guess| (Some(guess), Needs::NONE));
     for (guess, left_out) in guesses.chain(Needs::KINDS.map(|(kind, _)| (None, kind))) {
         let fewer = guess.unwrap_or(needs.without(left_out));
         if fewer != needs
@@ -113,11 +120,20 @@ pub(crate) fn find(
 pub(crate) struct Examined {
     /// By the cause that a single run shows.
     pub needs: BTreeMap<Cause, BTreeSet<Needs>>,
+    /// How many failures had no other faults than those of a familiar bug.
+    plain: BTreeMap<Cause, u64>,
     /// The runs that it took to find these.
     pub runs: u64,
 }
 
 impl Examined {
+    /// Counts a failure whose run had only the faults of a familiar bug. Returns whether it is worth examining.
+    pub fn add_plain(&mut self, cause: Cause) -> bool {
+        let count = self.plain.entry(cause).or_default();
+        *count += 1;
+        count.is_power_of_two()
+    }
+
     /// Whether a search can afford to examine a familiar failure, after so many runs of its own.
     pub fn has_room(&self, runs: u64) -> bool {
         self.runs < ALLOWANCE + runs / SHARE

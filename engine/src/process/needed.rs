@@ -5,6 +5,7 @@ use sim::observers::outcomes::ActionOutcome;
 
 use crate::base::error::Error;
 use crate::cases::cause::Cause;
+use crate::cases::needs::Needs;
 use crate::execute::needed;
 use crate::execute::replay::is_fault;
 use crate::execute::replay::recheck::Recorded;
@@ -29,11 +30,14 @@ pub fn cause_of_file(judge: &mut Judge, file: &KmbFile, cause: Cause, digest: u6
 
 /// The case of a file with only the faults that its failure needs. The others may lead to another bug with the same symptom.
 pub fn without_needless_faults(file: &KmbFile, limits: Limits) -> Result<Case, Error> {
-    let reduced = file.needs().map(|needs| needed::reduced(&file.case, needs)).filter(|case| *case != file.case);
-    if let Some((case, cause)) = reduced.zip(file.cause())
-        && Judge::of_this_program(limits)?.run(&case)?.ended == Ended::Violated(cause.without_needs())
-    {
-        return Ok(case);
+    let Some((needs, cause)) = file.needs().zip(file.cause()) else { return Ok(file.case.clone()) };
+    let mut cases = vec![needed::with_kills(&file.case, needs, &[Needs::POWER]), needed::reduced(&file.case, needs)];
+    cases.dedup();
+    let mut judge = Judge::of_this_program(limits)?;
+    for case in cases {
+        if case == file.case || judge.run(&case)?.ended == Ended::Violated(cause.without_needs()) {
+            return Ok(case);
+        }
     }
     Ok(file.case.clone())
 }

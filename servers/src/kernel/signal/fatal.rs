@@ -8,7 +8,7 @@ use std::path::Path;
 use libc::{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV};
 
 use super::handlers::REGISTERS;
-use super::signals::Info;
+use super::signals::{Handled, Info};
 use crate::functions::{Frame, Unwound};
 use crate::kernel::operands::Address;
 use crate::kernel::{Ending, Id, Machine, Thread};
@@ -31,15 +31,6 @@ impl Crash {
     pub fn is_fault(&self) -> bool {
         FAULTS.contains(&self.signal)
     }
-}
-
-/// A fault whose handler has not returned.
-#[derive(Clone, Copy)]
-pub(in crate::kernel) struct Handled {
-    signal: i32,
-    /// The address of the handler's `ucontext_t`.
-    pub context: Address,
-    instruction: Address,
 }
 
 impl Machine {

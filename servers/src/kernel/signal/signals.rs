@@ -144,6 +144,15 @@ impl Actions {
     }
 }
 
+/// A fault whose handler has not returned.
+#[derive(Clone, Copy)]
+pub(in crate::kernel) struct Handled {
+    pub signal: i32,
+    /// The address of the handler's `ucontext_t`.
+    pub context: Address,
+    pub instruction: Address,
+}
+
 /// The alternate stack for handlers. It has no bytes if there is none.
 #[derive(Clone, Copy, Default)]
 pub(in crate::kernel) struct Stack {
@@ -157,7 +166,7 @@ pub(in crate::kernel) struct ThreadSignals {
     /// The mask that comes back after a call such as `ppoll`.
     pub saved_mask: Option<Set>,
     pub stack: Stack,
-    pub fault: Option<super::fatal::Handled>,
+    pub fault: Option<Handled>,
 }
 
 impl ThreadSignals {
