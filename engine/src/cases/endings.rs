@@ -1,6 +1,6 @@
 //! The names that earlier releases gave to the end of a process. They had the letters of its ids, and each item of its lists.
 
-use scenarios::__private::without_ids;
+use scenarios::__private::{CRASH_IN, without_ids};
 use sim::invariants::ignored;
 use sim::invariants::process::no_panic;
 
@@ -30,11 +30,19 @@ fn names_failed_test(former: &str, name: &str, error: &str) -> bool {
     }
 }
 
+/// The rule without the function that has crashed, if that follows a logged error in its diagnosis.
+pub(crate) fn without_function(rule: &str) -> Option<&str> {
+    rule.split_once(CRASH_IN)?.0.strip_suffix("; ")
+}
+
 /// Whether a stored `invariant: rule` is a former name of this rule.
 pub(crate) fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
     if let Some((name, error)) = failed_test(rule) {
         let former = entry.strip_prefix(invariant).and_then(|rest| rest.strip_prefix(": "));
         return former.is_some_and(|former| names_failed_test(former, name, error));
+    }
+    if without_function(rule).is_some_and(|former| ignored::covers(entry, invariant, former)) {
+        return true;
     }
     let Some((_, former)) = entry.split_once(": ").filter(|(of, _)| *of == invariant && is_ending(rule)) else {
         return false;

@@ -133,7 +133,7 @@ pub(super) fn remark(sentence: &str) -> &'static Property {
     let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
     let mut sentence = plain(sentence);
     if known.len() >= REMARKS_MAX && !known.contains_key(&sentence) {
-        sentence = "the driver ended in another way".into();
+        sentence = "a process ended in another way".into();
     }
     known.entry(sentence).or_insert_with_key(|sentence| {
         let message = plain(&format!("{REMARK}{sentence}")).leak();

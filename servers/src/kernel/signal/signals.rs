@@ -143,6 +143,15 @@ impl Actions {
     }
 }
 
+/// A fault whose handler has not returned.
+#[derive(Clone, Copy)]
+pub(in crate::kernel) struct Handled {
+    pub signal: i32,
+    /// The address of the handler's `ucontext_t`.
+    pub context: Address,
+    pub instruction: Address,
+}
+
 /// The alternate stack for handlers. It has no bytes if there is none.
 #[derive(Clone, Copy, Default)]
 pub(in crate::kernel) struct Stack {
@@ -156,12 +165,13 @@ pub(in crate::kernel) struct ThreadSignals {
     /// The mask that comes back after a call such as `ppoll`.
     pub saved_mask: Option<Set>,
     pub stack: Stack,
+    pub fault: Option<Handled>,
 }
 
 impl ThreadSignals {
     pub fn inherit(creator: &ThreadSignals, has_own_stack: bool) -> ThreadSignals {
         let stack = if has_own_stack { Stack::default() } else { creator.stack };
-        ThreadSignals { mask: creator.mask, saved_mask: None, stack }
+        ThreadSignals { mask: creator.mask, saved_mask: None, stack, fault: None }
     }
 }
 

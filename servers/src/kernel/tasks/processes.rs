@@ -213,6 +213,7 @@ impl Machine {
     pub(in crate::kernel) fn end_process(&mut self, process: Id, ending: Ending) {
         let (family, user) = (self.tasks[&process].family, self.tasks[&process].credentials.user.real);
         self.note_step_of_script(process, ending);
+        self.note_crash(process, ending);
         self.remove_process(process);
         self.report_ending(process, ending);
         let (code, status) = match ending {
