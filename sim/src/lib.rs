@@ -75,7 +75,7 @@ pub mod __private {
     pub use crate::plan::named::{Bounds, Named};
     pub use crate::plan::view::View;
     pub use crate::world::at_sites::{awaited, is_in_last_part, stops, visit};
-    pub use crate::world::traffic::{give_up_preempted, label_packet, timing};
+    pub use crate::world::traffic::{give_up_preempted, label_packet, time_to_recover, timing};
 }
 
 mod released;

@@ -38,6 +38,8 @@ mod servers;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_clock;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod servers_disks;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_faults;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_fixed;

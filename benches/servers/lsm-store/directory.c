@@ -1,5 +1,6 @@
 // The names of logs and segments, and the removal of those that are no longer needed.
 #include <dirent.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -23,12 +24,21 @@ long take_number(void) {
     return number;
 }
 
+static struct dirent *next_entry(DIR *directory) {
+    errno = 0;
+    struct dirent *entry = readdir(directory);
+    if (entry == NULL && errno != 0) {
+        fatal("cannot list the files: %m");
+    }
+    return entry;
+}
+
 void list_files(struct buffer *files) {
     DIR *directory = opendir(".");
     if (directory == NULL) {
         fatal("cannot list the files: %m");
     }
-    for (struct dirent *entry = readdir(directory); entry != NULL; entry = readdir(directory)) {
+    for (struct dirent *entry = next_entry(directory); entry != NULL; entry = next_entry(directory)) {
         char *suffix;
         long number = strtol(entry->d_name, &suffix, 10);
         for (long kind = 0; kind < FILE_KINDS; kind++) {

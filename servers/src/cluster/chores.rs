@@ -102,7 +102,7 @@ impl Servers {
         let cluster = self.site.cluster;
         let (command, purpose) = match chore {
             Chore::Restart => return self.start_servers(env),
-            Chore::Thaw | Chore::Attend => return Ok(()),
+            Chore::Thaw | Chore::Attend | Chore::Remount => return Ok(()),
             Chore::EndGrace => {
                 self.end_grace(env);
                 return Ok(());

@@ -79,8 +79,7 @@ pub(super) struct Run {
     pub damage: Damage,
     /// The actions that machines still have to carry out.
     pub orders: Vec<(ReplicaId, Named)>,
-    /// For each machine, the time of its clock until which its disk is full.
-    pub full_until: [Time; REPLICAS_MAX],
+    pub lasting: super::orders::Lasting,
     /// For each machine, how often it has crashed, and whether its next crash leaves the page cache.
     pub crashes: [(u64, bool); REPLICAS_MAX],
     /// For each machine, how often its servers were killed while it kept running.
@@ -188,7 +187,9 @@ impl Site {
             Named::ResetConnection { .. } if !self.cluster.roster.has_connections => {
                 return Err(SkipReason::NotAllowed);
             }
-            _ if is_up || matches!(named, Named::FillDisk { .. }) => run.orders.push((id, named)),
+            _ if is_up || matches!(named, Named::FillDisk { .. } | Named::FailLookups { .. }) => {
+                run.orders.push((id, named))
+            }
             _ => return Err(SkipReason::NoTarget),
         }
         Ok(Some(named.class()))
@@ -267,6 +268,7 @@ impl Deployment for Site {
     fn is_busy(&self) -> bool {
         let (run, keys) = (self.run(), &self.cluster.keys);
         match run.period {
+            Period::Healed if !run.lasting.terminating.is_empty() => true,
             Period::Faults => !keys.has_clients() || run.operator.step().is_some(),
             Period::Healed => run.test.is_some() || run.operator.step().is_some(),
             _ => keys.final_check.is_some() && !run.has_passed_final,
@@ -291,6 +293,9 @@ impl Deployment for Site {
     }
 
     fn circumstances(&self) -> &'static str {
+        if let Some(remark) = self.run().lasting.unlike_ext4 {
+            return remark;
+        }
         match (self.cluster.keys.file_system, self.run().needs_posix) {
             (FileSystem::Ext4, _) => "",
             (_, true) => " (after a power failure that POSIX allows, and that cannot happen on ext4)",

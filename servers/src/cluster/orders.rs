@@ -1,17 +1,32 @@
 //! The named actions that a machine carries out itself: kills, stops by `SIGTERM`, held threads, and the exact faults of calls.
 
-use sim::__private::Named;
+use sim::__private::{Named, time_to_recover};
+use sim::base::ids::REPLICAS_MAX;
 use sim::base::random::below;
-use sim::base::time::MILLISECOND;
+use sim::base::time::{MILLISECOND, SECOND};
 use sim::world::deployment::Period;
-use sim::{Observation, Time};
+use sim::{Observation, ReplicaSet, Time};
 
 use super::inspection;
 use super::replica::{Chore, Servers, World};
-use crate::kernel::Exact;
+use crate::kernel::{Exact, Hit};
 
-/// Servers that have not ended this long after `SIGTERM` are killed. It is in the world's time.
-const GRACE: Time = 500 * MILLISECOND;
+/// Servers that have not ended this long after `SIGTERM` are killed, as in Kubernetes. It is on the machine's clock.
+const GRACE: Time = 30 * SECOND;
+/// The least that they get, in the world's time.
+const GRACE_MIN: Time = 500 * MILLISECOND;
+
+/// What the orders of a run have begun, and a crash of a machine does not forget.
+#[derive(Clone, Default)]
+pub(super) struct Lasting {
+    /// For each machine, the times of its clock until which its disk is full, and until which its lookups fail.
+    full_until: [Time; REPLICAS_MAX],
+    nameless_until: [Time; REPLICAS_MAX],
+    /// The machines whose servers are in their grace period. The run waits for them.
+    pub terminating: ReplicaSet,
+    /// The remark about the first outcome of a fault that ext4 does not have.
+    pub unlike_ext4: Option<&'static str>,
+}
 
 impl Servers {
     pub(super) fn obey(&mut self, env: &mut World<'_>, order: Named) {
@@ -19,11 +34,18 @@ impl Servers {
         let exact = match order {
             Named::Restart { .. } => return self.kill(env),
             Named::Terminate { .. } => return self.terminate(env),
-            Named::FillDisk { duration, .. } => {
+            Named::FillDisk { duration, .. } | Named::FailLookups { duration, .. } => {
                 let until = self.now(env) + duration * speed;
-                let full_until = &mut self.site.run().full_until[self.id.index()];
-                *full_until = until.max(*full_until);
+                let Lasting { full_until, nameless_until, .. } = &mut self.site.run().lasting;
+                let ends = if matches!(order, Named::FillDisk { .. }) { full_until } else { nameless_until };
+                ends[self.id.index()] = until.max(ends[self.id.index()]);
                 return;
+            }
+            Named::ReadOnlyDisk { duration, .. } => {
+                let until = self.now(env) + duration * speed;
+                self.agenda.entry(Chore::Remount).and_modify(|due| *due = until.max(*due)).or_insert(until);
+                self.node.machine.exact_faults().is_read_only = true;
+                return self.print(env, "vopr: the disk turns read-only");
             }
             Named::Preempt { duration, .. } => {
                 let until = self.now(env) + duration * speed;
@@ -35,6 +57,8 @@ impl Servers {
             }
             Named::NoSpace { .. } => Exact::NoSpace,
             Named::IoError { .. } => Exact::IoError,
+            Named::ReadError { .. } => Exact::ReadError,
+            Named::OpenError { .. } => Exact::OpenError,
             Named::ShortWrite { .. } => Exact::ShortWrite,
             Named::ResetConnection { .. } => Exact::Reset,
             Named::HoldThread { duration, .. } => Exact::Hold(duration * speed),
@@ -43,21 +67,43 @@ impl Servers {
         self.node.machine.exact_faults().waiting.push(exact);
     }
 
-    /// Tells the machine whether its disk is full.
-    pub(super) fn fill_disk(&mut self, env: &World<'_>) {
+    /// Tells the machine which faults still last.
+    pub(super) fn apply_lasting_faults(&mut self, env: &mut World<'_>) {
         let (now, run) = (self.now(env), self.site.run());
-        self.node.machine.exact_faults().is_disk_full =
-            run.period == Period::Faults && now < run.full_until[self.id.index()];
+        let (faults, is_healed) = (self.node.machine.exact_faults(), run.period != Period::Faults);
+        faults.is_disk_full = !is_healed && now < run.lasting.full_until[self.id.index()];
+        faults.fails_lookups = !is_healed && now < run.lasting.nameless_until[self.id.index()];
+        drop(run);
+        if faults.is_read_only && (is_healed || !self.agenda.contains_key(&Chore::Remount)) {
+            self.remount(env);
+        }
+    }
+
+    /// ext4 is writable again only after a new mount, so no server has to notice that by itself.
+    fn remount(&mut self, env: &mut World<'_>) {
+        self.agenda.remove(&Chore::Remount);
+        self.print(env, "vopr: the disk is mounted again, and is writable");
+        if self.site.cluster.crashes() && !self.node.servers().is_empty() {
+            self.node.kill_servers();
+            self.report_down(env, true);
+            self.schedule(env, Chore::Restart, 0);
+        }
+        self.node.machine.remount();
     }
 
     /// Reports the calls that exact faults have hit.
     pub(super) fn report_hits(&mut self, env: &mut World<'_>) {
-        for (sentence, has_disk_failed) in std::mem::take(&mut self.node.machine.exact_faults().hits) {
+        for (sentence, hit) in std::mem::take(&mut self.node.machine.exact_faults().hits) {
             self.print(env, &format!("vopr: {sentence}"));
-            if has_disk_failed {
+            if hit != Hit::Harmless {
                 self.has_failed_call = true;
+            }
+            if hit == Hit::Disk {
                 env.observe(Observation::DiskFailed);
             }
+        }
+        if let Some(remark) = self.node.machine.exact_faults().unlike_ext4.take() {
+            self.site.run().lasting.unlike_ext4.get_or_insert(remark);
         }
     }
 
@@ -91,7 +137,27 @@ impl Servers {
         for process in self.node.machine.processes_of(&self.terminating) {
             self.node.machine.signal(process, libc::SIGTERM);
         }
-        self.schedule(env, Chore::EndGrace, GRACE);
+        // A machine that was paused gets the order when the time to recover is already running.
+        let is_late = self.site.run().period != Period::Faults;
+        self.schedule(env, Chore::EndGrace, if is_late { GRACE_MIN } else { self.grace() });
+        self.note_grace(env);
+    }
+
+    /// The grace period in the world's time. The commands of an operator and a test wait only for about `recovery`.
+    fn grace(&self) -> Time {
+        (GRACE.min(self.site.cluster.recovery() / 2) / self.site.run().speed.max(1)).max(GRACE_MIN)
+    }
+
+    /// If the faults end within a grace period, the cluster has that much longer to recover.
+    fn note_grace(&self, env: &mut World<'_>) {
+        let grace = self.grace();
+        let all = &mut self.site.run().lasting.terminating;
+        *time_to_recover(env) -= if all.is_empty() { 0 } else { grace };
+        *all = all.without(ReplicaSet(1 << self.id.0));
+        if !self.terminating.is_empty() {
+            all.insert(self.id);
+        }
+        *time_to_recover(env) += if all.is_empty() { 0 } else { grace };
     }
 
     /// Plans the restart if all processes that got `SIGTERM` have ended.
@@ -99,6 +165,7 @@ impl Servers {
         if !self.terminating.is_empty() && self.node.machine.processes_of(&self.terminating).is_empty() {
             self.end_grace(env);
         }
+        self.note_grace(env);
     }
 
     /// Kills what is left of the processes that got `SIGTERM`.

@@ -58,6 +58,8 @@ pub(super) enum Chore {
     AbortTest,
     /// Kill the servers that have not ended after `SIGTERM`.
     EndGrace,
+    /// Make a read-only disk writable again.
+    Remount,
 }
 
 /// A machine of a cluster of servers. Only the world of a [cluster file](super::describe) can run it.
@@ -343,7 +345,7 @@ impl Servers {
         } else if !self.set_stops(env) {
             return Ok(true);
         }
-        self.fill_disk(env);
+        self.apply_lasting_faults(env);
         let mut events = Vec::new();
         let has_more = self.node.run(&mut events);
         self.report_hits(env);

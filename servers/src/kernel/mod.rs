@@ -40,7 +40,7 @@ use crate::model::network::{Network, Packet};
 use crate::model::timer::Timer;
 use crate::process::{Call, Process, Space};
 use crate::root::{Root, RootFile};
-pub(crate) use faults::exact::Exact;
+pub(crate) use faults::exact::{Exact, Hit};
 use faults::{breakpoints, edges, entries, exact, holding, preemption, sites};
 pub use fs::paths::prepare;
 pub(crate) use fs::paths::{DATA, TEMPORARY};

@@ -41,7 +41,7 @@ macro_rules! with_named_actions {
             6 IoError { target: Target } => DiskError, "fail the next call of {target} on a file with EIO";
             /// The target's next write to a file takes half of its bytes. Within a file, it ends at a page boundary, if it has one.
             7 ShortWrite { target: Target } => DiskFull, "cut the next write of {target} short";
-            /// Each call of the target that creates a file or makes one longer fails with `ENOSPC`.
+            /// Each call of the target that creates a file, appends to one or fills a hole fails with `ENOSPC`.
             8 FillDisk { target: Target, duration: Time } => DiskFull, "fill the disk of {target} for {}", time(duration);
             /// Holds the thread that is at a site, or comes to the next one. The other threads go on.
             9 HoldThread { target: Target, duration: Time }
@@ -66,6 +66,16 @@ macro_rules! with_named_actions {
             17 LargeValues { bytes: u32 } => Burst, "pad values to {bytes} bytes";
             /// So many seconds pass on the machines' clocks. Faults last that much longer, clients are silent, and the plan waits.
             18 Linger { seconds: u32 } => Pause, "let {seconds} s pass, in which the faults go on and no request is sent";
+            /// The target's next read of a file or listing of a folder fails with `EIO`.
+            19 ReadError { target: Target } => DiskError, "fail the next read of {target} with EIO";
+            /// The target's next opening of a file fails with `EMFILE`.
+            20 OpenError { target: Target } => DiskError, "fail the next opening of a file by {target} with EMFILE";
+            /// Each change of a file fails with `EROFS`. In the end, the servers are restarted on a writable disk.
+            21 ReadOnlyDisk { target: Target, duration: Time }
+                => DiskError, "make the disk of {target} read-only for {}", time(duration);
+            /// The target cannot look up the names of other machines, as if the name server were down.
+            22 FailLookups { target: Target, duration: Time }
+                => Cut, "fail the name lookups of {target} for {}", time(duration);
         }
     };
 }
@@ -252,7 +262,7 @@ mod tests {
     fn the_slots_are_fixed() {
         let names: Vec<_> = Named::TABLE.iter().map(|row| row.0).collect();
         expect_test::expect![
-            "Restart HoldThreads Admin Upgrade Terminate NoSpace IoError ShortWrite FillDisk HoldThread DropMessage DelayMessage ResetConnection Preempt Rush Clients Load LargeValues Linger"
+            "Restart HoldThreads Admin Upgrade Terminate NoSpace IoError ShortWrite FillDisk HoldThread DropMessage DelayMessage ResetConnection Preempt Rush Clients Load LargeValues Linger ReadError OpenError ReadOnlyDisk FailLookups"
         ]
         .assert_eq(&names.join(" "));
         assert!(all().map(|named| format!("{named:?}")).zip(&names).all(|(named, name)| named.starts_with(name)));

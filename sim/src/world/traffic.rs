@@ -24,6 +24,11 @@ pub fn timing<'a, S: System>(env: &'a mut Env<'_, S>) -> &'a mut Timing {
     &mut env.core.trace.timing
 }
 
+/// How long the cluster has to recover after the faults. A machine may change that before they end.
+pub fn time_to_recover<'a, S: System>(env: &'a mut Env<'_, S>) -> &'a mut Time {
+    &mut env.core.config.heal_max
+}
+
 /// Says what the machine's next message carries.
 pub fn label_packet<S: System>(env: &mut Env<'_, S>, label: PacketLabel) {
     if env.core.printed.is_some() {
@@ -42,6 +47,8 @@ pub(super) fn events_of(actions: &[Action]) -> u64 {
     let events = |action: &Action| match Named::of(&action.what) {
         Some(Named::Load { count } | Named::Rush { count, .. }) => u64::from(count) * EVENTS_PER_REQUEST,
         Some(Named::Linger { seconds }) => u64::from(seconds) * EVENTS_PER_SECOND,
+        // The run may wait for the whole grace period.
+        Some(Named::Terminate { .. }) => 30 * EVENTS_PER_SECOND,
         _ => 0,
     };
     actions.iter().map(events).sum()

@@ -17,29 +17,47 @@ pub(crate) enum Exact {
     NoSpace,
     IoError,
     ShortWrite,
+    ReadError,
+    OpenError,
     Reset,
     /// The thread is held for this long.
     Hold(Time),
 }
 
 impl Exact {
-    fn fits(self, deed: Deed) -> bool {
+    fn fits(self, &Step { deed, object, .. }: &Step, is_at_site: bool) -> bool {
         match self {
             Exact::NoSpace => matches!(deed, Deed::Write | Deed::Create),
             Exact::IoError => matches!(deed, Deed::Write | Deed::Sync | Deed::Create | Deed::Change),
             Exact::ShortWrite => deed == Deed::Write,
             Exact::Reset => deed == Deed::Stream,
-            Exact::Hold(_) => true,
+            Exact::ReadError => deed == Deed::Read,
+            Exact::OpenError => matches!(object, Object::Opened { .. }),
+            // Stored holds wait for the next site of another kind.
+            Exact::Hold(_) => is_at_site || !matches!(deed, Deed::Read | Deed::Lookup),
         }
     }
+}
+
+/// What has failed when a fault has hit a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Hit {
+    /// Nothing that gives a server the right to exit.
+    Harmless,
+    Disk,
+    Lookup,
 }
 
 #[derive(Clone, Default)]
 pub(crate) struct ExactFaults {
     pub waiting: Vec<Exact>,
     pub is_disk_full: bool,
-    /// A sentence for each call that was hit, with whether the disk has failed it. The world takes them.
-    pub hits: Vec<(String, bool)>,
+    pub is_read_only: bool,
+    pub fails_lookups: bool,
+    /// A sentence for each call that was hit. The world takes them.
+    pub hits: Vec<(String, Hit)>,
+    /// The remark about an outcome that ext4 does not have. The world takes it, too.
+    pub unlike_ext4: Option<&'static str>,
     held: Vec<Id>,
 }
 
@@ -49,20 +67,23 @@ impl Machine {
     }
 
     pub(crate) fn end_exact_faults(&mut self) {
-        for id in std::mem::take(&mut self.exact).held {
+        // A read-only disk needs `remount`.
+        let left = ExactFaults { is_read_only: self.exact.is_read_only, ..ExactFaults::default() };
+        for id in std::mem::replace(&mut self.exact, left).held {
             self.threads.entry(id).and_modify(|thread| thread.held_until = 0);
         }
     }
 
     /// Applies a waiting fault to the call of the current thread. An error takes the place of the call.
     pub(in crate::kernel) fn suffer(&mut self, is_at_site: bool) -> Answer<()> {
-        if self.exact.waiting.is_empty() && !self.exact.is_disk_full {
+        if self.exact.waiting.is_empty() && !self.exact.is_disk_full && !self.exact.is_read_only {
             return Ok(());
         }
         let thread = self.thread();
-        let step = thread.step.clone().filter(|_| matches!(thread.wait, Wait::Turn) && thread.written == 0);
+        let begins = matches!(thread.wait, Wait::Turn) && thread.written == 0;
+        let step = thread.step.clone().filter(|_| begins);
         let fits = |fault: &Exact| match &step {
-            Some(step) => fault.fits(step.deed),
+            Some(step) => fault.fits(step, is_at_site),
             None => is_at_site && matches!(fault, Exact::Hold(_)),
         };
         let fault = self.exact.waiting.iter().position(fits).map(|place| self.exact.waiting.remove(place));
@@ -70,13 +91,16 @@ impl Machine {
             (Some(Exact::Hold(span)), step) => {
                 let site = step.map(|step| format!("before {}", step.words)).or_else(|| self.words_of_entry());
                 let before = site.map(|site| format!(" {site}")).unwrap_or_default();
-                self.exact.hits.push((format!("a thread is held{before}"), false));
+                self.exact.hits.push((format!("a thread is held{before}"), Hit::Harmless));
                 self.exact.held.push(self.current);
                 self.thread().held_until = self.clocks[0] + span;
                 Err(Stop::Wait(self.thread().wait.clone()))
             }
             (Some(fault), Some(step)) => self.hit(fault, &step),
-            (_, Some(Step { deed: Deed::Create, .. })) => self.need_room(),
+            (_, step) if begins && self.exact.is_read_only && self.is_server() => self.refuse_change(step),
+            (_, Some(Step { deed: Deed::Create, object: Object::Opened { .. } | Object::Other, .. })) => {
+                self.need_room()
+            }
             _ => Ok(()),
         }
     }
@@ -84,7 +108,7 @@ impl Machine {
     fn hit(&mut self, fault: Exact, step: &Step) -> Answer<()> {
         match (fault, step.object) {
             (Exact::Reset, Object::Connection(end)) => {
-                self.exact.hits.push((format!("the connection is reset before {}", step.words), false));
+                self.exact.hits.push((format!("the connection is reset before {}", step.words), Hit::Harmless));
                 self.network.with(end, |connection, _| connection.reset(Errno::CONNRESET));
                 Ok(())
             }
@@ -92,10 +116,19 @@ impl Machine {
                 self.thread().is_cut_short = true;
                 Ok(())
             }
-            (Exact::NoSpace, _) => self.fail(&step.words, Errno::NOSPC),
+            (Exact::NoSpace, _) => {
+                if let Object::File(inode) = step.object
+                    && let Some(range) = self.range_of_call(inode)
+                {
+                    self.note_lack_of_room(inode, &range);
+                }
+                self.fail(&step.words, Errno::NOSPC)
+            }
+            (Exact::OpenError, _) => self.fail(&step.words, Errno::MFILE),
             (_, Object::File(inode)) if step.deed == Deed::Sync => {
                 self.take_stores(inode, WHOLE)?;
-                self.files.end_sync(self.files.begin_sync(inode, Scope::All), false);
+                let scope = if self.thread().call.number == libc::SYS_fdatasync { Scope::Data } else { Scope::All };
+                self.files.end_sync(self.files.begin_sync(inode, scope), false);
                 self.fail(&step.words, Errno::IO)
             }
             _ => self.fail(&step.words, Errno::IO),
@@ -106,31 +139,48 @@ impl Machine {
     /// file. Otherwise Linux stops only between two pages, and logs in allocated files rely on that.
     pub(in crate::kernel) fn bytes_taken(&mut self, inode: Inode, flags: i32, range: Range<usize>) -> usize {
         if !self.thread().is_cut_short {
-            return range.len();
+            // Without any room, `need_room` fails the write.
+            return Some(self.room_for(inode, &range)).filter(|room| *room > 0).unwrap_or(range.len());
         }
         let middle = range.start.midpoint(range.end);
         let anywhere = (middle >= self.files.content(inode).len() && flags & libc::O_DIRECT == 0).then_some(middle);
         let mut ends = anywhere.into_iter().chain([middle.next_multiple_of(PAGE), middle - middle % PAGE]);
-        ends.find(|end| range.start < *end && *end < range.end).map_or(range.len(), |end| end - range.start)
+        let Some(end) = ends.find(|end| range.start < *end && *end < range.end) else { return range.len() };
+        self.note_lack_of_room(inode, &range);
+        end - range.start
+    }
+
+    /// For how many bytes of a write the disk has room.
+    pub(in crate::kernel) fn room_for(&mut self, inode: Inode, range: &Range<usize>) -> usize {
+        // Stores to a mapped file may have filled its holes.
+        let is_mapped = self.mirrors.contains_key(&inode) && range.end <= self.files.content(inode).len();
+        let is_full = self.exact.is_disk_full && self.thread().step.is_some();
+        if is_full && !is_mapped { self.files.taken_when_full(inode, range) } else { range.len() }
     }
 
     /// The write of the current thread has taken so many of its bytes.
     pub(in crate::kernel) fn note_taken(&mut self, taken: usize, all: usize) {
         if let Some(step) = self.thread().step.as_ref().filter(|_| taken < all) {
             let sentence = format!("{} takes only {taken} of {all} bytes", step.words);
-            self.exact.hits.push((sentence, true));
+            self.exact.hits.push((sentence, Hit::Disk));
+            self.thread().is_cut_short = true;
         }
     }
 
-    /// The call of the current thread makes a file longer, or creates one.
+    /// The call of the current thread needs a new block, or creates a file.
     pub(in crate::kernel) fn need_room(&mut self) -> Answer<()> {
         let step = self.exact.is_disk_full.then(|| self.thread().step.clone()).flatten();
         step.map_or(Ok(()), |step| self.fail(&step.words, Errno::NOSPC))
     }
 
-    fn fail(&mut self, words: &str, error: Errno) -> Answer<()> {
-        let name = if error == Errno::NOSPC { "ENOSPC" } else { "EIO" };
-        self.exact.hits.push((format!("{words} fails with {name}"), true));
+    pub(super) fn fail(&mut self, words: &str, error: Errno) -> Answer<()> {
+        let name = match error {
+            Errno::NOSPC => "ENOSPC",
+            Errno::ROFS => "EROFS",
+            Errno::MFILE => "EMFILE",
+            _ => "EIO",
+        };
+        self.exact.hits.push((format!("{words} fails with {name}"), Hit::Disk));
         Err(error.into())
     }
 }

@@ -110,7 +110,7 @@ impl Machine {
         self.threads.entry(id).and_modify(|thread| thread.held_until = until);
         self.preemption.held.push(id);
         let place = self.place_of_instruction(trap.address);
-        self.exact.hits.push((format!("thread {id} is preempted in {place}"), false));
+        self.exact.hits.push((format!("thread {id} is preempted in {place}"), super::exact::Hit::Harmless));
         Ok(Some(Event::Preempted))
     }
 

@@ -3,7 +3,9 @@
 //!
 //! Naming a site changes nothing in a run.
 
+use std::collections::BTreeSet;
 use std::net::SocketAddrV4;
+use std::ops::Range;
 
 use sim::__private::{Deed, Label, Site};
 use syscalls::Sysno as S;
@@ -11,7 +13,7 @@ use syscalls::Sysno as S;
 use super::site_names::{self, kind_of_file};
 use crate::kernel::fs::paths::Place;
 use crate::kernel::io::transfer::Transfer;
-use crate::kernel::operands::{Fd, Operands, PathAt};
+use crate::kernel::operands::{Buffer, Fd, Operands, PathAt};
 use crate::kernel::{Id, Kind, Machine};
 use crate::model::files::Inode;
 use crate::model::network::{EPHEMERAL, End};
@@ -45,6 +47,10 @@ pub(in crate::kernel) struct Line {
 pub(in crate::kernel) enum Object {
     File(Inode),
     Connection(End),
+    /// A file that the call opens.
+    Opened {
+        writes: bool,
+    },
     Other,
 }
 
@@ -58,6 +64,8 @@ pub(crate) struct Sites {
     pub stops: Vec<(Label, u8)>,
     /// The visits that the world has not taken yet.
     pub visits: Vec<Site>,
+    /// The commands that look names up as the C library does.
+    pub(super) resolvers: BTreeSet<Id>,
     /// The thread that has stopped at a site. It is the first to go on.
     pub(in crate::kernel) stopped: Option<Id>,
 }
@@ -98,8 +106,9 @@ impl Machine {
 
     /// The call of the current thread has this result. Returns whether the machine stops before the thread learns of it.
     pub(in crate::kernel) fn stops_after_call(&mut self, result: i64) -> bool {
-        let step = self.thread().step.take().filter(|step| result >= 0 && step.deed != Deed::Open);
-        step.is_some_and(|step| self.visit(step.deed, false, &step.words))
+        let Some(step) = self.thread().step.take().filter(|_| result >= 0) else { return false };
+        self.note_success(step.deed);
+        !matches!(step.deed, Deed::Open | Deed::Read | Deed::Lookup) && self.visit(step.deed, false, &step.words)
     }
 
     /// The current thread has printed a line.
@@ -149,6 +158,8 @@ impl Machine {
                 self.output(fd, &self.vector(array).ok()?)
             }
             S::sendmsg | S::sendmmsg | S::sendfile => self.output(fd, &Transfer::default()),
+            S::read | S::pread64 | S::readv | S::preadv | S::preadv2 => self.reading(fd),
+            S::getdents64 => self.on_open_file(fd, Deed::Read, "the listing of"),
             S::fsync | S::fdatasync => self.on_open_file(fd, Deed::Sync, "the sync of"),
             S::fallocate => self.on_open_file(fd, Deed::Create, "the allocation of"),
             S::ftruncate => self.on_open_file(fd, Deed::Change, "the truncation of"),
@@ -156,8 +167,8 @@ impl Machine {
             S::openat => self.opening(it.get().ok()?, it.get().ok()?),
             S::openat2 => self.opening(it.get().ok()?, self.memory().integer(it.get().ok()?).ok()? as i32),
             S::creat => self.opening(it.path().ok()?, libc::O_CREAT | libc::O_TRUNC),
-            S::mkdir => self.opening(it.path().ok()?, libc::O_CREAT).filter(|step| step.deed == Deed::Create),
-            S::mkdirat => self.opening(it.get().ok()?, libc::O_CREAT).filter(|step| step.deed == Deed::Create),
+            S::mkdir => self.new_folder(it.path().ok()?),
+            S::mkdirat => self.new_folder(it.get().ok()?),
             S::unlink | S::rmdir => self.on_existing(it.path().ok()?, "the removal of"),
             S::unlinkat => self.on_existing(it.get().ok()?, "the removal of"),
             S::rename => self.on_existing(it.path().ok()?, "the rename of"),
@@ -166,23 +177,59 @@ impl Machine {
         }
     }
 
-    fn on_open_file(&mut self, fd: Fd, deed: Deed, words: &str) -> Option<Step> {
+    /// The bytes of its file that the current thread reads, writes or allocates.
+    pub(super) fn range_of_call(&mut self, inode: Inode) -> Option<Range<usize>> {
+        let (call, end) = (self.thread().call, self.files.content(inode).len());
+        let (name, [fd, address, count, offset, ..]) = (S::new(call.number as usize)?, call.arguments);
+        let length = match name {
+            S::fallocate => return Some(count as usize..count.checked_add(offset)? as usize),
+            S::read | S::write | S::pread64 | S::pwrite64 => count as usize,
+            S::readv | S::writev | S::preadv | S::pwritev | S::preadv2 | S::pwritev2 => {
+                self.vector(Buffer { address, length: count as usize }).ok()?.length()
+            }
+            _ => return None,
+        };
+        let open = self.open_of(fd as Fd).ok()?;
+        let start = match name {
+            S::write | S::writev | S::pwrite64 | S::pwritev | S::pwritev2 if open.flags & libc::O_APPEND != 0 => end,
+            S::pread64 | S::pwrite64 | S::preadv | S::pwritev => offset as usize,
+            S::preadv2 | S::pwritev2 if offset != u64::MAX => offset as usize,
+            _ => open.position as usize,
+        };
+        Some(start..start.checked_add(length)?)
+    }
+
+    /// A read at the end of a file does not ask the disk.
+    fn reading(&mut self, fd: Fd) -> Option<Step> {
+        let Kind::File(inode) = self.open_of(fd).ok()?.kind else { return None };
+        self.range_of_call(inode).filter(|range| range.start < range.end.min(self.files.content(inode).len()))?;
+        self.on_open_file(fd, Deed::Read, "the read of")
+    }
+
+    pub(super) fn on_open_file(&mut self, fd: Fd, deed: Deed, words: &str) -> Option<Step> {
         let (Kind::File(inode) | Kind::Directory { inode: Some(inode), .. }) = self.open_of(fd).ok()?.kind else {
             return None;
         };
+        Some(Step { deed, words: format!("{words} {}", self.kind_of_inode(inode)?), object: Object::File(inode) })
+    }
+
+    pub(super) fn kind_of_inode(&self, inode: Inode) -> Option<String> {
         if self.files.attributes(inode).is_in_memory {
             return None;
         }
-        let file = self.files.path_of(inode).map_or(Some("a removed file".into()), |path| kind_of_file(&path))?;
-        Some(Step { deed, words: format!("{words} {file}"), object: Object::File(inode) })
+        self.files.path_of(inode).map_or(Some("a removed file".into()), |path| kind_of_file(&path))
     }
 
     /// The kind of the file at a path of the disk, and whether the file exists.
-    fn file_at(&mut self, at: PathAt, changes: bool) -> Option<(String, bool)> {
+    pub(super) fn file_at(&mut self, at: PathAt, changes: bool) -> Option<(String, bool)> {
         let path = self.absolute(at.directory, at.address).ok()?;
+        self.file_of(&path, changes)
+    }
+
+    fn file_of(&self, path: &[u8], changes: bool) -> Option<(String, bool)> {
         // Programs open many files of the host, and each lookup there takes real system calls.
         let place =
-            (changes || self.files.in_root(&names_of(&path)).is_none()).then(|| self.locate(&path, false))?.ok()?;
+            (changes || self.files.in_root(&names_of(path)).is_none()).then(|| self.locate(path, false))?.ok()?;
         let exists = match &place {
             Place::Disk(names) => self.files.find(names).is_ok(),
             Place::Host { origin, .. } => self.root.metadata(origin).is_ok(),
@@ -196,14 +243,23 @@ impl Machine {
         Some(Step { deed: Deed::Change, words: format!("{words} {file}"), object: Object::Other })
     }
 
+    fn new_folder(&mut self, at: PathAt) -> Option<Step> {
+        let step = self.opening(at, libc::O_CREAT).filter(|step| step.deed == Deed::Create)?;
+        Some(Step { object: Object::Other, ..step })
+    }
+
     fn opening(&mut self, at: PathAt, flags: i32) -> Option<Step> {
-        let (deed, words) = match self.file_at(at, flags & (libc::O_CREAT | libc::O_TRUNC) != 0)? {
+        let path = self.absolute(at.directory, at.address).ok()?;
+        if self.is_lookup(&path, flags) {
+            return Some(Step { deed: Deed::Lookup, words: "the lookup of a name".into(), object: Object::Other });
+        }
+        let (deed, words) = match self.file_of(&path, flags & (libc::O_CREAT | libc::O_TRUNC) != 0)? {
             (file, false) if flags & libc::O_CREAT != 0 => (Deed::Create, format!("the creation of {file}")),
             (file, true) if flags & libc::O_TRUNC != 0 => (Deed::Change, format!("the truncation of {file}")),
             (file, true) => (Deed::Open, format!("the opening of {file}")),
             _ => return None,
         };
-        Some(Step { deed, words, object: Object::Other })
+        Some(Step { deed, words, object: Object::Opened { writes: flags & libc::O_ACCMODE != libc::O_RDONLY } })
     }
 
     fn output(&mut self, fd: Fd, transfer: &Transfer) -> Option<Step> {

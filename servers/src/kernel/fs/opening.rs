@@ -86,7 +86,7 @@ impl Machine {
             Place::Special(kind) if flags.has(O_DIRECTORY) && !matches!(kind, Kind::Directory { .. }) => {
                 return Err(Errno::NOTDIR.into());
             }
-            Place::Special(kind) => kind,
+            Place::Special(kind) => self.as_resolved(&path, flags.0, kind),
             Place::Link(_) => return Err(Errno::LOOP.into()),
             Place::Descriptor(fd) => match self.open_of(fd)?.kind {
                 Kind::File(inode) => self.open_inode(inode, path, flags)?,

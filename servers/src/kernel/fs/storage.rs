@@ -70,9 +70,10 @@ impl Machine {
         transfer: &Transfer,
     ) -> Answer<()> {
         self.check_direct(inode, flags, start, transfer)?;
+        self.need_writable(inode)?;
         if start >= LENGTH_MAX {
             return Err(Errno::FBIG.into());
-        } else if start + bytes.len() > self.files.content(inode).len() {
+        } else if self.room_for(inode, &(start..start + bytes.len())) < bytes.len() {
             self.need_room()?;
         }
         self.before_change()?;
@@ -148,12 +149,20 @@ impl Machine {
             Kind::Pipe { .. } | Kind::Output(_) => return Err(Errno::SPIPE.into()),
             _ => return Err(Errno::NODEV.into()),
         };
-        match mode {
-            0 => self.resize(inode, self.files.content(inode).len().max(start.saturating_add(length))),
-            libc::FALLOC_FL_KEEP_SIZE => Ok(0),
+        let range = start..start.saturating_add(length);
+        if mode & !libc::FALLOC_FL_KEEP_SIZE != 0 {
             // As on a file system without holes.
-            _ => Err(Errno::OPNOTSUPP.into()),
+            return Err(Errno::OPNOTSUPP.into());
+        } else if range.end > LENGTH_MAX {
+            return Err(Errno::FBIG.into());
+        } else if self.exact.is_disk_full && self.files.room(inode, &range) < length {
+            self.need_room()?;
         }
+        if mode == 0 {
+            self.resize(inode, self.files.content(inode).len().max(range.end))?;
+        }
+        self.files.allocate(inode, range);
+        Ok(0)
     }
 
     pub(in crate::kernel) fn seek(&mut self, fd: Fd, offset: i64, whence: i32) -> Answer {
@@ -189,6 +198,7 @@ impl Machine {
 
     /// Asks the world's disk for a sync.
     pub(in crate::kernel) fn begin_sync(&mut self, inode: Inode, scope: Scope) -> Answer<Sync> {
+        self.need_writable(inode)?;
         self.take_stores(inode, WHOLE)?;
         let sync = self.files.begin_sync(inode, scope);
         self.effects.push(Effect::Sync(sync));

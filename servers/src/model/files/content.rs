@@ -54,6 +54,10 @@ impl Content {
         range.end <= self.length && self.pages.range(numbers(range)).count() == numbers(range).len()
     }
 
+    pub(super) fn has_page_at(&self, position: usize) -> bool {
+        self.pages.contains_key(&(position / PAGE))
+    }
+
     /// At most so many bytes from a position on.
     pub fn read(&self, start: usize, most: usize) -> Vec<u8> {
         let range = start..start + most.min(self.length.saturating_sub(start));

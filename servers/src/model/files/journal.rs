@@ -7,7 +7,8 @@
 //!
 //! POSIX promises less: the sync of a file covers its content, and only the sync of a directory covers the names in it.
 //!
-//! A sync that fails drops the writes that it covers. The cache goes on showing them, as in Linux.
+//! A sync that fails drops the writes that it covers. The cache goes on showing them, as in Linux. The length
+//! that they have given the file can still become durable, and they then read as zeros.
 
 use std::collections::BTreeSet;
 
@@ -15,10 +16,12 @@ use serde::Deserialize;
 use sim::Time;
 use sim::base::time::SECOND;
 
-use super::{Change, Files, Inode, Name, Names};
+use super::{Change, Files, Inode, Name, Names, Node, PAGE};
 
 /// Linux writes a page back when it has been dirty for 30 s. It looks every 5 s, and ext4 commits its journal as often.
 pub(crate) const WRITEBACK: Time = 40 * SECOND;
+/// The timer of ext4 may have committed a change of this age. It could do so at once, but hardly ever between a write and its sync.
+const COMMIT_MIN: Time = SECOND;
 
 /// What the sync of a file covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -106,6 +109,29 @@ impl Operation {
     }
 }
 
+impl Node {
+    /// Whether the changes up to this number have left a page to write.
+    fn has_dirty_page(&self, last: u64) -> bool {
+        let (mut first_dirty, mut length) = (usize::MAX, self.durable.len());
+        for (_, change) in self.pending.iter().take_while(|(number, _)| *number <= last) {
+            match change {
+                Change::Write(start, bytes) => {
+                    (first_dirty, length) = (first_dirty.min(start / PAGE * PAGE), length.max(start + bytes.len()));
+                }
+                Change::Resize(new) => {
+                    // ext4 clears the page behind the shorter end.
+                    let end = length.min(*new);
+                    if !end.is_multiple_of(PAGE) && self.durable.has_page_at(end) {
+                        first_dirty = first_dirty.min(end / PAGE * PAGE);
+                    }
+                    (first_dirty, length) = (if first_dirty < *new { first_dirty } else { usize::MAX }, *new);
+                }
+            }
+        }
+        first_dirty < length
+    }
+}
+
 impl Files {
     /// Chooses what syncs guarantee from now on.
     pub fn set_file_system(&mut self, file_system: FileSystem) {
@@ -127,6 +153,9 @@ impl Files {
     }
 
     pub(crate) fn end_sync(&mut self, Sync { inode, last, commits }: Sync, succeeds: bool) {
+        if !succeeds && commits > Some(self.committed_by_ext4) {
+            self.has_failed_commit |= inode.is_some_and(|inode| !self.nodes[&inode].has_dirty_page(last));
+        }
         for file in inode.map_or_else(|| self.nodes.keys().copied().collect(), |inode| vec![inode]) {
             if succeeds { self.write_back(file, last) } else { self.drop_writes(file, last) }
         }
@@ -146,9 +175,18 @@ impl Files {
             Some((time, last)) if *time >= second || *last == self.count => *last = self.count,
             _ => self.ages.push_back((second, self.count)),
         }
+        if let Some((_, last)) = self.ages.iter().rfind(|(time, _)| *time + COMMIT_MIN <= now) {
+            self.last_commit = self.last_commit.max(*last);
+        }
         while let Some((_, last)) = self.ages.pop_front_if(|(time, _)| *time + WRITEBACK <= now) {
             self.end_sync(Sync { inode: None, last, commits: Some(last) }, true);
         }
+    }
+
+    /// The disk is mounted again, and has lost nothing but what failed syncs have dropped.
+    pub(crate) fn remount(&mut self) {
+        self.settle();
+        self.has_failed_commit = false;
     }
 
     /// Makes everything durable.
@@ -169,12 +207,24 @@ impl Files {
 
     fn drop_writes(&mut self, inode: Inode, last: u64) {
         let node = self.node(inode);
-        node.pending.retain(|(number, change)| match change {
+        let mut length = node.durable.len();
+        node.pending.retain_mut(|(number, change)| match change {
             Change::Write(start, bytes) if *number <= last => {
-                node.dropped.push(*start..start + bytes.len());
-                false
+                let end = *start + bytes.len();
+                node.dropped.push(*start..end);
+                let is_append = end > length && !bytes.is_empty();
+                if is_append {
+                    // This leaves only the new length.
+                    let first = length.max(*start);
+                    (length, *change) = (end, Change::Write(first, vec![0; end - first]));
+                }
+                is_append
             }
-            _ => true,
+            Change::Write(..) => true,
+            Change::Resize(new) => {
+                length = *new;
+                true
+            }
         });
     }
 

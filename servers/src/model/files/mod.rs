@@ -1,7 +1,7 @@
 //! A file system with a page cache. This file has what programs see: inodes, their names and their content.
 //!
 //! `journal` says what a sync makes durable, `power` what a power failure leaves, and `damage` corrupts durable bytes.
-//! `layer` lays all of it over the machine's root.
+//! `room` says what a full disk takes. `layer` lays all of it over the machine's root.
 //!
 //! Left out: owners (all files belong to one user), and extended attributes.
 
@@ -12,6 +12,7 @@ mod ext4_tests;
 mod journal;
 mod layer;
 mod power;
+mod room;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
@@ -85,6 +86,8 @@ struct Node {
     pending: Vec<(u64, Change)>,
     /// The bytes that failed syncs have dropped, and that the cache still shows.
     dropped: Vec<Range<usize>>,
+    /// The whole pages that have their blocks from `fallocate`. No two of these ranges touch.
+    allocated: Vec<Range<usize>>,
     /// The number of the last change of its inode, which `fsync` commits.
     last_change: u64,
     /// The number of its creation or of the last change of its length or its blocks, which `fdatasync` commits.
@@ -109,8 +112,10 @@ pub struct Files {
     file_system: FileSystem,
     /// ext4 would have committed the journal up to this number.
     committed_by_ext4: u64,
-    /// The number of the last change before a sync that may have committed the whole journal.
+    /// The number of the last change before a sync or a timer that may have committed the whole journal.
     last_commit: u64,
+    /// Whether a sync has failed that had only the journal to write. ext4 would be read-only until it is mounted again.
+    pub(crate) has_failed_commit: bool,
     /// Times of the monotonic clock, each with the number of the last change before it.
     ages: VecDeque<(Time, u64)>,
     /// The names that no longer show what the root has there.
@@ -136,6 +141,7 @@ impl Default for Files {
             file_system: FileSystem::default(),
             committed_by_ext4: 0,
             last_commit: 0,
+            has_failed_commit: false,
             ages: VecDeque::new(),
             covered: BTreeSet::new(),
             losses: Losses::default(),
@@ -330,6 +336,9 @@ impl Files {
     }
 
     pub(crate) fn resize(&mut self, inode: Inode, length: usize) {
+        if length < self.content(inode).len() {
+            self.free_behind(inode, length);
+        }
         let is_new = length != self.content(inode).len();
         if is_new {
             self.change(inode, Change::Resize(length));

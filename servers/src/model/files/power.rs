@@ -42,7 +42,7 @@ impl Losses {
 
 /// The purposes of draws.
 #[derive(Clone, Copy)]
-enum Draw {
+pub(super) enum Draw {
     Journal,
     Name,
     Changes,
@@ -104,7 +104,7 @@ impl Files {
                 losses.add(&in_words(&path.escape_ascii().to_string(), fate.lost, before, after), fate.needs_posix);
             }
         }
-        self.losses = losses;
+        (self.losses, self.has_failed_commit) = (losses, false);
         self.assert_invariants();
     }
 
@@ -192,28 +192,32 @@ impl Node {
         let is_sized_ahead =
             pending.iter().zip(&reaches).any(|((number, _), reach)| *reach == length && *number <= last_commit);
         let block_size = [None, None, Some(PAGE), Some(SECTOR)][draw(Draw::Blocks, 4)];
-        let mut is_cut_off = false;
+        // Behind a lost change of the length, the writes from here on went to blocks that the file does not have.
+        let mut cut = usize::MAX;
         for (place, (number, change)) in pending.iter().enumerate() {
-            let Change::Write(start, bytes) = change else {
-                // The writes behind a lost change of the length went to blocks that the file does not have.
-                is_cut_off |= place >= kept;
-                if is_cut_off {
-                    fate.needs_posix |= *number <= journal.start.max(flushed);
-                } else {
+            let (start, bytes) = match change {
+                Change::Write(start, bytes) => (start, &bytes[..]),
+                Change::Resize(_) if place < kept => {
                     change.apply(&mut self.durable);
+                    continue;
                 }
-                continue;
+                Change::Resize(new) => {
+                    fate.needs_posix |= *number <= journal.start.max(flushed);
+                    cut = cut.min(new.next_multiple_of(PAGE));
+                    // A truncation clears the rest of its last page, which may reach the disk without the length.
+                    (new, &[0; PAGE][..cut.min(self.durable.len()).saturating_sub(*new)])
+                }
             };
             self.durable.resize(self.durable.len().max(reaches[place]));
             let (end, size) = (start + bytes.len(), block_size.unwrap_or(PAGE));
             for block in start / size..end.div_ceil(size) {
                 let part = (*start).max(block * size)..end.min((block + 1) * size);
                 let page = part.start / PAGE * PAGE;
-                let is_overwritten = (block + 1) * size <= floor || length == floor && part.end <= floor;
+                let is_overwritten = (block + 1) * size <= floor || length == floor;
                 let is_free_on_ext4 =
                     is_overwritten || is_sized_ahead || size == PAGE && page >= floor && page + PAGE <= length;
                 let in_order = reaches[place].clamp(part.start, part.end);
-                let reach = if block_size.is_some() && !is_cut_off && (is_free_on_ext4 || is_posix) {
+                let reach = if block_size.is_some() && page < cut && (is_free_on_ext4 || is_posix) {
                     // The block has the changes before this place.
                     let draw = |step, bound| below([inode, Draw::Block as u64 + 2 * block as u64 + step], bound);
                     let moment = [0, pending.len(), draw(0, pending.len() + 1)][draw(1, 3)];
@@ -395,7 +399,7 @@ mod tests {
         files.write(inode, 1, b"a".into());
         files.age(0, WRITEBACK - 1);
         files.write(inode, 2, b"b".into());
-        assert_eq!(fates(&files), ["x", "xa", "xab"]);
+        assert_eq!(fates(&files), ["x", "x0", "xa", "xab"]);
         files.age(WRITEBACK - 1, WRITEBACK);
         assert_eq!(fates(&files), ["xa", "xab"]);
     }
@@ -406,7 +410,7 @@ mod tests {
         files.write(inode, 1, b"y".into());
         files.end_sync(files.begin_sync(inode, Scope::All), false);
         sync(&mut files, inode);
-        assert_eq!((text(&files, "a"), fates(&files)), ("xy".into(), vec!["x".into()]));
+        assert_eq!((text(&files, "a"), fates(&files)), ("xy".into(), vec!["x0".into()]));
         let mut uncached = files.clone();
         uncached.drop_cache(inode);
         assert_eq!(text(&uncached, "a"), "x0");

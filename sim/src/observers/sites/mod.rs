@@ -52,6 +52,10 @@ pub enum Deed {
     },
     /// It enters a function. Only the moment before the first instruction is a site.
     Enter,
+    /// It reads from a file, or lists a folder. Only the moment before that is a site.
+    Read,
+    /// It looks up the name of a host. Only the moment before that is a site.
+    Lookup,
 }
 
 /// A step of a server.
@@ -203,7 +207,8 @@ impl Sites {
         if std::mem::replace(&mut self.recent.0, since) != since {
             self.recent.1.clear();
         }
-        if self.recent.1.len() >= u8::MAX.into() {
+        // The many reads of a recovery must leave room for the steps behind them.
+        if self.recent.1.len() >= usize::from(if site.deed == Deed::Read { u8::MAX / 3 } else { u8::MAX }) {
             return;
         }
         self.recent.1.push((site.name, id));

@@ -125,6 +125,7 @@ pub(super) fn columns(scenarios: &[Scenario]) -> Vec<Column> {
         let name = if let Named::Admin { name, .. } = named { format!("`{name}`") } else { "upgrade".into() };
         all.push(Column::new(&name, 2, Spot::After, Box::new(move |_, _| vec![named.into()])));
     }
+    all.extend(of_environment());
     let is_admitted = |what: &ActionKind| scenarios.iter().any(|scenario| admits(scenario, what));
     all.retain(|column| (column.make)(&mut Draw::new(0, "menu"), &scenarios[0]).iter().all(is_admitted));
     all
@@ -223,6 +224,30 @@ fn of_calls() -> [Column; 8] {
             Named::DelayMessage { target: NODE, duration: any_time(draw) }.into()
         }),
         column("reset", 4, before(&[Stream]), |_| Named::ResetConnection { target: NODE }.into()),
+    ]
+}
+
+/// The failures of calls that change nothing, and of the whole disk.
+fn of_environment() -> [Column; 4] {
+    use Deed::{Change, Create, Lookup, Open, Read, Sync, Write};
+    let before = Spot::Before;
+    // ext4 loses what was not synced when it turned read-only, as in a power failure.
+    let read_only = |draw: &mut Draw, scenario: &Scenario| {
+        let crash = ActionKind::Crash { target: NODE, down: short(draw) };
+        let mut all = vec![Named::ReadOnlyDisk { target: NODE, duration: any_time(draw) }.into()];
+        all.extend((draw.chance(50) && admits(scenario, &crash)).then_some(crash));
+        all
+    };
+    [
+        column("failed read", 8, before(&[Read]), |_| Named::ReadError { target: NODE }.into()),
+        column("failed open", 8, before(&[Open]), |_| Named::OpenError { target: NODE }.into()),
+        Column {
+            is_staggered: true,
+            ..Column::new("read-only disk", 2, before(&[Write, Sync, Create, Change]), Box::new(read_only))
+        },
+        column("failed lookup", 8, before(&[Lookup]), |draw| {
+            Named::FailLookups { target: NODE, duration: any_time(draw) }.into()
+        }),
     ]
 }
 

@@ -65,7 +65,7 @@ fn a_fault_that_has_not_taken_place_is_not_counted_and_holds_up_no_other() {
         attempt(&mut pairs, &choice, seed, ActionOutcome::NotDue);
         columns.insert(pairs.last.as_ref().unwrap().column);
     }
-    assert_eq!((all, columns.len()), (5, 5));
+    assert_eq!((all, columns.len()), (6, 6));
     assert_eq!(pairs.ledger.extent().tried, 0);
 }
 
@@ -74,7 +74,7 @@ fn only_faults_that_the_cluster_promises_and_the_target_has_are_columns() {
     let names = |choice: &Choice| menu::columns(choice.scenarios()).into_iter().map(|it| it.name).collect::<Vec<_>>();
     let (all, fewer) = (choice(&[]), names(&choice(&[Fault::DiskError, Fault::DiskFull])));
     let lost: Vec<_> = names(&all).into_iter().filter(|name| !fewer.contains(name)).collect();
-    assert_eq!(lost, ["ENOSPC", "EIO", "short write"]);
+    assert_eq!(lost, ["ENOSPC", "EIO", "short write", "failed read", "failed open", "read-only disk"]);
     let kill = all.scenarios().iter().find(|scenario: &&Scenario| scenario.name == "kill").unwrap();
     assert_eq!(names(&Choice::only(kill.clone())), ["late message", "kill", "SIGTERM"]);
 }
