@@ -113,7 +113,7 @@ int main(int count, char **arguments) {
     file = open("file", O_RDWR | O_CREAT, 0600);
     if (file < 0) return 1;
     if (!strcmp(arguments[1], "drain")) signal(SIGTERM, stop);
-    for (;; usleep(70000)) {
+    for (;; usleep(130000)) {
 #define TURN(name) if (!strcmp(arguments[1], #name)) name();
         TURN(load) TURN(list) TURN(lookup) TURN(zeros) TURN(grow)
         TURN(room) TURN(read_only) TURN(overwrite) TURN(commit) TURN(drain)

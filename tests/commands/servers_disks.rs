@@ -21,7 +21,7 @@ fn compiled() -> TempDir {
 
 fn cluster(here: &Path, arguments: &str) {
     let peers = if arguments.starts_with("lookup") { "nodes = 2\ndriver = 'sleep infinity'" } else { "" };
-    let text = format!("{peers}\nfiles.state = '1'\nfunctions = false\nnode = './node {arguments}'");
+    let text = format!("{peers}\nfiles.state = '1'\nfunctions = false\nfault_max = '1s'\nnode = './node {arguments}'");
     fs::write(here.join("cluster.toml"), text).expect("a file");
 }
 
@@ -85,7 +85,9 @@ fn a_violation_says_if_ext4_does_not_have_its_fault() {
 fn a_campaign_fails_reads_and_lookups() {
     let here = compiled();
     for turn in ["load", "lookup"] {
-        let fuzz = "fuzz --system cluster.toml --runs 30 --seed 1 --jobs 1 --stop-on-first --no-minimize";
-        assert_pair(here.path(), turn, fuzz);
+        let fuzz = "fuzz --system cluster.toml --runs 60 --seed 1 --jobs 1 --stop-on-first --no-minimize";
+        cluster(here.path(), &format!("{turn} mistake"));
+        let text = stdout(&mut vopr(here.path(), &format!("{fuzz} --output-dir {turn}")), 1);
+        assert!(text.contains(&format!("property: {turn} holds")), "{text}");
     }
 }

@@ -215,6 +215,7 @@ impl Files {
                 let is_append = end > length && !bytes.is_empty();
                 if is_append {
                     // This leaves only the new length.
+                    node.bare_lengths.insert(*number);
                     let first = length.max(*start);
                     (length, *change) = (end, Change::Write(first, vec![0; end - first]));
                 }

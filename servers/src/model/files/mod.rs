@@ -86,6 +86,8 @@ struct Node {
     pending: Vec<(u64, Change)>,
     /// The bytes that failed syncs have dropped, and that the cache still shows.
     dropped: Vec<Range<usize>>,
+    /// The numbers of the pending writes of zeros that stand for the lengths of dropped appends.
+    bare_lengths: BTreeSet<u64>,
     /// The whole pages that have their blocks from `fallocate`. No two of these ranges touch.
     allocated: Vec<Range<usize>>,
     /// The number of the last change of its inode, which `fsync` commits.

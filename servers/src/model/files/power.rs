@@ -148,6 +148,9 @@ impl Node {
         below: Below<'_>,
     ) -> Fate {
         let mut fate = Fate { lost: std::mem::take(&mut self.dropped), needs_posix: false };
+        // Only a commit brings the length of a dropped append to the disk.
+        let bare_lengths = std::mem::take(&mut self.bare_lengths);
+        self.pending.retain(|(number, _)| *number <= last_commit || !bare_lengths.contains(number));
         let (pending, flushed) = (std::mem::take(&mut self.pending), std::mem::take(&mut self.flushed_by_ext4));
         let draw = |purpose: Draw, bound| below([inode, purpose as u64], bound);
         // A new length is in the journal, too, so it cannot overtake an entry that was lost.
@@ -409,6 +412,7 @@ mod tests {
         let (mut files, inode) = synced(FileSystem::Ext4, b"x");
         files.write(inode, 1, b"y".into());
         files.end_sync(files.begin_sync(inode, Scope::All), false);
+        assert_eq!(fates(&files), ["x"]);
         sync(&mut files, inode);
         assert_eq!((text(&files, "a"), fates(&files)), ("xy".into(), vec!["x0".into()]));
         let mut uncached = files.clone();

@@ -239,8 +239,9 @@ fn of_environment() -> [Column; 4] {
         all
     };
     [
-        column("failed read", 8, before(&[Read]), |_| Named::ReadError { target: NODE }.into()),
-        column("failed open", 8, before(&[Open]), |_| Named::OpenError { target: NODE }.into()),
+        // Most such sites lie in a recovery, where a try shows nothing before there is data to lose.
+        column("failed read", 16, before(&[Read]), |_| Named::ReadError { target: NODE }.into()),
+        column("failed open", 16, before(&[Open]), |_| Named::OpenError { target: NODE }.into()),
         Column {
             is_staggered: true,
             ..Column::new("read-only disk", 2, before(&[Write, Sync, Create, Change]), Box::new(read_only))
