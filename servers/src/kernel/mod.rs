@@ -42,7 +42,7 @@ use crate::model::timer::Timer;
 use crate::process::{Call, Process, Space};
 use crate::root::{Account, Root, RootFile};
 pub(crate) use calls::waits::{Link, Waiting};
-pub(crate) use faults::exact::Exact;
+pub(crate) use faults::exact::{Exact, Hit};
 use faults::{breakpoints, edges, entries, exact, holding, preemption, sites};
 pub use fs::paths::prepare;
 pub(crate) use fs::paths::{DATA, TEMPORARY};

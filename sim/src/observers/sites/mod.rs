@@ -52,6 +52,10 @@ pub enum Deed {
     },
     /// It enters a function. Only the moment before the first instruction is a site.
     Enter,
+    /// It reads from a file, or lists a folder. Only the moment before that is a site.
+    Read,
+    /// It looks up the name of a host. Only the moment before that is a site.
+    Lookup,
 }
 
 /// A step of a server.
