@@ -63,6 +63,11 @@ pub mod __private {
         project.suites.clone()
     }
 
+    /// What the nodes did in the engine's last run, if it was recorded.
+    pub fn journal(engine: &Engine) -> &[sim::__private::JournalEntry] {
+        engine.journal()
+    }
+
     /// Records the system that this process tests. With `hides_others`, a data directory shows only its results.
     pub fn name_tested(system: &str, hides_others: bool) {
         crate::base::system_file::TESTED.get_or_init(|| (system.into(), hides_others));

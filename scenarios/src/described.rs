@@ -53,6 +53,12 @@ pub trait Description: Debug + Send + Sync {
     fn pack(&'static self, _folder: &Path) -> std::io::Result<Vec<String>> {
         Err(std::io::ErrorKind::Unsupported.into())
     }
+    /// Its commands and settings for so many machines, as the script of a report reads them. The error names what that
+    /// script cannot run. This method is no API.
+    #[doc(hidden)]
+    fn resolved(&self, _machines: u8) -> Result<sim::history::Value, String> {
+        Err("this kind of system".into())
+    }
     /// The time that its latest recorded run has reached. Another thread may ask. This method is no API.
     #[doc(hidden)]
     fn time_recorded(&self) -> sim::Time {

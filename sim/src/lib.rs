@@ -66,6 +66,7 @@ pub mod __private {
     pub use crate::base::checking::listen_to_checks;
     pub use crate::config::servers::ServerSettings;
     pub use crate::observers::exercised::Exercised;
+    pub use crate::observers::journal::{JournalEntry, NodeStep};
     pub use crate::observers::notes::{PacketLabel, SentPacket};
     pub use crate::observers::sites::{Deed, Site, SiteHit, SiteTally, SiteVisit, Situation};
     pub use crate::observers::timing::Timing;

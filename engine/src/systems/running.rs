@@ -215,6 +215,10 @@ impl Engine {
         SiteTally::of(self.runner.trace())
     }
 
+    pub(crate) fn journal(&self) -> &[sim::__private::JournalEntry] {
+        sim::__private::NodeStep::of(self.runner.trace())
+    }
+
     /// The clocks and the timers of the servers in the last run.
     pub(crate) fn timing(&self) -> &Timing {
         Timing::of(self.runner.trace())

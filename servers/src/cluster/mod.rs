@@ -108,6 +108,9 @@ impl Description for Cluster {
         let _ = trial::try_out(self);
         Cluster::pack(self, folder)
     }
+    fn resolved(&self, machines: u8) -> Result<serde_json::Value, String> {
+        Cluster::resolved(self, machines)
+    }
     fn time_recorded(&self) -> sim::Time {
         self.used().time_recorded
     }

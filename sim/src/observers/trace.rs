@@ -10,6 +10,7 @@ use crate::base::time::Time;
 use crate::history::Transcript;
 use crate::observers::cut_off::CutOff;
 use crate::observers::exercised::Exercised;
+use crate::observers::journal::JournalEntry;
 pub use crate::observers::notes::Note;
 use crate::observers::notes::{PacketLabel, SentPacket};
 use crate::observers::sites::steps::StepVisit;
@@ -31,6 +32,7 @@ pub struct Trace {
     recorded: Vec<Seen>,
     notes: Vec<Note>,
     packets: Vec<SentPacket>,
+    pub(super) journal: Vec<JournalEntry>,
     pub(crate) wrong_step: Option<Step>,
     pub(crate) cut_off: Option<CutOff>,
     pub(crate) transcript: Option<Box<Transcript>>,
@@ -93,6 +95,7 @@ impl Default for Trace {
             recorded: Vec::new(),
             notes: Vec::new(),
             packets: Vec::new(),
+            journal: Vec::new(),
             wrong_step: None,
             cut_off: None,
             transcript: None,

@@ -1,6 +1,7 @@
 //! The visits of [sites](crate::observers::sites). Servers report theirs, and the world itself sees the steps of a library.
 
 use crate::base::ids::ReplicaId;
+use crate::observers::journal::NodeStep;
 use crate::observers::sites::steps::StepVisit;
 use crate::observers::sites::{Site, SiteHit, Situation};
 use crate::observers::triggers::Fired;
@@ -33,6 +34,7 @@ pub fn visit<S: System>(env: &mut Env<'_, S>, site: Site, role: Label) {
     if core.healed {
         return;
     }
+    NodeStep::Visited(site).note(&mut core.trace, (core.now, core.event), env.id);
     if core.coverage.counted {
         core.sites.note((core.now, env.id), site, role);
     }

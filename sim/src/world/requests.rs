@@ -13,6 +13,7 @@ use crate::config::workload::{Operation, Reply, Request};
 use crate::devices::client::{self, Accepted, Deadline};
 use crate::devices::network::Arrivals;
 use crate::observers::coverage::calls::Ending;
+use crate::observers::journal::NodeStep;
 use crate::protocol::observation::{MessageKind, Observation, Who};
 use crate::protocol::profile::Feature;
 use crate::world::core::Core;
@@ -158,6 +159,11 @@ impl<S: System> Core<S> {
             self.refuse(to, &request);
             return None;
         }
+        NodeStep::Asked(request.client, request.session, request.number).note(
+            &mut self.trace,
+            (self.now, self.event),
+            to,
+        );
         self.observe(Who::Replica(to), Observation::Delivered { from: to, kind: MessageKind::Request });
         if const { S::PROFILE.family().is_some() } {
             self.checkers.asked(to, &request, self.now, &self.cluster_view);
@@ -201,6 +207,7 @@ impl<S: System> Core<S> {
         if self.has_crashed() {
             return;
         }
+        NodeStep::Replied(client, session, number).note(&mut self.trace, (self.now, self.event), from);
         let Some(count) = self.nodes[from.index()].replies.get_mut(client.index()) else { return };
         *count += 1;
         let number = client::message(session, number, *count);

@@ -6,6 +6,7 @@ mod layout;
 mod misplaced;
 pub(crate) mod observations;
 mod placeholders;
+mod resolved;
 mod roots;
 mod shell;
 mod values;

@@ -1,6 +1,7 @@
 //! `vopr report`: writes a folder about a failure, for a maintainer who does not know vopr.
 
 mod described;
+mod native;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -9,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use clap::Args;
-use engine::__private::{Clock, MachineNames};
+use engine::__private::{Asker, Clock, MachineNames};
 use engine::analysis::export::{Tool, export};
 use engine::analysis::timeline::Drawings;
 use engine::analysis::timeline::downsample::TOLD_APART;
@@ -24,7 +25,7 @@ use self::described::Described;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format};
 use crate::commands::failure::explain::{Report, escaped};
-use crate::commands::failure::guard;
+use crate::commands::failure::{guard, read_kmb};
 
 /// The name of the failure file in the folder.
 const FAILURE: &str = "failure.kmb";
@@ -45,8 +46,18 @@ pub(crate) struct Arguments {
     /// For servers: add the programs and all other files that the run read, so that it replays where they are not installed
     #[arg(long)]
     pack: bool,
+    /// For servers: run the report's script so many times on real Linux, each with a control. This needs root. Exits with 1
+    /// if the failure is reproduced, and otherwise with 6
+    #[arg(long, value_name = "TRIALS", value_parser = clap::value_parser!(u16).range(1..=1000))]
+    native: Option<u16>,
     #[command(flatten)]
     limits: LimitArguments,
+}
+
+impl Arguments {
+    fn folder(&self, kmb: &KmbFile) -> PathBuf {
+        self.output.clone().unwrap_or_else(|| format!("report-{}", kmb.name()).into())
+    }
 }
 
 /// The files of a report, by their paths in its folder: the first bytes of each, and its length. Servers allocate large logs in
@@ -60,44 +71,75 @@ fn whole(bytes: Vec<u8>) -> (Vec<u8>, u64) {
 
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
-    guard::run(common, &arguments.limits, &arguments.file, |kmb| {
-        let folder = arguments.output.clone().unwrap_or_else(|| format!("report-{}", kmb.name()).into());
-        if folder.exists() && !folder.read_dir().is_ok_and(|mut entries| entries.next().is_none()) {
-            return Err(Error::usage(format!("{} exists; name a new folder with --output", format::path(&folder))));
-        }
-        let system = Engine::for_case(&kmb.case)?.system();
-        let described = system.description().zip(system_file::named());
-        let described = described.map(|(description, file)| Described { file, programs: description.programs() });
-        if arguments.pack && described.is_none() {
-            return Err(Error::usage(
-                "--pack is for failures of servers; a library is part of the program that replays it",
-            ));
-        }
-        let files = contents(kmb, arguments, described.as_ref())?;
-        let mut names: Vec<_> = files.keys().cloned().collect();
+    let code = write(common, arguments)?;
+    // The trials take real time, so they run outside of the process that has the limits of one run.
+    let Some(count) = arguments.native.filter(|_| code == exit::CLEAN && common.here.is_none()) else {
+        return Ok(code);
+    };
+    let folder = arguments.folder(&read_kmb(&arguments.file)?);
+    let cluster = Described { file: system_file::named().unwrap_or_default(), programs: Vec::new() };
+    let results = native::trials::run(&folder, &cluster.folder(), count)?;
+    let printed = match common.format {
+        Format::Json => terminal::print_json(&json!({
+            "version": terminal::JSON_VERSION, "command": "report", "folder": folder.to_string_lossy(), "native": results,
+        })),
+        Format::Human => terminal::print(&format!("{}\n{results}", format::path(&folder))),
+        Format::Compact => terminal::print(&format!("{}\n{}\n", format::path(&folder), results.summary())),
+    };
+    results.check().conclude(Asker::Analysis, [printed])
+}
 
-        if let Some(description) = system.description().filter(|_| arguments.pack) {
-            names.extend(pack(description, &folder)?);
-        }
-        for (name, (bytes, length)) in &files {
-            let path = folder.join(name);
-            let written = std::fs::create_dir_all(path.parent().unwrap_or(&folder));
-            let written = written.and_then(|()| files::replace(&path, bytes));
-            let written = written.and_then(|()| std::fs::File::options().write(true).open(&path)?.set_len(*length));
-            written.map_err(|error| Error::io("write", &path, &error, "choose another folder with --output"))?;
-        }
-        if let Some(described) = described {
-            keep_rights(&files, &folder, &described.folder())?;
-        }
-        match common.format {
-            Format::Json => terminal::print_json(&json!({
-                "version": terminal::JSON_VERSION, "command": "report", "folder": folder.to_string_lossy(),
-                "files": names.iter().map(|name| name.to_string_lossy()).collect::<Vec<_>>(),
-            }))?,
-            Format::Human | Format::Compact => terminal::print(&format!("{}\n", format::path(&folder)))?,
-        }
-        Ok(exit::CLEAN)
-    })
+fn write(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
+    guard::run_if(
+        common,
+        &arguments.limits,
+        &arguments.file,
+        |_| true,
+        |stored, _| {
+            // The process that runs the trials knows only the stored case.
+            let kmb = &guard::restored(stored)?;
+            let folder = arguments.folder(if arguments.native.is_some() { stored } else { kmb });
+            if folder.exists() && !folder.read_dir().is_ok_and(|mut entries| entries.next().is_none()) {
+                return Err(Error::usage(format!("{} exists; name a new folder with --output", format::path(&folder))));
+            }
+            let system = Engine::for_case(&kmb.case)?.system();
+            let described = system.description().zip(system_file::named());
+            let described = described.map(|(description, file)| Described { file, programs: description.programs() });
+            if arguments.pack && described.is_none() {
+                return Err(Error::usage(
+                    "--pack is for failures of servers; a library is part of the program that replays it",
+                ));
+            }
+            if arguments.native.is_some() && described.is_none() {
+                return Err(Error::usage("--native is for failures of servers; a library runs only in the simulator"));
+            }
+            let files = contents(kmb, arguments, described.as_ref())?;
+            let mut names: Vec<_> = files.keys().cloned().collect();
+
+            if let Some(description) = system.description().filter(|_| arguments.pack) {
+                names.extend(pack(description, &folder)?);
+            }
+            for (name, (bytes, length)) in &files {
+                let path = folder.join(name);
+                let written = std::fs::create_dir_all(path.parent().unwrap_or(&folder));
+                let written = written.and_then(|()| files::replace(&path, bytes));
+                let written = written.and_then(|()| std::fs::File::options().write(true).open(&path)?.set_len(*length));
+                written.map_err(|error| Error::io("write", &path, &error, "choose another folder with --output"))?;
+            }
+            if let Some(described) = described {
+                keep_rights(&files, &folder, &described.folder())?;
+            }
+            match common.format {
+                _ if arguments.native.is_some() => {}
+                Format::Json => terminal::print_json(&json!({
+                    "version": terminal::JSON_VERSION, "command": "report", "folder": folder.to_string_lossy(),
+                    "files": names.iter().map(|name| name.to_string_lossy()).collect::<Vec<_>>(),
+                }))?,
+                Format::Human | Format::Compact => terminal::print(&format!("{}\n", format::path(&folder)))?,
+            }
+            Ok(exit::CLEAN)
+        },
+    )
 }
 
 /// Returns the paths of the new files in the report.
@@ -182,10 +224,17 @@ fn contents(kmb: &KmbFile, arguments: &Arguments, described: Option<&Described>)
         index += "| data/node-N/ | the files of node N at the start, before and after each of its crashes, at each kill, and at the end |\n";
         files.extend(copies.into_iter().map(|(name, bytes, length)| (Path::new("data").join(name), (bytes, length))));
     }
+    let plan = described.map(|_| native::Plan::of(&kmb.case, &engine, &outcome));
+    if let Some(plan) = &plan {
+        index += "| native/ | the plan of the run for real Linux, with a script if that can express it |\n";
+        let file = |(name, text): (&str, String)| (Path::new(native::FOLDER).join(name), whole(text.into()));
+        files.extend(plan.files().into_iter().map(file));
+    }
     let readme = format!(
-        "{}\n![The run](timeline.svg)\n\n{}\n{}## Files\n\n| file | content |\n| --- | --- |\n{index}",
+        "{}\n![The run](timeline.svg)\n\n{}\n{}{}## Files\n\n| file | content |\n| --- | --- |\n{index}",
         explained.steps_in_markdown(),
         how_to_replay(kmb, &engine, &replay),
+        plan.as_ref().map(native::Plan::section).unwrap_or_default(),
         described.map(|described| described.versions(&engine)).transpose()?.unwrap_or_default()
     );
     files.insert("README.md".into(), whole(readme.into()));
