@@ -7,6 +7,10 @@ import sys
 role, mistake = sys.argv[1:]
 
 
+def receive(link: _socket.socket) -> bytes:
+    return b"".join(iter(lambda: link.recv(1 << 16), b""))
+
+
 def add(journal: int, element: bytes) -> None:
     try:
         # Each record needs a new block.
@@ -40,11 +44,14 @@ def serve() -> None:
     listener.bind((_socket.gethostname().encode(), 71 if is_restart and mistake == "deaf" else 70))
     listener.listen()
     while True:
-        link = listener._accept()[0]  # type: ignore[attr-defined]
-        if (request := os.read(link, 100)).isdigit():
-            add(journal, request)
-        os.write(link, b"HAS " + b",".join(os.pread(journal, 1 << 20, 0).replace(b"\0", b" ").split()))
-        os.close(link)
+        link = _socket.socket(fileno=listener._accept()[0])  # type: ignore[attr-defined]
+        try:
+            if (request := receive(link)).isdigit():
+                add(journal, request)
+            link.send(b"HAS " + b",".join(os.pread(journal, 1 << 20, 0).replace(b"\0", b" ").split()))
+        except ConnectionError:
+            pass
+        link.close()
 
 
 def ask(request: str) -> str:
@@ -54,7 +61,8 @@ def ask(request: str) -> str:
         link.connect((b"n0", 70))
         code = 13
         link.send(element.encode() or b"read")
-        if reply := link.recv(1 << 16).decode():
+        link.shutdown(_socket.SHUT_WR)
+        if reply := receive(link).decode():
             return '{"type":"add_ok"}' if element else f'{{"type":"read_ok","value":[{reply[4:]}]}}'
     except OSError:
         if mistake == "hopeful" and element:

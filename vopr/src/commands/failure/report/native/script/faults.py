@@ -53,9 +53,14 @@ class Faults:
         node.new_lines = node.new_lines or []
         self.waiting.append((fault, node))
 
-    async def inject(self, fault: Fault, delay: float = 0) -> None:
-        if delay:
-            await asyncio.sleep(delay)
+    async def inject_later(self, fault: Fault, node: Node) -> None:
+        # Under vopr, a call that fails takes no time.
+        while node.machine.failing_calls:
+            await asyncio.sleep(0.001)
+        await asyncio.sleep(fault.keys["site"]["delay"])
+        await self.inject(fault)
+
+    async def inject(self, fault: Fault) -> None:
         if self.are_over:
             return
         fault.nodes = [self.nodes[it] for it in fault.keys["nodes"]]
@@ -65,6 +70,7 @@ class Faults:
             case "terminate":
                 # The thread at the site has to go on, or the server could not end.
                 self.record.spawn(fault.nodes[0].stop(fault.kind))
+                await asyncio.sleep(0)
             case kind if kind in STOPS:
                 send([it for node in fault.nodes for it in node.all_servers], signal.SIGSTOP)
                 spared = [self.nodes[it] for it in fault.keys.get("keep_power", [])]
@@ -90,7 +96,7 @@ class Faults:
 
     async def end_late(self, fault: Fault) -> None:
         """The plan may have passed the steps that would end this fault."""
-        await asyncio.sleep(0 if self.are_over else fault.keys.get("seconds", self.record.plan["restart_after"]))
+        await asyncio.sleep(0 if self.are_over else fault.keys.get("seconds") or self.record.plan["restart_after"])
         await self.end(fault)
         if fault.kind in STOPS:
             await asyncio.gather(*(node.start() for node in fault.nodes))
@@ -165,7 +171,7 @@ class Faults:
                 self.waiting.remove((fault, watched))
                 self.record.log("script", f"{node.name} is {site['name']}")
                 if site["delay"]:
-                    self.record.spawn(self.inject(fault, site["delay"]))
+                    self.record.spawn(self.inject_later(fault, node))
                 else:
                     due.append(fault)
         for fault in due:

@@ -12,7 +12,8 @@ import struct
 from collections.abc import Collection, Iterator
 from pathlib import Path
 
-from linux import MS_BIND, MS_NODEV, MS_NOSUID, MS_RDONLY, SCRATCH, USER, Json, SetupError, become_user, libc, mount
+import linux
+from linux import MS_RDONLY, SCRATCH, USER, Json, SetupError, libc, mount
 from processes import Process, kill, send, tool
 
 IMAGES = SCRATCH / "images"
@@ -134,7 +135,7 @@ class Machine:
             # Some, such as FAT, cannot be a layer. A program that needs one names the missing file.
             with contextlib.suppress(OSError):
                 self.overlay(str(number), Path(path), host / path[1:])
-        libc("mount", self.disk / "vopr", self.root / "vopr", None, MS_BIND, None)
+        libc("mount", self.disk / "vopr", self.root / "vopr", None, linux.MS_BIND, None)
         mount("proc", self.root / "proc", MS_RDONLY)
         mount("sysfs", self.root / "sys", MS_RDONLY)
         mount("tmpfs", self.root / "dev")
@@ -152,7 +153,7 @@ class Machine:
             folder.mkdir(parents=True, exist_ok=True)
         with opened(source, os.O_PATH) as lower:
             layers = f"lowerdir=/proc/self/fd/{lower},upperdir={changes},workdir={work}"
-            mount("overlay", target, MS_NOSUID | MS_NODEV, layers)
+            mount("overlay", target, linux.MS_NOSUID | linux.MS_NODEV, layers)
         self.mounted.append(target)
 
     def run(self, words: list[str], traced: Collection[int] = ()) -> Process:
@@ -162,7 +163,7 @@ class Machine:
             socket.sethostname(self.name)
             os.chroot(self.root)
             os.chdir(DATA)
-            become_user()
+            linux.become_user()
 
         self.processes.append(Process(words, self.node["environment"], enter, traced))
         return self.processes[-1]
@@ -193,7 +194,9 @@ class Machine:
             self.failing_calls += change
             with opened(self.image) as image:
                 flags = struct.unpack("I", fcntl.ioctl(image, FS_IOC_GETFLAGS, bytes(4)))[0] & ~FS_IMMUTABLE_FL
-                fcntl.ioctl(image, FS_IOC_SETFLAGS, struct.pack("I", flags | FS_IMMUTABLE_FL * bool(self.failing_calls)))
+                fcntl.ioctl(
+                    image, FS_IOC_SETFLAGS, struct.pack("I", flags | FS_IMMUTABLE_FL * bool(self.failing_calls))
+                )
 
         count(1)
         try:

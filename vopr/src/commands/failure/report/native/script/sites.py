@@ -14,7 +14,13 @@ from processes import Call, status_of
 WRITES = {1: "write", 18: "pwrite64", 44: "sendto"}
 VECTORS = {20: "writev", 296: "pwritev", 328: "pwritev2"}
 OUTPUTS = {**WRITES, **VECTORS, 40: "sendfile", 46: "sendmsg", 307: "sendmmsg"}
-ON_FILES = {74: "sync of", 75: "sync of", 77: "truncation of", 285: "allocation of", **dict.fromkeys(OUTPUTS, "write to")}
+ON_FILES = {
+    74: "sync of",
+    75: "sync of",
+    77: "truncation of",
+    285: "allocation of",
+    **dict.fromkeys(OUTPUTS, "write to"),
+}
 ON_PATHS = {2: "open", 82: "rename", 83: "mkdir", 84: "removal", 85: "creat", 87: "removal"}
 # These take a folder before the path.
 ON_PATHS_AT = {257: "open", 258: "mkdir", 263: "removal", 264: "rename", 316: "rename", 437: "openat2"}

@@ -108,7 +108,9 @@ class Trial:
                     client = node.client(-1)
                     if is_served(reply := await client.ask(request, self.cluster["timeout"] + 1)):
                         return True
-                    self.record.log("script", f"{node.name} does not serve: {list(client.process.last_lines)[-1:] or reply}")
+                    self.record.log(
+                        "script", f"{node.name} does not serve: {list(client.process.last_lines)[-1:] or reply}"
+                    )
             await asyncio.sleep(max(RETRY, taken / 8))
         return False
 
