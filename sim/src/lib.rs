@@ -67,6 +67,7 @@ pub mod __private {
     pub use crate::config::servers::{ServerSettings, add_phases, has_phases};
     pub use crate::history::proof::PROVEN;
     pub use crate::observers::exercised::Exercised;
+    pub use crate::observers::journal::{JournalEntry, NodeStep};
     pub use crate::observers::notes::{PacketLabel, SentPacket};
     pub use crate::observers::sites::{Deed, Site, SiteHit, SiteTally, SiteVisit, Situation};
     pub use crate::observers::timing::Timing;
