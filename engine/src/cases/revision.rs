@@ -13,7 +13,7 @@ use sim::{Case, Outcome};
 
 /// The revision of the behaviour of the simulator and its adapters. It grows whenever a case gets another trace; `just renew` then
 /// brings the kept files up to date.
-pub const REVISION: u32 = 4;
+pub const REVISION: u32 = 5;
 
 /// The planted bugs that a system once had, with the reason why they are gone.
 const WITHDRAWN: &[(&str, &str, &str)] =
@@ -32,7 +32,7 @@ type Renamed = &'static [(&'static str, &'static [&'static str])];
 
 /// The systems whose runs take another course since a revision: messages, timers or writes come at other times or in another
 /// order. An older file may then miss a bug that is still there. A name also stands for its variants, such as `raft+options`.
-const COURSE_CHANGED: &[(u32, &str)] = &[(3, EVERY_SYSTEM), (4, "openraft")];
+const COURSE_CHANGED: &[(u32, &str)] = &[(3, EVERY_SYSTEM), (4, "openraft"), (5, "servers")];
 const EVERY_SYSTEM: &str = "*";
 
 /// The mistakes that an adapter made before a revision. Each is a planted bug now, so that older files can be replayed on the
@@ -142,7 +142,7 @@ mod tests {
     /// If this fails after a deliberate change: raise the revision, add its digest, and run `just renew`.
     #[test]
     fn the_revision_changes_with_the_traces() {
-        const DIGESTS: [u64; REVISION as usize] = [0x95f1_1f84_2a2d_eabf; 4];
+        const DIGESTS: [u64; REVISION as usize] = [0x95f1_1f84_2a2d_eabf; 5];
         let mut engine = Engine::without_coverage(&SYSTEMS[0]);
         let built_in = Scenario::all().filter(|scenario| scenario.kind.is_some());
         let digests = built_in.map(|scenario| engine.run(&scenario.random_case("vsr", &[], 1), false).digest);

@@ -94,6 +94,8 @@ impl Servers {
             (Some(failure), _) => {
                 let (name, error) = (if failure.name.is_empty() { "a script" } else { &failure.name }, failure.error());
                 let rule = format!("`{}` failed with {}", rule_of(name), rule_of(error).trim_end());
+                // A failure file bounds the bytes of a rule.
+                let rule = rule.replace(|it: char| !matches!(it, ' '..='~'), "?");
                 let seen = format!("in {subject}, `{name}` failed with `{error}`");
                 env.violate((invariant, Name::new(&rule).as_str()), expected, seen);
             }

@@ -74,6 +74,12 @@ impl Proof {
         self.restarted_at = Some(at);
     }
 
+    fn begin_again(&mut self) {
+        for checks in &mut self.machines {
+            (checks.has_held_again, checks.has_recurred) = (false, false);
+        }
+    }
+
     pub fn driver_ended(&mut self, now: Time, error: Option<String>) {
         let life = now - self.driver_started.take().unwrap_or(now);
         self.driver_error = error.map(|error| (error, life));
@@ -122,7 +128,13 @@ impl Servers {
     pub(super) fn prove(&mut self, env: &mut World<'_>) {
         let waited = self.now(env) - self.since[0].expect("the faults have ended");
         let keys = &self.site.cluster.keys;
+        let is_stopping = !self.site.run().lasting.terminating.is_empty();
         let is_open = match () {
+            () if is_stopping => {
+                // A server in its grace period has its restart still ahead.
+                self.site.run().proof.begin_again();
+                true
+            }
             () if keys.is_test => self.prove_test(env),
             () if keys.templates.is_some() => !self.site.run().composer.is_done(),
             () => self.prove_checks(env, waited),

@@ -78,7 +78,8 @@ impl Machine {
         let task = Task { descriptors, directory: DATA.into(), umask: 0o22, command: id, ..Task::leader(id) };
         self.tasks.insert(id, Task { credentials: self.first_credentials(), ..task });
         self.threads.insert(id, Thread::new(id));
-        self.commands.insert(id, Command { input, lines: Default::default(), ending: None, failed_step: None, crash: None });
+        self.commands
+            .insert(id, Command { input, lines: Default::default(), ending: None, failed_step: None, crash: None });
         self.current = id;
         id
     }
