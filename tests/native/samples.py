@@ -22,7 +22,7 @@ SAMPLES = {
     "ids": ("generate", None, {"id": "a"}, "generate", None, "id", "b", "a"),
     "echo": ("echo", "a", {"echo": "a"}, "echo", "7", "echo", "7", "8"),
     "watch": ("put", {"keys": [0], "value": 7}, {"revision": "2"}, "watch", {"after": 0}, "events", [[2, 0, 7]], [[2, 0, 8]]),
-    "bank": ("transfer", {"from": 0, "to": 1, "amount": 1}, {}, "read", None, "balances", {"0": 4, "1": 6}, {"0": -1, "1": 11}),
+    "bank": ("transfer", {"from": 0, "to": 1, "amount": 1}, {}, "read", None, "balances", {"0": 4, "1": 6}, {"0": 4, "1": 5}),
     "queue": ("enqueue", 7, {}, "dequeue", None, "element", 7, 8),
 }
 
@@ -30,7 +30,9 @@ histories = []
 for workload, (*first, second, invoked, field, right, wrong) in SAMPLES.items():
     for code, result in enumerate((right, wrong)):
         history = []
-        for function, value, fields in (first, (second, invoked, {field: result})):
+        # The first read of a bank only gives its total.
+        opening = [("read", None, {"balances": {"0": 5, "1": 5}})] if workload == "bank" else []
+        for function, value, fields in (*opening, first, (second, invoked, {field: result})):
             end = completion(workload, function, value, {"type": f"{function}_ok", **fields})
             history += [{"type": kind, "process": 0, "f": function, "value": it} for kind, it in (("invoke", value), end)]
         histories.append((workload, code, history))

@@ -4,7 +4,6 @@
 use crate::base::ids::{ClientId, ReplicaId};
 use crate::base::time::Time;
 use crate::observers::sites::Site;
-use crate::observers::trace::Trace;
 
 /// A step of a node. A request is named by its client, its session and its number.
 #[derive(Clone, Copy, Debug)]
@@ -19,17 +18,3 @@ pub enum NodeStep {
 
 /// A step with its time and its event, and its node.
 pub type JournalEntry = ((Time, u64), ReplicaId, NodeStep);
-
-impl NodeStep {
-    /// All of the run with this trace.
-    pub fn of(trace: &Trace) -> &[JournalEntry] {
-        &trace.journal
-    }
-
-    #[inline]
-    pub(crate) fn note(self, trace: &mut Trace, now: (Time, u64), node: ReplicaId) {
-        if trace.is_recorded() {
-            trace.journal.push((now, node, self));
-        }
-    }
-}

@@ -10,7 +10,7 @@ use crate::base::time::Time;
 use crate::history::Transcript;
 use crate::observers::cut_off::CutOff;
 use crate::observers::exercised::Exercised;
-use crate::observers::journal::JournalEntry;
+use crate::observers::journal::{JournalEntry, NodeStep};
 pub use crate::observers::notes::Note;
 use crate::observers::notes::{PacketLabel, SentPacket};
 use crate::observers::sites::steps::StepVisit;
@@ -32,7 +32,7 @@ pub struct Trace {
     recorded: Vec<Seen>,
     notes: Vec<Note>,
     packets: Vec<SentPacket>,
-    pub(super) journal: Vec<JournalEntry>,
+    journal: Vec<JournalEntry>,
     pub(crate) wrong_step: Option<Step>,
     pub(crate) cut_off: Option<CutOff>,
     pub(crate) transcript: Option<Box<Transcript>>,
@@ -43,6 +43,20 @@ pub struct Trace {
     pub(crate) steps: Vec<StepVisit>,
     pub(crate) tally: SiteTally,
     pub(crate) timing: Timing,
+}
+
+impl NodeStep {
+    /// All of the run with this trace.
+    pub fn of(trace: &Trace) -> &[JournalEntry] {
+        &trace.journal
+    }
+
+    #[inline]
+    pub(crate) fn note(self, trace: &mut Trace, now: (Time, u64), node: ReplicaId) {
+        if trace.is_recorded() {
+            trace.journal.push((now, node, self));
+        }
+    }
 }
 
 impl SiteVisit {
