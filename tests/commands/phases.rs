@@ -106,8 +106,8 @@ node = '''[ -e half ] && [ ! -e whole ]; check=$?
 #[test]
 fn an_expected_error_is_counted_if_the_test_passes_after_the_faults() {
     let test = "test = 'RUN impatient 4'\nexpected_errors = ['TimeoutError']";
-    let text = shows(&format!("{KEEPS}\n{test}"), KILLS, 0, "the test failed with an expected error: TimeoutError");
-    assert!(text.contains("the test ran again after the faults, and passed"), "{text}");
+    let summary = shows(&format!("{KEEPS}\n{test}"), KILLS, 0, "the test failed with an expected error: TimeoutError");
+    assert!(summary.contains("the test ran again after the faults, and passed"), "{summary}");
     shows(&format!("{WEDGED}\n{test}"), KILLS, 1, "the test still fails after the faults: TimeoutError");
     shows(&format!("{KEEPS}\n{}", test.replace("Timeout", "Connection")), KILLS, 1, "TimeoutError");
     shows(&format!("node = 'RUN serve forgets'\n{}", test.replace("impatient", "ask")), KILLS, 1, "went back");

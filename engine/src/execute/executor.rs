@@ -73,15 +73,15 @@ impl Run<'_> {
             RunResult::Violated(cause) if needed::applies(system, cause) => cause.clone(),
             _ => return self,
         };
-        let case = needed::as_run(&self.case, self.engine);
+        let actual = needed::as_run(&self.case, self.engine);
         let earlier = examined.needs.entry(cause.clone()).or_default();
         let familiar: Vec<_> = self.known.needs_of(&cause).chain(earlier.iter().copied()).collect();
-        let kinds = needed::kinds_in(system, &case);
+        let kinds = needed::kinds_in(system, &actual);
         let presumed = familiar.iter().copied().find(|needs| kinds.has(*needs));
         let plain = presumed.filter(|needs| needs.explains(kinds));
         let is_thorough = plain.is_none_or(|needs| examined.add_plain(cause.needing(needs))) && is_thorough;
         let mut is_cut_short = false;
-        let found = needed::find(system, &case, &familiar, |variant| {
+        let found = needed::find(system, &actual, &familiar, |variant| {
             is_cut_short |= !is_thorough && presumed.is_some() || is_over();
             if is_cut_short {
                 return false;

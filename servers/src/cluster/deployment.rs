@@ -222,7 +222,7 @@ impl Site {
                 return Err(SkipReason::NotAllowed);
             }
             _ if is_up || matches!(named, Named::FillDisk { .. } | Named::FailLookups { .. }) => {
-                run.orders.push((id, named))
+                run.orders.push((id, named));
             }
             _ => return Err(SkipReason::NoTarget),
         }

@@ -27,7 +27,7 @@ pub(super) fn explain(violation: &mut Violation, cluster: &Cluster, all: &[(u8, 
         format!("{host}:{}{}", link.peer.port(), if is_held { "" } else { " (no process has the other end)" })
     };
     let line = |(id, Waiting { program, calls, connections }): &(u8, Waiting)| {
-        let calls = Vec::from_iter(calls.iter().cloned()).join(", ");
+        let calls = calls.iter().cloned().collect::<Vec<_>>().join(", ");
         let state = if calls.is_empty() { "computes".into() } else { format!("waits in {calls}") };
         let peers = distinct(connections.iter().filter(|it| it.is_outgoing).map(connection), CONNECTIONS_MAX);
         let peers = if peers.is_empty() { String::new() } else { format!(", connected to {}", peers.join(", ")) };

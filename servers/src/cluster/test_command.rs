@@ -9,8 +9,8 @@ use sim::{Invariant, Time};
 
 use super::invariants::{TestPasses, report_test_pass, rule_of};
 use super::node::{Ended, Exit, Purpose};
-use super::rehearsal;
 use super::replica::{Chore, Servers, World};
+use super::{rehearsal, statements};
 use crate::kernel::Ending;
 
 const HANGS: &str = "the test does not end";
@@ -59,9 +59,13 @@ impl Servers {
         let Some(test) = &mut run.test else { return false };
         let is_needed = match test.state {
             TestState::Excused => true,
+            TestState::Passed(restarts) if restarts == run.proof.restarts || keys.final_check.is_some() => false,
             // Only a file with `expected_errors` says that its test can run twice.
-            TestState::Passed(restarts) => {
-                restarts < run.proof.restarts && keys.expected_errors.is_some() && keys.final_check.is_none()
+            TestState::Passed(_) if keys.expected_errors.is_some() => true,
+            TestState::Passed(_) => {
+                let advice = "nothing checked a restart after the test; add a `final`, or `expected_errors`";
+                run.list(statements::remark(advice), true);
+                return false;
             }
             TestState::Running | TestState::Judged => false,
         };

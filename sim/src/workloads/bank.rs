@@ -176,9 +176,10 @@ impl Workload for Bank {
     }
 
     fn check(&self, history: &Calls) -> Verdict {
-        let of_final_reads = || match &self.opening {
-            Opening::Balances(opening) => check_final_reads(history, opening, None),
-            _ => {
+        let of_final_reads = || {
+            if let Opening::Balances(opening) = &self.opening {
+                check_final_reads(history, opening, None)
+            } else {
                 let (first, balances) = reads(history).next()?;
                 let accounts: BTreeSet<_> = reads(history).flat_map(|(_, all)| all.keys()).collect();
                 let opening = accounts.into_iter().map(|account| (*account, balance_of(balances, *account)));

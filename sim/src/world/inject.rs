@@ -85,7 +85,7 @@ impl<S: System> Core<S> {
         for (index, action) in (0_u16..).zip(&self.actions).skip(self.begun) {
             match action.when {
                 When::At(at) if self.plan_clock.due(at) < self.config.heal_at => {
-                    timed.push((self.plan_clock.due(at), index))
+                    timed.push((self.plan_clock.due(at), index));
                 }
                 When::At(_) => {}
                 When::After { watch, replica, count, delay } => {

@@ -410,18 +410,18 @@ impl<'a> Replayer<'a> {
     /// The result of the engine's last run. It takes further runs only if a known cause depends on the faults that it needs.
     fn result_of(&self, engine: &Engine, case: &Case, outcome: &Stepped) -> RunResult {
         let system = engine.system();
-        let cause = match RunResult::of(outcome, engine.cut_off(), self.known) {
-            RunResult::Violated(cause) if needed::applies(system, &cause) => cause,
+        let broken = match RunResult::of(outcome, engine.cut_off(), self.known) {
+            RunResult::Violated(broken) if needed::applies(system, &broken) => broken,
             result => return result,
         };
-        let listed: Vec<_> = self.known.needs_of(&cause).collect();
+        let listed: Vec<_> = self.known.needs_of(&broken).collect();
         let mut needs = self.kmb.needs().filter(|_| self.kmb.is_reproduced_by(outcome));
         if !listed.is_empty() && (needs.is_none() || self.kmb.digest != Some(outcome.digest)) {
             let mut other = Engine::without_coverage(system);
-            let fails = |case: &Case| Cause::of(&other.run_with_step(case, false)).as_ref() == Some(&cause);
+            let fails = |case: &Case| Cause::of(&other.run_with_step(case, false)).as_ref() == Some(&broken);
             needs = Some(needed::find(system, case, &listed, fails));
         }
-        RunResult::of_cause(needs.map(|needs| cause.needing(needs)).unwrap_or(cause), self.known)
+        RunResult::of_cause(needs.map(|needs| broken.needing(needs)).unwrap_or(broken), self.known)
     }
 
     fn is_found(&self, replay: &Replay) -> bool {

@@ -24,7 +24,7 @@ pub fn compare_failures(
         let results = builds.run(&case)?;
         counts.add(&results);
         let is_listed = match (&results[1].ended, file.needs()) {
-            (Ended::Violated(cause), Some(needs)) => regress.known.covers(&cause.needing(needs)),
+            (Ended::Violated(it), Some(needs)) => regress.known.covers(&it.needing(needs)),
             (ended, _) => regress.is_listed(ended),
         };
         if results[1].failed() && !is_listed {

@@ -138,8 +138,8 @@ fn crash(run: &Run<'_>, nodes: &[ReplicaId], (_, event): Moment) -> Value {
     let keeps_power = |node: &&ReplicaId| {
         let mut later = run.engine.recorded().iter().filter(|it| it.event > event && it.who.replica() == Some(**node));
         let start = later.find(|seen| matches!(seen.what, Observation::Restarted)).map(|seen| seen.event);
-        let mut notes = run.engine.notes().iter().filter(|note| note.replica == **node && Some(note.event) == start);
-        run.cluster["power_loss"] == false || notes.any(|note| note.line.starts_with("vopr: the crash was a kill"))
+        let mut printed = run.engine.notes().iter().filter(|note| note.replica == **node && Some(note.event) == start);
+        run.cluster["power_loss"] == false || printed.any(|note| note.line.starts_with("vopr: the crash was a kill"))
     };
     let kept: Vec<_> = nodes.iter().filter(keeps_power).collect();
     json!({ "do": if kept.len() == nodes.len() { "kill all" } else { "cut power" }, "nodes": nodes, "keep_power": kept })

@@ -109,10 +109,10 @@ fn judge(plan: &Value, folder: &Path) -> Result<Trial, Error> {
     shown.extend(facts.missed.iter().map(|it| (Shown::Undecided, format!("undecided: fault {it} did not come"))));
     match (verdict, workload.invariant()) {
         (Verdict::Invalid(witness), name) => {
-            shown.push(failure(is_expected(name), format!("{name}: {}", witness.rule)))
+            shown.push(failure(is_expected(name), format!("{name}: {}", witness.rule)));
         }
         (Verdict::Undecided(why), name) if is_expected(name) => {
-            shown.push((Shown::Undecided, format!("undecided: {why}")))
+            shown.push((Shown::Undecided, format!("undecided: {why}")));
         }
         _ => {}
     }
