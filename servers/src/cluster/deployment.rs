@@ -79,7 +79,7 @@ pub(super) struct Run {
     pub damage: Damage,
     /// The actions that machines still have to carry out.
     pub orders: Vec<(ReplicaId, Named)>,
-    pub lasting: super::orders::Lasting,
+    pub lasting: super::lasting::Lasting,
     /// For each machine, how often it has crashed, and whether its next crash leaves the page cache.
     pub crashes: [(u64, bool); REPLICAS_MAX],
     /// For each machine, how often its servers were killed while it kept running.

@@ -26,6 +26,7 @@ mod file;
 mod inspection;
 mod invariants;
 mod last_words;
+mod lasting;
 mod leader;
 mod maelstrom;
 mod node;

@@ -1,13 +1,13 @@
 //! The named actions that a machine carries out itself: kills, stops by `SIGTERM`, held threads, and the exact faults of calls.
 
 use sim::__private::{Named, time_to_recover};
-use sim::base::ids::REPLICAS_MAX;
 use sim::base::random::below;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::world::deployment::Period;
 use sim::{Observation, ReplicaSet, Time};
 
 use super::inspection;
+use super::lasting::Lasting;
 use super::replica::{Chore, Servers, World};
 use crate::kernel::{Exact, Hit};
 
@@ -15,18 +15,6 @@ use crate::kernel::{Exact, Hit};
 const GRACE: Time = 30 * SECOND;
 /// The least that they get, in the world's time.
 const GRACE_MIN: Time = 500 * MILLISECOND;
-
-/// What the orders of a run have begun, and a crash of a machine does not forget.
-#[derive(Clone, Default)]
-pub(super) struct Lasting {
-    /// For each machine, the times of its clock until which its disk is full, and until which its lookups fail.
-    full_until: [Time; REPLICAS_MAX],
-    nameless_until: [Time; REPLICAS_MAX],
-    /// The machines whose servers are in their grace period. The run waits for them.
-    pub terminating: ReplicaSet,
-    /// The remark about the first outcome of a fault that ext4 does not have.
-    pub unlike_ext4: Option<&'static str>,
-}
 
 impl Servers {
     pub(super) fn obey(&mut self, env: &mut World<'_>, order: Named) {

@@ -3,7 +3,7 @@
 //! The journal is kept up to a random point, and so are the changes of each file. The first lost write may be torn. In half of
 //! the failures, the blocks of a file also reach the disk out of order: each page or sector is as it was at some moment since
 //! the last sync. On ext4 that holds for blocks that are overwritten and for whole new pages, which then read as zeros. It
-//! holds for all blocks of a file whose length has reached the disk with a commit for another file.
+//! holds for all blocks of a file whose length has reached the disk with a commit for another file, or by the timer.
 //!
 //! Under POSIX it holds for all blocks, names are kept or lost one by one, and no order holds between names and content.
 

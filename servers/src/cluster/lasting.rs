@@ -1,0 +1,15 @@
+//! What the orders of a run have begun, and a crash of a machine does not forget.
+
+use sim::base::ids::REPLICAS_MAX;
+use sim::{ReplicaSet, Time};
+
+#[derive(Clone, Default)]
+pub(super) struct Lasting {
+    /// For each machine, the times of its clock until which its disk is full, and until which its lookups fail.
+    pub full_until: [Time; REPLICAS_MAX],
+    pub nameless_until: [Time; REPLICAS_MAX],
+    /// The machines whose servers are in their grace period. The run waits for them.
+    pub terminating: ReplicaSet,
+    /// The remark about the first outcome of a fault that ext4 does not have.
+    pub unlike_ext4: Option<&'static str>,
+}
