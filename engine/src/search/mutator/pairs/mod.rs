@@ -165,7 +165,9 @@ impl Pairs {
         let mut draw = Draw::new(crc32fast::hash(input).into(), "places");
         let input = Rc::<[u8]>::from(input);
         let visits: Vec<_> = visits.filter(|visit| visit.since + AFTERMATH < heal_at).collect();
-        let moment = |it: &SiteVisit| (it.since, it.at_site.replica, it.situation.site.deed == Deed::Enter);
+        // These kinds come in crowds of their own, which take no turns from the other sites.
+        let apart = |deed| matches!(deed, Deed::Enter | Deed::Read | Deed::Lookup).then_some(deed);
+        let moment = |it: &SiteVisit| (it.since, it.at_site.replica, apart(it.situation.site.deed));
         let mut crowds = BTreeMap::new();
         for visit in visits.iter().filter(|_| tally.is_some()) {
             *crowds.entry(moment(visit)).or_default() += 1;
