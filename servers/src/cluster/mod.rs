@@ -32,6 +32,7 @@ mod hang;
 mod inspection;
 mod invariants;
 mod last_words;
+mod lasting;
 mod leader;
 mod maelstrom;
 mod memory_reports;
