@@ -16,6 +16,7 @@ const EXACT: u64 = 50;
 
 /// What scenarios have to know of a deployment besides its [`Layout`](crate::Layout), which is released and gets no field.
 #[derive(Clone, Debug, Default)]
+#[allow(clippy::struct_excessive_bools, reason = "independent facts about a cluster")]
 pub struct Roster {
     /// The names of its own administrative commands, in the order of its file.
     pub commands: Vec<Label>,
@@ -29,6 +30,8 @@ pub struct Roster {
     pub has_leader: bool,
     /// Whether its nodes use sockets.
     pub has_connections: bool,
+    /// Whether each run carries out a whole test, which may take seconds.
+    pub has_test: bool,
     /// How far a campaign may go with the traffic and the time.
     pub bounds: Bounds,
     /// The names of the machines that have a role, or that run the driver.

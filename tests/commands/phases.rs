@@ -43,6 +43,12 @@ fn faults_wait_for_late_traffic() {
 }
 
 #[test]
+fn faults_meet_a_test_that_waits_only_for_the_network() {
+    let test = "test = 'sed /time.sleep/d {here}/counter.py > a && PYTHON a ask 150'";
+    shows(&format!("{KEEPS}\n{test}"), "--scenario pause -n 6", 0, "in 6 runs, the test passed under faults");
+}
+
+#[test]
 fn a_program_has_to_check_itself_again_after_its_last_restart() {
     let program = |recovery: &str| {
         format!(

@@ -29,6 +29,9 @@ const KEPT_MAX: usize = 100_000;
 /// Maelstrom's codes of the errors with which a cluster that serves reports a missing key or another value.
 const DATA_ERRORS: [u64; 2] = [20, 22];
 
+/// A test is rehearsed with the delay of the neutral scenarios. With a longer one, it would end before the fault that
+/// is aimed at it.
+const DELAY_OF_TEST: Time = 3 * MILLISECOND / 10;
 /// The longest time for which the set-up waits for a report that the rehearsal has seen.
 const REPORT_MAX: Time = 600 * SECOND;
 
@@ -106,6 +109,9 @@ impl Setup {
         }
         setup.warm_up()?;
         let end = shared.setup_end.get().unwrap_or_default();
+        if cluster.keys.is_test && shared.setup_end.get().is_some() {
+            setup.stage.delay = DELAY_OF_TEST;
+        }
         setup.await_reports(end)?;
         if !cluster.keys.setup.0.is_empty() || end.of_driver {
             // A real cluster was set up so long ago that Linux has written its page cache.

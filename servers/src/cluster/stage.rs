@@ -19,6 +19,7 @@ pub(super) struct Stage {
     pub under_way: Vec<(u8, Event)>,
     /// The machine whose messages are lost.
     pub isolated: Option<u8>,
+    pub delay: Time,
     /// Whether the machines have had their turn at `now`.
     has_run: bool,
 }
@@ -31,7 +32,7 @@ impl Stage {
             Node::new(shared, (place, machines), Disk::new(shared.cluster, place, Version::First), seed)
         };
         let nodes = (0..machines).map(node).collect();
-        let mut stage = Stage { nodes, now: 0, under_way: Vec::new(), isolated: None, has_run: false };
+        let mut stage = Stage { nodes, now: 0, under_way: Vec::new(), isolated: None, delay: DELAY, has_run: false };
         stage.set_clocks();
         stage
     }
@@ -69,7 +70,8 @@ impl Stage {
     fn advance(&mut self, limit: Time) {
         let deadline =
             self.nodes.iter().filter_map(Node::deadline).min().map_or(limit, |due| due.saturating_sub(BOOTED));
-        self.now = if self.under_way.is_empty() { deadline.min(limit).max(self.now + 1) } else { self.now + DELAY };
+        self.now =
+            if self.under_way.is_empty() { deadline.min(limit).max(self.now + 1) } else { self.now + self.delay };
         self.set_clocks();
         for (source, event) in self.under_way.drain(..) {
             match event {

@@ -44,6 +44,20 @@ struct Stretch {
     request: u64,
 }
 
+impl Stretch {
+    /// A script has its faults at about the same times in all runs. So a third of them leave out a random beginning of
+    /// a stretch that is longer than `short`.
+    fn part(self, traffic: &[(Time, u64)], short: Time, draw: u64) -> Stretch {
+        let skipped = below(draw, 3 * self.length + 1);
+        if self.length <= short || skipped >= self.length {
+            return self;
+        }
+        let (_, request) = traffic[traffic.partition_point(|(at, _)| *at <= self.begin + skipped) - 1];
+        let (begin, _) = traffic[traffic.partition_point(|(_, earlier)| *earlier < request)];
+        Stretch { begin, length: self.begin + self.length - begin, request }
+    }
+}
+
 fn stretches(traffic: &[(Time, u64)], length_max: Time) -> Vec<Stretch> {
     let mut all: Vec<Stretch> = Vec::new();
     let mut before = 0;
@@ -87,10 +101,12 @@ pub(super) fn plan(
         let of_check = late.map(|at| Window { requests: u64::MAX, deadline: at / speed, at: 0 });
         return (None, of_check.or(all.first().filter(|it| it.begin > length / 8).map(|it| window(it, 0))));
     }
-    let allowance = cluster.recovery() / speed + SLOWDOWN_MAX * rehearsal.duration;
-    let chosen = all.get(below(choice, all.len().max(1) as u64) as usize);
+    let latencies = if has_phases { rehearsal.traffic.len() as Time * MILLISECOND } else { 0 };
+    let allowance = cluster.recovery() / speed + SLOWDOWN_MAX * (rehearsal.duration + latencies);
+    let chosen = all.get(below(choice, all.len().max(1) as u64) as usize).copied();
+    let chosen = chosen.map(|it| it.part(&rehearsal.traffic, length / 6, prf(case.seed, 1, 0, 2)));
     let start = lead_in(case, chosen.map_or(rehearsal.duration, |it| it.length) / speed);
-    let window = chosen.filter(|it| it.begin > AT_ONCE || rehearsal.setup_end.of_driver).map(|it| window(it, start));
+    let window = chosen.filter(|it| it.begin > AT_ONCE || rehearsal.setup_end.of_driver).map(|it| window(&it, start));
     (Some(Test { start: if window.is_some() { 0 } else { start }, allowance, ..Test::default() }), window)
 }
 

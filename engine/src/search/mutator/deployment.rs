@@ -65,6 +65,11 @@ impl Mutator {
     /// something come first.
     pub(super) fn next_classic(&mut self, seed: u32) -> Option<Plan> {
         let choice = &self.choice;
+        // All classics of a test would take minutes before the first pair, so they alternate with the other plans.
+        let has_test = roster_of(&choice.scenarios()[0]).is_some_and(|it| it.has_test);
+        if has_test && self.classics.is_some() && Draw::new(seed.into(), "turns").chance(50) {
+            return None;
+        }
         let plan = |(name, seed): (&str, u32)| Some(Plan { scenario: byte_of(choice, name)?, seed, ..Plan::default() });
         let all = || {
             let mut draw = Draw::new(seed.into(), "classics");

@@ -93,6 +93,7 @@ impl Cluster {
             roles: of_roles(true).filter(|_| self.roles.len() > 1).collect(),
             exempt: ReplicaSet(of_roles(false).flatten().map(|id| 1 << id).sum()),
             has_leader: keys.leader.is_some() || keys.observations.leads.is_some(),
+            has_test: keys.has_test(),
             has_connections: !keys.maelstrom,
             bounds: self.bounds(),
             names: self.names(),
