@@ -2,10 +2,8 @@
 //! only the report of the language's runtime tells an assertion from a lost connection.
 
 use super::ending::{LINE_MAX, exception, short_path};
-use super::failures::Failures;
+use super::failures::{Failures, is_assertion};
 
-/// The ends of the names of the exceptions that assertions throw.
-const CLASSES: [&str; 4] = ["AssertionError", "AssertionFailedError", "ComparisonFailure", "MultipleFailuresError"];
 /// How glibc, musl and glog report an assertion.
 const MARKERS: [&str; 3] = ["Assertion `", "Assertion failed: ", "Check failed: "];
 
@@ -93,10 +91,6 @@ impl Assertions {
         self.failed = Some(name.trim().chars().take(LINE_MAX).collect());
         self.is_uncaught = is_uncaught;
     }
-}
-
-pub(super) fn is_assertion(error: &str) -> bool {
-    error.split([':', ' ']).next().is_some_and(|class| CLASSES.iter().any(|end| class.ends_with(end)))
 }
 
 #[cfg(test)]

@@ -1,17 +1,46 @@
-//! The command `driver`. It is restarted whenever it ends, and fails by an assertion, an abort or an unexpected error.
+//! The driver's machine and the command `driver`, which is restarted whenever it ends. It fails by an assertion, an abort
+//! or an unexpected error.
 
 use scenarios::__private::without_ids;
+use sim::__private::{begin_plan, faults_so_far};
 use sim::invariants::process::no_panic;
 use sim::{Invariant, Time};
 
 use super::chores::AWAY;
-use super::errors::is_of_input_or_output;
+use super::failures::is_of_input_or_output;
 use super::invariants::DriverAssertions;
 use super::node::{Ended, Exit, Purpose};
 use super::replica::{Chore, Servers, World};
 use super::statements;
 
 impl Servers {
+    pub(super) fn is_of_driver(&self) -> bool {
+        self.id.0 == self.node.place.nodes
+    }
+
+    /// Takes in what the driver's machine has sent and received in this event.
+    pub(super) fn follow_traffic(&mut self, env: &mut World<'_>) {
+        if !self.is_of_driver() {
+            return;
+        }
+        let mut run = self.site.run();
+        let messages = self.node.sent + self.node.received;
+        run.traffic.has_met_fault |= messages > run.traffic.messages && faults_so_far(env) > 0;
+        run.traffic.messages = messages;
+        let is_due = run.window.is_some_and(|window| self.node.sent >= window.requests);
+        drop(run);
+        if is_due {
+            self.open_window(env);
+        }
+    }
+
+    /// Begins the plan, if it still waits.
+    pub(super) fn open_window(&mut self, env: &mut World<'_>) {
+        let Some(window) = self.site.run().window.take() else { return };
+        self.agenda.remove(&Chore::OpenWindow);
+        begin_plan(env, window.at);
+    }
+
     pub(super) fn stop_driver(&mut self, env: &mut World<'_>) {
         self.agenda.remove(&Chore::Drive);
         if let Some(ended) = self.node.abort(Purpose::Driver) {

@@ -1,16 +1,13 @@
 //! Tells the errors that faults explain from those that are findings, and names the latter.
 
-use std::sync::LazyLock;
-
 use libc::{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP};
-use regex_lite::Regex;
 use scenarios::__private::without_ids;
 use serde_json::Value;
 use sim::base::name::Name;
 use sim::invariants::process::no_panic;
 use sim::{Invariant, Time};
 
-use super::failures::Failure;
+use super::failures::{Failure, is_of_input_or_output};
 use super::invariants::{ExpectedErrors, report_exit, rule_of};
 use super::node::{Ended, Exit};
 use super::replica::{Servers, World};
@@ -20,18 +17,6 @@ use crate::kernel::Ending;
 const ABORTS: [i32; 6] = [SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP];
 /// Maelstrom's codes of the errors that are answers: a missing key, an existing key, another value and a conflict.
 const ANSWERS: [u64; 4] = [20, 21, 22, 30];
-
-/// Whether an error reads like one of input or output, or like that of a server which cannot serve now.
-pub(super) fn is_of_input_or_output(error: &str) -> bool {
-    static WORDS: LazyLock<Regex> = LazyLock::new(|| {
-        let words = "(?i:conn|time.?out|timed.out|deadline|socket|network|unreachable|unavailable|refused|reset|closed\
-            |broken.?pipe|errno|os.?error|input/output|i/o|no space|read.?only|leader|primary|quorum|loading|busy\
-            |try.?again|retr[yi]|shut.*down|incomplete|operational|interface.?error|transport|rpc|http|urlerror\
-            |fetch failed|end of (file|stream|json))|IO(Error|Exception)|EOF|JSONDecode|\\bE(PIPE|IO|NOSPC|\\w+UNREACH)";
-        Regex::new(words).expect("the pattern is valid")
-    });
-    WORDS.is_match(error)
-}
 
 impl Ended {
     pub(super) fn failed_assertion(&self) -> Option<&str> {

@@ -5,9 +5,10 @@ use std::sync::LazyLock;
 use regex_lite::Regex;
 use serde::Deserialize;
 
-use super::assertion::is_assertion;
 use super::ending::LINE_MAX;
 
+/// The ends of the names of the exceptions that assertions throw.
+const CLASSES: [&str; 4] = ["AssertionError", "AssertionFailedError", "ComparisonFailure", "MultipleFailuresError"];
 /// With more failed tests, the rest count as one whose error is unknown.
 const FAILURES_MAX: usize = 1_000;
 const ERRORS_MAX: usize = 8;
@@ -55,6 +56,22 @@ static FIXTURE: LazyLock<Regex> = LazyLock::new(|| {
 const LISTED: &str = "  ✘ [fail]: ";
 /// The lines that follow the error of which a test in Perl has died.
 const DIED: [&str; 3] = ["# Tests were run but", "# Looks like your test exited", "No subtests run"];
+
+pub(super) fn is_assertion(error: &str) -> bool {
+    error.split([':', ' ']).next().is_some_and(|class| CLASSES.iter().any(|end| class.ends_with(end)))
+}
+
+/// Whether an error reads like one of input or output, or like that of a server which cannot serve now.
+pub(super) fn is_of_input_or_output(error: &str) -> bool {
+    static WORDS: LazyLock<Regex> = LazyLock::new(|| {
+        let words = "(?i:conn|time.?out|timed.out|deadline|socket|network|unreachable|unavailable|refused|reset|closed\
+            |broken.?pipe|errno|os.?error|input/output|i/o|no space|read.?only|leader|primary|quorum|loading|busy\
+            |try.?again|retr[yi]|shut.*down|incomplete|operational|interface.?error|transport|rpc|http|urlerror\
+            |fetch failed|end of (file|stream|json))|IO(Error|Exception)|EOF|JSONDecode|\\bE(PIPE|IO|NOSPC|\\w+UNREACH)";
+        Regex::new(words).expect("the pattern is valid")
+    });
+    WORDS.is_match(error)
+}
 
 fn any_of(patterns: &[&str]) -> Regex {
     Regex::new(&patterns.join("|")).expect("the patterns are valid")

@@ -8,14 +8,15 @@
 //! | `deployment`, `shared`, `leader`, `operator`, `damage` | what the machines of a run share |
 //! | `replica`, `chores`, `invariants` | a machine in the world, and its findings |
 //! | `orders`, `visits` | the named actions that a machine carries out, and the sites that its servers come to |
-//! | `driver`, `test_command`, `composer` | the user's own driver, test or templates |
+//! | `driver`, `test_command`, `composer`, `template_commands` | the user's own driver, test or templates |
 //! | `assertion`, `failures`, `errors`, `hang` | how these fail, and whether faults explain that |
-//! | `signals`, `rehearsal`, `window`, `proof` | their phases: the end of the set-up, the faults, and the checks after them |
+//! | `signals`, `rehearsal`, `window`, `checks`, `proof` | their phases: the end of the set-up, the faults, and the checks after them |
 //! | `wire`, `last_words` | messages and logged errors, for people |
 //! | `runner`, `facts` | the world of a cluster, and what a failure file records of the cluster |
 //! | `trial`, `inspection` | the run without faults that precedes a search; files, processes and versions for people |
 
 mod assertion;
+mod checks;
 mod chores;
 mod client;
 mod composer;
@@ -52,6 +53,7 @@ mod shared;
 mod signals;
 mod stage;
 mod statements;
+mod template_commands;
 mod test_command;
 mod trial;
 mod visits;

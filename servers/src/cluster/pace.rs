@@ -8,8 +8,8 @@ use sim::__private::has_phases;
 use sim::base::time::SECOND;
 use sim::{Case, Time};
 
-use super::file::Cluster;
-use super::rehearsal::{self, Rehearsal};
+use super::file::{Cluster, Rehearsal};
+use super::rehearsal;
 use super::setup::Setup;
 use super::shared::Shared;
 

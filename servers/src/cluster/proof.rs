@@ -1,16 +1,14 @@
 //! The recovery and the proof of a cluster without a workload. After the faults, the run goes on until its checks have
 //! held again. What held before a fault says nothing about the state after it.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use sim::__private::{extend_heal_phase, faults_so_far, timing};
-use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::base::words::time;
 use sim::invariants::liveness;
 use sim::world::deployment::{Deployment, Period};
 use sim::{ReplicaId, Time};
 
+use super::checks::Checks;
 use super::invariants::rule_of;
 use super::node::Ended;
 use super::replica::{Chore, Servers, World};
@@ -26,71 +24,12 @@ const TIMER_MAX: u32 = 600;
 /// A recovery that takes this much of the world's time is mostly over only after the faults.
 const SLOW: Time = 2 * SECOND;
 
-/// What a machine has checked. A check is known by the hash of its message.
-#[derive(Clone, Debug, Default)]
-struct Checks {
-    /// Whether it has stated an `always`, and whether it did so before it had got any message.
-    is_unprompted: Option<bool>,
-    /// Whether it has stated no check since its servers were restarted.
-    is_silent: bool,
-    /// When each `always` first held since then.
-    held: BTreeMap<u64, Time>,
-    /// Those that have held at several times without a restart.
-    recurring: BTreeSet<u64>,
-    /// Whether a check has held after the faults, and whether a recurring one has.
-    has_held_again: bool,
-    has_recurred: bool,
-}
-
-#[derive(Clone, Debug, Default)]
-pub(super) struct Proof {
-    /// Whether the run has to go on.
-    pub is_open: bool,
-    machines: [Checks; REPLICAS_MAX],
-    /// How often servers were restarted.
-    pub restarts: u64,
-    /// The world's time of the last restart, until the cluster works again.
-    restarted_at: Option<Time>,
-    /// When the driver was started, if it runs.
-    pub driver_started: Option<Time>,
-    /// The error with which it last ended, and how long it had run.
-    driver_error: Option<(String, Time)>,
-}
-
 /// What a run still has to show.
 enum Debt {
     FirstCheck,
     CheckAfterRestart(u8),
     CheckAfterFaults(u8),
     WorkingDriver(String),
-}
-
-impl Proof {
-    pub fn restarted(&mut self, id: ReplicaId, at: Time) {
-        let checks = &mut self.machines[id.index()];
-        checks.is_silent = !checks.has_held_again;
-        checks.held.clear();
-        self.restarts += 1;
-        self.restarted_at = Some(at);
-    }
-
-    fn begin_again(&mut self) {
-        for checks in &mut self.machines {
-            (checks.has_held_again, checks.has_recurred) = (false, false);
-        }
-    }
-
-    pub fn driver_ended(&mut self, now: Time, error: Option<String>) {
-        let life = now - self.driver_started.take().unwrap_or(now);
-        self.driver_error = error.map(|error| (error, life));
-    }
-
-    /// The driver's last error, unless it has clearly outlived that attempt since.
-    fn lasting_error(&self, now: Time) -> Option<String> {
-        let (error, life) = self.driver_error.clone()?;
-        let has_survived = self.driver_started.is_some_and(|at| now > at + (life * 3 / 2).min(2 * PATIENCE) + SECOND);
-        (!has_survived).then_some(error)
-    }
 }
 
 impl Servers {

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use sim::Time;
 
+use super::file::SetupEnd;
 use super::leader::Leader;
 use super::node::{Event, Node};
 use super::services::Services;
-use super::setup::{Setup, SetupEnd};
+use super::setup::Setup;
 use super::shared::Shared;
 
 /// The machines that the set-up has left, each with its events so far.

@@ -1,16 +1,14 @@
 //! Runs without faults, outside of the world. They show where the set-up of a test, a driver or a program ends, and when
 //! it does its work. Each is made once in a process, and does not depend on a seed.
 
-use std::sync::OnceLock;
-
 use sim::Time;
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::SECOND;
 use sim::base::words::time;
 
-use super::file::Cluster;
+use super::file::{Cluster, Rehearsal, SetupEnd};
 use super::node::{Event, Purpose};
-use super::setup::{RETRY, Setup, SetupEnd};
+use super::setup::{RETRY, Setup};
 use super::shared::Shared;
 
 /// The longest time that a test may take without faults.
@@ -19,28 +17,6 @@ const TEST_MAX: Time = 600 * SECOND;
 const DRIVING_MAX: Time = 5 * SECOND;
 /// The most moments for which a program without an end is watched. That is as much work as a few runs.
 const STEPS_MAX: u64 = 10_000;
-
-/// Those that a process has made.
-#[derive(Debug, Default)]
-pub(crate) struct Rehearsals {
-    /// Without and with phases.
-    first: [OnceLock<Result<Rehearsal, String>>; 2],
-    is_repeatable: OnceLock<bool>,
-    last_checks: OnceLock<[Time; REPLICAS_MAX]>,
-}
-
-/// Its times count from the end of the set-up.
-#[derive(Debug, Default)]
-pub(super) struct Rehearsal {
-    pub setup_end: SetupEnd,
-    /// How long the servers took to start.
-    pub startup: Time,
-    /// How long the test took.
-    pub duration: Time,
-    /// When the driver's machine sent requests and got their replies, each with the number of the request.
-    pub traffic: Vec<(Time, u64)>,
-    pub first_check: Option<Time>,
-}
 
 /// # Errors
 /// What is wrong with the set-up or the test.

@@ -10,7 +10,7 @@ use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::base::words::time;
 
-use super::file::{Cluster, Command};
+use super::file::{Cluster, Command, SetupEnd};
 use super::leader::Leader;
 use super::node::{Ended, Event, Purpose};
 use super::shared::Shared;
@@ -34,14 +34,6 @@ const DATA_ERRORS: [u64; 2] = [20, 22];
 const DELAY_OF_TEST: Time = 3 * MILLISECOND / 10;
 /// The longest time for which the set-up waits for a report that the rehearsal has seen.
 const REPORT_MAX: Time = 600 * SECOND;
-
-/// Whose `setup_complete` the set-up waits for.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct SetupEnd {
-    pub of_server: bool,
-    /// That of the driver or the test, which then starts in the set-up.
-    pub of_driver: bool,
-}
 
 /// What the processes have done so far, and when.
 #[derive(Debug, Default)]

@@ -9,9 +9,8 @@ use std::sync::Arc;
 use sim::Time;
 use sim::base::time::SECOND;
 
-use super::file::{Cluster, Place};
+use super::file::{Cluster, Place, SetupEnd};
 use super::services::Services;
-use super::setup::SetupEnd;
 use crate::functions::Survey;
 use crate::kernel::{Id, Machine, Spare};
 use crate::process::Launch;

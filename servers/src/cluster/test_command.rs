@@ -10,35 +10,11 @@ use sim::{Invariant, Time};
 use super::invariants::{TestPasses, report_test_pass, rule_of};
 use super::node::{Ended, Exit, Purpose};
 use super::replica::{Chore, Servers, World};
+use super::window::{Test, TestState};
 use super::{rehearsal, statements};
 use crate::kernel::Ending;
 
 const HANGS: &str = "the test does not end";
-
-/// The test of a run. Both spans are in the world's time.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Test {
-    pub start: Time,
-    /// How long it may go on after the faults.
-    pub allowance: Time,
-    pub state: TestState,
-    /// When it first ran again, on its machine's clock.
-    pub repeated_since: Option<Time>,
-    /// Whether an attempt has failed, and so may not have cleaned up.
-    pub has_left_state: bool,
-    pub has_passed: bool,
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum TestState {
-    #[default]
-    Running,
-    /// It has passed, when the servers had been restarted so often.
-    Passed(u64),
-    /// It has to run again after the faults.
-    Excused,
-    Judged,
-}
 
 impl Servers {
     /// The faults have ended, so a test that still runs gets its deadline.

@@ -1,15 +1,11 @@
 //! Lays the faults over the work of a test, a driver or a program. A plan has a fixed length, so each run chooses a
 //! stretch of the traffic that the rehearsal has seen, and its plan waits for that stretch.
 
-use sim::__private::{begin_plan, faults_so_far};
 use sim::base::random::{below, prf};
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::{ActionKind, Case, Time, When};
 
-use super::file::Cluster;
-use super::rehearsal::Rehearsal;
-use super::replica::{Chore, Servers, World};
-use super::test_command::Test;
+use super::file::{Cluster, Rehearsal};
 
 /// A scenario's network and disks may be this many times as slow as those of the rehearsal.
 const SLOWDOWN_MAX: Time = 10;
@@ -17,6 +13,31 @@ const SLOWDOWN_MAX: Time = 10;
 const SILENCE: Time = SECOND;
 /// Traffic that begins so early needs no waiting.
 const AT_ONCE: Time = 50 * MILLISECOND;
+
+/// The test of a run. Both spans are in the world's time.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Test {
+    pub start: Time,
+    /// How long it may go on after the faults.
+    pub allowance: Time,
+    pub state: TestState,
+    /// When it first ran again, on its machine's clock.
+    pub repeated_since: Option<Time>,
+    /// Whether an attempt has failed, and so may not have cleaned up.
+    pub has_left_state: bool,
+    pub has_passed: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum TestState {
+    #[default]
+    Running,
+    /// It has passed, when the servers had been restarted so often.
+    Passed(u64),
+    /// It has to run again after the faults.
+    Excused,
+    Judged,
+}
 
 /// When a plan begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -108,35 +129,6 @@ pub(super) fn plan(
     let start = lead_in(case, chosen.map_or(rehearsal.duration, |it| it.length) / speed);
     let window = chosen.filter(|it| it.begin > AT_ONCE || rehearsal.setup_end.of_driver).map(|it| window(&it, start));
     (Some(Test { start: if window.is_some() { 0 } else { start }, allowance, ..Test::default() }), window)
-}
-
-impl Servers {
-    pub(super) fn is_of_driver(&self) -> bool {
-        self.id.0 == self.node.place.nodes
-    }
-
-    /// Takes in what the driver's machine has sent and received in this event.
-    pub(super) fn follow_traffic(&mut self, env: &mut World<'_>) {
-        if !self.is_of_driver() {
-            return;
-        }
-        let mut run = self.site.run();
-        let messages = self.node.sent + self.node.received;
-        run.traffic.has_met_fault |= messages > run.traffic.messages && faults_so_far(env) > 0;
-        run.traffic.messages = messages;
-        let is_due = run.window.is_some_and(|window| self.node.sent >= window.requests);
-        drop(run);
-        if is_due {
-            self.open_window(env);
-        }
-    }
-
-    /// Begins the plan, if it still waits.
-    pub(super) fn open_window(&mut self, env: &mut World<'_>) {
-        let Some(window) = self.site.run().window.take() else { return };
-        self.agenda.remove(&Chore::OpenWindow);
-        begin_plan(env, window.at);
-    }
 }
 
 #[cfg(test)]

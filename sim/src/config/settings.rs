@@ -203,11 +203,14 @@ mod tests {
     #[test]
     fn every_setting_is_read_back_as_it_was_written() {
         let mut config = Config::default();
-        for (place, setting) in (1..).zip(Config::default().settings()) {
+        let mut written: Vec<_> = (1..=config.settings().len() as u64).collect();
+        // The carrier has room for only a small number.
+        written.swap(0, config.settings().iter().position(|it| it.name == servers::CARRIER).unwrap());
+        for (&place, setting) in written.iter().zip(Config::default().settings()) {
             config.set(setting.name, place).unwrap();
         }
         let values: Vec<u64> = config.settings().iter().map(|setting| setting.value).collect();
-        assert_eq!(values, (1..=values.len() as u64).collect::<Vec<_>>(), "each name is one setting's own");
+        assert_eq!(values, written, "each name is one setting's own");
     }
 
     #[test]

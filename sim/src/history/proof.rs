@@ -60,6 +60,7 @@ pub(crate) struct Progress {
 
 /// Why a part of a proof has not come to its end.
 #[derive(Debug)]
+#[non_exhaustive]
 pub enum Halt {
     /// The next call has to be made first.
     Waits,

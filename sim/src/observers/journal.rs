@@ -7,6 +7,7 @@ use crate::observers::sites::Site;
 
 /// A step of a node. A request is named by its client, its session and its number.
 #[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
 pub enum NodeStep {
     /// A request has arrived.
     Asked(ClientId, u32, u32),

@@ -4,6 +4,7 @@
 
 pub mod action_kind;
 pub(crate) mod at_site;
+pub(crate) mod clock;
 pub mod codec;
 pub mod detail;
 pub(crate) mod label;

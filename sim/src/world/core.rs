@@ -42,6 +42,7 @@ use crate::observers::service::ServiceMeter;
 use crate::observers::sites::Sites;
 use crate::observers::trace::Trace;
 use crate::observers::triggers::{Fired, Triggers};
+use crate::plan::clock::PlanClock;
 use crate::plan::{Action, ActionKind};
 use crate::protocol::lie::{Field, How};
 use crate::protocol::observation::{Observation, Seen, Status, Who};
@@ -54,7 +55,6 @@ use crate::world::applicable;
 use crate::world::case::Case;
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway, Split, TWIN};
-use crate::world::plan_clock::PlanClock;
 use crate::world::system::{BugSet, System};
 
 /// A time after the end of every run.

@@ -14,6 +14,7 @@ use crate::devices::disk::{Disk, NothingWritten};
 use crate::observers::outcomes::ActionOutcome;
 use crate::observers::sites::Sites;
 use crate::plan::at_site::AtSite;
+use crate::plan::clock::PlanClock;
 use crate::plan::named::Named;
 use crate::plan::{ActionKind, Target, When};
 use crate::protocol::lie::How;
@@ -24,7 +25,6 @@ use crate::world::case::Case;
 use crate::world::core::{ALL_EFFECTS, Core, Mishap};
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway};
-use crate::world::plan_clock::PlanClock;
 use crate::world::system::{AdminCommand, System};
 
 /// The shortest time from the last reply or action to the heal phase.

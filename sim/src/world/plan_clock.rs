@@ -1,32 +1,10 @@
-//! The time of a plan. For a deployment it may differ from the world's: the plan can wait for a test's traffic, and it
-//! stands still while the run lingers.
+//! How a deployment moves [the clock of the plan](PlanClock) and the end of the faults.
 
 use crate::base::time::Time;
+use crate::plan::clock::PlanClock;
 use crate::world::core::Core;
 use crate::world::event::Event;
 use crate::world::system::{Env, System};
-
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct PlanClock {
-    /// How far the world's time is ahead.
-    shift: i64,
-    /// The time at which the clock last stood still.
-    floor: Time,
-    /// Whether the plan has not begun. No action is queued, and no trigger counts.
-    pub is_waiting: bool,
-}
-
-impl PlanClock {
-    /// The plan's time at this time of the world.
-    pub fn at(self, now: Time) -> Time {
-        now.saturating_add_signed(-self.shift).max(self.floor)
-    }
-
-    /// The world's time at this time of the plan.
-    pub fn due(self, at: Time) -> Time {
-        at.saturating_add_signed(self.shift)
-    }
-}
 
 /// Begins a plan that has waited, with its clock at this time. Its earlier actions are due at once.
 pub fn begin_plan<S: System>(env: &mut Env<'_, S>, at: Time) {

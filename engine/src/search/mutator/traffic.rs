@@ -8,10 +8,10 @@ use scenarios::__private::{admits, roster_of};
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
 use sim::__private::{Named, Timing};
 use sim::base::time::MILLISECOND;
-use sim::plan::detail::TIME_UNIT;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time, When};
 
 use super::pairs::menu::{long, short};
+use super::pairs::{RECOVERY_AT, awaits_recovery};
 
 /// The other plans get so many times the events of the costly ones.
 const OTHERS: u64 = 4;
@@ -23,8 +23,6 @@ const LOAD_MIN: u32 = 1_500;
 const GROWING: u32 = 3;
 /// The seconds of the first long fault. Leases and sessions of ten seconds are common.
 const SECONDS_MIN: u32 = 15;
-/// When a plan begins to wait for a slow recovery. An input can express this time.
-const RECOVERY_AT: Time = (2 * FAILOVER / TIME_UNIT + 32) * TIME_UNIT;
 /// The most bytes that the values of a load have together.
 const LOAD_BYTES_MAX: u32 = 8 << 20;
 /// A request of a load takes at most about this long.
@@ -52,13 +50,6 @@ impl Costly {
 
 pub fn is_costly(action: &Action) -> bool {
     Costly::of(action).is_some()
-}
-
-/// Whether these are the actions of a [recovery](Traffic::recovery), or of a fault within one.
-pub fn awaits_recovery(actions: &[Action]) -> bool {
-    let is_over = |it: &Action| it.what.duration().is_none_or(|span| span < FAILOVER);
-    let wait = actions.iter().position(|it| Costly::of(it) == Some(Costly::Linger) && it.when == When::At(RECOVERY_AT));
-    wait.is_some_and(|wait| wait > 0 && actions[..wait].iter().all(is_over))
 }
 
 /// What a campaign has spent, and what it has learned about time.

@@ -38,6 +38,8 @@ const DOOMED: u16 = 100;
 /// The sample of a row's visits counts as at most so many, so that later runs still get into it.
 const MEMORY: u64 = 8;
 
+/// When a plan begins to wait for a slow recovery. An input can express this time.
+pub const RECOVERY_AT: Time = (2 * FAILOVER / TIME_UNIT + 32) * TIME_UNIT;
 /// A row's weight is divided by the number of sites that a node passes at the same moment, up to this number.
 const CROWD_MAX: u64 = 256;
 
@@ -146,7 +148,7 @@ impl Pairs {
         let plan = open_ended(input);
         let (hits, scenario) = (tally.map(|tally| Rc::from(&tally.hits[..])), choice.pick(plan.scenario));
         // These would make each later try costly. The steps of a slow recovery cannot be reached for less.
-        let awaits_recovery = super::traffic::awaits_recovery(&plan.actions);
+        let awaits_recovery = awaits_recovery(&plan.actions);
         let is_costly = |it: &Action| {
             !awaits_recovery && matches!(it.what.view(), ActionView::Linger { .. } | ActionView::Preempt { .. })
         };
@@ -319,6 +321,15 @@ impl Pairs {
 pub fn drop_waiting(actions: &mut Vec<Action>, hits: &[SiteHit], time: Time) {
     let was_due = |when| hits.iter().any(|hit| hit.when == when && hit.at <= time);
     actions.retain(|action| AtSite::of(&action.when).is_none() || was_due(action.when));
+}
+
+/// Whether these actions restart the servers and then wait for their slow recovery.
+pub fn awaits_recovery(actions: &[Action]) -> bool {
+    let is_over = |it: &Action| it.what.duration().is_none_or(|span| span < FAILOVER);
+    let wait = actions
+        .iter()
+        .position(|it| matches!(it.what.view(), ActionView::Linger { .. }) && it.when == When::At(RECOVERY_AT));
+    wait.is_some_and(|wait| wait > 0 && actions[..wait].iter().all(is_over))
 }
 
 fn duration_of(fault: &[Action]) -> Time {

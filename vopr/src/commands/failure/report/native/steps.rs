@@ -101,6 +101,7 @@ fn in_order(run: &Run<'_>, faults: &[Fault]) -> Vec<(Moment, Step)> {
                 call.map(|(_, call)| Step::Send(call, node))
             }
             NodeStep::Replied(client, session, number) => sent.remove(&(client, session, number)).map(Step::Reply),
+            _ => None,
         };
         steps.extend(step.map(|step| (moment, step)));
     }

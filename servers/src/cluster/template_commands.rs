@@ -1,0 +1,135 @@
+//! Runs the commands that the composer has chosen, and judges how they end.
+
+use sim::__private::{end_faults, faults_so_far, pause_plan};
+use sim::base::time::{MILLISECOND, SECOND};
+use sim::base::words::time;
+use sim::world::deployment::{Deployment, Period};
+use sim::{Invariant, Time};
+
+use super::composer::Stage;
+use super::file::{Prefix, TestCommand};
+use super::hang::DOES_NOT_END;
+use super::invariants::{TestPasses, report_test_pass, rule_of};
+use super::node::{Ended, Purpose};
+use super::replica::{Chore, Servers, World};
+
+/// The pause between two decisions, in the world's time. Each may start processes, which are costly.
+const PAUSE: Time = 150 * MILLISECOND;
+/// A command may take so many times `recovery`.
+const RECOVERIES_MAX: Time = 10;
+
+impl Servers {
+    /// Decides which commands run next. The driver's machine does that for all.
+    pub(super) fn compose(&mut self, env: &mut World<'_>) {
+        let (site, now) = (self.site.clone(), self.now(env));
+        let mut run = site.run();
+        let (period, speed) = (run.period, run.speed);
+        let composer = &mut run.composer;
+        composer.calm_until.take_if(|until| *until <= env.monotonic());
+        composer.advance(site.cluster, now, period);
+        let (stage, waited) = (composer.stage, now - composer.since);
+        let is_late = stage != Stage::Drivers && waited > RECOVERIES_MAX * site.cluster.recovery();
+        let hung = composer.running.first().filter(|_| is_late).map(|(_, it)| *it);
+        if is_late {
+            composer.stage = Stage::Done;
+        }
+        let is_local = composer.commands.iter().any(|(_, it)| it.node.is_some());
+        if let Some(window) = run.window.as_mut().filter(|_| stage == Stage::Drivers && waited == 0) {
+            window.requests = self.node.sent + u64::from(!is_local);
+            self.agenda.insert(Chore::OpenWindow, now + site.cluster.startup());
+        }
+        drop(run);
+        if let Some(TestCommand { name, .. }) = hung.filter(|_| site.owes_service()) {
+            self.note_waits();
+            let rule = rule_of(&format!("`{name:.80}` {DOES_NOT_END}"));
+            let seen = format!("it still ran after {} without faults", time(waited));
+            env.violate((TestPasses::NAME, rule), "a command that ends".into(), seen);
+        }
+        if is_late {
+            return self.open_window(env);
+        } else if stage == Stage::Done {
+            return;
+        }
+        self.schedule(env, Chore::Compose, if stage == Stage::Drivers { PAUSE } else { PAUSE.max(waited / 8 / speed) });
+        env.wake_all();
+        self.agenda.insert(Chore::Attend, now);
+    }
+
+    /// Starts and kills the commands of this machine.
+    pub(super) fn follow_composer(&mut self) -> Result<(), String> {
+        let own = Some(self.id.0).filter(|_| !self.is_of_driver());
+        let composer = &mut self.site.run().composer;
+        for (place, it) in composer.queued.extract_if(.., |(_, it)| it.node == own) {
+            self.node.start_command(&it.command, None, Purpose::Template(place))?;
+            composer.running.push((place, it));
+        }
+        let kills = composer.kills_drivers;
+        for (place, _) in composer.running.extract_if(.., |(_, it)| kills && it.node == own && it.prefix.is_driver()) {
+            self.node.abort(Purpose::Template(place));
+            composer.is_interrupted = true;
+        }
+        Ok(())
+    }
+
+    pub(super) fn template_command_ended(&mut self, env: &mut World<'_>, place: usize, ended: &Ended) {
+        let (site, now) = (self.site.clone(), self.now(env));
+        let TestCommand { name, prefix, .. } = &site.cluster.templates.0[place];
+        self.print(env, &format!("{name}: ended with {}", ended.how));
+        self.follow_traffic(env);
+        let is_expected = !ended.has_succeeded() && self.unexpected(ended, now).is_none();
+        let is_recovering = self.since[0].is_none_or(|healed| now < healed + site.cluster.recovery());
+        let mut run = site.run();
+        run.checks += u64::from(ended.has_succeeded() && *prefix != Prefix::First);
+        let composer = &mut run.composer;
+        if let Some(at) = composer.running.iter().position(|(own, _)| *own == place) {
+            composer.running.remove(at);
+        }
+        let stage = composer.stage;
+        let is_excused =
+            is_expected && !site.is_trial && stage != Stage::First && (stage != Stage::Last || is_recovering);
+        if is_excused && stage == Stage::Last {
+            (composer.stage, composer.since) = (Stage::Finishing, now.min(composer.since + SECOND));
+        }
+        composer.is_interrupted |= is_excused && stage != Stage::Last;
+        drop(run);
+        if ended.has_succeeded() {
+            report_test_pass(env);
+            let exposure = if prefix.is_driver() && stage != Stage::Last { self.exposure(env) } else { "" };
+            if exposure != " before any fault" || *prefix == Prefix::Singleton {
+                self.remark(&format!("`{name}` passed{exposure}"));
+            }
+        } else if is_excused {
+            self.remark(&format!("`{name}` failed with an expected error: {}", ended.error_in_words(now)));
+        } else if site.is_trial && (is_expected || stage == Stage::First) {
+            env.cut_off(self.failure(&format!("without any fault, `{name}`"), ended));
+        } else if stage != Stage::Last || site.owes_service() {
+            self.report_failure(env, (TestPasses::NAME, "exit code 0"), &format!("`{name}`"), ended);
+        }
+        if prefix.is_driver() {
+            self.open_window(env);
+        }
+    }
+
+    /// A command has asked for a time without faults. If there have been any, they end for good.
+    pub(super) fn stop_faults(&mut self, env: &mut World<'_>, span: Time) {
+        let mut run = self.site.run();
+        let until = env.monotonic() + span / run.speed;
+        let more = until.saturating_sub(run.composer.calm_until.unwrap_or(0).max(env.monotonic()));
+        let is_first = run.composer.calm_until.is_none() && run.window.is_some();
+        if run.composer.stage == Stage::First {
+            return;
+        }
+        run.composer.calm_until = run.composer.calm_until.max(Some(until));
+        let (period, age) = (run.period, env.monotonic() * run.speed);
+        drop(run);
+        if is_first {
+            self.open_window(env);
+        }
+        // Commands that keep asking must not keep the run from ending.
+        if faults_so_far(env) > 0 || age > self.site.cluster.recovery() {
+            end_faults(env);
+        } else if period == Period::Faults {
+            pause_plan(env, more + PAUSE);
+        }
+    }
+}
