@@ -75,7 +75,7 @@ fn a_campaign_says_what_it_has_tried_and_the_next_one_goes_on_until_the_server_c
         let report = json(&mut vopr(here.path(), &format!("{fuzz} --format json {more}")), 0);
         ["tried", "all"].map(|key| report["targets"][0]["pairs"][key].as_u64().expect("a number"))
     };
-    let ([first, _], [second, all]) = (pairs("--runs 10"), pairs("--runs 10 --jobs 2"));
+    let ([first, _], [second, all]) = (pairs("--runs 10"), pairs("--runs 16 --jobs 2"));
     assert!(0 < first && first < second && second < all, "{first}, then {second} of {all}");
     let stats = stdout(&mut vopr(here.path(), "stats --sites"), 0);
     assert!(stats.contains(&format!("{second} of {all} pairs tried")), "{stats}");
