@@ -21,7 +21,7 @@ def in_words(error: BaseException) -> str:
     name = name if module == "builtins" else f"{module}.{name}"
     try:
         message = str(error).strip().partition("\n")[0]
-    except Exception:
+    except Exception:  # noqa: BLE001 - the method `__str__` of a test may raise anything
         message = ""
     return f"{name}: {message:.300}" if message else name
 
