@@ -41,8 +41,9 @@ impl Workload for Sets {
     }
 
     fn generate(&mut self, turn: &mut Turn<'_>) -> Operation {
-        let (set, member) = (turn.below(2), turn.below(3));
-        match turn.below(8) {
+        let [kind, set, member] = turn.step::<[u8; 3]>().map(u64::from);
+        let (set, member) = (set % 2, member % 3);
+        match kind % 8 {
             0 | 1 => Operation::Add { set, member },
             2 => Operation::Remove { set, member },
             3 if self.removes_sets => Operation::RemoveSet { set },

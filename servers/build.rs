@@ -18,11 +18,12 @@ fn compile(source: &str, output: &str, flags: &[&str]) {
 }
 
 fn main() {
-    for path in ["loader", "preload.rs", "src/process/protocol.rs"] {
+    for path in ["loader", "preload.rs", "voidstar.rs", "src/process/protocol.rs"] {
         println!("cargo::rerun-if-changed={path}");
     }
     if variable("CARGO_CFG_TARGET_OS") == "linux" && variable("CARGO_CFG_TARGET_ARCH") == "x86_64" {
         compile("preload.rs", "preload.so", &["--crate-type=cdylib"]);
+        compile("voidstar.rs", "voidstar.so", &["--crate-type=cdylib"]);
         let layout = "-Clink-args=-static -Wl,--build-id=none,-z,norelro -T loader/layout.ld";
         compile("loader/mod.rs", "loader", &["--crate-name=loader", "-Crelocation-model=static", layout]);
     }

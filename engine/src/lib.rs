@@ -33,6 +33,7 @@ pub mod systems;
 #[doc(hidden)]
 pub mod __private {
     use crate::analysis::explain;
+    pub use crate::analysis::minimize::reductions::sends_requests;
     pub use crate::base::clock::Clock;
     pub use crate::base::lock_file::check_one_copy_of_properties;
     pub use crate::base::suite::Suite;

@@ -64,6 +64,7 @@ pub use world::system::{AdminCommand, Bug, BugSet, ClusterSpec, Env, System};
 #[doc(hidden)]
 pub mod __private {
     pub use crate::base::checking::listen_to_checks;
+    pub use crate::base::steps::{InputStep, STEP_BYTES, STEP_LINE, STEPS_MAX, StepFeed};
     pub use crate::config::servers::{ServerSettings, add_phases, has_phases};
     pub use crate::history::proof::PROVEN;
     pub use crate::observers::exercised::Exercised;
@@ -73,11 +74,14 @@ pub mod __private {
     pub use crate::observers::timing::Timing;
     pub use crate::plan::action_kind::view::ActionView;
     pub use crate::plan::at_site::AtSite;
+    pub use crate::plan::codec::steps::{STEPS_BYTES_MAX, join_input, split_input};
     pub use crate::plan::label::Label;
     pub use crate::plan::named::{Bounds, Named};
     pub use crate::plan::view::View;
     pub use crate::world::at_sites::{awaited, is_in_last_part, stops, visit};
     pub use crate::world::plan_clock::{begin_plan, end_faults, extend_heal_phase, faults_so_far, pause_plan};
+    pub use crate::world::stepping::{steered_steps, take_step, time_to_step};
+    pub use crate::world::stored_steps::{check_steps, is_steps, steps_of, store_steps, stored_steps};
     pub use crate::world::traffic::{give_up_preempted, label_packet, time_to_recover, timing};
 }
 

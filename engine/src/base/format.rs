@@ -52,7 +52,7 @@ pub fn ignore_options(entries: &[String]) -> String {
         Some(checked) => format!(" --only {}", quoted(checked)),
         None => format!(" --ignore {}", quoted(entry)),
     };
-    entries.iter().map(option).collect()
+    entries.iter().filter(|entry| !sim::__private::is_steps(entry)).map(option).collect()
 }
 
 /// Formats an action: when, and what.

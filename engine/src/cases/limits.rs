@@ -43,7 +43,8 @@ pub fn check_stored(case: &Case) -> Result<(), String> {
     if case.ignored.len() > IGNORED_MAX {
         return Err(format!("{} ignored violations; at most {IGNORED_MAX} are allowed", case.ignored.len()));
     }
-    case.ignored.iter().try_for_each(|entry| check_ignored(entry))?;
+    sim::__private::check_steps(case)?;
+    case.ignored.iter().filter(|entry| !sim::__private::is_steps(entry)).try_for_each(|entry| check_ignored(entry))?;
     let replicas = case.config.cluster.replicas;
     if let Some(liar) = case.liars.iter().find(|liar| liar.0 >= replicas) {
         return Err(format!("the liar is {liar}; there are {replicas} replicas"));

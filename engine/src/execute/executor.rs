@@ -47,8 +47,12 @@ impl Executor {
     }
 
     /// Runs a case, or a branch of it, up to its first violation.
-    pub fn run_once(&mut self, (case, origin): (Case, Origin), branch: Option<Branch>) -> Run<'_> {
+    pub fn run_once(&mut self, (mut case, origin): (Case, Origin), branch: Option<Branch>) -> Run<'_> {
         let outcome = self.engine.run_branch_with_step(&case, branch, false);
+        // Variants of a failure have other seeds, and have to keep its steps.
+        if let Some(steps) = self.engine.step_feed().steps().filter(|_| !self.engine.has_passed()) {
+            sim::__private::store_steps(&mut case, Some(steps));
+        }
         Run {
             case,
             origin,

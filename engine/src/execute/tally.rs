@@ -135,6 +135,9 @@ pub struct Tally {
     pub fates: Fates,
     /// The settings of a scenario file that changed none of its first runs.
     pub ignored_settings: Vec<String>,
+    /// Whether the system has asked for steps.
+    #[serde(default)]
+    pub has_steps: bool,
     /// In how many of the vacuous runs a check decided nothing.
     pub(crate) undecided: u64,
     /// How often each invariant was checked, in the order of `sim::invariants::NAMES`.
@@ -164,6 +167,7 @@ impl Tally {
 
     /// Adds the run with this number. If it is the first that was cut off for its reason, returns that reason.
     pub(crate) fn add_run(&mut self, number: u64, run: &Run<'_>, scenario: Option<&Scenario>) -> Option<CutOffRuns> {
+        self.has_steps |= run.engine.step_feed().steps().is_some();
         let mut seed = number;
         if let Origin::Run { seed: drawn, .. } = run.origin {
             seed = drawn;
@@ -278,6 +282,7 @@ impl Tally {
         counts::add(&mut self.missing, &other.missing);
         counts::add(&mut self.violations, &other.violations);
         counts::add(&mut self.beyond, &other.beyond);
+        self.has_steps |= other.has_steps;
         counts::add(&mut self.ignored, &other.ignored);
         counts::add(&mut self.properties, &other.properties);
         counts::add(&mut self.known, &other.known);

@@ -7,6 +7,7 @@
 use std::collections::BinaryHeap;
 use std::path::{Path, PathBuf};
 
+use sim::__private::{join_input, stored_steps};
 use sim::{Case, Plan, Verdict, plan::codec};
 
 use crate::base::error::Error;
@@ -141,7 +142,8 @@ pub fn express(target: &Target, kmb: &Kmb) -> Result<Vec<u8>, String> {
         return Ok(input.clone());
     }
     let plans = plans(target, case)?;
-    if let Some(input) = plans.iter().map(codec::encode).find(|input| means_it(input)) {
+    let with_steps = |plan| join_input(codec::encode(plan), stored_steps(case).as_deref());
+    if let Some(input) = plans.iter().map(with_steps).find(|input| means_it(input)) {
         return Ok(input);
     }
     let nearest = target.case(&case.bugs, &codec::encode(&plans[0]));

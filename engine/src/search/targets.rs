@@ -5,6 +5,7 @@ use std::path::Path;
 use scenarios::{
     Choice, FileError, FuzzTarget, PHASE_MAX, Release, Scenario, ScenarioFile, ScenarioType, TARGETS, swarm,
 };
+use sim::__private::{join_input, split_input, store_steps};
 use sim::observers::coverage::{Goal, WAYPOINTS};
 use sim::{Case, Plan, plan::codec};
 
@@ -216,7 +217,9 @@ impl Target {
     pub fn case(&self, bugs: &[String], input: &[u8]) -> Case {
         let plan = codec::decode(input);
         let case = self.choice.pick(plan.scenario).planned_case(self.system.name, bugs, &plan);
-        Case { ignored: self.ignored.clone(), ..case }
+        let mut case = Case { ignored: self.ignored.clone(), ..case };
+        store_steps(&mut case, split_input(input).1.as_deref());
+        case
     }
 
     /// The same, with its origin.
@@ -267,7 +270,7 @@ impl Target {
     pub fn canonical(&self, input: &[u8]) -> Vec<u8> {
         let mut plan = codec::decode(input);
         plan.scenario = self.choice.number(plan.scenario);
-        codec::encode(&plan)
+        join_input(codec::encode(&plan), split_input(input).1.as_deref())
     }
 }
 

@@ -1,6 +1,7 @@
 //! A case in words: its actions, and the command that it came from.
 
 use scenarios::Scenario;
+use sim::__private::{steps_of, stored_steps};
 use sim::observers::outcomes::ActionOutcome;
 use sim::{Case, Feature};
 
@@ -46,7 +47,9 @@ pub fn origin(kmb: &Kmb) -> String {
             // `--faults` and the minimizer leave actions out, and an earlier release may have drawn others.
             let drawn = SystemEntry::find(&kmb.case.system)
                 .map(|system| system.scenario(built_in).random_case(system.name, &kmb.case.bugs, *seed));
-            if !drawn.is_ok_and(|drawn| Case { ignored: kmb.case.ignored.clone(), ..drawn } == kmb.case) {
+            let has_its_steps = |drawn: &Case| stored_steps(&kmb.case).is_none_or(|steps| steps == steps_of(drawn));
+            if !drawn.is_ok_and(|it| has_its_steps(&it) && Case { ignored: kmb.case.ignored.clone(), ..it } == kmb.case)
+            {
                 return format!("derived from seed {seed} of scenario {scenario}");
             }
             let (system, bugs) = (system_option(&kmb.case.system), format::bug_options(&kmb.case.bugs));

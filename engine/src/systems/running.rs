@@ -224,6 +224,11 @@ impl Engine {
         Timing::of(self.runner.trace())
     }
 
+    /// The steps of the last run, and what they reached.
+    pub(crate) fn step_feed(&self) -> &sim::__private::StepFeed {
+        sim::__private::StepFeed::of(self.runner.trace())
+    }
+
     /// The programs and the functions that runs have come to for the first time, since the last call.
     pub(crate) fn take_entered(&self) -> Vec<Entered> {
         self.entered.iter().flat_map(Receiver::try_iter).collect()

@@ -5,10 +5,13 @@
 #![cfg_attr(panic = "abort", no_std)]
 #![allow(unsafe_code)]
 
-// Cargo cannot build the loader, but this lets rustfmt and clippy check it.
+// Cargo cannot build the loader and the library for the SDKs, but this lets rustfmt and clippy check them.
 #[cfg(clippy)]
 #[path = "../../loader/mod.rs"]
 mod loader;
+#[cfg(clippy)]
+#[path = "../../voidstar.rs"]
+mod voidstar;
 
 /// The number of the call that says where the flags of a program's edges begin and end. No Linux has it.
 const EDGES: usize = 0x7670;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::SECOND;
-use sim::{ReplicaId, Time};
+use sim::{ReplicaId, ReplicaSet, Time};
 
 /// A driver that has run for this long without an error works.
 const SURVIVAL_MAX: Time = 10 * SECOND;
@@ -25,8 +25,20 @@ pub(super) struct Checks {
     pub has_recurred: bool,
 }
 
+/// How far the processes are with the steps of the case. The times are the world's.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Steps {
+    /// The machines on which a process has asked for a step, until one has exited after the last step.
+    pub unfinished: ReplicaSet,
+    pub is_done: bool,
+    pub last_step: Time,
+    /// When each machine was last told that no step is left.
+    pub last_end: [Time; REPLICAS_MAX],
+}
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct Proof {
+    pub steps: Steps,
     /// Whether the run has to go on.
     pub is_open: bool,
     pub machines: [Checks; REPLICAS_MAX],

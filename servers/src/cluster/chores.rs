@@ -36,6 +36,7 @@ impl Servers {
 
     pub(super) fn booted(&mut self, env: &mut World<'_>, is_restart: bool) -> Result<(), String> {
         let (keys, nodes) = (&self.site.cluster.keys, self.node.place.nodes);
+        self.node.machine.step_port().sdk.has_steps = true;
         if keys.leader.is_some() && self.id.0 < nodes {
             self.schedule(env, Chore::AskForLeader, LEADER_EVERY * Time::from(self.id.0 + 1));
         }
@@ -134,7 +135,7 @@ impl Servers {
         let cluster = self.site.cluster;
         let (command, purpose) = match chore {
             Chore::Restart => return self.start_servers(env),
-            Chore::Thaw | Chore::Attend | Chore::Remount => return Ok(()),
+            Chore::Thaw | Chore::Attend | Chore::Remount | Chore::Step => return Ok(()),
             Chore::EndGrace => {
                 self.end_grace(env);
                 return Ok(());

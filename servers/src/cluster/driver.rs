@@ -50,7 +50,17 @@ impl Servers {
 
     pub(super) fn driver_ended(&mut self, env: &mut World<'_>, ended: &Ended) {
         let now = self.now(env);
-        if self.is_violation_of_driver(ended, now) {
+        if ended.has_succeeded()
+            && ended.failed_assertion().is_none()
+            && (ended.steps.has_seen_step || ended.steps.has_seen_end)
+        {
+            self.site.run().proof.driver_ended(now, None);
+            // A script may take one step each time that it runs.
+            if !self.has_finished_steps(env, ended) {
+                self.schedule(env, Chore::Drive, 0);
+            }
+            return;
+        } else if self.is_violation_of_driver(ended, now) {
             self.report_failure(env, (DriverAssertions::NAME, "a driver whose assertions hold"), "the driver", ended);
         } else if ended.how == Exit::Stopped {
             self.remark(

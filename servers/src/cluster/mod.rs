@@ -11,6 +11,7 @@
 //! | `driver`, `test_command`, `composer`, `template_commands` | the user's own driver, test or templates |
 //! | `assertion`, `failures`, `errors`, `hang` | how these fail, and whether faults explain that |
 //! | `signals`, `rehearsal`, `window`, `checks`, `proof` | their phases: the end of the set-up, the faults, and the checks after them |
+//! | `stepping` | the steps of the case, from which processes make their operations |
 //! | `wire`, `last_words` | messages and logged errors, for people |
 //! | `runner`, `facts` | the world of a cluster, and what a failure file records of the cluster |
 //! | `trial`, `inspection` | the run without faults that precedes a search; files, processes and versions for people |
@@ -53,6 +54,7 @@ mod shared;
 mod signals;
 mod stage;
 mod statements;
+mod stepping;
 mod template_commands;
 mod test_command;
 mod trial;

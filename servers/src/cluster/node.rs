@@ -1,10 +1,11 @@
 //! A machine with the processes that the cluster file gives it: servers, clients and commands. It turns what they print into
 //! [`Event`]s. The set-up and the world drive it in the same way.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use serde_json::Value;
+use sim::__private::STEP_LINE;
 use sim::Time;
 
 use super::assertion::Assertions;
@@ -51,6 +52,8 @@ pub struct Disk {
     version: Version,
     /// Whether the commands of `prepare` have ended.
     is_prepared: bool,
+    /// What no fault touches: the notes of its processes, and the random numbers that an SDK has drawn.
+    memory: (Vec<u8>, BTreeSet<u64>),
 }
 
 /// Why a command runs.
@@ -84,6 +87,14 @@ struct Process {
     failures: Assertions,
     /// The file of its Antithesis assertions.
     assertions: String,
+    steps: StepsSeen,
+}
+
+/// What a process, or one of its descendants, has read from the file of steps.
+#[derive(Clone, Copy, Default)]
+pub(super) struct StepsSeen {
+    pub has_seen_step: bool,
+    pub has_seen_end: bool,
 }
 
 /// How a process has ended.
@@ -110,6 +121,7 @@ pub(super) struct Ended {
     pub how: Exit,
     pub assertions: Box<Assertions>,
     pub printed: Printed,
+    pub steps: StepsSeen,
 }
 
 impl Ended {
@@ -170,7 +182,7 @@ impl Disk {
     pub(super) fn new(cluster: &Cluster, place: Place, version: Version) -> Disk {
         let mut files = prepare(&cluster.files(place).expect("the files were checked"));
         files.set_file_system(cluster.keys.file_system);
-        Disk { files, version, is_prepared: false }
+        Disk { files, version, is_prepared: false, memory: Default::default() }
     }
 
     pub(super) fn is_prepared(&self) -> bool {
@@ -187,7 +199,7 @@ impl Node {
     pub fn new(
         shared: &Shared,
         (place, machines): (Place, u8),
-        Disk { mut files, version, is_prepared }: Disk,
+        Disk { mut files, version, is_prepared, memory }: Disk,
         seed: u64,
     ) -> Node {
         let (cluster, shared) = (shared.cluster, shared.clone());
@@ -203,6 +215,8 @@ impl Node {
             .with(cluster.root(place).clone(), cluster.host_names(place.nodes))
             .configured(cluster.settings(place));
         machine.function_entries().survey.clone_from(&shared.survey);
+        let port = machine.step_port();
+        (port.is_open, (port.notes, port.sdk.drawn)) = (has_phases, memory);
         // Numbers from before a crash are not used again.
         let counter = seed >> 40 << 24;
         let processes = BTreeMap::new();
@@ -233,12 +247,13 @@ impl Node {
     }
 
     /// The machine stops, with a power failure or with a kill of all its processes.
-    pub fn crash(self, loses_power: bool) -> Disk {
+    pub fn crash(mut self, loses_power: bool) -> Disk {
         if !self.is_prepared {
             return Disk::new(self.cluster, self.place, self.version);
         }
+        let port = std::mem::take(self.machine.step_port());
         let files = if loses_power { self.machine.crash() } else { self.machine.kill_all() };
-        Disk { files, version: self.version, is_prepared: true }
+        Disk { files, version: self.version, is_prepared: true, memory: (port.notes, port.sdk.drawn) }
     }
 
     pub fn set_clocks(&mut self, monotonic: Time, wall: Time) {
@@ -335,10 +350,8 @@ impl Node {
         })?;
         // What the file has from before a crash was read then.
         self.offsets.entry(file.clone()).or_insert(content_of(self.machine.files(), &file).map_or(0, Content::len));
-        self.processes.insert(
-            id,
-            Process { job, command, printed: Printed::default(), failures: Assertions::default(), assertions: file },
-        );
+        let (printed, failures, steps) = Default::default();
+        self.processes.insert(id, Process { job, command, printed, failures, assertions: file, steps });
         Ok(id)
     }
 
@@ -377,8 +390,8 @@ impl Node {
     pub fn abort(&mut self, purpose: Purpose) -> Option<Ended> {
         let id = self.find(|job| matches!(job, Job::Command(own) if *own == purpose))?;
         self.machine.kill(id);
-        let Process { command, printed, failures, .. } = self.processes.remove(&id)?;
-        Some(Ended { command, how: Exit::Stopped, assertions: failures.into(), printed })
+        let Process { command, printed, failures, steps, .. } = self.processes.remove(&id)?;
+        Some(Ended { command, how: Exit::Stopped, assertions: failures.into(), printed, steps })
     }
 
     pub fn name(&self) -> String {
@@ -435,6 +448,14 @@ impl Node {
         Ok(())
     }
 
+    /// Gives a step to the command that waits for one. No bytes stand for the end of the steps.
+    pub fn give_step(&mut self, command: Id, bytes: &[u8]) {
+        self.machine.give_step(command, bytes);
+        if let Some(Process { steps, .. }) = self.processes.get_mut(&command) {
+            *if bytes.is_empty() { &mut steps.has_seen_end } else { &mut steps.has_seen_step } = true;
+        }
+    }
+
     /// Gives the node's own process a line.
     fn tell(&mut self, line: &str) {
         if let Some(node) = self.server(0) {
@@ -472,6 +493,9 @@ impl Node {
         if effects.iter().any(|effect| matches!(effect, Effect::Wrote)) {
             self.read_assertions(events)?;
         }
+        for line in std::mem::take(&mut self.machine.step_port().sdk.events) {
+            events.extend(event_of_sdk(&line, self.has_phases)?);
+        }
         for effect in effects {
             match effect {
                 Effect::Send(target, packet) => {
@@ -494,7 +518,10 @@ impl Node {
             events.push(Event::Stated(statement?));
             return Ok(false);
         }
-        if self.has_phases {
+        if self.has_phases && line.starts_with(STEP_LINE) {
+            events.push(Event::Remark(line));
+            return Ok(false);
+        } else if self.has_phases {
             events.extend(Signal::in_line(&line).map(Event::Signal));
         }
         events.extend(Statement::in_log_line(&line).map(Event::Stated));
@@ -551,11 +578,11 @@ impl Node {
 
     /// Returns whether another process has started.
     fn ended(&mut self, id: Id, events: &mut Vec<Event>) -> Result<bool, String> {
-        let Some(Process { job, command, printed, failures, .. }) = self.processes.remove(&id) else {
+        let Some(Process { job, command, printed, failures, steps, .. }) = self.processes.remove(&id) else {
             return Ok(false);
         };
         let how = Exit::Own(self.machine.ending(id).expect("the machine has reported the end"));
-        let mut ended = Ended { command, how, assertions: failures.into(), printed };
+        let mut ended = Ended { command, how, assertions: failures.into(), printed, steps };
         let is_check = self.has_phases && matches!(job, Job::Command(Purpose::Driver | Purpose::Test | Purpose::Final));
         if let Some(step) = self.machine.failed_step(id).filter(|_| is_check && ended.has_succeeded())
             && command.hides_failures()
@@ -590,12 +617,16 @@ impl Node {
             let bytes = content.read(*offset, content.len() - *offset);
             for line in bytes.split_inclusive(|byte| *byte == b'\n').filter(|line| line.ends_with(b"\n")) {
                 *offset += line.len();
-                let signal = || Signal::of_antithesis(line).filter(|_| self.has_phases).map(Event::Signal);
-                events.extend(Statement::of_antithesis(line).transpose()?.map(Event::Stated).or_else(signal));
+                events.extend(event_of_sdk(line, self.has_phases)?);
             }
         }
         Ok(())
     }
+}
+
+fn event_of_sdk(line: &[u8], has_phases: bool) -> Result<Option<Event>, String> {
+    let signal = || Signal::of_antithesis(line).filter(|_| has_phases).map(Event::Signal);
+    Ok(Statement::of_antithesis(line).transpose()?.map(Event::Stated).or_else(signal))
 }
 
 /// The content of the file at a path of the disk.

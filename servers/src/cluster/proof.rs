@@ -8,7 +8,7 @@ use sim::invariants::liveness;
 use sim::world::deployment::{Deployment, Period};
 use sim::{ReplicaId, Time};
 
-use super::checks::Checks;
+use super::checks::{Checks, Steps};
 use super::invariants::rule_of;
 use super::node::Ended;
 use super::replica::{Chore, Servers, World};
@@ -26,6 +26,7 @@ const SLOW: Time = 2 * SECOND;
 
 /// What a run still has to show.
 enum Debt {
+    Steps(u8),
     FirstCheck,
     CheckAfterRestart(u8),
     CheckAfterFaults(u8),
@@ -94,6 +95,9 @@ impl Servers {
         let Some(debt) = self.debt(env, waited).filter(|_| self.site.owes_service()) else { return false };
         let timer = timing(env).timers.range(..=TIMER_MAX).next_back().filter(|_| cluster.keys.recovery.is_none());
         let limit = cluster.recovery() + timer.map_or(0, |seconds| Time::from(*seconds) * SECOND);
+        // The limit is for one step.
+        let since_step = env.monotonic().saturating_sub(self.site.run().proof.steps.last_step);
+        let waited = waited.min(since_step * self.site.run().speed);
         if waited < limit {
             // A driver need not have timeouts, so one that may wait for a lost connection is replaced.
             let is_stale = self.site.run().proof.driver_started.is_some_and(|at| at <= now - waited);
@@ -105,6 +109,12 @@ impl Servers {
         }
         let (name, waited) = (|id| cluster.roster.name(id), time(waited));
         let (rule, seen) = match debt {
+            Debt::Steps(id) if self.site.run().proof.steps.last_end[usize::from(id)] > 0 => {
+                ("a process does not exit after its last step", format!("{} had not exited with 0", name(id)))
+            }
+            Debt::Steps(id) => {
+                ("a process stops before its last step", format!("{} had not asked for the next step", name(id)))
+            }
             // Without a fault, the run is only vacuous.
             Debt::FirstCheck if faults_so_far(env) == 0 => return false,
             Debt::FirstCheck => ("no check held after the faults", "no process had stated a check".into()),
@@ -139,6 +149,10 @@ impl Servers {
         let must_work = !keys.driver_may_fail && (keys.expected_errors.is_some() || keys.final_check.is_none());
         if let Some(error) = run.proof.lasting_error(now).filter(|_| must_work) {
             return Some(Debt::WorkingDriver(error));
+        }
+        let Steps { unfinished, is_done, .. } = run.proof.steps;
+        if is_done || !unfinished.is_empty() {
+            return unfinished.iter().find(|id| !run.damage.is_damaged(*id)).map(|id| Debt::Steps(id.0));
         }
         if keys.driver.is_some() && machine(run.nodes).is_unprompted.is_some() {
             let Checks { recurring, has_held_again, has_recurred, .. } = machine(run.nodes);

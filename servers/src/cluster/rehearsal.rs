@@ -1,6 +1,7 @@
 //! Runs without faults, outside of the world. They show where the set-up of a test, a driver or a program ends, and when
 //! it does its work. Each is made once in a process, and does not depend on a seed.
 
+use sim::__private::InputStep;
 use sim::Time;
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::SECOND;
@@ -17,6 +18,7 @@ const TEST_MAX: Time = 600 * SECOND;
 const DRIVING_MAX: Time = 5 * SECOND;
 /// The most moments for which a program without an end is watched. That is as much work as a few runs.
 const STEPS_MAX: u64 = 10_000;
+const REHEARSED_STEPS: usize = 64;
 
 /// # Errors
 /// What is wrong with the set-up or the test.
@@ -39,7 +41,7 @@ fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsa
     let mut ended = begin;
     let mut has_passed = false;
     if cluster.keys.is_test {
-        has_passed = finish_test(&mut setup)?;
+        has_passed = finish_test(&mut setup, None)?;
         ended = setup.stage.now;
     }
     // A test may have failed because a server was not ready.
@@ -50,10 +52,14 @@ fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsa
                 || seen.traffic.first().is_some_and(|(at, _)| stage.now > at + DRIVING_MAX) && !cluster.keys.is_test;
             let is_complete = seen.driver_complete.or(seen.server_complete).is_some();
             let has_begun = has_worked || cluster.keys.templates.is_some() || seen.has_traffic_after_setup();
-            is_complete && has_begun || has_worked && !seen.has_sdk && !is_patient
+            seen.wants_step || is_complete && has_begun || has_worked && !seen.has_sdk && !is_patient
         });
     }
-    let seen = setup.seen;
+    let mut seen = setup.seen;
+    if seen.wants_step {
+        // Steps have their own times in the plan, so it need not wait for traffic.
+        (seen.traffic, seen.first_check) = (Vec::new(), None);
+    }
     let of_server = end.is_some_and(|end| end.of_server);
     if end.is_some() && !of_server && seen.server_complete > Some(begin) {
         let startup = begin;
@@ -72,10 +78,16 @@ fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsa
     })
 }
 
-/// Returns whether the test has passed. Its failure shows in the runs, too, where it is a finding.
-fn finish_test(setup: &mut Setup) -> Result<bool, String> {
-    let limit = setup.stage.now + TEST_MAX;
+/// Returns whether the test has passed. Its failure shows in the runs, too, where it is a finding. If it asks for steps, it
+/// gets those of this seed. Without a seed, the rehearsal ends there.
+fn finish_test(setup: &mut Setup, seed: Option<u64>) -> Result<bool, String> {
+    let (limit, last) = (setup.stage.now + TEST_MAX, setup.stage.nodes.len() - 1);
+    let mut steps = seed.map(|seed| InputStep::drawn(seed, REHEARSED_STEPS));
     while setup.stage.now < limit {
+        if let Some(test) = setup.stage.nodes[last].machine.wants_step() {
+            let Some(step) = steps.as_mut().map(Vec::pop) else { return Ok(false) };
+            setup.stage.node(last as u8).give_step(test, step.as_ref().map_or(&[], |step| &step.bytes));
+        }
         let Ok(events) = setup.step(limit) else { return Ok(false) };
         for (_, event) in events {
             if let Event::CommandEnded(Purpose::Test, ended) = event {
@@ -116,9 +128,9 @@ fn set_up_again(cluster: &'static Cluster) -> Result<Setup, String> {
 pub(super) fn is_repeatable(cluster: &'static Cluster) -> bool {
     let twice = || {
         let mut setup = set_up_again(cluster)?;
-        finish_test(&mut setup)?;
+        finish_test(&mut setup, Some(0))?;
         setup.start_driver()?;
-        finish_test(&mut setup)
+        finish_test(&mut setup, Some(1))
     };
     *cluster.rehearsals.is_repeatable.get_or_init(|| twice() == Ok(true))
 }

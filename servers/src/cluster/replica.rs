@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use serde_json::Value;
-use sim::__private::{label_packet, timing};
+use sim::__private::{label_packet, steered_steps, timing};
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
 use sim::devices::clock;
@@ -66,6 +66,8 @@ pub(super) enum Chore {
     Prove,
     /// Make a read-only disk writable again.
     Remount,
+    /// Give a process the step that it waits for.
+    Step,
 }
 
 /// A machine of a cluster of servers. Only the world of a [cluster file](super::describe) can run it.
@@ -89,6 +91,8 @@ pub struct Servers {
     /// The lines of Maelstrom's protocol that it has got, if the network may repeat them.
     received: BTreeSet<(ReplicaId, u64)>,
     edges_due: Time,
+    /// How many steps had been taken at its last event.
+    steps_taken: usize,
     /// The ends of processes that wait for the next event.
     deferred: Vec<Event>,
 }
@@ -156,6 +160,7 @@ impl System for Servers {
             spins,
             received,
             edges_due,
+            steps_taken: 0,
             terminating: Vec::new(),
             deferred: Vec::new(),
         };
@@ -330,14 +335,18 @@ impl Servers {
         for ending in std::mem::take(&mut self.deferred) {
             self.carry_out(env, ending);
         }
+        // Each step is credited with the edges that were taken before the next one.
+        let taken = steered_steps(env).map_or(0, |feed| feed.taken().len());
+        if taken != self.steps_taken {
+            self.read_edges(env);
+            self.steps_taken = taken;
+        }
         let has_more = event(self, env).and_then(|()| self.attend(env)).and_then(|()| self.run(env));
         let has_more = has_more.map_err(|why| env.cut_off(why)) == Ok(true);
+        let has_more = has_more || self.serve_steps(env);
         self.follow_traffic(env);
-        if let Some(node) = self.node.server(0).filter(|_| env.monotonic() >= self.edges_due) {
-            self.edges_due = env.monotonic() + EDGES_AFTER;
-            for edge in self.node.machine.new_edges(node) {
-                self.signal(env, Source::Edges, prf(1, edge, 0, 0));
-            }
+        if env.monotonic() >= self.edges_due {
+            self.read_edges(env);
         }
         let of_processes = self.node.deadline().filter(|_| !self.agenda.contains_key(&Chore::Thaw));
         let now = self.now(env);
@@ -346,6 +355,17 @@ impl Servers {
             _ if has_more => env.set_timer(WAKE, 1),
             Some(deadline) => env.set_timer(WAKE, deadline.saturating_sub(now).div_ceil(self.site.run().speed)),
             None => env.cancel_timer(WAKE),
+        }
+    }
+
+    fn read_edges(&mut self, env: &mut World<'_>) {
+        let Some(node) = self.node.server(0) else { return };
+        self.edges_due = env.monotonic() + EDGES_AFTER;
+        for word in self.node.machine.new_edges(node).into_iter().map(|edge| prf(1, edge, 0, 0)) {
+            self.signal(env, Source::Edges, word);
+            if let Some(feed) = steered_steps(env).filter(|_| self.site.cluster.keys.steers_by(Source::Edges)) {
+                feed.reach(word, self.steps_taken);
+            }
         }
     }
 
@@ -394,6 +414,7 @@ impl Servers {
             Event::Log(line) => self.log(env, &line),
             Event::Remark(line) => self.print(env, &line),
             Event::Stated(statement) => {
+                Servers::credit_step(env, statement.word());
                 if statement.is_a_check() {
                     self.count_check(env, &statement);
                 }
@@ -407,6 +428,7 @@ impl Servers {
             Event::Signal(_) => {}
             Event::Reply(ticket, reply) => self.reply(env, ticket, &reply),
             Event::Invalid(line) => invariants::report_invalid(env, &line),
+            Event::ServerEnded(_, ended) if self.has_finished_steps(env, &ended) => {}
             Event::ServerEnded(position, ended) => {
                 self.note_ending(env, &ended);
                 self.server_ended(env, position, &ended);

@@ -39,6 +39,8 @@ const REPORT_MAX: Time = 600 * SECOND;
 #[derive(Debug, Default)]
 pub(super) struct Seen {
     pub has_sdk: bool,
+    /// Whether a process waits for a step. Steps belong to a run, so that ends its set-up.
+    pub wants_step: bool,
     pub server_complete: Option<Time>,
     pub driver_complete: Option<Time>,
     /// When the driver's machine sent requests, each with the number of those so far.
@@ -299,6 +301,14 @@ impl Setup {
                 self.seen.traffic.push((now, driver.sent));
             }
             self.seen.replies.insert(driver.sent, now);
+        }
+        for node in &mut self.stage.nodes {
+            if node.machine.wants_step().is_some() {
+                let Seen { wants_step, server_complete, driver_complete, .. } = &mut self.seen;
+                let complete = if node.place.id < self.nodes { server_complete } else { driver_complete };
+                complete.get_or_insert(now);
+                *wants_step = true;
+            }
         }
         for (id, event) in events {
             match &event {

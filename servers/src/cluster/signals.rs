@@ -6,7 +6,7 @@ use sim::Time;
 use sim::base::time::SECOND;
 
 use super::file::{Cluster, Place};
-use crate::kernel::TEMPORARY;
+use crate::kernel::{NOTES_FILE, STEP_FILE, TEMPORARY};
 use crate::model::files::{Attributes, Files};
 use crate::root::names_of;
 
@@ -51,6 +51,8 @@ impl Signal {
 /// Adds the variables of a process. Those of the cluster file have precedence.
 pub(super) fn add_variables(cluster: &Cluster, place: Place, environment: &mut Vec<(String, String)>) {
     let variables = [
+        (true, "VOPR_STEP", STEP_FILE),
+        (true, "VOPR_NOTES", NOTES_FILE),
         (true, "ANTITHESIS_OUTPUT_DIR", TEMPORARY),
         (cluster.keys.templates.is_some(), "ANTITHESIS_STOP_FAULTS", STOP_FAULTS),
         (place.id == place.nodes, "PYTHONPATH", PYTHON),

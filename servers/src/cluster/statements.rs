@@ -100,6 +100,13 @@ impl Statement {
             .then(|| self.message.bytes().fold(0, |hash, byte| prf(hash, byte.into(), 0, 0)))
     }
 
+    /// A word for what the statement shows, as coverage. Large numbers count by their magnitude.
+    pub fn word(&self) -> u64 {
+        let value = self.value.unwrap_or(0);
+        let class = if value.unsigned_abs() < 64 { value } else { 64 + i64::from(value.unsigned_abs().ilog2()) };
+        self.message.bytes().fold(class as u64, |hash, byte| prf(hash, byte.into(), 0, 0))
+    }
+
     pub fn is_broken(&self) -> bool {
         self.value.is_some_and(|value| self.kind == Kind::Unreachable || self.is_a_check() && value == 0)
     }

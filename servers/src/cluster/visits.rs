@@ -35,6 +35,7 @@ impl Servers {
             name => Label::of(name),
         };
         for site in visits {
+            Servers::credit_step(env, site.name.0.into());
             world::visit(env, site, role);
         }
     }

@@ -20,6 +20,7 @@ mod open;
 mod operands;
 mod sched;
 mod signal;
+mod steps;
 mod tasks;
 
 use std::cell::Cell;
@@ -54,6 +55,7 @@ use open::{Open, OpenId, Pipe};
 use sched::{choice, effort, futex, spinning};
 pub(crate) use signal::fatal::Crash;
 use signal::{sigio, signals, timers};
+pub(crate) use steps::{NOTES_FILE, STEP_FILE};
 pub use tasks::commands::Ending;
 pub(crate) use tasks::spare::Spare;
 use tasks::{commands, crashes, priorities, processes};
@@ -291,6 +293,8 @@ enum Kind {
         is_full: bool,
     },
     Random,
+    /// The notes of the machine, for appending.
+    Notes,
     /// The standard output or the standard error.
     Output(u8),
     /// An end of a pipe. A named one can be open in both directions.
@@ -389,6 +393,7 @@ pub struct Machine {
     locks: locks::LockTable,
     aio: aio::Contexts,
     network: Network,
+    steps: steps::StepPort,
     effects: Vec<Effect>,
     /// The point at which a server's thread has last been.
     servers_point: u64,
@@ -443,6 +448,7 @@ impl Machine {
             locks: locks::LockTable::default(),
             aio: aio::Contexts::new(),
             network,
+            steps: steps::StepPort::default(),
             effects: Vec::new(),
             servers_point: 0,
             digest: 0,

@@ -27,8 +27,8 @@ pub(super) struct Open {
 impl Kind {
     /// Whether `pread` and `pwrite` work on it.
     pub fn has_positions(&self) -> bool {
-        use Kind::{Directory, File, Host, Null, Random, Text, Zero};
-        matches!(self, File(_) | Host(_) | Text(_) | Directory { .. } | Null | Zero { .. } | Random)
+        use Kind::{Directory, File, Host, Notes, Null, Random, Text, Zero};
+        matches!(self, File(_) | Host(_) | Text(_) | Directory { .. } | Null | Zero { .. } | Random | Notes)
     }
 }
 

@@ -6,6 +6,7 @@ pub mod name;
 pub mod panics;
 pub mod queue;
 pub mod random;
+pub(crate) mod steps;
 pub mod storage;
 pub mod time;
 pub mod words;

@@ -2,6 +2,7 @@
 
 use std::fmt::Debug;
 
+use arbitrary::{Arbitrary, Unstructured};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -10,6 +11,8 @@ use super::proof::{Halt, Proof};
 use super::{History, StateMachine, Verdict};
 use crate::base::ids::ClientId;
 use crate::base::random::{below, hash, prf};
+use crate::base::steps::{InputStep, StepFeed};
+use crate::base::time::Time;
 
 /// What clients ask of a system, and what the system promises about the outputs. Each run has its own clone.
 ///
@@ -123,16 +126,32 @@ pub struct Turn<'a> {
     draws: u64,
     /// How many unique values the client has taken.
     values: &'a mut u64,
+    /// The steps of the case and the time, unless the operation is one of vopr's own probes.
+    pub(crate) feed: Option<(&'a mut StepFeed, Time)>,
 }
 
 impl<'a> Turn<'a> {
     pub(crate) fn new(client: ClientId, clients: u16, keys: [u64; 2], values: &'a mut u64) -> Self {
-        Turn { client, clients, keys, draws: 0, values }
+        Turn { client, clients, keys, draws: 0, values, feed: None }
     }
 
     /// The client.
     pub fn client(&self) -> ClientId {
         self.client
+    }
+
+    /// Decodes the next step of the case, which has 64 bytes. The fuzzer changes steps, and the minimizer removes them.
+    /// Clients stop after the last step, and get random bytes for the calls that they owe after the faults.
+    ///
+    /// # Panics
+    /// If `T` rejects the step, and then a thousand random ones.
+    pub fn step<T: for<'b> Arbitrary<'b>>(&mut self) -> T {
+        self.draws += 1;
+        let own = self.feed.as_mut().and_then(|(feed, now)| feed.take(*now));
+        let seed = own.map_or(prf(self.keys[0], self.draws, 0, 0), |step| hash(&step.bytes));
+        let mut steps = own.into_iter().chain((0..1_000).map(|number| InputStep::uniform(seed, number)));
+        let decoded = steps.find_map(|step| T::arbitrary(&mut Unstructured::new(&step.bytes)).ok());
+        decoded.expect("the type of a step has to be decodable from 64 bytes")
     }
 
     /// A random number below `bound`.

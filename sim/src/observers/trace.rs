@@ -6,6 +6,7 @@
 //! bijection of the lane, so a difference that has entered a lane never disappears by itself.
 
 use crate::base::ids::ReplicaId;
+use crate::base::steps::StepFeed;
 use crate::base::time::Time;
 use crate::history::Transcript;
 use crate::observers::cut_off::CutOff;
@@ -43,6 +44,7 @@ pub struct Trace {
     pub(crate) steps: Vec<StepVisit>,
     pub(crate) tally: SiteTally,
     pub(crate) timing: Timing,
+    pub(crate) feed: StepFeed,
 }
 
 impl NodeStep {
@@ -92,6 +94,13 @@ impl Timing {
     }
 }
 
+impl StepFeed {
+    /// That of the run with this trace.
+    pub fn of(trace: &Trace) -> &StepFeed {
+        &trace.feed
+    }
+}
+
 impl Exercised {
     /// What the run with this trace has exercised.
     pub fn of(trace: &Trace) -> &Exercised {
@@ -120,6 +129,7 @@ impl Default for Trace {
             tally: SiteTally::default(),
             steps: Vec::new(),
             timing: Timing::default(),
+            feed: StepFeed::default(),
         }
     }
 }

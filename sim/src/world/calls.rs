@@ -37,7 +37,10 @@ impl<S: System> Core<S> {
     /// A client makes its next call.
     pub(super) fn begin_call(&mut self, id: ClientId) {
         let Some(callers) = &mut self.callers else { return };
-        let Some((call, to, request)) = callers.ask(&self.keys, (self.now, self.event), id) else { return };
+        let Some((call, to, request)) = callers.ask(&self.keys, (self.now, self.event), id, &mut self.trace.feed)
+        else {
+            return;
+        };
         let (Some(recorder), Some(operation)) = (callers.recorder(), Operation::decode(&request.payload)) else {
             return;
         };

@@ -359,6 +359,7 @@ impl<S: System> Core<S> {
         self.properties.reset();
         self.coverage.reset(&self.config, case.liars);
         self.trace.reset(record);
+        self.trace.feed = super::stored_steps::feed(case);
         self.outcomes.reset(record, case.actions.len());
         (self.actions_done, self.actions_skipped, self.triggered) = (0, 0, 0);
         (self.deceivers, self.equivocated) = (ReplicaSet::default(), false);

@@ -37,6 +37,8 @@ mod ntp;
 pub(crate) mod plan_clock;
 mod proof;
 mod requests;
+pub(crate) mod stepping;
+pub(crate) mod stored_steps;
 pub mod system;
 pub(crate) mod traffic;
 mod transcribe;

@@ -11,14 +11,21 @@ const ENDINGS_MAX: usize = 32;
 const CHANGES_MAX: usize = 4;
 /// The most log lines and messages.
 const EXCHANGE_MAX: usize = 18;
+/// A minimized case has fewer. Of a longer one, the last are told.
+const STEPS_MAX: usize = 60;
+const STEP_TEXT_MAX: usize = 2_000;
 const TEXT_MAX: usize = 300;
 
-/// With a witness, the calls of the clients take the place of messages and ordinary lines.
+/// With a witness, the calls of the clients take the place of messages and ordinary lines. So do the steps of
+/// the case, if a process has put them into words.
 pub(super) fn steps(story: &Story, wording: Wording, has_witness: bool) -> OfMachines {
     let best = |most, is_wanted: fn(&Entry) -> bool| story.heaviest(most, |entry| entry.weight > 0 && is_wanted(entry));
     let mut places = best(REMARKS_MAX, |entry| matches!(entry.kind, Kind::Remark | Kind::Loss) && !entry.is_ending());
     places.extend(best(ENDINGS_MAX, Entry::is_ending));
     places.extend(best(ERRORS_MAX, |entry| entry.kind == Kind::Error));
+    let own = || (0..story.entries.len()).filter(|place| story.entries[*place].kind == Kind::Step);
+    places.extend(own().rev().take(STEPS_MAX));
+    let has_witness = has_witness || own().next().is_some();
     if !has_witness {
         places.extend(best(CHANGES_MAX, |entry| entry.kind == Kind::Return));
         places.extend(best(EXCHANGE_MAX, is_exchange));
@@ -47,6 +54,7 @@ fn step(entry: &Entry, wording: Wording) -> Step {
         Kind::Remark | Kind::Loss => {
             format!("At {}: {}.", wording.machine(entry.machine.0), words.trim_end_matches('.'))
         }
+        Kind::Step => format!("{subject} takes a step: {}", shortened(&entry.text, STEP_TEXT_MAX)),
         Kind::Stop | Kind::Return => format!("{subject} {words}."),
         Kind::Packet(packet) => {
             let mishap = packet.mishap().map(|mishap| format!(", which {mishap}")).unwrap_or_default();

@@ -1,6 +1,6 @@
 //! Minimization: finds a smaller case that breaks the same invariant.
 //!
-//! It reduces three things, in rounds, until a whole round finds no further reduction: the list of actions, the
+//! It reduces these things, in rounds, until a whole round finds no further reduction: the actions, the steps, the
 //! parameters of each action (durations, amounts, delays, counts), and the configuration (requests, clients, tenants,
 //! losses, replicas). A candidate is kept if it has the same cause: the same rule at the same step; the time and the replicas of the
 //! violation may change. Random decisions are local, so removing one action leaves all unrelated ones as they were.
@@ -16,6 +16,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use scenarios::Draw;
+use sim::__private::steps_of;
 use sim::{Case, Outcome};
 
 use crate::base::error::Error;
@@ -28,8 +29,9 @@ use crate::process::subprocess::{self, Ending, Limits};
 use crate::stored::kmb::read_bounded;
 use crate::systems::{Engine, SystemEntry};
 
-mod reductions;
+pub(crate) mod reductions;
 pub(crate) mod shrink;
+mod steps;
 
 pub use shrink::Strategy;
 use shrink::{Shrink, Test};
@@ -158,17 +160,23 @@ impl Minimizer<'_> {
     }
 
     fn shrink(&mut self, case: &Case, limits: Option<Limits>) -> Result<Result<Shrunk, Ended>, Error> {
-        let (pool, best) = Pool::start(case, self.jobs, limits)?;
+        let (mut pool, best) = Pool::start(case, self.jobs, limits)?;
         if best.violation.is_none() && !is_crash(&best) {
             return Ok(Err(best.ended));
         }
+        // Steps that follow from the seed can be removed only once they are stored. Most systems never ask for one.
+        let stepless = pool.map(1, |_, run| run(&steps::with_steps(case, &[]), None).map(Some))?;
+        let takes_steps = stepless.into_iter().any(|(_, it)| (it.digest, &it.ended) != (best.digest, &best.ended));
+        let case = if takes_steps { steps::with_steps(case, &steps_of(case)) } else { case.clone() };
         let strategy = self.strategy;
         let work = Work { minimizer: self, pool, best, runs: 1, events: 0, failed: None };
-        let mut shrink = Shrink::new(case.clone(), strategy, work);
+        let mut shrink = Shrink::new(case, strategy, work);
         let minimal = loop {
             let before = shrink.kept;
             shrink.fewer_actions();
+            shrink.fewer_steps();
             shrink.simpler_actions();
+            shrink.simpler_steps();
             shrink.smaller_configuration();
             if shrink.test.is_over() {
                 break false;

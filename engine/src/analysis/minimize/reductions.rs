@@ -7,6 +7,7 @@ use sim::plan::Detail;
 use sim::{Action, ActionKind, Case, Lie, Seen, Target, Time, Trigger, When};
 
 use crate::cases::{action_changes, limits};
+use crate::systems::SystemEntry;
 
 /// The same case with actions anchored to the observation just before them, instead of to a point in time. They keep
 /// their relative position when something else is removed. The run stays the same.
@@ -143,13 +144,23 @@ fn shorter(span: Time) -> Time {
     (span / 2).max(SHORT.min(span))
 }
 
+/// Whether vopr's own clients send requests in a run of the case. They do not beside a test, a driver or a program.
+pub fn sends_requests(case: &Case) -> bool {
+    let description = SystemEntry::find(&case.system).ok().and_then(SystemEntry::description);
+    description.is_none_or(|it| !it.clients().sample(1).is_empty())
+}
+
 /// Variants of a case with one part of the configuration reduced, the largest reduction first, without those that
 /// cannot be run.
 pub fn smaller(case: &Case) -> Vec<Case> {
+    let has_clients = sends_requests(case);
     let mut all = Vec::new();
     let mut with = |change: &dyn Fn(&mut Case)| {
         let mut smaller = case.clone();
         change(&mut smaller);
+        if !has_clients {
+            smaller.config.workload.clone_from(&case.config.workload);
+        }
         if smaller != *case && limits::check(&smaller).is_ok() {
             all.push(smaller);
         }

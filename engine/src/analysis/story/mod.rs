@@ -10,6 +10,7 @@ mod relevance;
 use std::collections::BTreeMap;
 
 use scenarios::__private::error_in;
+use sim::__private::STEP_LINE;
 use sim::observers::trace::Note;
 use sim::{Case, Observation, ReplicaId, Seen, Time, Violation};
 
@@ -41,6 +42,8 @@ pub(crate) enum Kind {
     Error,
     /// vopr says what it did, or what became of a process.
     Remark,
+    /// A process says what it makes of a step of the case.
+    Step,
     /// A power failure has dropped something.
     Loss,
     /// The machine stops. The text is a verb.
@@ -68,6 +71,7 @@ impl Entry {
         match note.line.strip_prefix("vopr: ") {
             Some(loss) if loss.starts_with("the power failure ") => Entry::new(note, Kind::Loss, loss),
             Some(remark) => Entry::new(note, Kind::Remark, remark),
+            None if let Some(words) = note.line.strip_prefix(STEP_LINE) => Entry::new(note, Kind::Step, words),
             None => {
                 // The lines of a driver begin with its name.
                 let own = note.line.strip_prefix(&format!("{}: ", wording.machine(note.replica.0)));

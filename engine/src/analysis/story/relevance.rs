@@ -125,7 +125,7 @@ fn weigh_by_kind(entries: &mut [Entry]) {
     for place in 0..entries.len() {
         let entry = &entries[place];
         let weight = match &entry.kind {
-            Kind::Remark | Kind::Stop | Kind::Return => REMARK,
+            Kind::Remark | Kind::Step | Kind::Stop | Kind::Return => REMARK,
             Kind::Error => {
                 let first = *errors.entry((entry.machine, error_in(&entry.text).map(without_ids))).or_insert(place);
                 entries[first].repeats += usize::from(first != place);

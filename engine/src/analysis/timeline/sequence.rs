@@ -164,7 +164,7 @@ impl<'a> Sequence<'a> {
             Row::Entry(entry) => {
                 let middle = fitted(self.column(entry.machine.0));
                 let class = match entry.kind {
-                    Kind::Line => "logged",
+                    Kind::Line | Kind::Step => "logged",
                     Kind::Error => "logged error",
                     _ => "fault",
                 };

@@ -153,7 +153,7 @@ pub fn mutate(target: &str, data: &mut [u8], size: usize, max_size: usize, seed:
             return shrinking::shorter(input, data, max_size, seed);
         }
         entry.is_searching = true;
-        let max_size = entry.opening.limit(max_size);
+        let max_size = if entry.mutator.has_steps() { max_size } else { entry.opening.limit(max_size) };
         let next = entry.opening.next(&mut data[..max_size]);
         next.unwrap_or_else(|| entry.mutator.mutate(data, size.min(max_size), max_size, seed, Some(bytes)))
     });

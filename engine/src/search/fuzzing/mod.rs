@@ -86,6 +86,8 @@ struct Status {
 
 /// The size of a header and 127 actions. Plans that find a violation have a handful of actions.
 pub(crate) const INPUT_BYTES_MAX: usize = 2048;
+/// The same with all steps that may follow.
+pub(crate) const WITH_STEPS_MAX: usize = INPUT_BYTES_MAX + sim::__private::STEPS_BYTES_MAX;
 
 /// The number of violations saved for one cause, each of another scenario, because two bugs may share a cause.
 pub const SAVED_OF_A_RULE: usize = 3;

@@ -15,7 +15,7 @@ use crate::cases::seeds;
 use crate::execute::tally::Slots;
 use crate::search::corpus::hash_name;
 use crate::search::counters;
-use crate::search::fuzzing::{Driver, Harness, INPUT_BYTES_MAX, Next};
+use crate::search::fuzzing::{Driver, Harness, Next, WITH_STEPS_MAX};
 use crate::search::mutator::MutateBytes;
 
 /// The number of runs of an opening.
@@ -27,12 +27,13 @@ const WRITTEN_AFTER: Duration = Duration::from_millis(500);
 
 /// Runs the opening, which fills the empty folder `corpus`, and lets libFuzzer go on. Returns an exit code.
 pub fn search(arguments: &[OsString], driver: Driver, mut harness: Box<dyn Harness>, seed: u32, corpus: &Path) -> i32 {
-    let (mut slots, mut known, mut data) = (Slots::default(), Vec::<(Vec<u8>, Vec<u32>)>::new(), [0; INPUT_BYTES_MAX]);
+    let (mut slots, mut known, mut data) =
+        (Slots::default(), Vec::<(Vec<u8>, Vec<u32>)>::new(), vec![0; WITH_STEPS_MAX]);
     let (mut written, mut since_written) = (0, Stopwatch::start());
     // Without a folder for its corpus, libFuzzer would not start.
     for run in (0..).take_while(|run| *run < RUNS || !corpus.is_dir()) {
         let seed = seeds::mix(seed.into(), "opening", run) as u32;
-        let size = harness.mutate(&mut data, 0, INPUT_BYTES_MAX, seed, None);
+        let size = harness.mutate(&mut data, 0, WITH_STEPS_MAX, seed, None);
         let next = harness.test(&data[..size]);
         let reached = harness.reached();
         if reached.iter().fold(false, |new, slot| slots.insert(*slot) | new) {

@@ -27,7 +27,7 @@ use crate::search::counters;
 use crate::search::fuzzing::campaign::files_in;
 use crate::search::fuzzing::findings::Findings;
 use crate::search::fuzzing::last_input::{Hashes, LastInput, hash};
-use crate::search::fuzzing::{Driver, Harness, INPUT_BYTES_MAX, Next, Report, Status, opening};
+use crate::search::fuzzing::{Driver, Harness, Next, Report, Status, WITH_STEPS_MAX, opening};
 use crate::search::mutator::{MutateBytes, Mutator};
 use crate::search::order::{self, Order};
 use crate::search::sharing::inbox::Inbox;
@@ -194,7 +194,7 @@ pub(crate) fn libfuzzer_flags(seed: u32) -> Vec<OsString> {
     let flags = [
         "vopr".to_string(),
         format!("-seed={seed}"),
-        format!("-max_len={INPUT_BYTES_MAX}"),
+        format!("-max_len={WITH_STEPS_MAX}"),
         // Inputs consist of whole actions of 16 bytes, so growing them byte by byte would waste time.
         "-len_control=0".to_string(),
         // The mutator chooses the inputs to change. So libFuzzer need not count how rare their states are.

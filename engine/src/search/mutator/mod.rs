@@ -20,7 +20,7 @@ use std::rc::Rc;
 use scenarios::__private::last_heal;
 use scenarios::{Choice, Draw, Scenario, swarm};
 use serde::{Deserialize, Serialize};
-use sim::__private::AtSite;
+use sim::__private::{AtSite, STEPS_BYTES_MAX, split_input};
 use sim::base::time::MILLISECOND;
 use sim::observers::coverage::Moment;
 use sim::plan::detail::TIME_UNIT;
@@ -49,6 +49,7 @@ mod frontier;
 mod lying;
 mod pairs;
 mod stage;
+mod steps;
 mod strategy;
 mod traffic;
 mod ways;
@@ -159,6 +160,8 @@ const BRANCHED_MAX: usize = 16;
 const RESEEDED: u64 = 20;
 /// The percentage of changes that are immediately followed by another change.
 const FOLLOWED: u64 = 40;
+/// The room that steps leave to a plan.
+const PLAN_BYTES_MIN: usize = 1024;
 
 /// Mutates inputs of one fuzz target.
 pub struct Mutator {
@@ -180,6 +183,9 @@ pub struct Mutator {
     /// The plans with which a search of a deployment begins, the first one last; `None` until they are drawn.
     classics: Option<Vec<Plan>>,
     traffic: Traffic,
+    steps: steps::Steps,
+    /// Whether a branch of the last plan would get the steps of its run.
+    can_branch: bool,
 }
 
 impl Mutator {
@@ -201,6 +207,8 @@ impl Mutator {
             runs: 0,
             classics: None,
             traffic: Traffic::default(),
+            steps: steps::Steps::default(),
+            can_branch: true,
         }
     }
 
@@ -212,14 +220,15 @@ impl Mutator {
 
     /// Switches off a strategy that [`Change`] has no variant for. Returns whether this search has it.
     pub(crate) fn switch_off(&mut self, name: &str) -> bool {
-        let known = self.strategies.iter().map(|strategy| strategy.name()).find(|known| *known == name);
+        let known =
+            self.strategies.iter().map(|strategy| strategy.name()).chain([steps::NAME]).find(|known| *known == name);
         self.without.extend(known);
         known.is_some()
     }
 
     /// The names of the strategies of all systems.
     pub(crate) fn strategy_names() -> impl Iterator<Item = &'static str> {
-        [LIBRARIES, SERVERS].iter().flat_map(Search::strategies).map(Strategy::name)
+        [LIBRARIES, SERVERS].iter().flat_map(Search::strategies).map(Strategy::name).chain([steps::NAME])
     }
 
     /// Leaves the states outside of this focus to other campaigns.
@@ -238,8 +247,10 @@ impl Mutator {
 
     /// Records the engine's last run, which was that of this input and may have ended at a known cause.
     pub(crate) fn saw_run(&mut self, input: &[u8], engine: &Engine, is_known: bool) {
+        let (input, steps) = split_input(input);
         let saw = if is_known { Mutator::saw_known } else { Mutator::saw };
         saw(self, input, engine.reached(), engine.moments(), engine.simulated());
+        self.can_branch = self.steps.learn((input, steps.is_some()), engine, self.was_new);
         self.runs += 1;
         for place in 0..self.strategies.len() {
             self.strategies[place].learn(self, input, engine);
@@ -261,6 +272,11 @@ impl Mutator {
         self.ways.led(false, events);
     }
 
+    /// Whether the system has asked for steps.
+    pub(crate) fn has_steps(&self) -> bool {
+        self.steps.are_used()
+    }
+
     /// Whether the last input was the first to reach some slot. libFuzzer need not read the counters of any other.
     pub(crate) fn was_new(&self) -> bool {
         self.was_new
@@ -277,6 +293,32 @@ impl Mutator {
     /// its length. `data[..size]` is the input that libFuzzer chose. Only its own mutations, which `bytes` runs, change that one,
     /// and all others as long as no input is known.
     pub fn mutate(
+        &mut self,
+        data: &mut [u8],
+        size: usize,
+        max_size: usize,
+        seed: u32,
+        bytes: Option<MutateBytes>,
+    ) -> usize {
+        // What an input may have beyond a whole plan is for its steps.
+        let of_plan = max_size.checked_sub(STEPS_BYTES_MAX).filter(|rest| *rest >= PLAN_BYTES_MIN).unwrap_or(max_size);
+        if !self.steps.are_used() {
+            return self.mutate_plan(data, size.min(of_plan), of_plan, seed, bytes);
+        }
+        let (draw, is_on) = (&mut Draw::new(seed.into(), steps::NAME), !self.without.contains(&steps::NAME));
+        let own = self.steps.plan(draw).map(|plan| codec::encode(&plan)).filter(|plan| is_on && plan.len() <= of_plan);
+        let varies = own.is_some() || is_on && draw.chance(50);
+        let plan = own.unwrap_or_else(|| {
+            let size = split_input(&data[..size]).0.len().min(of_plan);
+            let size = self.mutate_plan(data, size, of_plan, seed, bytes);
+            data[..size].to_vec()
+        });
+        let input = self.steps.input(&plan, (&self.choice, max_size), varies, draw);
+        data[..input.len()].copy_from_slice(&input);
+        input.len()
+    }
+
+    fn mutate_plan(
         &mut self,
         data: &mut [u8],
         size: usize,

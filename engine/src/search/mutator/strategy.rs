@@ -154,7 +154,7 @@ impl Strategy {
             (Costly, _) => mutator.traffic.saw(&codec::decode(input), engine.simulated(), engine.timing()),
             (Pair(_), Some(pairs)) => {
                 pairs.count_try(input, outcomes());
-                if mutator.was_new || mutator.runs.is_multiple_of(mutator.search.sampled) {
+                if mutator.can_branch && (mutator.was_new || mutator.runs.is_multiple_of(mutator.search.sampled)) {
                     let tally = mutator.search.has_tally.then(|| engine.tally());
                     pairs.meet(&mutator.choice, input, (engine.visits(), tally), engine.has_passed());
                 }

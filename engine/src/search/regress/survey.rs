@@ -15,7 +15,7 @@ use crate::execute::past_known::{case_past, case_showing};
 use crate::execute::tally::Tally;
 use crate::process::judge::{Answer, COUNTED, COVERAGE, Ended, Judged, PLAIN};
 use crate::search::explore::Exploration;
-use crate::search::fuzzing::INPUT_BYTES_MAX;
+use crate::search::fuzzing::WITH_STEPS_MAX;
 use crate::search::mutator::Mutator;
 use crate::search::targets::Target;
 use crate::stored::kmb::{KmbFile, Origin};
@@ -133,10 +133,10 @@ impl Survey {
             }
         }
         progress(&format!("a search in {}", regress.target.name));
-        let mut data = [0; INPUT_BYTES_MAX];
+        let mut data = vec![0; WITH_STEPS_MAX];
         for run in 0..regress.runs {
             let size =
-                mutator.mutate(&mut data, 0, INPUT_BYTES_MAX, seeds::mix(regress.seed, "regress", run) as u32, None);
+                mutator.mutate(&mut data, 0, WITH_STEPS_MAX, seeds::mix(regress.seed, "regress", run) as u32, None);
             survey.add_input(builds, &regress.target, &data[..size], Some(&mut mutator))?;
         }
         Ok(survey)

@@ -13,7 +13,7 @@ use std::ops::{Deref, DerefMut};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use sim::__private::{ActionView, AtSite, Label, View};
+use sim::__private::{ActionView, AtSite, Label, View, is_steps};
 use sim::plan::ACTIONS_MAX;
 use sim::{Action, Case, Outcome, Verdict};
 
@@ -28,8 +28,9 @@ use provenance::Provenance;
 /// The first bytes of every file.
 pub const MAGIC: [u8; 8] = *b"VOPRKMB\0";
 /// The version of the format.
-pub const FORMAT_VERSION: u16 = 4;
+pub const FORMAT_VERSION: u16 = 5;
 /// A file is written in the lowest version that holds its content, so that earlier versions of vopr read it, too.
+const VERSION_WITHOUT_STEPS: u16 = 4;
 const VERSION_WITHOUT_NOTES: u16 = 3;
 const VERSION_WITHOUT_IGNORED: u16 = 2;
 /// No file is larger than this.
@@ -276,9 +277,10 @@ impl KmbFile {
             body.extend(bincode::serde::encode_to_vec(&self.case.ignored, CODEC).map_err(malformed)?);
             version = VERSION_WITHOUT_NOTES;
         }
-        if !notes.is_empty() {
+        let has_steps = self.case.ignored.iter().any(|entry| is_steps(entry));
+        if !notes.is_empty() || has_steps {
             body.extend(bincode::serde::encode_to_vec(&notes, CODEC).map_err(malformed)?);
-            version = FORMAT_VERSION;
+            version = if has_steps { FORMAT_VERSION } else { VERSION_WITHOUT_STEPS };
         }
         if HEADER_BYTES + body.len() > FILE_BYTES_MAX {
             return Err(KmbError::TooLarge);

@@ -14,8 +14,11 @@ const REMARKS_MAX: usize = 100;
 impl Machine {
     pub(in crate::kernel) fn dispatch(&mut self, call: &Call) -> Answer {
         let operands = &mut Operands::new(call.arguments);
-        if call.number == crate::kernel::faults::edges::ANNOUNCEMENT {
-            return operands.pass(self, Self::announce_edges);
+        match call.number {
+            crate::kernel::faults::edges::ANNOUNCEMENT => return operands.pass(self, Self::announce_edges),
+            crate::kernel::steps::SDK_RANDOM => return operands.pass(self, Self::sdk_random),
+            crate::kernel::steps::SDK_EVENT => return operands.pass(self, Self::sdk_event),
+            _ => {}
         }
         let Some(name) = S::new(call.number as usize) else { return self.missing(&format!("number {}", call.number)) };
         let answer = table::carry_out(self, name, operands);

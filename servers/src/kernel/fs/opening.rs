@@ -12,7 +12,7 @@ use rustix::io::Errno;
 use super::names::trimmed;
 use super::paths::Place;
 use crate::kernel::operands::{Buffer, PathAt};
-use crate::kernel::{Answer, Effect, Kind, Machine, Stop, Wait};
+use crate::kernel::{Answer, Effect, Kind, Machine, STEP_FILE, Stop, Wait};
 use crate::model::files::{Inode, Name};
 use crate::model::ready::RETRY;
 use crate::root::names_of;
@@ -90,6 +90,8 @@ impl Machine {
             Place::Special(kind) if flags.has(O_DIRECTORY) && !matches!(kind, Kind::Directory { .. }) => {
                 return Err(Errno::NOTDIR.into());
             }
+            Place::Special(Kind::Null) if path == STEP_FILE.as_bytes() && !flags.has(O_PATH) => self.open_step()?,
+            Place::Special(Kind::Notes) => self.open_notes(flags.0)?,
             Place::Special(kind) => self.as_resolved(&path, flags.0, kind),
             Place::Link(_) => return Err(Errno::LOOP.into()),
             Place::Descriptor(fd) => match self.open_of(fd)?.kind {

@@ -212,6 +212,7 @@ impl Machine {
                     None => Step::Nothing,
                 }
             }
+            b"usr" if names.len() == 3 && self.file_of_steps(&slices(names)).is_some() => Step::File,
             b"etc" if !matches!(self.special(&slices(names)), Ok(None)) => Step::File,
             _ => match self.files.in_root(names) {
                 Some(origin) => self.root.metadata(&origin).map(|it| step(it.mode, it.owner, &it.target)),

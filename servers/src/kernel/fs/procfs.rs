@@ -96,7 +96,9 @@ fn fixed_below(path: &str) -> Vec<&'static str> {
 
 impl Machine {
     pub(in crate::kernel) fn made_up(&self, names: &[&[u8]]) -> Option<Entry> {
-        if !matches!(names.first().copied()?, b"proc" | b"sys" | b"dev" | b"etc") {
+        if let Some(file) = self.file_of_steps(names) {
+            return Some(Entry::File(file));
+        } else if !matches!(names.first().copied()?, b"proc" | b"sys" | b"dev" | b"etc") {
             return None;
         }
         let names: Vec<&str> = names.iter().map(|name| str::from_utf8(name).ok()).collect::<Option<_>>()?;

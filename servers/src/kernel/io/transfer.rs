@@ -300,6 +300,7 @@ impl Machine {
             }
             Kind::Zero { is_full: true } => return Err(Errno::NOSPC.into()),
             Kind::Null | Kind::Zero { .. } | Kind::Random => bytes.len(),
+            Kind::Notes => self.add_notes(bytes)?,
             Kind::Output(stream) => self.print(stream, bytes).map(|()| bytes.len())?,
             Kind::Counter { ref mut value, ref mut edges, .. } => {
                 let added = bytes.first_chunk().map(|it| u64::from_le_bytes(*it)).filter(|it| *it < u64::MAX);

@@ -104,6 +104,7 @@ impl Machine {
             locks: self.locks.clone(),
             aio: self.aio.clone(),
             network: self.network.clone(),
+            steps: self.steps.clone(),
             effects: self.effects.clone(),
             ..*self
         })

@@ -19,6 +19,7 @@ pub(crate) use self::proving::{Proving, Unproven};
 use super::client;
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet};
 use crate::base::random::{Domain, Keys, below, hash};
+use crate::base::steps::StepFeed;
 use crate::base::time::Time;
 use crate::config::spec::{self, Config};
 use crate::config::workload::Request;
@@ -187,7 +188,13 @@ impl Callers {
     }
 
     /// Begins the next call of a client if it is due. Returns the index of the call, its node and its request.
-    pub fn ask(&mut self, keys: &Keys, now: (Time, u64), id: ClientId) -> Option<(usize, ReplicaId, Request)> {
+    pub fn ask(
+        &mut self,
+        keys: &Keys,
+        now: (Time, u64),
+        id: ClientId,
+        feed: &mut StepFeed,
+    ) -> Option<(usize, ReplicaId, Request)> {
         self.all[id.index()].wake_at.take_if(|at| *at == now.0)?;
         let read = self.reads.pop_front();
         let chosen = match read {
@@ -196,8 +203,11 @@ impl Callers {
                 read.chosen
             }
             None if let Some(proof) = &self.proof => proof.next?.0,
-            None => self.generate(keys, id)?,
+            None => self.generate(keys, id, (feed, now.0))?,
         };
+        if self.phase == Phase::Faults && feed.is_used_up() {
+            self.stop();
+        }
         let client = &mut self.all[id.index()];
         client.number += 1;
         client.burst = client.burst.saturating_sub(1);
@@ -208,7 +218,7 @@ impl Callers {
         Some((call, caller.node, self.request(id)?))
     }
 
-    fn generate(&mut self, keys: &Keys, id: ClientId) -> Option<Chosen> {
+    fn generate(&mut self, keys: &Keys, id: ClientId, (feed, now): (&mut StepFeed, Time)) -> Option<Chosen> {
         let (client, recorder) = (&mut self.all[id.index()], self.settings.recorder.as_mut()?);
         let (is_load, is_own_share) = (client.load > 0, client.unasked > 0);
         if !is_load && !is_own_share && self.owed.is_empty() {
@@ -219,7 +229,9 @@ impl Callers {
         for left in (0..DRAWS_MAX).rev() {
             client.turns += 1;
             let keys = [keys.draw(Domain::Operation, id.0.into(), client.turns, 0), self.run_key];
-            let (chosen, kind) = recorder.generate(&mut Turn::new(id, self.timing.clients, keys, &mut client.values));
+            let mut turn = Turn::new(id, self.timing.clients, keys, &mut client.values);
+            turn.feed = is_own_share.then_some((&mut *feed, now));
+            let (chosen, kind) = recorder.generate(&mut turn);
             let fits = if is_load { left == 0 || !avoided.contains(&kind) } else { is_own_share };
             if fits || self.owed.contains_key(&kind) {
                 return Some(chosen);

@@ -43,6 +43,8 @@
 //! A record with a second mark in these bytes is a named action (`plan/named.rs`), whose slot is in byte 1 and whose label or number is in
 //! bytes 8, 9, 12 and 13. With the slot 255 it is no action, but the site that the trigger of the next record waits for.
 
+pub(crate) mod steps;
+
 use arbitrary::{Arbitrary, Unstructured};
 
 use crate::base::time::{MICROSECOND, Time};
@@ -130,6 +132,9 @@ impl<'a> Arbitrary<'a> for Plan {
         let mut site = None;
         while !u.is_empty() && plan.actions.len() < ACTIONS_MAX {
             let record = record(u)?;
+            if steps::ends_plan(&record) {
+                break;
+            }
             if record[1] == SITE_SLOT && has_mark(&record, NAMED_MARK) {
                 site = Some(label_in(&record));
                 continue;

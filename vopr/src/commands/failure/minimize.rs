@@ -7,13 +7,14 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use serde_json::{Value, json};
+use sim::__private::{steps_of, stored_steps};
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Printed, write_output};
 use crate::commands::failure::guard;
 use crate::commands::search::run::{jobs_default, parse_jobs};
-use engine::__private::{Clock, MachineNames, minimized_file, without_needless_faults};
+use engine::__private::{Clock, MachineNames, minimized_file, sends_requests, without_needless_faults};
 use engine::analysis::minimize::{Minimizer, Shrunk, Strategy};
 use engine::base::error::Error;
 use engine::base::terminal;
@@ -111,6 +112,12 @@ struct Report<'a> {
 }
 
 impl Report<'_> {
+    /// The number of steps before and after, if the system takes any.
+    fn steps(&self) -> [Option<u64>; 2] {
+        let takes_steps = stored_steps(&self.after.case).is_some();
+        [self.before, self.after].map(|kmb| takes_steps.then(|| steps_of(&kmb.case).len() as u64))
+    }
+
     /// How the process dies, if the case is that of a crash.
     fn died(&self) -> Option<&str> {
         if let Ended::Died(how) = &self.minimized.judged.ended { Some(how) } else { None }
@@ -125,8 +132,13 @@ impl Printed for Report<'_> {
             let _ = writeln!(text, "{name:10} {before} before, {after} now");
         };
         line("actions", before.actions.len() as u64, after.actions.len() as u64);
-        line("requests", before.config.workload.requests.into(), after.config.workload.requests.into());
-        line("clients", before.config.workload.clients.into(), after.config.workload.clients.into());
+        if let [Some(before), Some(after)] = self.steps() {
+            line("steps", before, after);
+        }
+        if sends_requests(after) {
+            line("requests", before.config.workload.requests.into(), after.config.workload.requests.into());
+            line("clients", before.config.workload.clients.into(), after.config.workload.clients.into());
+        }
         let clock = if self.died().is_some() { Clock::default() } else { Clock::of_case(after) };
         let wording = clock.wording(&after.system);
         line(&wording.named("replicas"), before.config.cluster.replicas.into(), after.config.cluster.replicas.into());
@@ -150,16 +162,16 @@ impl Printed for Report<'_> {
     }
 
     fn json(&self) -> Value {
-        let size = |kmb: &KmbFile| {
+        let size = |kmb: &KmbFile, side: usize| {
             let config = &kmb.case.config;
             json!({
                 "name": kmb.name(), "actions": kmb.case.actions.len(), "requests": config.workload.requests,
-                "clients": config.workload.clients, "replicas": config.cluster.replicas,
+                "clients": config.workload.clients, "replicas": config.cluster.replicas, "steps": self.steps()[side],
             })
         };
         json!({
-            "version": terminal::JSON_VERSION, "command": "minimize", "before": size(self.before),
-            "after": size(self.after), "minimal": self.minimized.minimal, "runs": self.minimized.runs,
+            "version": terminal::JSON_VERSION, "command": "minimize", "before": size(self.before, 0),
+            "after": size(self.after, 1), "minimal": self.minimized.minimal, "runs": self.minimized.runs,
             "seconds": self.elapsed.as_secs_f64(), "file": self.path.to_string_lossy(), "violation": self.after.expected,
             "died": self.died(),
         })

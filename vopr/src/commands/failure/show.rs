@@ -6,6 +6,7 @@ use std::sync::atomic::AtomicBool;
 
 use clap::Args;
 use serde_json::json;
+use sim::__private::{is_steps, stored_steps};
 use sim::{Action, ActionKind};
 
 use crate::arguments::limits::LimitArguments;
@@ -121,8 +122,12 @@ fn human(kmb: &KmbFile, clock: Clock, engine: Option<&Engine>, is_vacuous: bool)
     if !case.bugs.is_empty() {
         line("bugs", case.bugs.join(", "));
     }
-    if !case.ignored.is_empty() {
-        line("ignores", format::printable(&case.ignored.join(", ")));
+    let ignored: Vec<&str> = case.ignored.iter().map(String::as_str).filter(|entry| !is_steps(entry)).collect();
+    if !ignored.is_empty() {
+        line("ignores", format::printable(&ignored.join(", ")));
+    }
+    if let Some(steps) = stored_steps(case) {
+        line("steps", steps.len().to_string());
     }
     let liars = if case.liars.is_empty() { "none".to_string() } else { format::replicas(case.liars) };
     let members = match cluster.size() {

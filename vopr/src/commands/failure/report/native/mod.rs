@@ -140,6 +140,9 @@ fn plan(case: &Case, engine: &Engine, violation: &Violation) -> Result<Value, Ve
     if owed.is_empty() && *invariant != NO_PANIC && description.clients().invariant() != Some(invariant) {
         gaps.push(format!("the check `{invariant}: {rule}`"));
     }
+    if sim::__private::stored_steps(case).is_some() {
+        gaps.push("the steps of the case".into());
+    }
     // The requests of a lock have tokens from earlier replies.
     if run.cluster["workload"] == "lock" {
         gaps.push("the workload `lock`".into());

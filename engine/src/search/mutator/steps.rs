@@ -1,0 +1,183 @@
+//! Mutates the steps of an input, steered by the code that each step has reached.
+//!
+//! A run costs much more than one of its steps. So a new input does not change one step of a known input, but has many
+//! variants of the steps that have reached rare code, either behind the steps that led up to one of them or among fresh
+//! ones. The other strategies see only plans. A plan that branches from a known run gets that run's steps back.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use scenarios::{Choice, Draw};
+use sim::__private::{InputStep, STEP_BYTES, STEPS_MAX, join_input};
+use sim::Plan;
+use sim::plan::{RECORD_BYTES, codec};
+
+use super::{any_seed, is_branch, open_ended};
+use crate::systems::Engine;
+
+/// Its name for `vopr bench --without`.
+pub(super) const NAME: &str = "steps";
+/// The number of counters into which edges and sites are hashed.
+const COUNTERS: usize = 1 << 22;
+/// So many runs are kept with their steps, which takes at most 270 MB.
+const KEPT_MAX: usize = 8_000;
+/// The percentage of runs that are about steps alone: while they reach new code, and after so many runs without any.
+const SHARES: [u64; 2] = [50, 20];
+const PATIENCE: u64 = 200;
+/// The rarest of so many random discoveries is varied.
+const RIVALS: usize = 6;
+
+/// A step that was the first to reach some code.
+struct Discovery {
+    plan: Rc<[u8]>,
+    steps: Arc<[InputStep]>,
+    place: usize,
+    counter: usize,
+}
+
+#[derive(Default)]
+pub(super) struct Steps {
+    /// How often runs have reached each edge and site. Empty until the system has asked for a step.
+    counters: Vec<u16>,
+    discoveries: Vec<Discovery>,
+    /// The steps of the inputs from which other strategies may branch, by the seed of their plan.
+    by_seed: BTreeMap<u32, Arc<[InputStep]>>,
+    kept: usize,
+    barren_runs: u64,
+    /// How many steps a library's clients have taken in one run; `None` for servers.
+    taken_max: Option<usize>,
+}
+
+impl Steps {
+    pub fn are_used(&self) -> bool {
+        !self.counters.is_empty()
+    }
+
+    /// Takes in the engine's last run. Returns whether a branch of its plan would get the same steps.
+    pub fn learn(&mut self, (plan, has_own): (&[u8], bool), engine: &Engine, is_new_state: bool) -> bool {
+        let feed = engine.step_feed();
+        let Some(steps) = feed.steps() else { return true };
+        self.counters.resize(COUNTERS, 0);
+        let mut code = feed.code().to_vec();
+        if !engine.system().is_described() {
+            let taken = |at| feed.taken().partition_point(|it| *it <= at) as u16;
+            code.extend(engine.reached().iter().zip(engine.moments()).map(|(slot, moment)| (*slot, taken(moment.at))));
+            self.taken_max = self.taken_max.max(Some(feed.taken().len()));
+        }
+        // The variants of a step that ends its run would mostly end theirs, too.
+        let places = feed.taken().len().saturating_sub(usize::from(!engine.has_passed()));
+        let mut found = BTreeMap::new();
+        for (word, taken) in code {
+            let counter = word as usize % COUNTERS;
+            if self.counters[counter] == 0 && (1..=places).contains(&taken.into()) {
+                found.insert(usize::from(taken) - 1, counter);
+            }
+            self.counters[counter] = self.counters[counter].saturating_add(1);
+        }
+        self.barren_runs = if found.is_empty() { self.barren_runs + 1 } else { 0 };
+        let seed = codec::decode(plan).seed;
+        if (is_new_state || !found.is_empty()) && self.kept < KEPT_MAX {
+            self.kept += 1;
+            let plan = Rc::<[u8]>::from(plan);
+            let discovery = |(place, counter)| Discovery { plan: plan.clone(), steps: steps.clone(), place, counter };
+            self.discoveries.extend(found.into_iter().map(discovery));
+            if has_own {
+                self.by_seed.entry(seed).or_insert_with(|| steps.clone());
+            }
+        }
+        self.by_seed.get(&seed).map_or(!has_own, |kept| kept == steps)
+    }
+
+    /// The plan of a run that is about its steps, if one is due: that of a discovery, or one without faults.
+    pub fn plan(&self, draw: &mut Draw) -> Option<Plan> {
+        let is_due = draw.chance(SHARES[usize::from(self.barren_runs > PATIENCE)]);
+        let mut plan = open_ended(&self.rare(draw).filter(|_| is_due)?.plan);
+        plan.actions.truncate(plan.actions.iter().position(is_branch).unwrap_or(usize::MAX));
+        if draw.chance(70) {
+            (plan.bare, plan.actions) = (true, Vec::new());
+        }
+        Some(Plan { seed: any_seed(draw), ..plan })
+    }
+
+    /// The input of a plan, with the steps that fit into `bytes_max`. Without any, the run draws them from its seed.
+    pub fn input(&self, bytes: &[u8], (choice, bytes_max): (&Choice, usize), varies: bool, draw: &mut Draw) -> Vec<u8> {
+        let plan = codec::decode(bytes);
+        let room = bytes_max.saturating_sub(bytes.len().max(1).next_multiple_of(RECORD_BYTES) + RECORD_BYTES);
+        let room = STEPS_MAX.min(room / InputStep::RECORD_BYTES);
+        let steps = match self.by_seed.get(&plan.seed) {
+            _ if room == 0 => None,
+            Some(kept) => Some(kept[..room.min(kept.len())].to_vec()),
+            None if varies && !plan.actions.iter().any(is_branch) => {
+                let (mut steps, scenario) = (self.varied(room, draw), choice.pick(plan.scenario).drawn(plan.seed));
+                InputStep::spread(&mut steps, plan.seed.into(), scenario.config.heal_at);
+                Some(steps)
+            }
+            None => None,
+        };
+        join_input(bytes.into(), steps.as_deref())
+    }
+
+    fn rare(&self, draw: &mut Draw) -> Option<&Discovery> {
+        let count = self.discoveries.len().max(1) as u64;
+        let rivals = (0..RIVALS).filter_map(|_| self.discoveries.get(draw.below(count) as usize));
+        rivals.min_by_key(|it| self.counters[it.counter])
+    }
+
+    fn varied(&self, room: usize, draw: &mut Draw) -> Vec<InputStep> {
+        let count = self.taken_max.unwrap_or_else(|| draw.between(64, 256) as usize).clamp(1, room);
+        let mut fresh = InputStep::drawn(draw.below(u64::MAX), count);
+        let Some(main) = self.rare(draw) else { return fresh };
+        let mut steps = Vec::new();
+        if draw.chance(50) {
+            // The way to the discovery has built the state that it needs. Thinning it leaves room for what follows.
+            let (way, most) = (&main.steps[..main.place], count as u64 * 2 / 3);
+            steps.extend(way.iter().filter(|_| draw.below(way.len() as u64) < most));
+            steps.push(main.steps[main.place]);
+        }
+        let novelty = draw.between(10, 70);
+        while steps.len() < count {
+            let other = self.rare(draw).filter(|_| draw.chance(80)).unwrap_or(main);
+            match draw.below(40) {
+                _ if draw.chance(novelty) => steps.extend(fresh.pop()),
+                0..3 => steps.extend(&other.steps[other.place.saturating_sub(draw.below(8) as usize)..=other.place]),
+                3 if let Some(&last) = steps.last() => steps.extend(repeated(last, draw)),
+                4..8 if !steps.is_empty() => steps.push(steps[draw.below(steps.len() as u64) as usize]),
+                _ => steps.push(changed(other.steps[other.place], steps.last(), draw)),
+            }
+        }
+        steps.truncate(count);
+        steps
+    }
+}
+
+/// A place in a step. Most generators read only the first bytes.
+fn any_place(draw: &mut Draw) -> usize {
+    let within = STEP_BYTES as u64 >> draw.below(4);
+    draw.below(within) as usize
+}
+
+/// A step many times, with one of its bytes counting up.
+fn repeated(mut step: InputStep, draw: &mut Draw) -> impl Iterator<Item = InputStep> + use<> {
+    let (place, count) = (any_place(draw).max(1), 2 << draw.below(4));
+    (0..count).map(move |_| {
+        step.bytes[place] = step.bytes[place].wrapping_add(1);
+        step
+    })
+}
+
+fn changed(mut step: InputStep, before: Option<&InputStep>, draw: &mut Draw) -> InputStep {
+    let random = InputStep::uniform(draw.below(u64::MAX), 0);
+    for _ in 0..1 << draw.below(3) {
+        let (place, bytes) = (any_place(draw), &mut step.bytes);
+        let some = place..STEP_BYTES.min(place + (1 << draw.below(4)));
+        match draw.below(10) {
+            0 | 1 => bytes[place..].copy_from_slice(&random.bytes[place..]),
+            2 => bytes[some.clone()].copy_from_slice(&before.unwrap_or(&random).bytes[some]),
+            3 => bytes[some].fill(if draw.chance(50) { 0 } else { u8::MAX }),
+            4 => bytes[place] = bytes[place].wrapping_add_signed(if draw.chance(50) { 1 } else { -1 }),
+            _ => bytes[place] = random.bytes[place],
+        }
+    }
+    step
+}

@@ -1,0 +1,78 @@
+//! Gives the processes of a machine the steps of the case, each at its time. The end of the steps comes only after the
+//! faults, so the last checks of a process see what all faults have done.
+
+use sim::__private::{steered_steps, take_step, time_to_step};
+use sim::base::time::MILLISECOND;
+use sim::world::deployment::Period;
+use sim::{ReplicaSet, Time};
+
+use super::node::Ended;
+use super::replica::{Chore, Servers, World};
+use crate::kernel::Id;
+
+/// So long after the faults, all servers have been restarted. A process that asks again after the end waits as long.
+const PAUSE: Time = 20 * MILLISECOND;
+
+impl Servers {
+    /// Returns whether a process has got what it waits for.
+    pub(super) fn serve_steps(&mut self, env: &mut World<'_>) -> bool {
+        if self.node.machine.wants_random_numbers() {
+            self.node.machine.give_random_numbers(take_step(env).as_ref().map_or(&[], |step| &step.bytes));
+            return true;
+        }
+        let Some(command) = self.node.machine.wants_step() else { return false };
+        self.site.run().proof.steps.unfinished.insert(self.id);
+        let span = time_to_step(env).or_else(|| self.time_to_end(env));
+        match span {
+            Some(0) => self.hand_out(env, command),
+            Some(span) => self.schedule(env, Chore::Step, span),
+            None => {}
+        }
+        span == Some(0)
+    }
+
+    /// `None` while the faults last. The world wakes each machine when they end.
+    fn time_to_end(&self, env: &World<'_>) -> Option<Time> {
+        let run = self.site.run();
+        // A plan that waits for a command would never begin.
+        if run.period == Period::Faults && run.window.is_none() {
+            return None;
+        }
+        let due = run.healed_at.max(run.proof.steps.last_end[self.id.index()]) + PAUSE;
+        Some(if run.lasting.terminating.is_empty() { due.saturating_sub(env.monotonic()) } else { PAUSE })
+    }
+
+    fn hand_out(&mut self, env: &mut World<'_>, command: Id) {
+        let step = take_step(env);
+        self.node.give_step(command, step.as_ref().map_or(&[], |step| &step.bytes));
+        if step.is_none() {
+            self.site.run().proof.steps.last_end[self.id.index()] = env.monotonic();
+            return;
+        }
+        self.site.run().proof.steps.last_step = env.monotonic();
+        // The time limit of a test is for one step.
+        if self.agenda.contains_key(&Chore::AbortTest) {
+            self.limit_test(env);
+        }
+    }
+
+    /// Returns whether a server or a driver has done all its work, and so stays away. That counts as a test's pass does.
+    pub(super) fn has_finished_steps(&self, env: &mut World<'_>, ended: &Ended) -> bool {
+        let has_finished = ended.steps.has_seen_end && ended.has_succeeded();
+        if has_finished {
+            self.print(env, "vopr: the process has ended after its last step");
+            let run = &mut *self.site.run();
+            run.proof.steps.unfinished = run.proof.steps.unfinished.without(ReplicaSet(1 << self.id.0));
+            run.proof.steps.is_done = true;
+            run.checks += 1;
+        }
+        has_finished
+    }
+
+    /// Tells a search that the present step has reached something.
+    pub(super) fn credit_step(env: &mut World<'_>, word: u64) {
+        if let Some(feed) = steered_steps(env) {
+            feed.reach(word, feed.taken().len());
+        }
+    }
+}
