@@ -2,8 +2,8 @@
 //! the steps of the case (`src/kernel/steps.rs`).
 #![cfg_attr(panic = "abort", no_std)]
 
-const RANDOM: isize = 0x7671;
-const EVENT: isize = 0x7672;
+const RANDOM: isize = 0x7680;
+const EVENT: isize = 0x7681;
 const INTERRUPTED: isize = -4;
 
 #[unsafe(no_mangle)]

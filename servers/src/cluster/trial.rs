@@ -38,6 +38,8 @@ pub fn try_out(cluster: &'static Cluster) -> Result<(), String> {
     match violation.rule {
         MISFIT | INVALID_MESSAGE => Err(format!("without any fault, {}", violation.seen)),
         _ if violation.expected == sim::__private::PROVEN => Ok(()),
+        // Steps alone can make a system hang.
+        _ if !site.run().proof.steps.unfinished.is_empty() => Ok(()),
         _ if violation.invariant == liveness::NAME && !cluster.keys.maelstrom && case.actions.is_empty() => {
             let trouble = std::mem::take(&mut site.run().client_trouble);
             let hint =

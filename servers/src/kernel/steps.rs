@@ -13,8 +13,8 @@ pub(crate) const NOTES_FILE: &str = "/dev/vopr-notes";
 /// The Antithesis SDKs load this library if it exists.
 const SDK_LIBRARY: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/voidstar.so"));
 /// The numbers of its calls. No Linux has them.
-pub(super) const SDK_RANDOM: i64 = 0x7671;
-pub(super) const SDK_EVENT: i64 = 0x7672;
+pub(super) const SDK_RANDOM: i64 = 0x7680;
+pub(super) const SDK_EVENT: i64 = 0x7681;
 const NOTES_MAX: usize = 16 << 20;
 const EVENT_MAX: usize = 16 << 20;
 /// A multiple of 256 and of all numbers up to 16. Adding it changes no choice among so many things.

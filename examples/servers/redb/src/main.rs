@@ -8,7 +8,7 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::io::Write;
 
 use arbitrary::{Arbitrary, Unstructured};
-use redb::{Database, Durability, ReadableDatabase, ReadableTable, TableDefinition};
+use redb::{CompactionMode, Database, Durability, ReadableDatabase, ReadableTable, TableDefinition};
 
 const TABLE: TableDefinition<u8, &[u8]> = TableDefinition::new("values");
 
@@ -20,7 +20,7 @@ enum Step {
     Commit { durable: bool, first: Change, more: Vec<Change> },
     Abort(Change),
     Compare,
-    Compact,
+    Compact { fully: bool },
     Reopen,
 }
 
@@ -65,7 +65,9 @@ fn main() -> Result {
                 transaction.abort()?;
             }
             Step::Compare => always(contents(&store)? == model, "the store has what the model has"),
-            Step::Compact => _ = store.compact()?,
+            Step::Compact { fully } => {
+                _ = store.compact(if fully { CompactionMode::Maximum } else { CompactionMode::Balanced })?
+            }
             Step::Reopen => {
                 // Closing reports no error, so it promises no more than a crash does.
                 drop(store);
