@@ -171,10 +171,11 @@ impl Minimizer<'_> {
         let strategy = self.strategy;
         let work = Work { minimizer: self, pool, best, runs: 1, events: 0, failed: None };
         let mut shrink = Shrink::new(case, strategy, work);
+        shrink.fewer_steps(steps::COARSE);
         let minimal = loop {
             let before = shrink.kept;
             shrink.fewer_actions();
-            shrink.fewer_steps();
+            shrink.fewer_steps(1);
             shrink.simpler_actions();
             shrink.simpler_steps();
             shrink.smaller_configuration();

@@ -9,6 +9,8 @@ use super::shrink::{Shrink, Test};
 
 /// More steps are not worth the runs that simplifying each would take.
 const SIMPLIFIED_MAX: usize = 24;
+/// Parts of this size are removed before any action, since that makes each further run shorter.
+pub(super) const COARSE: usize = 16;
 
 pub(super) fn with_steps(case: &Case, steps: &[InputStep]) -> Case {
     let mut case = case.clone();
@@ -31,7 +33,7 @@ impl<T: Test> Shrink<T> {
         stored_steps(&self.best).unwrap_or_default()
     }
 
-    fn remove_steps(&mut self, range: Range<usize>) -> bool {
+    fn remove_steps(&mut self, range: Range<usize>) {
         let (mut steps, removed) = (self.steps(), range.len());
         let (all, is_tail) = (steps.len(), range.end == steps.len());
         steps.drain(range);
@@ -44,13 +46,13 @@ impl<T: Test> Shrink<T> {
                 candidates.push(case);
             }
         }
-        self.keep(candidates)
+        self.keep(candidates);
     }
 
-    /// Removes halves, quarters and so on, each size from the end of the list.
-    pub fn fewer_steps(&mut self) {
+    /// Removes halves, quarters and so on, each size from the end of the list, and no fewer than `least` at once.
+    pub fn fewer_steps(&mut self, least: usize) {
         let mut size = self.steps().len();
-        while size > 0 {
+        while size >= least {
             let mut end = self.steps().len();
             while end > 0 && !self.test.is_over() {
                 self.remove_steps(end.saturating_sub(size)..end);

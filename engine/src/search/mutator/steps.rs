@@ -89,12 +89,12 @@ impl Steps {
         self.by_seed.get(&seed).map_or(!has_own, |kept| kept == steps)
     }
 
-    /// The plan of a run that is about its steps, if one is due: that of a discovery, or one without faults.
+    /// The plan of a run that is about its steps, if one is due: that of a discovery, or for servers one without faults.
     pub fn plan(&self, draw: &mut Draw) -> Option<Plan> {
         let is_due = draw.chance(SHARES[usize::from(self.barren_runs > PATIENCE)]);
         let mut plan = open_ended(&self.rare(draw).filter(|_| is_due)?.plan);
         plan.actions.truncate(plan.actions.iter().position(is_branch).unwrap_or(usize::MAX));
-        if draw.chance(70) {
+        if self.taken_max.is_none() && draw.chance(70) {
             (plan.bare, plan.actions) = (true, Vec::new());
         }
         Some(Plan { seed: any_seed(draw), ..plan })

@@ -269,6 +269,9 @@ fn a_case_that_cannot_be_run_is_refused() {
     refused(|kmb| kmb.case.liars = ReplicaSet(0b1000_0000));
     refused(|kmb| kmb.case.scenario = "\u{1b}[2J".into());
     refused(|kmb| kmb.case.bugs = vec!["x".into(); sim::BugSet::MAX + 1]);
+    refused(|kmb| kmb.case.ignored = vec!["#steps 0g".into()]);
+    refused(|kmb| kmb.case.ignored = vec!["#steps".into(); 2]);
+    refused(|kmb| kmb.case.ignored = vec![format!("#steps{}", format!(" {:0132}", 0).repeat(513))]);
     refused(|kmb| kmb.case.ignored = vec!["liveness".into(); limits::IGNORED_MAX + 1]);
     refused(|kmb| kmb.case.ignored = vec!["liveness: \u{1b}[2J".into()]);
     refused(|kmb| kmb.case.actions[0].when = When::At(u64::MAX));
