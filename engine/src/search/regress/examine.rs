@@ -156,6 +156,7 @@ fn minimize(builds: &mut Builds<'_>, side: Side, flip: &Flip) -> Result<(Case, [
     let test = Flips { builds, side, results: flip.results.clone(), left: CANDIDATES_MAX, failed: None };
     let mut shrink = Shrink::new(flip.case.clone(), Strategy::Delta, test);
     shrink.fewer_actions();
+    shrink.fewer_steps(1);
     shrink.smaller_configuration();
     shrink.test.failed.map_or(Ok((shrink.best, shrink.test.results)), Err)
 }
