@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Builds the fuzz targets as ClusterFuzzLite and OSS-Fuzz want them in $OUT: for each an executable, its seeds and its
 # options. `kimberlite_NAME` is the target NAME with Kimberlite and its known causes compiled in. VOPR_FUZZ_TARGETS names some
-# of them only, for scripts/oss-fuzz-build.
+# of them only. So does CFL_EXTRA_TARGETS, which a workflow can pass into the builder.
 set -eu
 cd "$SRC/vopr"
 
 kimberlite="byzantine_dvc byzantine_prepare byzantine_start_view combined crash_recovery view_change_race"
 # shellcheck disable=SC2086 # several names
-names=${VOPR_FUZZ_TARGETS:-$(cargo fuzz list; printf 'kimberlite_%s\n' $kimberlite)}
+names=${VOPR_FUZZ_TARGETS:-${CFL_EXTRA_TARGETS:-$(cargo fuzz list; printf 'kimberlite_%s\n' $kimberlite)}}
 
 for name in $names; do
     target=${name#kimberlite_} features=
@@ -37,7 +37,7 @@ len_control = 0"
         *) options="$options
 entropic = 0" ;;
     esac
-    printf '[libfuzzer]\n%s\ntimeout = 30\n' "$options" > "$OUT/$name.options"
+    printf '[libfuzzer]\n%s\ntimeout = 25\n' "$options" > "$OUT/$name.options"
     case $target in
         disk_records | message_codec) ;;
         kmb_reader) python3 -m zipfile -c "$seeds" corpus/regressions/*.kmb ;;

@@ -1,4 +1,4 @@
-# ClusterFuzzLite every night: all targets share an hour, and the corpus grows.
+# ClusterFuzzLite every night: each job searches for half an hour, and the corpus grows.
 name: cflite_batch
 on:
   schedule:
@@ -8,11 +8,20 @@ permissions:
   contents: read
   # Corpora, builds and coverage are artifacts of earlier runs, which it lists and downloads.
   actions: read
-  # For the findings as code scanning alerts.
-  security-events: write
 jobs:
   fuzz:
     runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      # The targets of a job share its time, so each simulation has a job. All cflite workflows name the same targets.
+      matrix:
+        targets:
+          - combined
+          - kimberlite_combined
+          - kimberlite_byzantine_dvc
+          - corpus_reader disk_records kmb_reader message_codec plan_decoder
+    env:
+      CFL_EXTRA_TARGETS: ${{ matrix.targets }}
     steps:
       - uses: google/clusterfuzzlite/actions/build_fuzzers@v1
         with:
@@ -22,12 +31,12 @@ jobs:
       - uses: google/clusterfuzzlite/actions/run_fuzzers@v1
         with:
           github-token: ${{ secrets.GITHUB_TOKEN }}
-          fuzz-seconds: 3600
+          fuzz-seconds: 1800
           mode: batch
           sanitizer: address
-          output-sarif: true
-      - if: always() && hashFiles('cifuzz-sarif/results.sarif') != ''
-        uses: github/codeql-action/upload-sarif@v4
-        with:
-          sarif_file: cifuzz-sarif/results.sarif
-          checkout_path: cifuzz-sarif
+          # A target whose runs prove nothing fails without a testcase.
+          report-unreproducible-crashes: true
+        env:
+          # Not every `v1` of the action has an input for this.
+          REPORT_TIMEOUTS: "True"
+          VOPR_REPLAY_SECONDS: 450

@@ -10,6 +10,10 @@ permissions:
 jobs:
   build:
     runs-on: ubuntu-latest
+    env:
+      CFL_EXTRA_TARGETS: >-
+        combined kimberlite_combined kimberlite_byzantine_dvc
+        corpus_reader disk_records kmb_reader message_codec plan_decoder
     concurrency:
       group: ${{ github.workflow }}-${{ github.ref }}
       cancel-in-progress: true

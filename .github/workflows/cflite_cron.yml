@@ -11,6 +11,17 @@ permissions:
 jobs:
   prune:
     runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      # The targets of a job share its time, so each simulation has a job. All cflite workflows name the same targets.
+      matrix:
+        targets:
+          - combined
+          - kimberlite_combined
+          - kimberlite_byzantine_dvc
+          - corpus_reader disk_records kmb_reader message_codec plan_decoder
+    env:
+      CFL_EXTRA_TARGETS: ${{ matrix.targets }}
     steps:
       - uses: google/clusterfuzzlite/actions/build_fuzzers@v1
         with:
@@ -20,11 +31,17 @@ jobs:
       - uses: google/clusterfuzzlite/actions/run_fuzzers@v1
         with:
           github-token: ${{ secrets.GITHUB_TOKEN }}
-          fuzz-seconds: 600
+          fuzz-seconds: 1800
           mode: prune
           sanitizer: address
+        env:
+          VOPR_REPLAY_SECONDS: 1200
   coverage:
     runs-on: ubuntu-latest
+    env:
+      CFL_EXTRA_TARGETS: >-
+        combined kimberlite_combined kimberlite_byzantine_dvc
+        corpus_reader disk_records kmb_reader message_codec plan_decoder
     steps:
       - uses: google/clusterfuzzlite/actions/build_fuzzers@v1
         with:

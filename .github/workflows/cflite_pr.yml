@@ -1,4 +1,4 @@
-# ClusterFuzzLite on a pull request: the targets whose code it touches, for ten minutes.
+# ClusterFuzzLite on a pull request: each job searches for ten minutes.
 name: cflite_pr
 on:
   pull_request:
@@ -7,13 +7,22 @@ permissions:
   contents: read
   # Corpora, builds and coverage are artifacts of earlier runs, which it lists and downloads.
   actions: read
-  # For the findings as code scanning alerts.
-  security-events: write
 jobs:
   fuzz:
     runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      # The targets of a job share its time, so each simulation has a job. All cflite workflows name the same targets.
+      matrix:
+        targets:
+          - combined
+          - kimberlite_combined
+          - kimberlite_byzantine_dvc
+          - corpus_reader disk_records kmb_reader message_codec plan_decoder
+    env:
+      CFL_EXTRA_TARGETS: ${{ matrix.targets }}
     concurrency:
-      group: ${{ github.workflow }}-${{ github.ref }}
+      group: ${{ github.workflow }}-${{ github.ref }}-${{ matrix.targets }}
       cancel-in-progress: true
     steps:
       - uses: google/clusterfuzzlite/actions/build_fuzzers@v1
@@ -27,9 +36,9 @@ jobs:
           fuzz-seconds: 600
           mode: code-change
           sanitizer: address
-          output-sarif: true
-      - if: always() && hashFiles('cifuzz-sarif/results.sarif') != ''
-        uses: github/codeql-action/upload-sarif@v4
-        with:
-          sarif_file: cifuzz-sarif/results.sarif
-          checkout_path: cifuzz-sarif
+          # A target whose runs prove nothing fails without a testcase.
+          report-unreproducible-crashes: true
+        env:
+          # Not every `v1` of the action has an input for this.
+          REPORT_TIMEOUTS: "True"
+          VOPR_REPLAY_SECONDS: 150

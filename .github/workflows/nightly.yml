@@ -21,9 +21,14 @@ jobs:
       which: all
   oss-fuzz:
     runs-on: ubuntu-latest
+    container:
+      # ClusterFuzz is tried with the Python of Debian 12, and runs in a network namespace.
+      image: rust:1.95-bookworm
+      options: --init --privileged
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
+      - run: .ci/install python3-venv
       - run: rustup toolchain install nightly --profile minimal && rustup default nightly
       - run: cargo install cargo-fuzz --version 0.13.2 --locked
       # All targets; .ci/long builds one of each kind.

@@ -118,7 +118,13 @@ jobs:
       contents: read
       # It looks for corpora and builds among the artifacts of earlier runs.
       actions: read
+    env:
+      # The targets of a job share its time. This one has all scenarios.
+      CFL_EXTRA_TARGETS: combined
     steps:
+      - name: Prune the corpus on Sundays, and search on other days
+        id: day
+        run: if [ "$(date +%u)" = 7 ]; then echo mode=prune; else echo mode=batch; fi >> "$GITHUB_OUTPUT"
       - uses: google/clusterfuzzlite/actions/build_fuzzers@v1
         with:
           language: rust
@@ -127,6 +133,12 @@ jobs:
       - uses: google/clusterfuzzlite/actions/run_fuzzers@v1
         with:
           github-token: ${{ secrets.GITHUB_TOKEN }}
-          fuzz-seconds: 600
-          mode: batch
+          fuzz-seconds: 1800
+          mode: ${{ steps.day.outputs.mode }}
           sanitizer: address
+          # A target whose runs prove nothing fails without a testcase.
+          report-unreproducible-crashes: true
+        env:
+          # Not every `v1` of the action has an input for this.
+          REPORT_TIMEOUTS: "True"
+          VOPR_REPLAY_SECONDS: ${{ steps.day.outputs.mode == 'prune' && 1200 || 450 }}

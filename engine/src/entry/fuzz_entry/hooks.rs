@@ -5,7 +5,7 @@ use std::ffi::{CStr, c_char, c_int};
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
-use super::{Setup, opening::Opening, run, start, test, verdict, with_entry};
+use super::{Setup, opening::Opening, pace, run, start, test, verdict, with_entry};
 use crate::base::error::Error;
 use crate::base::{exit, terminal};
 use crate::search::counters;
@@ -47,13 +47,18 @@ pub unsafe fn initialize(target: &str, setup: Setup, count: *mut c_int, argument
     start(target, setup);
     let opening = Opening::of(target, std::env::args_os());
     or_exit(opening.and_then(|opening| with_entry(target, |entry| entry.opening = opening)));
+    let mut flags = FLAGS.to_vec();
+    if or_exit(pace::begin()) {
+        // libFuzzer would take the skipped inputs for those of another process, and run them after all.
+        flags.push(c"-reload=0");
+    }
     // libFuzzer has no hook for the end of its runs.
     atexit(conclude_at_exit);
     // SAFETY: the caller's promise: there are so many pointers, the program's name first, and then a null pointer.
     unsafe {
         let mut all = std::slice::from_raw_parts(*arguments, *count as usize + 1).to_vec();
-        all.splice(1..1, FLAGS.map(CStr::as_ptr));
-        *count += FLAGS.len() as c_int;
+        all.splice(1..1, flags.iter().copied().map(CStr::as_ptr));
+        *count += flags.len() as c_int;
         // libFuzzer keeps the pointer on its stack, where the leak sanitizer finds it.
         *arguments = all.leak().as_mut_ptr();
     }
@@ -62,6 +67,9 @@ pub unsafe fn initialize(target: &str, setup: Setup, count: *mut c_int, argument
 /// Runs an input, or prints it. Returns what `LLVMFuzzerTestOneInput` does: -1 keeps an input out of the corpus.
 pub fn test_input(target: &str, input: &[u8]) -> i32 {
     let Some(file) = &*PRINT_TO else {
+        if !pace::admits(input) {
+            return -1;
+        }
         if *IS_MERGING {
             test(target, input, counters::publish);
         } else {
@@ -76,6 +84,7 @@ pub fn test_input(target: &str, input: &[u8]) -> i32 {
 }
 
 extern "C" fn conclude_at_exit() {
+    pace::end();
     conclude(true);
 }
 

@@ -9,6 +9,7 @@
 
 pub mod hooks;
 mod opening;
+mod pace;
 mod setup;
 mod shrinking;
 mod verdict;
@@ -151,6 +152,10 @@ pub fn mutate(target: &str, data: &mut [u8], size: usize, max_size: usize, seed:
     let mutated = with_entry(target, |entry| {
         if let Some((input, _)) = &entry.minimized {
             return shrinking::shorter(input, data, max_size, seed);
+        }
+        if !entry.is_searching && pace::end() {
+            // The corpus has grown from the seeds, and there is no time for more old inputs.
+            entry.opening.skip_seeds();
         }
         entry.is_searching = true;
         let max_size = entry.opening.limit(max_size);

@@ -30,6 +30,11 @@ impl Opening {
         self.seeds.remove(input);
     }
 
+    /// Gives no more seeds.
+    pub fn skip_seeds(&mut self) {
+        self.seeds.clear();
+    }
+
     /// The longest that a new input may be, if libFuzzer has room for so many bytes.
     pub fn limit(&self, max_size: usize) -> usize {
         max_size.min(self.bytes_max.unwrap_or(max_size))
