@@ -165,6 +165,17 @@ fn every_page_has_its_content_and_a_strict_policy() {
 }
 
 #[test]
+fn more_time_is_advised_while_new_states_come() {
+    let here = data_directory();
+    let page = Dashboard::of(here.path()).page("/coverage");
+    assert!(page.contains("Yes. The last 10 s added 200 of 700 states."), "{page}");
+    let log = here.path().join("campaign.jsonl");
+    fs::write(&log, fs::read_to_string(&log).expect("a log") + &progress(60_000, 702)).expect("written");
+    let page = Dashboard::of(here.path()).page("/coverage");
+    assert!(page.contains("Probably not. The last 40 s added 2 of 702 states."), "{page}");
+}
+
+#[test]
 fn two_campaigns_are_compared_after_equal_runs() {
     let here = data_directory();
     let log = fs::read_to_string(here.path().join("campaign.jsonl")).expect("a log");

@@ -23,6 +23,8 @@ fn the_dashboard_has_verdicts_and_searches_the_logs() {
         assert!(row.contains(&format!(">{verdict}<")), "{row}");
     }
     assert!(dashboard.page("/scenarios").contains("power_loss"));
+    let coverage = dashboard.page("/coverage");
+    assert!(coverage.contains("a vacuum") && !coverage.contains("the schema"), "{coverage}");
 
     let Some(mut browser) = Browser::start() else { return };
     let link = page.split('"').find(|part| part.starts_with("/failures/")).expect("a link");

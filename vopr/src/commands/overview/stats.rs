@@ -199,26 +199,34 @@ fn coverage(data: &Directory, text: &mut String) {
                 let _ =
                     writeln!(text, "    runs until the next new state: about {} (Good-Turing estimate)", grouped(runs));
             }
+            // Servers cannot report most kinds of states.
+            let has_servers = past.started.system == engine::base::system_file::SYSTEM;
             // The campaign may be that of a build with edges.
             let has_edges = !REGIONS.contains(&EDGES) && reached.of_region(&EDGES) > 0;
             for region in REGIONS.iter().chain(has_edges.then_some(&EDGES)) {
                 let reached = reached.of_region(region);
+                if reached == 0 && has_servers {
+                    continue;
+                }
                 let percent = reached as f64 * 100.0 / f64::from(region.size);
                 let _ = writeln!(text, "    {:<20} {reached:>6} of {:>6} {percent:>5.1} %", region.name, region.size);
             }
-            waypoints(series, text);
+            waypoints(series, has_servers, text);
         }
     }
 }
 
 /// How far the runs went by each waypoint, and since when none went further.
-fn waypoints(series: &[(u64, Progress)], text: &mut String) {
+fn waypoints(series: &[(u64, Progress)], has_servers: bool, text: &mut String) {
     let Some((_, last)) = series.last() else { return };
     if !last.reached.waypoints.is_empty() {
         text.push_str("    the highest value of each waypoint:\n");
     }
     for (name, meaning) in WAYPOINTS.iter().filter(|(name, _)| last.reached.waypoints.contains_key(*name)) {
         let value = |progress: &Progress| progress.reached.waypoints.get(*name).copied().unwrap_or(0);
+        if value(last) == 0 && has_servers {
+            continue;
+        }
         let first = series.iter().find(|(_, progress)| value(progress) == value(last));
         let since = first.map_or(0, |(_, progress)| progress.runs);
         let stuck = if since * 2 < last.runs {

@@ -1,34 +1,42 @@
-//! The coverage page: the number of protocol states that each target reached over time, and an estimate of those that
-//! are left.
+//! The coverage page: whether more time is worth it, what was not tested, and what was.
 
 use std::path::Path;
 
 use maud::{Markup, html};
-use sim::observers::coverage::{MAP_SIZE, REGIONS};
+use sim::observers::coverage::REGIONS;
 
-use crate::dashboard::parts::{charts, frame, pairs};
+use crate::dashboard::parts::{charts, frame, pairs, verdicts};
 use engine::__private::Ledger;
-use engine::base::format;
-use engine::base::terminal::grouped;
+use engine::base::terminal::{count, grouped};
+use engine::base::{format, system_file};
 use engine::campaigns::campaign_log::Progress;
 use engine::campaigns::compared;
-use engine::campaigns::data_dir::{Data, Past, date};
+use engine::campaigns::data_dir::{Data, Directory, Past, date};
 
 /// The number of campaigns drawn.
 const CAMPAIGNS_SHOWN: usize = 6;
 
+/// The number of untried faults that are named above their table.
+const FAULTS_NAMED: usize = 15;
+
 /// The page; `query` may choose two campaigns to compare, by their places in the log.
-pub fn page(data: &Data, directory: &Path, query: &str) -> Markup {
+pub fn page(data: &Directory, directory: &Path, query: &str) -> Markup {
     let campaigns = data.campaigns.iter().rev().filter(|past| !past.progress.is_empty());
+    let ledgers = Ledger::all(directory, data);
     html! {
         h1 { "Coverage" }
-        p.lead {
-            "A state is a slot of the coverage map (" (grouped(MAP_SIZE as u64)) " of them): an abstract state of the cluster, a "
-            "transition, a fault in some phase, a lie, a pair of cause and effect. What lies ahead is estimated from the states "
-            "that one run alone reached and those that two did (Chao1; Good and Turing). Guided runs are no independent samples, so "
-            "take it as a hint."
-        }
-        @if data.campaigns.iter().all(|past| past.progress.is_empty()) {
+        @if let Some(latest) = campaigns.clone().next() {
+            h2 { "Is more time worth it?" }
+            @for (target, series) in &latest.progress {
+                @let extent = ledgers.iter().find(|(of, _)| of == target).map(|(_, ledger)| ledger.extent());
+                @let untried = extent.map(|extent| extent.all - extent.tried);
+                @let has_servers = latest.started.system == system_file::SYSTEM;
+                p.note { span.name { (format::printable(target)) } ": " (advice(series, untried, has_servers)) }
+            }
+            h2 { "What was not tested" }
+            (untested(data, &ledgers))
+            h2 { "What was tested" }
+        } @else {
             p { "No campaign has reported its progress yet." }
         }
         @for (index, past) in campaigns.take(CAMPAIGNS_SHOWN).enumerate() {
@@ -41,8 +49,69 @@ pub fn page(data: &Data, directory: &Path, query: &str) -> Markup {
                 (campaign(past))
             }
         }
+        @for (target, ledger) in &ledgers { (pairs::tables(target, ledger)) }
         (comparison(data, query))
-        @for (target, ledger) in Ledger::all(directory, data) { (pairs::table(&target, &ledger)) }
+    }
+}
+
+/// Whether a search still gains. That of servers goes by its untried pairs, and any other by its states.
+fn advice(series: &[(u64, Progress)], untried: Option<usize>, has_servers: bool) -> String {
+    const INSTEAD: &str = "Another workload, scenario or kind of fault may gain more.";
+    match untried.filter(|_| has_servers) {
+        Some(0) => return format!("Less than before: each fault was tried at each site seen so far. {INSTEAD}"),
+        Some(untried) => {
+            return format!(
+                "Yes. {} untried.",
+                count(untried, "pair of a site and a fault is", "pairs of a site and a fault are")
+            );
+        }
+        None => {}
+    }
+    let last = series.last().map(|(_, last)| last);
+    let is_early = |early: &&Progress| last.is_some_and(|last| early.milliseconds <= last.milliseconds / 2);
+    let Some((half, last)) = series.iter().map(|(_, it)| it).rfind(is_early).zip(last) else {
+        return "The campaign is too short to tell.".into();
+    };
+    let new = last.reached.states.saturating_sub(half.reached.states);
+    let seconds = grouped((last.milliseconds - half.milliseconds) / 1_000);
+    let gain = format!(
+        "The last {seconds} s added {} of {} states.",
+        grouped(new as u64),
+        grouped(last.reached.states as u64)
+    );
+    if new > last.reached.states / 100 { format!("Yes. {gain}") } else { format!("Probably not. {gain} {INSTEAD}") }
+}
+
+fn untested(data: &Directory, ledgers: &[(String, Ledger)]) -> Markup {
+    let mut gaps = Vec::new();
+    for (target, ledger) in ledgers {
+        let faults = pairs::by_fault(ledger).into_iter().filter(|(_, extent)| extent.tried == 0);
+        let mut faults: Vec<_> = faults.map(|(fault, _)| fault.to_string()).collect();
+        if faults.len() > FAULTS_NAMED {
+            let more = faults.split_off(FAULTS_NAMED).len();
+            faults.push(format!("and {more} more"));
+        }
+        if !faults.is_empty() {
+            gaps.push(format!(
+                "Faults that `{target}` has aimed at no site, though they may have come at random: {}.",
+                faults.join(", ")
+            ));
+        }
+    }
+    let checks = verdicts::untested(data);
+    if !checks.is_empty() {
+        gaps.push(format!("Checks that no run reached: {}.", checks.join(", ")));
+    }
+    if data.known_runs > 0 {
+        gaps.push(format!(
+            "{} met a known bug, which may hide others.",
+            count(data.known_runs as usize, "run", "runs")
+        ));
+    }
+    gaps.extend(data.cut_off().map(|(target, runs)| format!("`{target}`: {}", runs.words())));
+    html! {
+        ul { @for gap in &gaps { li { (frame::sentence(gap)) } } }
+        p.muted { "vopr cannot list what the workload never asks for, or the faults that the system rules out." }
     }
 }
 
@@ -115,27 +184,17 @@ fn target(series: &[(u64, Progress)]) -> Markup {
             h3.name { (name) }
             (charts::curve(&format!("States of {name} over time: {states} at last"), &points, estimate))
             p {
-                strong { (states) } " states in " (grouped(latest.runs)) " runs. At least " (grouped(estimate as u64))
-                " may be there"
-                @if let Some(runs) = reached.runs_to_a_new_one(latest.runs) {
-                    ", and a new one is to be expected every " (grouped(runs)) " runs"
-                }
-                " (estimates). Some " (grouped(reached.collisions())) " states share a slot with another."
+                strong { (states) } " states in " (count(latest.runs as usize, "run", "runs")) ". A state is a kind of "
+                "situation, such as a crash during an election. The dashed line is a rough estimate of how many there are."
             }
             details {
-                summary { "Regions of the map" }
+                summary { "States by kind" }
                 @let rows = html! {
-                    @for region in &REGIONS {
-                        @let (reached, size) = (reached.of_region(region) as usize, region.size as usize);
-                        tr {
-                            th scope="row" { (region.name) }
-                            td { (charts::bar(reached, size)) }
-                            td.number { (grouped(reached as u64)) " of " (grouped(size as u64)) }
-                            td.number { (format!("{:.1} %", 100.0 * reached as f64 / size as f64)) }
-                        }
+                    @for region in REGIONS.iter().filter(|region| reached.of_region(region) > 0) {
+                        tr { th scope="row" { (region.name) } (frame::number(reached.of_region(region))) }
                     }
                 };
-                (frame::table("Regions", &["region", "", "#slots", "#full"], &rows))
+                (frame::table("States by kind", &["kind", "#states"], &rows))
             }
         }
     }

@@ -43,7 +43,7 @@ fn of_cause(cause: &OfCause, data: &Directory) -> Markup {
     html! {
         section data-filtered {
             h2 id=(anchor(&cause.invariant)) { span.name { (format::printable(&data.worded(cause).0)) } }
-            p.muted { (format::printable(&data.worded(cause).1)) "; " (shape(&cause.shape)) }
+            p.muted { (frame::sentence(&data.worded(cause).1)) "; " (shape(&cause.shape)) }
             (table(&failures))
         }
     }
@@ -64,7 +64,7 @@ fn row(failure: &Failure) -> Markup {
     html! {
         tr {
             th scope="row" { (link(failure)) }
-            td.text { (format::printable(&rule(kmb))) }
+            td.text { (frame::sentence(&rule(kmb))) }
             td { (frame::scenario(&kmb.case.scenario)) }
             td { @if kmb.case.bugs.is_empty() { span.muted { "none" } } @else { (frame::names(kmb.case.bugs.iter().map(String::as_str))) } }
             td.number { (actions(failure)) }
@@ -122,7 +122,7 @@ pub fn causes(data: &Directory) -> Markup {
             @if let Some(smallest) = smallest.min_by_key(|failure| failure.smallest().case.actions.len()) {
                 tr {
                     th scope="row" { span.name.bad { (format::printable(&data.worded(cause).0)) } }
-                    td.text { (format::printable(&data.worded(cause).1)) }
+                    td.text { (frame::sentence(&data.worded(cause).1)) }
                     td.text { (shape(&cause.shape)) }
                     td.number { (cause.failures.len()) }
                     td.number { (actions(smallest)) }
@@ -150,15 +150,17 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
     let wording = engine::systems::wording(&kmb.case.system);
     let stored = |_| Recorded::clock_in(&directory.join(failure.smallest_file()));
     let clock = replay.as_ref().map_or_else(stored, |replay| replay.clock);
+    let is_explained = replay.as_ref().is_ok_and(|replay| replay.explanation.is_some());
     html! {
         p.crumbs { a href="/failures" { "Failures" } " / " (format::printable(&failure.file)) }
         @match &violation(kmb) {
             Some(expected) => {
-                h1 { span.name.bad { (format::printable(&expected.invariant)) } }
-                p.lead { (format::printable(&expected.rule)) }
+                h1 { "A violation of " span.name.bad { (format::printable(&expected.invariant)) } }
+                // A rule has `#` for each number, and what was seen has the numbers.
+                @if !expected.rule.contains('#') { p.lead { (frame::sentence(&expected.rule)) } }
                 dl.facts {
-                    dt { "Promised" } dd { (format::printable(&expected.expected)) }
-                    dt { "Seen" } dd { strong { (format::printable(&expected.seen)) } }
+                    dt { "Promised" } dd { (frame::sentence(&expected.expected)) }
+                    dt { "Seen" } dd { strong { (frame::sentence(&expected.seen)) } }
                     dt { "When" } dd { (clock.moment(expected.at)) " of virtual time, event " (expected.event) ", " (wording.named(&format::replicas(expected.replicas))) }
                 }
             }
@@ -167,9 +169,8 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
                 p.lead { "The file holds the input at which the system under test, or vopr, died or did not end; no invariant is known to break." }
             }
         }
-        (replayed(replay))
-        h2 { "The plan" }
-        (plan(failure, clock, replay))
+        (replayed(replay, kmb.case.system == system_file::SYSTEM))
+        details.part open[!is_explained] { summary { h2 { "The plan" } } (plan(failure, clock, replay)) }
         h2 { "To replay it" }
         (commands(failure, directory))
         h2 { "The case" }
@@ -183,7 +184,7 @@ pub fn waiting(failure: &Failure, percent: Option<u64>) -> Markup {
     html! {
         p.crumbs { a href="/failures" { "Failures" } " / " (format::printable(&failure.file)) }
         h1 { "Replaying" }
-        p.lead { (format::printable(&rule(failure.smallest()))) }
+        p.lead { (frame::sentence(&rule(failure.smallest()))) }
         p { progress max="100" value=[percent] aria-label="Replay" {} }
         p role="status" {
             @match percent {
@@ -216,7 +217,7 @@ fn logs(replay: &Replay) -> Markup {
     }
 }
 
-fn replayed(replay: &Result<Replay, String>) -> Markup {
+fn replayed(replay: &Result<Replay, String>, has_servers: bool) -> Markup {
     let replay = match replay {
         Ok(replay) => replay,
         Err(why) => return html! { p.note.doubtful { "It could not be run again here: " (format::printable(why)) } },
@@ -226,9 +227,12 @@ fn replayed(replay: &Result<Replay, String>) -> Markup {
             "Run again here: " (replay.result) ". " (replay.events) " events, " (replay.time) " of virtual time."
         }
         @if let Some(explanation) = &replay.explanation { (explained(explanation, replay.clock)) }
-        h2 { "Timeline" }
-        // The replay process, which is vopr itself, has drawn this and escaped the text from the file.
-        div.card.drawn { (PreEscaped(&replay.timeline)) }
+        // The pictures of servers repeat the explanation.
+        details.part open[!has_servers || replay.explanation.is_none()] {
+            summary { h2 { "Timeline" } }
+            // The replay process, which is vopr itself, has drawn this and escaped the text from the file.
+            div.card.drawn { (PreEscaped(&replay.timeline)) }
+        }
         @if !replay.logs.is_empty() { (logs(replay)) }
         @if !replay.around.is_empty() {
             details {
@@ -245,7 +249,7 @@ fn explained(explanation: &Explanation, clock: Clock) -> Markup {
         ol.plan.steps {
             @for step in &explanation.steps {
                 @if step.gap > 0 { li.gap.muted { "\u{2026} " (step.gap) " left out" } }
-                li { span.at { (clock.moment(step.at)) } " " (format::printable(&step.text)) }
+                li { span.at { (clock.moment(step.at)) } " " (frame::sentence(&step.text)) }
             }
         }
         @if explanation.left_out > 0 {
@@ -255,7 +259,7 @@ fn explained(explanation: &Explanation, clock: Clock) -> Markup {
 }
 
 fn plan(failure: &Failure, clock: Clock, replay: &Result<Replay, String>) -> Markup {
-    let list = |actions: &[String]| html! { ol.plan { @for action in actions { li { (action) } } } };
+    let list = |actions: &[String]| html! { ol.plan { @for action in actions { li { (frame::sentence(action)) } } } };
     let smallest = match replay {
         Ok(replay) => replay.plan.clone(),
         Err(_) => actions_on(clock, &failure.smallest().case, None),
@@ -304,6 +308,7 @@ fn case(failure: &Failure, clock: Clock) -> Markup {
     html! {
         dl.facts {
             dt { "Name" } dd { span.name { (failure.kmb.name()) } @if failure.minimized.is_some() { ", minimized " span.name { (kmb.name()) } } }
+            @if kmb.expected.is_some() { dt { "Rule" } dd { (frame::sentence(&rule(kmb))) } }
             dt { "Scenario" } dd { (frame::scenario(&case.scenario)) }
             dt { "System" } dd { (engine::__private::system_title(&case.system, &kmb.system_version)) }
             @if !case.bugs.is_empty() { dt { "Planted bugs" } dd { (frame::names(case.bugs.iter().map(String::as_str))) } }

@@ -61,6 +61,17 @@ pub fn page(section: Section, title: &str, content: &Markup) -> Markup {
     }
 }
 
+/// A sentence for a terminal, with what it has between backticks as code. A backtick without a partner stays.
+pub fn sentence(text: &str) -> Markup {
+    let text = format::printable(text);
+    let last = text.matches('`').count();
+    html! {
+        @for (place, part) in text.split('`').enumerate() {
+            @if place % 2 == 0 { (part) } @else if place == last { "`" (part) } @else { code { (part) } }
+        }
+    }
+}
+
 /// A large number with its label.
 pub fn tile(number: &str, of: &str, more: &str) -> Markup {
     html! { div.tile { strong { (number) } span { (of) } @if !more.is_empty() { small { (more) } } } }
@@ -124,5 +135,13 @@ pub fn ago(at: u64, now: u64) -> String {
         seconds @ 120..7_200 => format!("{} min ago", seconds / 60),
         seconds @ 7_200..172_800 => format!("{} h ago", seconds / 3_600),
         seconds => format!("{} days ago", seconds / 86_400),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn backticks_become_code_and_markup_stays_text() {
+        assert_eq!(super::sentence("got `<b>` and `a'").into_string(), "got <code>&lt;b&gt;</code> and `a'");
     }
 }

@@ -1,48 +1,67 @@
-//! The table of sites and faults of a target.
+//! The faults that were tried at the sites of a target, by fault and by site.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
-use engine::__private::Ledger;
+use engine::__private::{Extent, Ledger};
 use engine::base::format::printable;
 use maud::{Markup, html};
 
 use crate::dashboard::parts::{charts, frame};
 use crate::reports::pairs;
 
-/// A browser takes seconds for a larger table. That of a library has a column for each lie.
-const CELLS_MAX: usize = 30_000;
+/// A browser takes seconds for a longer table.
+const ROWS_MAX: usize = 2_000;
 
-/// The tries of each fault at each site.
-pub fn table(target: &str, ledger: &Ledger) -> Markup {
-    let faults: BTreeSet<&String> = ledger.rows().values().flat_map(|tries| tries.keys()).collect();
-    let columns: Vec<_> = faults.iter().map(|fault| format!("#{}", printable(fault))).collect();
-    let headers: Vec<_> = pairs::headers(ledger).chain(columns.iter().map(String::as_str)).collect();
-    let (has_lines, rows_max) = (pairs::has_lines(ledger), CELLS_MAX / headers.len());
-    let rows = html! {
-        @for (row, tries) in ledger.sorted().into_iter().take(rows_max) {
+/// For each fault, the rows that it fits and those at which it was tried.
+pub fn by_fault(ledger: &Ledger) -> BTreeMap<&str, Extent> {
+    let mut faults = BTreeMap::new();
+    for (fault, tries) in ledger.rows().values().flatten() {
+        let extent = faults.entry(fault.as_str()).or_insert(Extent { tried: 0, all: 0 });
+        extent.tried += usize::from(*tries > 0);
+        extent.all += 1;
+    }
+    faults
+}
+
+/// Both tables of a target.
+pub fn tables(target: &str, ledger: &Ledger) -> Markup {
+    let faults = html! {
+        @for (fault, Extent { tried, all }) in by_fault(ledger).into_iter().take(ROWS_MAX) {
             tr {
-                th scope="row" { (row.site.to_string()) }
-                td { (row.role.to_string()) }
-                @if has_lines { td { (pairs::context(row)) } }
-                @for fault in &faults {
-                    @match tries.get(*fault) {
-                        Some(tries @ 1..) => td.number { strong { (tries) } },
-                        Some(_) => td.number { "0" },
-                        None => td {},
-                    }
-                }
+                th.text scope="row" { (frame::sentence(fault)) }
+                td { (charts::bar(tried, all)) }
+                td.number { (tried) " of " (all) }
             }
         }
     };
-    let extent = ledger.extent();
     html! {
-        h2 { "Sites and faults of " (printable(target)) }
-        (charts::bar(extent.tried, extent.all))
-        p {
-            strong { (pairs::tried(extent)) } ". A cell counts the runs in which that fault hit at that site, and is empty if the "
-            "fault does not fit there."
-            @if ledger.rows().len() > rows_max { " Only the first " (rows_max) " rows are shown; `vopr stats --sites` lists all." }
+        h3 { "Faults of " (printable(target)) ": " (pairs::tried(ledger.extent())) }
+        p.muted { "A site is a step of a node, such as a sync. A pair is one fault at one site." }
+        (frame::table("Faults", &["fault", "", "#pairs tried"], &faults))
+        details { summary { "The same by site" } (sites(ledger)) }
+    }
+}
+
+fn sites(ledger: &Ledger) -> Markup {
+    let headers: Vec<_> = pairs::headers(ledger).chain(["tried (runs)", "not tried"]).collect();
+    let has_lines = pairs::has_lines(ledger);
+    let rows = html! {
+        @for (row, tries) in ledger.sorted().into_iter().take(ROWS_MAX) {
+            @let tried = tries.iter().filter(|(_, runs)| **runs > 0).map(|(fault, runs)| format!("{fault} ({runs})"));
+            @let left = tries.iter().filter(|(_, runs)| **runs == 0).map(|(fault, _)| fault.as_str());
+            tr {
+                th.text scope="row" { (frame::sentence(&row.site.to_string())) }
+                td { (row.role.to_string()) }
+                @if has_lines { td.text { (frame::sentence(&pairs::context(row))) } }
+                td.text { (frame::sentence(&tried.collect::<Vec<_>>().join(", "))) }
+                td.text.muted { (frame::sentence(&left.collect::<Vec<_>>().join(", "))) }
+            }
         }
-        (frame::table("Sites and faults", &headers, &rows))
+    };
+    html! {
+        @if ledger.rows().len() > ROWS_MAX {
+            p { "Only the first " (ROWS_MAX) " rows are shown; " code { "vopr stats --sites" } " lists all." }
+        }
+        (frame::table("Sites", &headers, &rows))
     }
 }

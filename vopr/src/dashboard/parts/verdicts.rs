@@ -53,6 +53,12 @@ pub fn section(data: &Directory) -> Markup {
     }
 }
 
+/// The properties that no run has reached, and the invariants that have checked nothing.
+pub fn untested(data: &Directory) -> Vec<String> {
+    let rows = properties(data).into_iter().filter(|row| !row.name.starts_with("unreachable ")).chain(invariants(data));
+    rows.filter(|row| matches!(row.verdict, Verdict::NeverReached | Verdict::Unchecked)).map(|row| row.name).collect()
+}
+
 fn properties(data: &Directory) -> Vec<Row<'_>> {
     let mut broken = BTreeMap::<_, Vec<_>>::new();
     for failure in data.failures_of(property::NAME) {

@@ -7,7 +7,7 @@ use crate::reports::results::Results;
 use crate::reports::{known, notes, pairs};
 use engine::__private::{Ledger, ProgramReach};
 use engine::base::table::Table;
-use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, shown_rate, styled};
+use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, grouped, shown_rate, styled};
 use engine::base::{format, system_file};
 use engine::campaigns::causes::Group;
 use engine::campaigns::counts::{self, Counts};
@@ -159,9 +159,9 @@ fn heading(campaign: &Campaign, summary: &Summary) -> String {
     let (corpus, seed) = (format::path(&campaign.corpus), campaign.seed);
     if let ([target], [share]) = (&campaign.targets[..], &summary.shares[..]) {
         return format!(
-            "{}: {} runs in {:.1} s ({}/s), {} states, corpus {} in {corpus}, seed {seed}\n",
+            "{}: {} in {:.1} s ({}/s), {} states, corpus {} in {corpus}, seed {seed}\n",
             target.name,
-            grouped(share.runs),
+            count(share.runs as usize, "run", "runs"),
             share.elapsed.as_secs_f64(),
             shown_rate(share.runs, share.elapsed),
             grouped(share.states.count() as u64),
