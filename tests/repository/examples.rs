@@ -67,7 +67,8 @@ fn try_commands(page: &Path) -> usize {
     ];
     let blocks = text.split("```console\n").skip(1).filter_map(|rest| rest.split("```").next());
     let mut ran = 0;
-    for line in blocks.flat_map(str::lines).map(|line| line.trim_start_matches("$ ")) {
+    // `transcripts.rs` and `pages.rs` run the blocks with prompts, and compare their output.
+    for line in blocks.filter(|block| !block.starts_with("$ ")).flat_map(str::lines) {
         let called = programs.iter().find_map(|(start, program)| Some((*program, line.strip_prefix(*start)?)));
         let Some((program, arguments)) = called else { continue };
         let words = words(arguments);

@@ -68,21 +68,36 @@ fn faults_and_lies() -> String {
     text
 }
 
-/// The actions with the names of their fields.
+/// The comment of an action, without its pointers into the code.
+fn meaning(action: &str) -> String {
+    let source: Vec<_> = include_str!("../../sim/src/plan/action_kind.rs").lines().collect();
+    let is_entry = |line: &&str| ["once", "lasts"].iter().any(|how| line.contains(&format!(" {how} {action} ")));
+    let above = source[..source.iter().position(is_entry).expect("an entry")].iter().rev();
+    let mut lines: Vec<_> =
+        above.skip_while(|line| line.starts_with("    #[")).map_while(|line| line.strip_prefix("    /// ")).collect();
+    lines.reverse();
+    let mut text = lines.join(" ").replace(['[', ']'], "");
+    for pointer in [" (`System::", " (`world/", "(crate::"] {
+        if let Some((before, rest)) = text.split_once(pointer) {
+            text = format!("{before}{}", rest.split_once(')').expect("its end").1);
+        }
+    }
+    assert!(!text.is_empty(), "{action} has no comment");
+    text
+}
+
+/// The actions of all systems with their fields, classes and meanings.
 fn actions() -> String {
-    let mut kinds: BTreeMap<String, String> = BTreeMap::new();
+    let mut rows = BTreeMap::new();
     for what in codec::each_kind(0) {
         let value = serde_json::to_value(what).expect("an action");
-        if let Some(name) = value.as_str() {
-            kinds.insert(name.to_string(), format!("none: `what = \"{name}\"`"));
-            continue;
-        }
-        let (name, fields) = value.as_object().and_then(|kind| kind.iter().next()).expect("one key");
-        let fields = fields.as_object().expect("fields").keys().map(|field| format!("`{field}`"));
-        kinds.insert(name.clone(), fields.collect::<Vec<_>>().join(", "));
+        let name = value.as_str().or_else(|| value.as_object()?.keys().next().map(String::as_str)).expect("a name");
+        let fields = value[name].as_object().into_iter().flatten().map(|(field, _)| format!("`{field}`"));
+        let fields = fields.collect::<Vec<_>>().join(", ");
+        rows.insert(name.to_string(), format!("| `{name}` | {fields} | `{:?}` | {} |\n", what.fault(), meaning(name)));
     }
-    let rows = kinds.iter().map(|(name, fields)| format!("| `{name}` | {fields} |\n"));
-    format!("\n| action | fields |\n| --- | --- |\n{}\n", rows.collect::<String>())
+    let rows: String = rows.into_values().collect();
+    format!("\n| action | fields | class | meaning |\n| --- | --- | --- | --- |\n{rows}\n")
 }
 
 /// The named actions with their fields, classes and meanings.
@@ -115,8 +130,8 @@ fn check(page: &str, tables: &str) {
 }
 
 #[test]
-fn the_page_about_scenario_files_has_the_actions_of_the_code() {
-    check("scenario-files.md", &actions());
+fn the_page_about_faults_has_the_actions_of_the_code() {
+    check("faults.md", &format!("\n## All systems\n{}## Servers only\n{}", actions(), named_actions()));
 }
 
 #[test]

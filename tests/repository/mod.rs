@@ -10,6 +10,7 @@ mod links;
 mod pages;
 mod rules;
 pub(crate) mod tidy;
+mod transcripts;
 mod version;
 mod walks;
 #[cfg(unix)]

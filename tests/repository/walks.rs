@@ -12,7 +12,12 @@ fn commands(page: &str, from: &str, to: &str) -> Vec<String> {
     let (_, text) = text.split_once(from).expect("the first heading");
     let (text, _) = text.split_once(to).expect("the last heading");
     let blocks = text.split("```console\n").skip(1).filter_map(|block| block.split("```").next());
-    blocks.flat_map(str::lines).filter_map(|line| Some(line.split(" #").next()?.trim().into())).collect()
+    // A block with prompts also has output.
+    let lines = blocks.flat_map(|block| {
+        let prompt = if block.starts_with("$ ") { "$ " } else { "" };
+        block.lines().filter_map(move |line| line.strip_prefix(prompt))
+    });
+    lines.filter_map(|line| Some(line.split(" #").next()?.trim().into())).collect()
 }
 
 /// The name of the minimized failure that a campaign in this folder has written.
@@ -63,7 +68,7 @@ fn a_system_without_a_log_is_tested_up_to_a_real_bug() {
 
 #[test]
 fn a_list_of_known_causes_turns_a_campaign_green() {
-    let commands = commands("docs/guides/known-bugs.md", "## Known causes", "\n## ");
+    let commands = commands("docs/guides/known-bugs.md", "# Known bugs", "\n## ");
     walk(directory().path(), &commands, &[(1, "violation"), (0, "known.toml"), (0, "No new bug found")]);
 }
 
