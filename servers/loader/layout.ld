@@ -2,7 +2,10 @@
 ENTRY(_start)
 SECTIONS {
     . = 0x70000000;
-    .text : { KEEP(*(.vdso)) . = ABSOLUTE(0x70001000); KEEP(*(.stubs)) *(.text .text.* .rodata .rodata.*) }
+    .text : {
+        KEEP(*(.vdso)) . = ABSOLUTE(0x70001000); KEEP(*(.stubs)) . = ABSOLUTE(0x70001800); KEEP(*(.python))
+        *(.text .text.* .rodata .rodata.*)
+    }
     . = ALIGN(4096);
     .data : { *(.data .data.* .got .got.*) }
     .bss : { *(.bss .bss.*) . = ABSOLUTE(0x72000000); }

@@ -17,6 +17,7 @@ mod processor;
 #[allow(dead_code, reason = "some of it is for vopr")]
 #[path = "../src/process/protocol.rs"]
 mod protocol;
+mod python;
 mod switch;
 mod threads;
 

@@ -69,6 +69,7 @@ pub mod __private {
     pub use crate::observers::exercised::Exercised;
     pub use crate::observers::journal::{JournalEntry, NodeStep};
     pub use crate::observers::notes::{PacketLabel, SentPacket};
+    pub use crate::observers::sites::concurrency::{Concurrency, Sighting};
     pub use crate::observers::sites::{Deed, Site, SiteHit, SiteTally, SiteVisit, Situation};
     pub use crate::observers::timing::Timing;
     pub use crate::plan::action_kind::view::ActionView;
@@ -76,7 +77,7 @@ pub mod __private {
     pub use crate::plan::label::Label;
     pub use crate::plan::named::{Bounds, Named};
     pub use crate::plan::view::View;
-    pub use crate::world::at_sites::{awaited, is_in_last_part, stops, visit};
+    pub use crate::world::at_sites::{awaited, concurrency, is_in_last_part, stops, visit};
     pub use crate::world::plan_clock::{begin_plan, end_faults, extend_heal_phase, faults_so_far, pause_plan};
     pub use crate::world::traffic::{give_up_preempted, label_packet, time_to_recover, timing};
 }

@@ -56,6 +56,8 @@ mod servers_leader;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_native;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod servers_races;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_roots;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_search;

@@ -211,6 +211,7 @@ impl Site {
                 return Ok(None);
             }
             Named::LargeValues { .. } if self.cluster.keys.maelstrom => return Err(SkipReason::NotAllowed),
+            Named::HoldIn { .. } | Named::WatchThreads {} => run.order_holds(named),
             Named::LargeValues { bytes } => run.value_bytes = bytes,
             Named::Admin { target, .. } | Named::Upgrade { target } => {
                 // The world does not know the node of a `Tune`.
@@ -240,6 +241,7 @@ impl Deployment for Site {
         self.ready.replace(nodes.and(self.plan_phases(case, &mut run)).err().map(Err));
         let (nodes, test) = (run.nodes, run.test);
         (run.operator.insists, run.delay_max) = (self.is_trial, config.network.delay_max);
+        run.order_first_holds(case, &self.shared);
         run.ignored.clone_from(&case.ignored);
         *self.run() = run;
 

@@ -10,6 +10,8 @@ pub(super) struct Lasting {
     pub nameless_until: [Time; REPLICAS_MAX],
     /// The machines whose servers are in their grace period. The run waits for them.
     pub terminating: ReplicaSet,
+    /// The functions in which threads are held.
+    pub holds: crate::kernel::Orders,
     /// The remark about the first outcome of a fault that ext4 does not have.
     pub unlike_ext4: Option<&'static str>,
 }

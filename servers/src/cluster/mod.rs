@@ -30,6 +30,7 @@ mod facts;
 mod failures;
 mod file;
 mod hang;
+mod holds;
 mod inspection;
 mod invariants;
 mod last_words;

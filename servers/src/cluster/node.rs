@@ -202,6 +202,7 @@ impl Node {
         let mut machine = Machine::new(place.id, machines, files, seed)
             .with(cluster.root(place).clone(), cluster.host_names(place.nodes))
             .configured(cluster.settings(place));
+        machine.races().rules.is_of_test = place.id == place.nodes;
         machine.function_entries().survey.clone_from(&shared.survey);
         // Numbers from before a crash are not used again.
         let counter = seed >> 40 << 24;

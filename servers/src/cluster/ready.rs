@@ -42,36 +42,35 @@ impl Ready {
     }
 }
 
-/// The ready clusters that a world keeps, by their numbers of nodes and of machines.
+/// The numbers of nodes and of machines, and how the set-up ends.
+type Kind = ((u8, u8), Option<SetupEnd>);
+
+/// The ready clusters that a world keeps.
 #[derive(Default)]
 pub(super) struct Originals {
     /// The one that was used last is at the end.
-    kept: Vec<((u8, u8), Ready)>,
-    /// How the set-up of all of them has ended.
-    setup_end: Option<SetupEnd>,
+    kept: Vec<(Kind, Ready)>,
 }
 
 impl Originals {
-    /// Each takes the memory of a whole cluster. Only a file that states no number of nodes needs more than one.
+    /// Each takes the memory of a whole cluster. Most files need only one.
     const KEPT_MAX: usize = 2;
 
     /// A ready cluster for one run. The first run gets the processes of the set-up itself, as a replay does.
     pub fn next(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
-        if std::mem::replace(&mut self.setup_end, shared.setup_end.get()) != self.setup_end {
-            self.kept.clear();
-        }
-        if let Some(place) = self.kept.iter().position(|(own, _)| *own == size) {
+        let kind = (size, shared.setup_end.get());
+        if let Some(place) = self.kept.iter().position(|(own, _)| *own == kind) {
             let (_, mut original) = self.kept.remove(place);
             original.machines.values_mut().for_each(|(node, _)| node.machine.renew_breakpoints());
             // Otherwise the host has killed one of its processes, as for lack of memory, and the cluster is set up anew.
             if let Ok(copy) = original.copy() {
-                self.kept.push((size, original));
+                self.kept.push((kind, original));
                 return Ok(copy);
             }
         }
         let ready = Ready::set_up(shared, size, keeps_calls)?;
         self.kept.drain(..(self.kept.len() + 1).saturating_sub(Self::KEPT_MAX));
-        self.kept.push((size, ready.copy()?));
+        self.kept.push((kind, ready.copy()?));
         Ok(ready)
     }
 }

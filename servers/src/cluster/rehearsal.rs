@@ -57,14 +57,17 @@ fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsa
     let of_server = end.is_some_and(|end| end.of_server);
     if end.is_some() && !of_server && seen.server_complete > Some(begin) {
         let startup = begin;
-        return Ok(Rehearsal { startup, ..rehearse(cluster, Some(SetupEnd { of_server: true, of_driver: false }))? });
+        return Ok(Rehearsal {
+            startup,
+            ..rehearse(cluster, Some(SetupEnd { of_server: true, ..SetupEnd::default() }))?
+        });
     }
     // A test that says so after its last request would never meet a fault.
     let complete = seen.driver_complete.filter(|_| seen.traffic.is_empty() || seen.has_traffic_after_setup());
     let origin = complete.unwrap_or(begin);
     let requests = seen.traffic.iter().filter(|(at, _)| *at >= origin);
     Ok(Rehearsal {
-        setup_end: SetupEnd { of_server, of_driver: complete.is_some() },
+        setup_end: SetupEnd { of_server, of_driver: complete.is_some(), is_exact: false },
         startup: begin,
         duration: ended.saturating_sub(origin),
         traffic: requests.flat_map(|&(at, sent)| [(at - origin, sent), (seen.replies[&sent] - origin, sent)]).collect(),

@@ -124,6 +124,7 @@ impl Setup {
         if !end.of_driver {
             return Ok(());
         }
+        self.stage.node(self.nodes).machine.races().stops_after_setup = end.is_exact;
         self.start_driver()?;
         let limit = self.stage.now + REPORT_MAX;
         let mut endings = Vec::new();

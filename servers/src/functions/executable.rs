@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::fs::{File, Metadata};
+use std::os::fd::AsRawFd;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use super::bodies::Bodies;
 use super::sections;
 use super::table::Table;
 use crate::root::HERE;
@@ -20,6 +22,17 @@ const FOREIGN: &[&str] = &[
     "find", "flock", "gawk", "getconf", "getopt", "grep", "head", "hostname", "id", "ln", "ls", "mawk", "mkdir", "mktemp", "mv",
     "nice", "nohup", "nproc", "printf", "readlink", "realpath", "rm", "rmdir", "sed", "seq", "setsid", "sleep", "sort", "stat",
     "stdbuf", "sync", "tail", "tar", "tee", "test", "timeout", "touch", "tr", "true", "uname", "wc", "which", "xargs",
+];
+
+/// Parts of the paths of the libraries in which no thread is held: runtimes, allocators, and those that only compute.
+/// Those for cryptography also check their own code, and have data within it.
+#[rustfmt::skip]
+const BASIC: &[&str] = &[
+    "/ld-", "/libc.", "/libc-", "/libm.", "/libm-", "/libpthread", "/libdl", "/librt.", "/libutil", "/libresolv", "/libnss",
+    "/libgcc", "/libstdc++", "/libc++", "san.so", "/libffi", "malloc", "/gconv/", "/lib-dynload/", "/libjvm", "/libjli",
+    "/libjava", "/libjimage", "/libnode", "/libruby", "/libperl", "/libcoreclr", "/libclrjit", "/libLLVM", "/libz3", "/libicu",
+    "/libz.", "/libzstd", "/liblz", "/libbz2", "/libbrotli", "/libpcre", "/libselinux", "blas", "crypt", "/libssl", "/fips.",
+    "/libgnutls", "/libnettle", "/libhogweed", "/libgmp", "/libsodium", "/libfreebl", "preload",
 ];
 
 type Version = [u64; 5];
@@ -57,6 +70,34 @@ impl Executable {
         let version = version_of(&file.metadata().ok()?);
         let file = (!is_foreign(path)).then(|| file.try_clone().ok())??.into();
         Some(Executable { path: path.into(), file, version })
+    }
+
+    /// The same for a program or a library in whose code threads can be held.
+    pub fn with_points(path: &[u8], file: impl FnOnce() -> Option<Arc<File>>) -> Option<Executable> {
+        let text = String::from_utf8_lossy(path);
+        let path = Path::new(&*text);
+        let name = path.file_name()?.to_str()?;
+        let has = |part: &&str| if part.starts_with('/') { text.contains(part) } else { name.contains(part) };
+        let is_left_out =
+            if name.contains(".so") { BASIC.iter().any(has) } else { is_foreign(path) && !name.starts_with("python") };
+        let file = (!is_left_out).then(file)??;
+        Some(Executable { path: path.into(), version: version_of(&file.metadata().ok()?), file })
+    }
+
+    pub fn name(&self) -> String {
+        self.path.file_name().unwrap_or_default().to_string_lossy().into()
+    }
+
+    /// Its functions with their points. It has none if it cannot be read.
+    pub fn bodies(&self) -> Arc<Bodies> {
+        static ALL: Mutex<BTreeMap<(Version, String), Arc<Bodies>>> = Mutex::new(BTreeMap::new());
+        let read = || {
+            // Reading seeks, and others share the position of the file.
+            let file = File::open(format!("/proc/self/fd/{}", self.file.as_raw_fd())).ok()?;
+            (version_of(&file.metadata().ok()?) == self.version).then(|| Bodies::read(file, &self.name()))?
+        };
+        let mut all = ALL.lock().unwrap_or_else(PoisonError::into_inner);
+        all.entry((self.version, self.name())).or_insert_with(|| read().unwrap_or_default().into()).clone()
     }
 
     /// Its functions. If it cannot be read, the table is empty and says why.

@@ -4,11 +4,13 @@
 //! |---|---|
 //! | `executable` | which programs have function sites, and the cache of their tables |
 //! | `sections`, `go` | the functions of an ELF file, by its symbols and `.eh_frame`, or by Go's own table |
+//! | `bodies` | the points inside of functions at which a thread can be held, also in shared libraries |
 //! | `names` | symbols as names and packages |
 //! | `stack` | the function of a stack frame, and its caller |
 //! | `table` | the entries of a program, by address and by site |
 //! | `survey` | which entries get a breakpoint in the runs of a search |
 
+mod bodies;
 mod executable;
 mod go;
 mod names;
@@ -17,6 +19,7 @@ mod stack;
 mod survey;
 mod table;
 
+pub(crate) use bodies::{Bodies, PointKind, is_about_locks};
 pub(crate) use executable::Executable;
 pub(crate) use stack::{Frame, Unwound};
 pub(crate) use survey::{Round, Survey};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs::File;
 
 use gimli::{BaseAddresses, CieOrFde, EhFrame, UnwindSection};
-use object::elf::{FileHeader64, SHT_DYNSYM, SHT_SYMTAB, STT_FUNC, SectionHeader64, Sym64};
+use object::elf::{FileHeader64, Rela64, SHT_DYNSYM, SHT_SYMTAB, STT_FUNC, SectionHeader64, Sym64};
 use object::read::elf::{FileHeader, SectionHeader, SectionTable, Sym};
 use object::{LittleEndian as Le, ReadCache};
 
@@ -112,6 +112,32 @@ impl<'a> Elf<'a> {
         Ok((symbols, strings))
     }
 
+    /// The place of a section in the file.
+    pub fn offset_of(&self, name: &str) -> Option<u64> {
+        Some(self.sections.section_by_name(Le, name.as_bytes())?.1.sh_offset(Le))
+    }
+
+    /// The address and the symbol of each function that the file defines. One without a size has an empty symbol.
+    pub fn function_symbols(&self) -> Result<Vec<(u64, &'a str)>, String> {
+        let (symbols, strings) = self.symbol_table()?;
+        let name = |it: &Sym64<Le>| names::at(strings, it.st_name(Le).into()).filter(|_| it.st_size(Le) > 0);
+        let defined = symbols.iter().filter(|it| it.st_type() == STT_FUNC && !it.is_undefined(Le));
+        Ok(defined.take(FUNCTIONS_MAX).map(|it| (it.st_value(Le), name(it).unwrap_or_default())).collect())
+    }
+
+    /// The slots that the dynamic linker fills, each with its symbol.
+    pub fn imports(&self) -> Vec<(u64, &'a str)> {
+        let bytes = |name| self.named(name).ok().flatten().unwrap_or_default().1;
+        let symbols: &[Sym64<Le>] = object::pod::slice_from_all_bytes(bytes(".dynsym")).unwrap_or_default();
+        let strings = bytes(".dynstr");
+        let of = |name| object::pod::slice_from_all_bytes::<Rela64<Le>>(bytes(name)).unwrap_or_default();
+        let import = |it: &Rela64<Le>| {
+            let name = names::at(strings, symbols.get(it.r_sym(Le, false) as usize)?.st_name(Le).into())?;
+            (!name.is_empty()).then(|| (it.r_offset.get(Le), name))
+        };
+        of(".rela.plt").iter().chain(of(".rela.dyn")).filter_map(import).take(FUNCTIONS_MAX).collect()
+    }
+
     /// The addresses that have a symbol, each with its function if that is one of the program's own.
     fn symbols(&self, program: &str) -> Result<BTreeMap<u64, Option<Function>>, String> {
         let (symbols, strings) = self.symbol_table()?;
@@ -129,7 +155,7 @@ impl<'a> Elf<'a> {
     }
 
     /// The addresses at which the entries of `.eh_frame` begin.
-    fn frames(&self) -> Result<Vec<u64>, String> {
+    pub fn frames(&self) -> Result<Vec<u64>, String> {
         let Some((address, bytes)) = self.named(".eh_frame")? else { return Ok(Vec::new()) };
         let (section, bases) =
             (EhFrame::new(bytes, gimli::LittleEndian), BaseAddresses::default().set_eh_frame(address));

@@ -3,7 +3,7 @@
 //! Time stands still while threads run. A thread runs until it waits, or until a draw ends its turn at a system call. A call that
 //! has to wait is carried out anew once it can go on. A call that is not simulated is a refusal, and never a guess.
 //!
-//! Between two system calls, threads are switched only by a fault (`preemption.rs`, `entries.rs`), or if one spins
+//! Between two system calls, threads are switched only by a fault (`preemption.rs`, `entries.rs`, `races`), or if one spins
 //! (`spinning.rs`).
 
 mod calls;
@@ -18,6 +18,7 @@ mod mem;
 mod net;
 mod open;
 mod operands;
+mod races;
 mod sched;
 mod signal;
 mod tasks;
@@ -51,6 +52,7 @@ pub(crate) use halt::Halt;
 use mem::{mapping, segments};
 use net::{interfaces, local, sockets};
 use open::{Open, OpenId, Pipe};
+pub(crate) use races::rules::Orders;
 use sched::{choice, effort, futex, spinning};
 pub(crate) use signal::fatal::Crash;
 use signal::{sigio, signals, timers};
@@ -195,6 +197,8 @@ struct Thread {
     /// The site that its call is, and whether a fault lets the call write only some of its bytes.
     step: Option<sites::Step>,
     is_cut_short: bool,
+    /// Whether it was decided if a rule holds it before its call.
+    has_passed_point: bool,
     /// Its last log line, while its steps belong to that line.
     line: Option<sites::Line>,
     /// The entry of a function at which it has stopped, until it goes on from there.
@@ -274,11 +278,14 @@ struct Image {
     edges: Vec<edges::Flags>,
     /// `None` if the functions of its program are no sites.
     breakpoints: Option<breakpoints::Breakpoints>,
+    points: races::native::Points,
+    tracing: races::python::Tracing,
 }
 
 impl Image {
     fn new(space: Space) -> Image {
-        Image { space, threads: Vec::new(), edges: Vec::new(), breakpoints: None }
+        let (points, tracing) = Default::default();
+        Image { space, threads: Vec::new(), edges: Vec::new(), breakpoints: None, points, tracing }
     }
 }
 
@@ -381,6 +388,7 @@ pub struct Machine {
     output_max: Option<usize>,
     holding: holding::Holding,
     preemption: preemption::Preemption,
+    races: races::watch::Races,
     /// The seconds of the long timers that servers have set, until the world takes them.
     long_timers: Vec<u32>,
     sites: sites::Sites,
@@ -436,6 +444,7 @@ impl Machine {
             output_max: None,
             holding: holding::Holding::default(),
             preemption: preemption::Preemption::default(),
+            races: races::watch::Races::default(),
             long_timers: Vec::new(),
             sites: sites::Sites::default(),
             entries: entries::Entries::default(),

@@ -40,6 +40,15 @@ impl Process {
         Ok(Context { registers, extended: *bytes.last_chunk().ok_or(Errno::FAULT)? })
     }
 
+    /// The general registers alone, which are much fewer bytes.
+    pub fn registers(&self, slot: usize) -> Result<[u64; register::RIP + 1], Errno> {
+        self.words(address_of(slot))
+    }
+
+    pub fn set_registers(&self, slot: usize, registers: &[u64; register::RIP + 1]) -> Result<(), Errno> {
+        self.write_words(address_of(slot), registers)
+    }
+
     pub fn set_context(&self, slot: usize, context: &Context) -> Result<(), Errno> {
         self.write(
             address_of(slot),

@@ -37,7 +37,7 @@ pub(crate) use pinning::Pinned;
 pub(crate) use probe::Probe;
 pub use program::Program;
 pub(crate) use protocol::{
-    BUSY_MILLISECONDS, Context, EXTENDED_BYTES, LOADER, SLOTS, TURN_CALLS, Turn, keeps_turn, register,
+    BUSY_MILLISECONDS, Context, EXTENDED_BYTES, LOADER, SLOTS, TURN_CALLS, Turn, keeps_turn, python, register,
 };
 use protocol::{Order, failure, order};
 pub(crate) use sanitizer::{Sanitizer, sanitizer_report};

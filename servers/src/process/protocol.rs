@@ -187,3 +187,59 @@ pub mod failure {
     pub const TICKS: u64 = 104;
     pub const SIGNAL: u64 = 105;
 }
+
+/// The trace function for Python (`loader/python.rs`). It asks by `int3`, with a question in `rax` and operands in the
+/// registers of a call. It gets an answer in `rax`, a stamp in `rdi`, and in `rsi` how often it is not to ask again.
+pub mod python {
+    /// The code that installs it for a thread, as in `loader/layout.ld`.
+    pub const ATTACH: u64 = 0x7000_1800;
+    /// The address of a word that says where the thread goes on after that.
+    pub const RESUME_AT: u64 = 0x70FF_1000;
+    /// The address of the three current stamps. If the first is zero, the trace function removes itself.
+    pub const STAMPS: u64 = 0x70FF_1008;
+    /// The address of a table with the address of each function of [`Api`].
+    pub const FUNCTIONS: u64 = 0x70FF_1020;
+
+    macro_rules! api {
+        ($($function:ident = $symbol:literal,)*) => {
+            #[derive(Clone, Copy)]
+            pub(crate) enum Api { $($function,)* }
+            pub const SYMBOLS: &[&str] = &[$($symbol),*];
+        };
+    }
+
+    api! {
+        CodeOfFrame = "PyFrame_GetCode",
+        LineOfFrame = "PyFrame_GetLineNumber",
+        IsInitialized = "Py_IsInitialized",
+        ErrorOccurred = "PyErr_Occurred",
+        ClearError = "PyErr_Clear",
+        SetTrace = "PyEval_SetTrace",
+        SetProfile = "PyEval_SetProfile",
+        SaveThread = "PyEval_SaveThread",
+        RestoreThread = "PyEval_RestoreThread",
+        IncRef = "Py_IncRef",
+        DecRef = "Py_DecRef",
+        Attribute = "PyObject_GetAttrString",
+        Repr = "PyObject_Repr",
+        Text = "PyUnicode_AsUTF8",
+        Number = "PyLong_AsLong",
+    }
+
+    pub mod question {
+        pub const ATTACHED: u64 = 1;
+        /// With a code object, a line, and the kind of the event.
+        pub const LINE: u64 = 2;
+        /// With a code object, its name, its file, the names that it uses, and its flags.
+        pub const FUNCTION: u64 = 3;
+        /// With a code object and a line. The thread has given up the interpreter's lock, and can be held.
+        pub const UNLOCKED: u64 = 4;
+    }
+
+    pub mod answer {
+        pub const GO_ON: u64 = 0;
+        pub const HOLD: u64 = 1;
+        pub const MUTE_FUNCTION: u64 = 2;
+        pub const DESCRIBE: u64 = 3;
+    }
+}

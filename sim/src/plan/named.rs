@@ -76,6 +76,11 @@ macro_rules! with_named_actions {
             /// The target cannot look up the names of other machines, as if the name server were down.
             22 FailLookups { target: Target, duration: Time }
                 => Cut, "fail the name lookups of {target} for {}", time(duration);
+            /// From now on, threads on all machines are held at random points in this function, each time for at most `duration`.
+            23 HoldIn { name: Label, duration: Time }
+                => Starvation, "hold threads in `{name}`, each time for up to {}", time(duration);
+            /// From now on, tells a campaign which functions the threads run. It holds none.
+            24 WatchThreads {} => Starvation, "watch which functions the threads run";
         }
     };
 }
@@ -262,7 +267,7 @@ mod tests {
     fn the_slots_are_fixed() {
         let names: Vec<_> = Named::TABLE.iter().map(|row| row.0).collect();
         expect_test::expect![
-            "Restart HoldThreads Admin Upgrade Terminate NoSpace IoError ShortWrite FillDisk HoldThread DropMessage DelayMessage ResetConnection Preempt Rush Clients Load LargeValues Linger ReadError OpenError ReadOnlyDisk FailLookups"
+            "Restart HoldThreads Admin Upgrade Terminate NoSpace IoError ShortWrite FillDisk HoldThread DropMessage DelayMessage ResetConnection Preempt Rush Clients Load LargeValues Linger ReadError OpenError ReadOnlyDisk FailLookups HoldIn WatchThreads"
         ]
         .assert_eq(&names.join(" "));
         assert!(all().map(|named| format!("{named:?}")).zip(&names).all(|(named, name)| named.starts_with(name)));

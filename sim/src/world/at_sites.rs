@@ -2,6 +2,7 @@
 
 use crate::base::ids::ReplicaId;
 use crate::observers::journal::NodeStep;
+use crate::observers::sites::concurrency::Concurrency;
 use crate::observers::sites::steps::StepVisit;
 use crate::observers::sites::{Site, SiteHit, Situation};
 use crate::observers::triggers::Fired;
@@ -26,6 +27,11 @@ pub fn awaited<S: System>(env: &Env<'_, S>) -> Vec<(Label, u8)> {
 pub fn is_in_last_part<S: System>(env: &Env<'_, S>) -> bool {
     let branches = env.core.actions.iter().filter(|action| matches!(action.what, ActionKind::Branch { .. }));
     env.core.now > 0 && !env.core.plan_clock.is_waiting && env.core.sites.branches >= branches.count()
+}
+
+/// Where a machine tells what its threads have run side by side.
+pub fn concurrency<'a, S: System>(env: &'a mut Env<'_, S>) -> &'a mut Concurrency {
+    &mut env.core.sites.tally.concurrency
 }
 
 /// This replica has come to a site, in this role.

@@ -46,6 +46,7 @@ pub(super) fn events_of(actions: &[Action]) -> u64 {
     let events = |action: &Action| match Named::of(&action.what) {
         Some(Named::Load { count } | Named::Rush { count, .. }) => u64::from(count) * EVENTS_PER_REQUEST,
         Some(Named::Linger { seconds }) => u64::from(seconds) * EVENTS_PER_SECOND,
+        Some(Named::HoldIn { .. }) => EVENTS_PER_SECOND,
         // The run may wait for the whole grace period.
         Some(Named::Terminate { .. }) => 30 * EVENTS_PER_SECOND,
         _ => 0,

@@ -48,6 +48,7 @@ mod fresh;
 mod frontier;
 mod lying;
 mod pairs;
+mod races;
 mod stage;
 mod strategy;
 mod traffic;
@@ -180,6 +181,7 @@ pub struct Mutator {
     /// The plans with which a search of a deployment begins, the first one last; `None` until they are drawn.
     classics: Option<Vec<Plan>>,
     traffic: Traffic,
+    races: races::Races,
 }
 
 impl Mutator {
@@ -201,6 +203,7 @@ impl Mutator {
             runs: 0,
             classics: None,
             traffic: Traffic::default(),
+            races: races::Races::default(),
         }
     }
 

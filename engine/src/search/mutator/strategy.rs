@@ -21,6 +21,7 @@ pub(super) enum Strategy {
     Pair(u64),
     Classic,
     Costly,
+    Races,
     Random,
     BareMajority,
     Resume,
@@ -72,6 +73,7 @@ pub(super) const SERVERS: Search = Search {
     turns: &[
         Only(Classic),
         Only(Costly),
+        Only(Strategy::Races),
         Weighted(&[(Random, 1), (BareMajority, 1), (Resume, 1), (Pair(100), 2), (Batch, 5)]),
         Only(Batch),
         Only(Resume),
@@ -110,6 +112,7 @@ impl Strategy {
             Pair(_) => "pair",
             Classic => "classic",
             Costly => "costly",
+            Strategy::Races => "races",
             BareMajority => "bare-majority",
             Batch => "batch",
         }
@@ -132,6 +135,7 @@ impl Strategy {
             Pair(percent) => mutator.pairs.as_mut().filter(|_| draw.chance(percent))?.plan(&mutator.choice, draw)?,
             Classic => mutator.next_classic(request.seed)?,
             Costly => mutator.costly(draw)?,
+            Strategy::Races => mutator.races.plan(&mutator.choice, draw)?,
             Random => mutator.random(draw),
             BareMajority => bare_majority::plan(&mutator.choice, draw)?,
             Resume => mutator.resumed(draw)?,
@@ -152,6 +156,9 @@ impl Strategy {
         let outcomes = || if engine.cut_off().is_some() { &[] } else { engine.outcomes().actions() };
         match (self, &mut mutator.pairs) {
             (Costly, _) => mutator.traffic.saw(&codec::decode(input), engine.simulated(), engine.timing()),
+            (Strategy::Races, _) => {
+                mutator.races.saw(&codec::decode(input), engine.simulated(), &engine.tally().concurrency)
+            }
             (Pair(_), Some(pairs)) => {
                 pairs.count_try(input, outcomes());
                 if mutator.was_new || mutator.runs.is_multiple_of(mutator.search.sampled) {

@@ -12,6 +12,7 @@ use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time, When};
 
 use super::pairs::menu::{long, short};
 use super::pairs::{RECOVERY_AT, awaits_recovery};
+use super::races::is_of_races;
 
 /// The other plans get so many times the events of the costly ones.
 const OTHERS: u64 = 4;
@@ -49,7 +50,7 @@ impl Costly {
 }
 
 pub fn is_costly(action: &Action) -> bool {
-    Costly::of(action).is_some()
+    Costly::of(action).is_some() || is_of_races(action)
 }
 
 /// What a campaign has spent, and what it has learned about time.
@@ -78,6 +79,7 @@ impl Traffic {
             Some(Costly::Preempt) => self.spent[Costly::Preempt as usize] += events + EVENTS_OF_PREEMPTING,
             Some(Costly::Load) if plan.actions.iter().any(super::is_branch) => self.at_sites += events,
             Some(kind) => self.spent[kind as usize] += events,
+            None if plan.actions.iter().any(is_of_races) => {}
             None => self.others += events,
         }
     }

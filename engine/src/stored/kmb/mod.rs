@@ -453,7 +453,11 @@ fn read_from(file: File) -> std::io::Result<Vec<u8>> {
 /// The note with the names of a case's sites and commands, if it has any.
 fn labels_of(case: &Case) -> Option<String> {
     let of_action = |action: &Action| {
-        let command = if let ActionView::Admin { name, .. } = action.what.view() { Some(name) } else { None };
+        let command = if let ActionView::Admin { name, .. } | ActionView::HoldIn { name, .. } = action.what.view() {
+            Some(name)
+        } else {
+            None
+        };
         [AtSite::of(&action.when).map(|site| site.name), command]
     };
     let texts: BTreeSet<_> = case.actions.iter().flat_map(of_action).flatten().filter_map(Label::text).collect();

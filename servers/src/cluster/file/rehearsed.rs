@@ -11,6 +11,8 @@ pub(crate) struct SetupEnd {
     pub of_server: bool,
     /// That of the driver or the test, which then starts in the set-up.
     pub of_driver: bool,
+    /// Whether the test stops right there. Otherwise it goes on until it first waits, which may be at its end.
+    pub is_exact: bool,
 }
 
 /// Those that a process has made.

@@ -3,6 +3,7 @@
 //! A thread is single-stepped for a drawn number of instructions from the start of one of its turns. That is the same in every run,
 //! which no timer would be. A step takes some microseconds, so the number of steps is bounded.
 
+use std::ops::ControlFlow;
 use std::path::Path;
 
 use sim::Time;
@@ -47,6 +48,7 @@ impl Machine {
 
     pub(crate) fn has_preempted_thread(&self) -> bool {
         self.preemption.held.iter().filter_map(|id| self.threads.get(id)).any(|thread| self.is_held(thread))
+            || self.is_holding_in_function()
     }
 
     /// Whether vopr has to begin the turn of each thread, so that it can step any of them.
@@ -83,6 +85,9 @@ impl Machine {
 
     /// Handles a trap. Returns the event with which the turn ends, if it does.
     pub(in crate::kernel) fn on_trap(&mut self, trap: Trap) -> Result<Option<Event>, String> {
+        if let ControlFlow::Break(event) = self.on_trap_of_point(trap)? {
+            return Ok(event);
+        }
         if !self.preemption.has_stepped || trap.code != libc::TRAP_TRACE {
             return self.on_breakpoint(trap);
         }

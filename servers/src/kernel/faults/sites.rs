@@ -10,6 +10,7 @@ use std::ops::Range;
 use sim::__private::{Deed, Label, Site};
 use syscalls::Sysno as S;
 
+use super::random_names;
 use super::site_names::{self, kind_of_file};
 use crate::kernel::fs::paths::Place;
 use crate::kernel::io::transfer::Transfer;
@@ -66,6 +67,8 @@ pub(crate) struct Sites {
     pub visits: Vec<Site>,
     /// The commands that look names up as the C library does.
     pub(super) resolvers: BTreeSet<Id>,
+    /// The file that was named last, and the same with `*` for its random words, if it has any.
+    random_file: Option<(String, String)>,
     /// The thread that has stopped at a site. It is the first to go on.
     pub(in crate::kernel) stopped: Option<Id>,
 }
@@ -98,10 +101,30 @@ impl Machine {
         if self.thread().step.is_some() || !self.is_server() {
             return false;
         }
-        let Some(step) = self.step_of_call() else { return false };
+        self.sites.random_file = None;
+        let Some(mut step) = self.step_of_call() else { return false };
+        if let Some((own, general)) = self.sites.random_file.take().filter(|_| !self.is_awaited(&step.words)) {
+            step.words = step.words.replace(&own, &general);
+        }
         let stops = self.visit(step.deed, true, &step.words);
         self.thread().step = Some(step);
         stops
+    }
+
+    /// Whether an action waits for this step. A stored one may name a random file without a `*`.
+    fn is_awaited(&self, words: &str) -> bool {
+        let line = self.threads[&self.current].line.as_ref().map(|line| format!(" that follows {}", line.words));
+        let names = |end: &str| ["before", "after"].map(|side| Label::without_text(&format!("{side} {words}{end}")));
+        let names = [names(""), names(&line.unwrap_or_default())];
+        self.entries.awaited.iter().any(|(site, _)| names.as_flattened().contains(site))
+    }
+
+    fn name_file(&mut self, path: &[u8]) -> Option<String> {
+        let (own, call) = (kind_of_file(path)?, self.thread().call);
+        let is_exclusive = call.number == libc::SYS_openat && call.arguments[2] as i32 & libc::O_EXCL != 0;
+        let general = random_names::kind_of(path, is_exclusive, &mut self.files.random_names);
+        self.sites.random_file = general.map(|general| (own.clone(), general));
+        Some(own)
     }
 
     /// The call of the current thread has this result. Returns whether the machine stops before the thread learns of it.
@@ -213,11 +236,11 @@ impl Machine {
         Some(Step { deed, words: format!("{words} {}", self.kind_of_inode(inode)?), object: Object::File(inode) })
     }
 
-    pub(super) fn kind_of_inode(&self, inode: Inode) -> Option<String> {
+    pub(super) fn kind_of_inode(&mut self, inode: Inode) -> Option<String> {
         if self.files.attributes(inode).is_in_memory {
             return None;
         }
-        self.files.path_of(inode).map_or(Some("a removed file".into()), |path| kind_of_file(&path))
+        self.files.path_of(inode).map_or(Some("a removed file".into()), |path| self.name_file(&path))
     }
 
     /// The kind of the file at a path of the disk, and whether the file exists.
@@ -226,7 +249,7 @@ impl Machine {
         self.file_of(&path, changes)
     }
 
-    fn file_of(&self, path: &[u8], changes: bool) -> Option<(String, bool)> {
+    fn file_of(&mut self, path: &[u8], changes: bool) -> Option<(String, bool)> {
         // Programs open many files of the host, and each lookup there takes real system calls.
         let place =
             (changes || self.files.in_root(&names_of(path)).is_none()).then(|| self.locate(path, false))?.ok()?;
@@ -235,7 +258,7 @@ impl Machine {
             Place::Host { origin, .. } => self.root.metadata(origin).is_ok(),
             _ => return None,
         };
-        Some((kind_of_file(&place.path()?)?, exists))
+        Some((self.name_file(&place.path()?)?, exists))
     }
 
     fn on_existing(&mut self, at: PathAt, words: &str) -> Option<Step> {

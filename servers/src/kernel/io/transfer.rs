@@ -335,6 +335,7 @@ impl Machine {
             } else if line.pop_if(|last| *last == b'\n').is_some() || line.len() > LINE_MAX {
                 let line = String::from_utf8_lossy(&std::mem::take(line)).into_owned();
                 self.visit_line(stream, &line);
+                self.stop_after_setup(&line);
                 self.effects.push(Effect::Line(process, stream, line));
             }
         }

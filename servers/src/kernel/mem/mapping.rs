@@ -12,7 +12,9 @@ use libc::{MS_ASYNC, MS_INVALIDATE, MS_SYNC, O_ACCMODE, O_RDONLY, O_RDWR, O_WRON
 use rustix::fs::{MemfdFlags, SeekFrom, memfd_create, seek};
 use rustix::io::Errno;
 
+use crate::functions::Executable;
 use crate::kernel::operands::{Address, Fd, Flags};
+use crate::kernel::races::native::Placement;
 use crate::kernel::{Answer, Kind, Machine, refused};
 use crate::model::files::{Content, Inode, Scope};
 use crate::process::{Object, Request, Source, file_in_memory};
@@ -86,8 +88,16 @@ impl Machine {
             Kind::Zero { is_full: false } => return self.map_memory(request, is_shared),
             _ => return Err(Errno::NODEV.into()),
         };
-        let space = &mut self.images.get_mut(&image).expect("a process has memory").space;
-        Ok(space.map(request, Some(file.as_fd()), source)? as i64)
+        let image = self.images.get_mut(&image).expect("a process has memory");
+        let start = image.space.map(request, Some(file.as_fd()), source)?;
+        if let Kind::Host(library) = &self.opens[&id].kind
+            && request.protection & libc::PROT_EXEC != 0
+            && !is_shared
+        {
+            let placement = Placement::Mapped(start..start + request.length, request.offset);
+            image.points.add(Executable::with_points(&library.path, || Some(library.file.clone())), placement);
+        }
+        Ok(start as i64)
     }
 
     fn mirror(&mut self, inode: Inode) -> Answer<&mut Mirror> {

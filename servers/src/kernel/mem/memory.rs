@@ -73,7 +73,9 @@ impl Machine {
     }
 
     pub(in crate::kernel) fn munmap(&mut self, address: Address, length: u64) -> Answer {
-        Ok(self.image().space.unmap(address, length).map(|()| 0)?)
+        self.image().space.unmap(address, length)?;
+        self.image().points.forget(address..address.saturating_add(length));
+        Ok(0)
     }
 
     pub(in crate::kernel) fn mremap(

@@ -60,7 +60,9 @@ impl Machine {
     /// Carries out the call of the current thread and, if it has a result, gives the thread's process a turn.
     fn step(&mut self, is_at_site: bool) -> Result<(), Halt> {
         let call = self.thread().call;
-        if matches!(self.thread().wait, Wait::Turn) && (self.holds(20) || self.stops_before_call()) {
+        if matches!(self.thread().wait, Wait::Turn)
+            && (self.holds(20) || self.holds_in_call() || self.stops_before_call())
+        {
             return Ok(());
         }
         let traced = self.begin_trace();
@@ -125,10 +127,12 @@ impl Machine {
             slots: self.image().threads.len(),
             may_switch: is_alone
                 && !self.is_preempting()
+                && !self.races.rules.is_on()
                 && self.pending.iter().all(|signal| signal.process != process),
             quiet_epoll: if self.thread().idle < IDLE_MAX { self.quiet_epoll() } else { None },
         };
         self.plant_breakpoints()?;
+        self.plant_points()?;
         self.begin_stepping()?;
         self.image().space.process.begin_turn(&turn);
         let mut ticks = 0;
@@ -150,6 +154,7 @@ impl Machine {
             };
             self.readings = readings;
             self.end_single_step()?;
+            self.end_step_over_point()?;
             self.end_stepping()?;
             if let (Some(&(slot, Event::Call(call) | Event::Parked(call, _))), None) = (events.last(), last) {
                 self.note_call_site(slot, call.number);
@@ -181,7 +186,7 @@ impl Machine {
         let thread = self.thread();
         let numbers = [std::mem::replace(&mut thread.previous, thread.call.number), thread.call.number];
         (thread.deadline, thread.written, thread.calls) = (None, 0, thread.calls + 1);
-        (thread.step, thread.is_cut_short) = (None, false);
+        (thread.step, thread.is_cut_short, thread.has_passed_point) = (None, false, false);
         if !self.effort.is_vast() {
             self.effects.push(Effect::Returned(Returned { thread: id, numbers, result, digest }));
         }

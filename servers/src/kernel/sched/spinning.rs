@@ -76,6 +76,8 @@ impl Machine {
 
     /// The current thread was preempted in this state. It pauses, so that the others run and time passes.
     pub(in crate::kernel) fn note_spin(&mut self, state: u64) {
+        // It probably waits for a held thread, and each of its rounds takes real milliseconds.
+        self.release_from_functions();
         let now = self.clocks[0];
         let thread = self.thread();
         let count = if thread.spins.state == state { thread.spins.count + 1 } else { 0 };

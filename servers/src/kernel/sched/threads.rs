@@ -37,6 +37,7 @@ impl Thread {
             written: 0,
             step: None,
             is_cut_short: false,
+            has_passed_point: false,
             line: None,
             entry: None,
             idle: 0,

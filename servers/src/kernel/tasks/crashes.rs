@@ -45,6 +45,8 @@ impl Machine {
     /// All further draws follow from this seed.
     pub(crate) fn reseed(&mut self, seed: u64) {
         self.seed = seed;
+        // The set-up is no work of the run.
+        self.races.news.turns = 0;
     }
 
     /// Whether [`Machine::run_to_change`] has stopped early, so that the machine has to be run again at once.

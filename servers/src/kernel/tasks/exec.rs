@@ -12,6 +12,7 @@ use crate::kernel::faults::breakpoints::Breakpoints;
 use crate::kernel::fs::paths::{Place, join};
 use crate::kernel::mem::mapping::WHOLE;
 use crate::kernel::operands::Address;
+use crate::kernel::races::native::{Placement, Points};
 use crate::kernel::signal::signals::ThreadSignals;
 use crate::kernel::{Answer, Image, Machine, Stop, Thread, refused};
 use crate::process::{Elf, Format, Invocation, PAGE, Sanitizer, Space, file_in_memory};
@@ -120,6 +121,9 @@ impl Machine {
         let in_root = self.files.in_root(&names_of(&program)).is_some();
         let executable = in_root.then(|| Executable::of(Path::new(OsStr::from_bytes(&program)), elf.file()));
         let breakpoints = executable.flatten().map(|it| Breakpoints::new(it, shift));
+        let mut points = Points::default();
+        let file = || elf.file().try_clone().ok().filter(|_| in_root).map(Into::into);
+        points.add(Executable::with_points(&program, file), Placement::Shifted(shift));
 
         // The calling thread becomes the only one, and takes the id of the process.
         let signals = ThreadSignals::inherit(&self.thread().signals, true);
@@ -132,7 +136,7 @@ impl Machine {
         self.current = process;
         self.thread().set_name(path.rsplit(|byte| *byte == b'/').next().unwrap_or_default());
 
-        let image = self.add_image(Image { breakpoints, ..Image::new(space) });
+        let image = self.add_image(Image { breakpoints, points, ..Image::new(space) });
         let task = self.task();
         let old_image = std::mem::replace(&mut task.image, image);
         (task.program, task.arguments) = (program, arguments);

@@ -174,7 +174,8 @@ impl Machine {
         if flags & CLONE_VM == 0 {
             let space = self.image().space.fork().or_else(|why| refused(format!(" ({why})")))?;
             let breakpoints = self.image().breakpoints.clone();
-            image = self.add_image(Image { breakpoints, ..Image::new(space) });
+            let (points, tracing) = (self.image().points.clone(), self.image().tracing.clone());
+            image = self.add_image(Image { breakpoints, points, tracing, ..Image::new(space) });
         }
         for fd in self.task().descriptors.keys().copied().collect::<Vec<_>>() {
             self.share(fd)?;

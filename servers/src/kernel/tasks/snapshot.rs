@@ -42,7 +42,8 @@ impl SharedMemory {
 impl Image {
     pub(in crate::kernel) fn fork(&self) -> Result<Image, String> {
         let (threads, edges, breakpoints) = (self.threads.clone(), self.edges.clone(), self.breakpoints.clone());
-        Ok(Image { space: self.space.fork()?, threads, edges, breakpoints })
+        let (points, tracing) = (self.points.clone(), self.tracing.clone());
+        Ok(Image { space: self.space.fork()?, threads, edges, breakpoints, points, tracing })
     }
 }
 
@@ -92,6 +93,7 @@ impl Machine {
             effort: self.effort.clone(),
             holding: self.holding.clone(),
             preemption: self.preemption.clone(),
+            races: self.races.clone(),
             long_timers: self.long_timers.clone(),
             sites: self.sites.clone(),
             entries: self.entries.clone(),

@@ -127,6 +127,8 @@ pub struct Files {
     losses: Losses,
     /// Decides the order of the names in a directory.
     pub(crate) salt: Option<u64>,
+    /// The kinds of its files that have had a random word in their names, each with the length of that word.
+    pub(crate) random_names: std::collections::BTreeSet<(String, usize)>,
     /// If the processes were killed and the machine stayed up: their connections, which Linux goes on closing.
     pub(crate) survivor: Option<Network>,
 }
@@ -150,6 +152,7 @@ impl Default for Files {
             covered: BTreeSet::new(),
             losses: Losses::default(),
             salt: None,
+            random_names: [].into(),
             survivor: None,
         }
     }

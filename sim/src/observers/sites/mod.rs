@@ -16,6 +16,7 @@ use crate::protocol::observation::Fault;
 
 use steps::Steps;
 
+pub(crate) mod concurrency;
 pub(crate) mod steps;
 
 /// A run keeps no more visits.
@@ -127,6 +128,8 @@ pub struct SiteTally {
     pub visits: BTreeMap<Site, u32>,
     /// In the order of the run.
     pub hits: Vec<SiteHit>,
+    /// What their threads have run side by side.
+    pub concurrency: concurrency::Concurrency,
 }
 
 /// The sites of a run.

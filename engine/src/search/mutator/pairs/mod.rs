@@ -151,6 +151,7 @@ impl Pairs {
         let awaits_recovery = awaits_recovery(&plan.actions);
         let is_costly = |it: &Action| {
             !awaits_recovery && matches!(it.what.view(), ActionView::Linger { .. } | ActionView::Preempt { .. })
+                || super::races::is_of_races(it)
         };
         // Runs with a branch share their first parts, and are shorter.
         let of_whole_run = tally

@@ -166,7 +166,7 @@ class Faults:
         names, due = [sites.undated(f"{side} {name}"[: sites.NAME_MAX]) for name in names], []
         for fault, watched in list(self.waiting):
             site = fault.keys["site"]
-            fault.visits += watched is node and sites.undated(site["name"]) in names
+            fault.visits += watched is node and sites.is_among(site["name"], names)
             if fault.visits == site["visit"]:
                 self.waiting.remove((fault, watched))
                 self.record.log("script", f"{node.name} is {site['name']}")

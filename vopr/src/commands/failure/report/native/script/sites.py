@@ -48,6 +48,12 @@ def undated(name: str) -> str:
     return re.sub(r"\b(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun|AM|PM)\b", "-", name)
 
 
+def is_among(site: str, names: list[str]) -> bool:
+    """A `*` stands for a random word in the name of a file."""
+    pattern = re.escape(undated(site)).replace(r"\*", r"(\w{6,}|\w*N\w*|\*)")
+    return any(re.fullmatch(pattern, name) for name in names)
+
+
 def of_call(call: Call, root: str) -> list[str]:
     """The names of a call of a process with this root."""
     # Such a call fails by itself, or its thread has died.
