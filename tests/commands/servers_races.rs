@@ -115,6 +115,20 @@ fn a_race_is_found_in_a_program_that_has_done_its_work_during_the_set_up() {
 }
 
 #[test]
+fn a_report_of_the_race_detector_of_go_fails_a_server_that_goes_on() {
+    let here = directory();
+    let report = "WARNING: DATA RACE\nWrite at 0x01 by goroutine 8:\n  runtime.mapassign()\n      /map.go:1 +0x0\n  a.org/kv.put()\n";
+    let node = "node = 'sleep 1; cat {here}/log; while :; do echo vopr always 1 it runs; sleep 1; done'";
+    fs::write(here.path().join("cluster.toml"), node).unwrap();
+    scenario(here.path(), &[("At = '1900ms'", "Pause = { target = 'Primary', duration = '1ms' }")]);
+    for (log, code) in [(report, 1), (&report[1..], 0)] {
+        fs::write(here.path().join("log"), log).unwrap();
+        let text = stdout(&mut vopr(here.path(), RUN), code);
+        assert_eq!(text.contains("a data race in kv.put"), code == 1, "{text}");
+    }
+}
+
+#[test]
 fn files_with_random_names_are_one_site_and_the_earlier_name_still_works() {
     let here = directory();
     let program = r#"

@@ -37,11 +37,12 @@ impl Run {
 
 impl Servers {
     pub(super) fn pass_on_holds(&mut self) {
-        let (run, cluster) = (self.site.run(), self.site.cluster);
+        let (mut run, cluster) = (self.site.run(), self.site.cluster);
         let is_spared = run.period != Period::Faults || run.composer.is_calm() || cluster.roster.exempt.has(self.id);
         let races = self.node.machine.races();
         races.rules.speed = run.speed.max(1);
         races.spares_code = cluster.keys.functions == Some(false);
+        run.traffic.has_met_fault |= races.rules.is_of_test && races.has_held();
         if is_spared {
             races.rules.orders = Orders::default();
             self.node.machine.release_from_functions();

@@ -12,6 +12,8 @@ pub(super) struct Lasting {
     pub terminating: ReplicaSet,
     /// The functions in which threads are held.
     pub holds: crate::kernel::Orders,
+    /// For each machine, how many of the two first lines of a report of Go's race detector it has just printed.
+    pub race_report_lines: [u8; REPLICAS_MAX],
     /// The remark about the first outcome of a fault that ext4 does not have.
     pub unlike_ext4: Option<&'static str>,
 }

@@ -43,6 +43,7 @@ mod operator;
 mod orders;
 mod pace;
 mod proof;
+mod race_reports;
 mod ready;
 mod rehearsal;
 pub(crate) mod released;

@@ -467,6 +467,7 @@ impl Servers {
         let patterns = &self.site.cluster.keys.observations;
         self.signal(env, Source::Logs, self.in_role(without_numbers(line)));
         self.print(env, line);
+        self.look_for_race_report(env, line);
         if self.site.is_trial {
             self.site.run().last_words.add(self.id, line);
         }

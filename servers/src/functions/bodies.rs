@@ -17,6 +17,8 @@ use super::sections::Elf;
 const INSTRUCTIONS_MAX: usize = 50_000;
 /// So many bytes before a `syscall` may be rewritten (`process/call_sites.rs`).
 const BEFORE_CALL: usize = 16;
+/// The guard of the stack of a goroutine that is to be preempted.
+pub(crate) const STACK_PREEMPT: u64 = 1314_u64.wrapping_neg();
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum PointKind {
@@ -41,7 +43,8 @@ pub(crate) struct Body {
 #[derive(Default)]
 pub(crate) struct Bodies {
     pub all: Vec<Body>,
-    pub is_go: bool,
+    /// In a program of Go, the place of the field `preempt` in a goroutine.
+    pub preempt_flag: Option<u64>,
     /// The functions of Python's C interface, if the file is that interpreter.
     pub of_python: BTreeMap<String, u64>,
     /// The address of the code, and its place in the file.
@@ -74,14 +77,17 @@ impl Bodies {
         let section = |name| elf.named(name).ok().flatten();
         let (start, text) = section(".text")?;
         let mut this = Bodies { start, offset: elf.offset_of(".text")?, text: text.into(), ..Bodies::default() };
-        let symbols = elf.function_symbols().ok()?;
+        let mut symbols = elf.function_symbols().ok()?;
         if symbols.iter().any(|(_, symbol)| *symbol == "PyEval_SetTrace") {
             this.of_python = symbols.iter().map(|(address, symbol)| ((*symbol).into(), *address)).collect();
             return Some(this);
         }
         let mut functions = BTreeMap::new();
         if let Some((_, table)) = section(".gopclntab").or(section(".data.rel.ro.gopclntab")) {
-            this.is_go = true;
+            symbols = go::symbols(table, (start, text)).ok()?;
+            functions.extend(symbols.iter().map(|(address, _)| (*address, None)));
+            let preempting = symbols.iter().find(|(_, symbol)| *symbol == "runtime.preemptone");
+            this.preempt_flag = preempting.and_then(|(address, _)| this.flag_set_at(*address));
             // Without the path of the program, the packages of all owners count.
             for build in [section(".go.buildinfo").unwrap_or_default().1, &[]] {
                 let own = go::functions(table, build, (start, text)).ok()?;
@@ -119,6 +125,17 @@ impl Bodies {
             Some(first.next_ip()).filter(|it| range.contains(it) && self.can_step(*it) && !ends_path(&first))?;
         let [label, package] = [&name, &package].map(|text| Label::without_text(text));
         Some(Body { name, label, package, entry, range, points: OnceLock::new() })
+    }
+
+    /// The place changes with the version of Go. The runtime sets the flag just before the guard of the stack.
+    fn flag_set_at(&self, function: u64) -> Option<u64> {
+        let mut stores = self.instructions(&(function..function.checked_add(1024)?))?;
+        stores.retain(|it| it.mnemonic() == Mnemonic::Mov && it.op0_kind() == OpKind::Memory);
+        let fits = |pair: &&[Instruction]| {
+            pair[0].memory_base() == pair[1].memory_base()
+                && pair.iter().map(|it| it.try_immediate(1).ok()).eq([Some(1), Some(STACK_PREEMPT)])
+        };
+        Some(stores.windows(2).find(fits)?[0].memory_displacement64()).filter(|place| *place < 1024)
     }
 
     fn code_from(&self, address: u64) -> &[u8] {

@@ -53,8 +53,14 @@ impl Header {
 pub(super) fn functions(
     table: &[u8],
     build: &[u8],
-    (start, text): (u64, &[u8]),
+    code: (u64, &[u8]),
 ) -> Result<BTreeMap<u64, Function>, &'static str> {
+    let owner = owner_in(build);
+    Ok(symbols(table, code)?.into_iter().filter_map(|(address, symbol)| Some((address, own(symbol, owner)?))).collect())
+}
+
+/// The address and the symbol of each function.
+pub(super) fn symbols<'a>(table: &'a [u8], (start, text): (u64, &[u8])) -> Result<Vec<(u64, &'a str)>, &'static str> {
     let header = Header::parse(table)?;
     if header.count > FUNCTIONS_MAX as u64 {
         return Err(TOO_MANY);
@@ -65,9 +71,7 @@ pub(super) fn functions(
     let follows_gap = |address: u64| text.get(address.wrapping_sub(start).wrapping_sub(1) as usize) == Some(&0xCC);
     let fits = |base: &u64| all.iter().filter(|it| follows_gap(base.wrapping_add(it.0))).count() > all.len() * 3 / 4;
     let base = [header.text, start].into_iter().find(fits).ok_or("its section `.gopclntab` does not fit its code")?;
-    let owner = owner_in(build);
-    let own = |(address, name): &(u64, u64)| Some((base.wrapping_add(*address), own(names::at(table, *name)?, owner)?));
-    Ok(all.iter().filter_map(own).collect())
+    Ok(all.iter().filter_map(|(address, name)| Some((base.wrapping_add(*address), names::at(table, *name)?))).collect())
 }
 
 /// The first parts of the main package's path, such as `go.etcd.io` or `github.com/nats-io`. Go states the path since 1.18.

@@ -19,7 +19,7 @@ mod stack;
 mod survey;
 mod table;
 
-pub(crate) use bodies::{Bodies, PointKind, is_about_locks};
+pub(crate) use bodies::{Bodies, PointKind, STACK_PREEMPT, is_about_locks};
 pub(crate) use executable::Executable;
 pub(crate) use stack::{Frame, Unwound};
 pub(crate) use survey::{Round, Survey};

@@ -7,15 +7,13 @@ use std::collections::BTreeMap;
 
 use scenarios::__private::{admits, nodes_of, roster_of};
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
-use sim::__private::{Concurrency, Label, Named, Sighting};
+use sim::__private::{Label, Named, Sighting, SiteTally};
 use sim::base::time::MILLISECOND;
 use sim::plan::detail::TIME_UNIT;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time, When};
 
 use super::{any_seed, by_weight, is_branch};
 
-/// With a workload, the other plans get so many times the work of these. Otherwise they get as much.
-const OTHERS: u64 = 3;
 /// A run takes as long as so many turns of threads, whatever it does.
 const OF_RUN: u64 = 200;
 /// So many other runs come first.
@@ -51,6 +49,7 @@ impl Known {
 pub(super) struct Races {
     known: BTreeMap<Label, Known>,
     has_company: bool,
+    has_sites: bool,
     /// The work of these plans, and of all others.
     spent: u64,
     others: u64,
@@ -60,7 +59,9 @@ pub(super) struct Races {
 
 impl Races {
     /// Takes in a run that has simulated so many events.
-    pub fn saw(&mut self, plan: &Plan, events: u64, seen: &Concurrency) {
+    pub fn saw(&mut self, plan: &Plan, events: u64, tally: &SiteTally) {
+        let seen = &tally.concurrency;
+        self.has_sites |= !tally.visits.is_empty();
         self.has_company |= seen.has_company;
         self.runs += 1;
         // A run with a branch has mostly begun from a snapshot.
@@ -93,7 +94,13 @@ impl Races {
         let fitting = choice.scenarios().iter().enumerate().filter(|(_, scenario)| fits(scenario));
         let (index, scenario) = fitting.max_by_key(|(_, scenario)| scenario.palette.faults.len())?;
         let has_clients = admits(scenario, &Named::Clients { count: 1 }.into());
-        if self.spent * if has_clients { OTHERS } else { 1 } > self.others {
+        let percent = match (has_clients, self.has_sites) {
+            (true, _) => 25,
+            (false, true) => 40,
+            // The nodes neither write nor send, so other faults have nothing to hit.
+            (false, false) => 85,
+        };
+        if 100 * self.spent > percent * (self.spent + self.others) {
             return None;
         }
         self.made += 1;
@@ -130,7 +137,7 @@ impl Races {
         }
         let mut left: Vec<_> =
             self.known.iter().map(|(name, it)| (*name, it.cost, it.weight(crowds[&it.sighting.package]))).collect();
-        let most = (left.len() as u64 >> draw.below(5)).clamp(1, HOLDS_MAX);
+        let most = (left.len() as u64 >> draw.below(4)).clamp(2, HOLDS_MAX);
         let (mut budget, mut holds) = (draw.magnitude(500, 3).max(self.others / self.runs / 2), Vec::new());
         while (holds.len() as u64) < most
             && let Some(index) = by_weight(left.iter().map(|it| it.2).enumerate(), draw)

@@ -72,8 +72,8 @@ pub(super) const LIBRARIES: Search = Search {
 pub(super) const SERVERS: Search = Search {
     turns: &[
         Only(Classic),
-        Only(Costly),
         Only(Strategy::Races),
+        Only(Costly),
         Weighted(&[(Random, 1), (BareMajority, 1), (Resume, 1), (Pair(100), 2), (Batch, 5)]),
         Only(Batch),
         Only(Resume),
@@ -156,9 +156,7 @@ impl Strategy {
         let outcomes = || if engine.cut_off().is_some() { &[] } else { engine.outcomes().actions() };
         match (self, &mut mutator.pairs) {
             (Costly, _) => mutator.traffic.saw(&codec::decode(input), engine.simulated(), engine.timing()),
-            (Strategy::Races, _) => {
-                mutator.races.saw(&codec::decode(input), engine.simulated(), &engine.tally().concurrency)
-            }
+            (Strategy::Races, _) => mutator.races.saw(&codec::decode(input), engine.simulated(), engine.tally()),
             (Pair(_), Some(pairs)) => {
                 pairs.count_try(input, outcomes());
                 if mutator.was_new || mutator.runs.is_multiple_of(mutator.search.sampled) {

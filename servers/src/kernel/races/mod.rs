@@ -6,9 +6,11 @@
 //! | `rules` | at which visits a thread is held, and for how long |
 //! | `watch` | whose threads are held, and what the search learns of them |
 //! | `native` | the points in programs and shared libraries |
+//! | `goroutines` | what a hold at such a point means in Go |
 //! | `python` | the points in Python code |
 //! | `turns` | what the scheduler calls, and the points before system calls |
 
+mod goroutines;
 pub(super) mod native;
 pub(super) mod python;
 pub(super) mod rules;

@@ -8,10 +8,9 @@ use std::sync::Arc;
 
 use sim::__private::{Label, Sighting};
 use sim::Time;
-use sim::base::time::MILLISECOND;
 
-use super::lost;
 use super::watch::Races;
+use super::{goroutines, lost};
 use crate::functions::{Bodies, Executable, PointKind};
 use crate::kernel::{Id, Machine};
 use crate::process::{BREAKPOINT, Event, Patch, Process};
@@ -20,8 +19,6 @@ use crate::process::{BREAKPOINT, Event, Patch, Process};
 const OTHERS: u64 = 3;
 /// When so many more functions are no longer watched, a process loses their breakpoints, which each child would hit.
 const FINISHED_AT_ONCE: usize = 200;
-/// Go lets another goroutine run when its monitor has seen the same one for 10 ms, and the monitor may sleep as long.
-const OF_GO_MIN: Time = 25 * MILLISECOND;
 
 /// Where the code of a file is in a process.
 #[derive(Clone)]
@@ -63,6 +60,13 @@ impl Point {
     }
 }
 
+#[derive(Clone, Copy)]
+struct Hold {
+    address: u64,
+    since: Time,
+    span: Time,
+}
+
 /// Those of one real process. A copy of the process has the same ones.
 #[derive(Clone, Default)]
 pub(in crate::kernel) struct Points {
@@ -74,8 +78,8 @@ pub(in crate::kernel) struct Points {
     thread: Option<Id>,
     epoch: u64,
     finished: usize,
-    /// The points at which threads were held, and which they pass next.
-    passing: BTreeMap<Id, u64>,
+    /// By thread or goroutine. Each runs into its breakpoint again after the hold, which is no new visit.
+    holds: BTreeMap<u64, Hold>,
     /// The point whose breakpoint is lifted for a single step.
     stepping: Option<u64>,
     /// The interpreter, if the process has that of Python.
@@ -200,15 +204,27 @@ impl Machine {
         let (bodies, linked) = (&point.of.bodies, address.wrapping_sub(point.of.shift));
         let body = &bodies.all[point.function];
         let key = (body.label, linked - body.entry);
-        if points.passing.remove(&id) != Some(address) && races.has_company && point.is_wanted(races) {
+        let goroutine = bodies.preempt_flag.and_then(|flag| Some((goroutines::current(process, slot)?, flag)));
+        let (who, now) = (goroutine.map_or(id.into(), |it| it.0), self.clocks[0]);
+        let earlier = points.holds.remove(&who).filter(|hold| hold.address == address);
+        let mut hold =
+            earlier.filter(|it| goroutine.is_some() && now < it.since + it.span && races.rules.has(body.label));
+        if earlier.is_none() && races.has_company && point.is_wanted(races) {
             let has_lock = bodies.points(body).values().any(|kind| *kind == PointKind::Lock);
-            races.see(&body.name, id, Sighting { package: body.package, has_lock, ..Sighting::default() });
-            if let Some(span) = races.rules.visit(key, id) {
-                points.passing.insert(id, address);
-                let span = if bodies.is_go { OF_GO_MIN } else { span };
-                self.hold_in(body.label, &format!(", at {}+{linked:#x}", point.of.name), span);
-                return Ok(Some(Event::Preempted));
+            races.see(&body.name, who, Sighting { package: body.package, has_lock, ..Sighting::default() });
+            hold = races.rules.visit(key, id).map(|span| Hold { address, since: now, span });
+        }
+        if let Some(hold) = hold {
+            points.holds.insert(who, hold);
+            if earlier.is_none() {
+                self.hold_in(body.label, &format!(", at {}+{linked:#x}", point.of.name), hold.span);
             }
+            if let Some((goroutine, flag)) = goroutine {
+                goroutines::ask_to_yield(self.memory(), goroutine, flag)?;
+                self.raise(libc::SIGURG);
+                self.thread().held_until = now + goroutines::slice(now - hold.since, hold.span);
+            }
+            return Ok(Some(Event::Preempted));
         }
         points.set(process, vec![address], false)?;
         if !races.has_company || !races.rules.has(body.label) {

@@ -124,7 +124,7 @@ impl Tracing {
             return [answer::MUTE_FUNCTION, of_orders, u64::MAX];
         };
         if races.has_company {
-            races.see(&function.name, thread, function.sighting);
+            races.see(&function.name, thread.into(), function.sighting);
         }
         if !races.has_company || !races.rules.has(function.label) {
             return [answer::MUTE_FUNCTION, of_thread, u64::MAX];

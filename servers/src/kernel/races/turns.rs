@@ -81,7 +81,7 @@ impl Machine {
         if !races.has_company || !(races.watches(point.0) || races.rules.has(point.0)) || races.rules.is_spent(point) {
             return false;
         }
-        races.see(&name, self.current, Sighting { has_lock: LOCKING.contains(&call), ..Sighting::default() });
+        races.see(&name, self.current.into(), Sighting { has_lock: LOCKING.contains(&call), ..Sighting::default() });
         races.rules.visit(point, self.current).inspect(|span| self.hold_in(point.0, "", *span)).is_some()
     }
 }

@@ -28,20 +28,24 @@ pub(crate) struct Races {
     overlaps: bool,
     /// The clients and other commands that have opened a file of the disk, as the user of an embedded database does.
     with_files: BTreeSet<Id>,
-    /// For each function, the first thread in it, and the number of its visits.
-    seen: BTreeMap<Label, (Id, u32)>,
+    /// For each function, the first thread or goroutine in it, and the number of its visits.
+    seen: BTreeMap<Label, (u64, u32)>,
     /// How many functions are no longer watched.
     pub(super) finished: usize,
     held: BTreeMap<Id, (Label, Time)>,
 }
 
 impl Races {
+    pub fn has_held(&self) -> bool {
+        !self.held.is_empty()
+    }
+
     pub(super) fn watches(&self, function: Label) -> bool {
         self.rules.orders.watches && self.seen.get(&function).map_or(self.seen.len() < SEEN_MAX, |it| it.1 < VISITS_MAX)
     }
 
     /// Tells the search of a visit.
-    pub(super) fn see(&mut self, name: &str, thread: Id, sighting: Sighting) {
+    pub(super) fn see(&mut self, name: &str, thread: u64, sighting: Sighting) {
         let label = Label::of(name);
         let (first, visits) = self.seen.entry(label).or_insert((thread, 0));
         *visits += 1;
