@@ -95,6 +95,8 @@ impl Races {
         let (index, scenario) = fitting.max_by_key(|(_, scenario)| scenario.palette.faults.len())?;
         let has_clients = admits(scenario, &Named::Clients { count: 1 }.into());
         let percent = match (has_clients, self.has_sites) {
+            // One thread does all the work.
+            (true, _) if !self.known.values().any(|it| it.sighting.is_shared || it.sighting.overlaps) => 8,
             (true, _) => 25,
             (false, true) => 40,
             // The nodes neither write nor send, so other faults have nothing to hit.

@@ -212,7 +212,7 @@ impl Machine {
         if earlier.is_none() && races.has_company && point.is_wanted(races) {
             let has_lock = bodies.points(body).values().any(|kind| *kind == PointKind::Lock);
             races.see(&body.name, who, Sighting { package: body.package, has_lock, ..Sighting::default() });
-            hold = races.rules.visit(key, id).map(|span| Hold { address, since: now, span });
+            hold = races.rules.visit(key).map(|span| Hold { address, since: now, span });
         }
         if let Some(hold) = hold {
             points.holds.insert(who, hold);

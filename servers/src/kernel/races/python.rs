@@ -129,7 +129,7 @@ impl Tracing {
         if !races.has_company || !races.rules.has(function.label) {
             return [answer::MUTE_FUNCTION, of_thread, u64::MAX];
         }
-        let span = races.rules.visit((function.label, point), thread);
+        let span = races.rules.visit((function.label, point));
         self.due.extend(span.map(|span| (thread, (function.label, span))));
         [span.map_or(answer::GO_ON, |_| answer::HOLD), of_epoch, races.rules.stride((function.label, point))]
     }

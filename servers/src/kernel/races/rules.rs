@@ -10,8 +10,6 @@ use sim::Time;
 use sim::base::random::{below, prf};
 use sim::base::time::{MICROSECOND, MILLISECOND};
 
-use crate::kernel::Id;
-
 /// A visit costs a trap. So a point and a function each get a number of them at first, and some more in each epoch.
 const OF_POINT: (u64, u64) = (64, 8);
 const OF_FUNCTION: (u64, u64) = (256, 16);
@@ -20,6 +18,8 @@ const FIRST_VISITS: u64 = 3;
 const EPOCH: Time = 100 * MILLISECOND;
 /// A test has timeouts of its own. A hold of its threads is at most so long.
 const OF_TEST_MAX: Time = 32 * MILLISECOND;
+/// All of them together get so much, and two thirds of the time that passes.
+const CREDIT_OF_TEST: Time = 100 * MILLISECOND;
 /// Holds that would stall the work are so many times shorter. They still change the order of threads.
 const SHORTENED: Time = 128;
 
@@ -48,7 +48,7 @@ pub(crate) struct Rules {
     visits: BTreeMap<(Label, u64), u64>,
     /// The visits of each function, and the sum of its holds.
     of_functions: BTreeMap<Label, (u64, Time)>,
-    of_threads: BTreeMap<Id, Time>,
+    held: Time,
 }
 
 impl Rules {
@@ -89,7 +89,7 @@ impl Rules {
     }
 
     /// A thread comes to a point. Returns for how long it is held.
-    pub(super) fn visit(&mut self, point: (Label, u64), thread: Id) -> Option<Time> {
+    pub(super) fn visit(&mut self, point: (Label, u64)) -> Option<Time> {
         let most = self.orders.holds.get(&point.0)? * self.speed;
         let most = if self.is_of_test { most.min(OF_TEST_MAX) } else { most };
         let visit = *self.visits.entry(point).and_modify(|visits| *visits += 1).or_insert(1);
@@ -100,13 +100,12 @@ impl Rules {
         }
         // The others have to get through all of their holds within one of this thread, so spans differ widely.
         let mut span = most >> self.draw(point, 4 * visit + 1, 8);
-        let (of_function, of_thread) =
-            (&mut self.of_functions.entry(point.0).or_default().1, self.of_threads.entry(thread).or_default());
-        if *of_function > 4 * most + self.elapsed / 2 || self.is_of_test && *of_thread > OF_TEST_MAX + self.elapsed / 2
-        {
+        let of_function = &mut self.of_functions.entry(point.0).or_default().1;
+        let credit = if visit <= FIRST_VISITS { 2 * CREDIT_OF_TEST } else { CREDIT_OF_TEST };
+        if *of_function > 4 * most + self.elapsed / 2 || self.is_of_test && self.held > credit + self.elapsed * 2 / 3 {
             span /= SHORTENED;
         }
-        (*of_function, *of_thread) = (*of_function + span, *of_thread + span);
+        (*of_function, self.held) = (*of_function + span, self.held + span);
         Some(span.max(MICROSECOND))
     }
 }

@@ -82,6 +82,6 @@ impl Machine {
             return false;
         }
         races.see(&name, self.current.into(), Sighting { has_lock: LOCKING.contains(&call), ..Sighting::default() });
-        races.rules.visit(point, self.current).inspect(|span| self.hold_in(point.0, "", *span)).is_some()
+        races.rules.visit(point).inspect(|span| self.hold_in(point.0, "", *span)).is_some()
     }
 }

@@ -15,6 +15,7 @@ const VISITS_MAX: u32 = 5;
 const SEEN_MAX: usize = 6_000;
 
 #[derive(Clone, Default)]
+#[allow(clippy::struct_excessive_bools, reason = "independent facts about a machine")]
 pub(crate) struct Races {
     pub rules: Rules,
     /// Whether the programs must not get breakpoints.

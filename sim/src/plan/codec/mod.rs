@@ -63,6 +63,12 @@ const NAMED_MARK: [(usize, u8); 3] = [(10, 0x4E), (11, 0xA3), (15, 0x6D)];
 const SITE_SLOT: u8 = 255;
 const LABEL_BYTES: [usize; 4] = [8, 9, 12, 13];
 
+/// An action with a name and a duration has no target, and leaves bytes 8 and 9 to the duration.
+fn label_bytes(slot: u8) -> [usize; 4] {
+    let has_both = Named::TABLE.get(usize::from(slot)).is_some_and(|row| row.1 == ["name", "duration"]);
+    if has_both { [7, 14, 12, 13] } else { LABEL_BYTES }
+}
+
 fn has_mark(record: &Record, mark: [(usize, u8); 3]) -> bool {
     mark.iter().all(|(at, byte)| record[*at] == *byte)
 }
@@ -74,11 +80,11 @@ fn put_bytes(record: &mut Record, bytes: impl IntoIterator<Item = (usize, u8)>) 
 }
 
 fn label_in(record: &Record) -> Label {
-    Label(u32::from_le_bytes(LABEL_BYTES.map(|at| record[at])))
+    Label(u32::from_le_bytes(label_bytes(record[1]).map(|at| record[at])))
 }
 
 fn put_named(record: &mut Record, slot: u8, label: Label) {
-    put_bytes(record, LABEL_BYTES.into_iter().zip(label.0.to_le_bytes()).chain(NAMED_MARK).chain([(1, slot)]));
+    put_bytes(record, label_bytes(slot).into_iter().zip(label.0.to_le_bytes()).chain(NAMED_MARK).chain([(1, slot)]));
 }
 
 /// Decodes a plan. Every byte string is a valid plan.
