@@ -57,8 +57,10 @@ fn a_campaign_finds_a_race_between_two_system_calls_and_it_replays() {
         assert!(
             compiler.args(["-pthread", "ids.c", "-o", "ids"]).current_dir(&here).status().expect("cc runs").success()
         );
-        let cluster =
-            format!("nodes = 1\nmaelstrom = true\nworkload = 'ids'\ncalm = '100ms'\nnode = './ids {mistake}'");
+        // Holds in its functions would find the race before a preemption does.
+        let cluster = format!(
+            "nodes = 1\nmaelstrom = true\nworkload = 'ids'\ncalm = '100ms'\nfunctions = false\nnode = './ids {mistake}'"
+        );
         fs::write(here.path().join("cluster.toml"), cluster).expect("a file");
         assert_eq!(run(here.path(), &format!("{FUZZ} 60"), code).contains(" unique_ids: "), code == 1);
         if code == 1 {
