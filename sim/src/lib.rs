@@ -70,6 +70,7 @@ pub mod __private {
     pub use crate::observers::exercised::Exercised;
     pub use crate::observers::journal::{JournalEntry, NodeStep};
     pub use crate::observers::notes::{PacketLabel, SentPacket};
+    pub use crate::observers::sites::concurrency::{Concurrency, Sighting};
     pub use crate::observers::sites::{Deed, Site, SiteHit, SiteTally, SiteVisit, Situation};
     pub use crate::observers::timing::Timing;
     pub use crate::plan::action_kind::view::ActionView;
@@ -78,7 +79,7 @@ pub mod __private {
     pub use crate::plan::label::Label;
     pub use crate::plan::named::{Bounds, Named};
     pub use crate::plan::view::View;
-    pub use crate::world::at_sites::{awaited, is_in_last_part, stops, visit};
+    pub use crate::world::at_sites::{awaited, concurrency, is_in_last_part, stops, visit};
     pub use crate::world::plan_clock::{begin_plan, end_faults, extend_heal_phase, faults_so_far, pause_plan};
     pub use crate::world::stepping::{steered_steps, take_step, time_to_step};
     pub use crate::world::stored_steps::{check_steps, is_steps, steps_of, store_steps, stored_steps};

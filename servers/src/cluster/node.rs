@@ -214,6 +214,7 @@ impl Node {
         let mut machine = Machine::new(place.id, machines, files, seed)
             .with(cluster.root(place).clone(), cluster.host_names(place.nodes))
             .configured(cluster.settings(place));
+        machine.races().rules.is_of_test = place.id == place.nodes;
         machine.function_entries().survey.clone_from(&shared.survey);
         let port = machine.step_port();
         (port.is_open, (port.notes, port.sdk.drawn)) = (has_phases, memory);

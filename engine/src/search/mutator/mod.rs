@@ -48,6 +48,7 @@ mod fresh;
 mod frontier;
 mod lying;
 mod pairs;
+mod races;
 mod stage;
 mod steps;
 mod strategy;
@@ -186,6 +187,7 @@ pub struct Mutator {
     steps: steps::Steps,
     /// Whether a branch of the last plan would get the steps of its run.
     can_branch: bool,
+    races: races::Races,
 }
 
 impl Mutator {
@@ -209,6 +211,7 @@ impl Mutator {
             traffic: Traffic::default(),
             steps: steps::Steps::default(),
             can_branch: true,
+            races: races::Races::default(),
         }
     }
 

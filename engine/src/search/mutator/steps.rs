@@ -94,6 +94,7 @@ impl Steps {
         let is_due = draw.chance(SHARES[usize::from(self.barren_runs > PATIENCE)]);
         let mut plan = open_ended(&self.rare(draw).filter(|_| is_due)?.plan);
         plan.actions.truncate(plan.actions.iter().position(is_branch).unwrap_or(usize::MAX));
+        plan.actions.retain(|action| !super::traffic::is_costly(action));
         if self.taken_max.is_none() && draw.chance(70) {
             (plan.bare, plan.actions) = (true, Vec::new());
         }
