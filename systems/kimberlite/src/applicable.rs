@@ -4,7 +4,7 @@ use sim::observers::mark::Phase;
 use sim::protocol::observation::{DropReason, Fault};
 use sim::{ActionKind, Case, Field, How, Mark, MessageKind, Part};
 
-use crate::tamper;
+use crate::{new_messages, tamper};
 
 const NO_DISK: &str = "what a replica keeps is in its memory: a crash leaves the committed log, no disk";
 
@@ -119,6 +119,7 @@ pub fn adapt(case: &mut Case) {
             lie.count = lie.count.min(if lie.how == How::Increase { 4 } else { 2 });
         }
     }
+    new_messages::add_lies(case);
 }
 
 /// Whether a run has to show how a replica requests missing entries.
@@ -134,6 +135,10 @@ pub fn not_applicable(case: &Case) -> Option<&'static str> {
     let cluster = &case.config.cluster;
     if cluster.replicas.is_multiple_of(2) || cluster.size().is_multiple_of(2) {
         return Some("its clusters have an odd number of replicas");
+    }
+    let derives = |action: &sim::Action| matches!(action.what, ActionKind::Falsify(_));
+    if case.actions.iter().any(derives) && !new_messages::exist() {
+        return Some("its lies are derived only for messages that a checkout has added");
     }
     if cluster.reconfigures() && case.scenario == "combined" {
         return Some("it asks for any members, and those of the crate are an odd number");

@@ -4,7 +4,6 @@
 //! kernel that never fails, and its effect contains the whole request.
 
 use kimberlite_kernel::{Command, Effect};
-use kimberlite_types::{DataClass, Placement, StreamName};
 use kimberlite_vsr::{ClientId as SessionId, LogEntry};
 use sim::{ClientId, Request};
 
@@ -16,11 +15,7 @@ pub fn command(request: &Request) -> Command {
     let digit = |half: u8| char::from_digit(half.into(), 16).expect("half of a byte");
     let mut name = format!("{:04x}{:08x}{:08x}", request.client.0, request.session, request.number);
     name.extend(request.payload.iter().flat_map(|byte| [digit(byte >> 4), digit(byte & 15)]));
-    Command::CreateStreamWithAutoId {
-        stream_name: StreamName::new(name),
-        data_class: DataClass::Public,
-        placement: Placement::Global,
-    }
+    crate::shapes::create_stream(name)
 }
 
 /// The crate's identifier of a client's session. `ReplicaState` offers no registration, so the host makes the

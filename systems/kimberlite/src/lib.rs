@@ -15,24 +15,46 @@
 //! Left out: standbys, upgrades, and what `not_applicable` lists. The crate reads clocks and draws random numbers, so a
 //! run has to be inside `hermetic::run`.
 
+// In a checkout of Kimberlite, the modules come from the copy that `build.rs` makes.
+#[cfg(in_checkout)]
+include!(concat!(env!("OUT_DIR"), "/adapter/lib.rs"));
+
+#[cfg(not(in_checkout))]
 mod applicable;
+#[cfg(not(in_checkout))]
 mod command;
+#[cfg(not(in_checkout))]
 mod kernel;
+#[cfg(not(in_checkout))]
 mod marker;
+#[cfg(not(in_checkout))]
 mod marks;
+#[cfg(not(in_checkout))]
 mod members;
+#[cfg(not(in_checkout))]
+mod new_messages;
+#[cfg(not(in_checkout))]
 mod observe;
+#[cfg(not(in_checkout))]
 mod own_lies;
+#[cfg(not(in_checkout))]
 mod parts;
 #[cfg(feature = "planted")]
 mod planted {
     //! The planted bugs of the corrected crate: `BUGS`, and `switch`, which sets them for this thread.
     include!("../corrected/bugs.in");
 }
+#[cfg(not(in_checkout))]
 mod repairs;
+#[cfg(not(in_checkout))]
 mod replica;
+#[cfg(not(in_checkout))]
+mod shapes;
+#[cfg(not(in_checkout))]
 mod steps;
+#[cfg(not(in_checkout))]
 mod tamper;
+#[cfg(not(in_checkout))]
 mod world;
 
 /// Whether runs can be deterministic on this machine; if not, why.

@@ -4,6 +4,8 @@ use kimberlite_crypto::verified::VerifiedSigningKey;
 use kimberlite_vsr::{ClusterConfig, ReconfigCommand};
 use sim::{ReplicaId, ReplicaSet};
 
+use crate::shapes;
+
 /// The set of these replicas.
 pub fn set(replicas: impl Iterator<Item = ReplicaId>) -> ReplicaSet {
     let mut set = ReplicaSet::default();
@@ -26,12 +28,12 @@ pub fn of(config: &ClusterConfig) -> ReplicaSet {
 
 /// The configuration with these members, whose number is odd.
 pub fn config(members: ReplicaSet) -> ClusterConfig {
-    ClusterConfig::new(list(members))
+    shapes::config(list(members))
 }
 
 /// The command that replaces the old members by the new ones.
 pub fn change(old: ReplicaSet, new: ReplicaSet) -> ReconfigCommand {
-    ReconfigCommand::Replace { add: list(new.without(old)), remove: list(old.without(new)) }
+    shapes::replace_members(list(new.without(old)), list(old.without(new)))
 }
 
 /// The members after a change.
@@ -39,7 +41,9 @@ pub fn after(old: ReplicaSet, change: &ReconfigCommand) -> ReplicaSet {
     let (add, remove) = match change {
         ReconfigCommand::AddReplica(id) => (std::slice::from_ref(id), &[][..]),
         ReconfigCommand::RemoveReplica(id) => (&[][..], std::slice::from_ref(id)),
-        ReconfigCommand::Replace { add, remove } => (&add[..], &remove[..]),
+        ReconfigCommand::Replace { add, remove, .. } => (&add[..], &remove[..]),
+        #[allow(unreachable_patterns, reason = "a checkout may have more variants")]
+        _ => return old,
     };
     old.without(set_of(remove.iter().copied())).or(set_of(add.iter().copied()))
 }

@@ -25,9 +25,9 @@ pub struct Seen {
 
 fn status(state: &ReplicaState) -> Status {
     match state.status() {
-        ReplicaStatus::Normal | ReplicaStatus::Standby => Status::Normal,
         ReplicaStatus::ViewChange => Status::ViewChange,
         ReplicaStatus::Recovering => Status::Recovering,
+        _ => Status::Normal,
     }
 }
 

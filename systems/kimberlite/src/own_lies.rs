@@ -1,13 +1,13 @@
 //! The lies that only this crate has: about messages and fields that the reference protocol does not have.
 
 use kimberlite_types::Hash;
-use kimberlite_vsr::upgrade::VersionInfo;
 use kimberlite_vsr::{
-    ClusterConfig, MessagePayload as Payload, NackReason, Nonce, OpNumber, ReconfigCommand, ReconfigState, ReplicaId,
-    StateTransferResponse,
+    MessagePayload as Payload, NackReason, Nonce, OpNumber, ReconfigState, ReplicaId, StateTransferResponse,
 };
 use sim::protocol::lie::LieRule;
 use sim::{Field, How, Liar, Lie, LieClass, MessageKind};
+
+use crate::shapes;
 
 use MessageKind::{
     Commit, DoViewChange, Nack, Prepare, PrepareOk, Repair, RequestRepair, RequestStartView, RequestState, StartView,
@@ -189,7 +189,7 @@ pub fn version(payload: &mut Payload, lie: Lie) -> Option<LieClass> {
         _ => return None,
     };
     let number = if lie.how == How::Zero { 0 } else { u16::MAX };
-    *version = VersionInfo { major: number, minor: number, patch: number };
+    [version.major, version.minor, version.patch] = [number; 3];
     Some(BEYOND)
 }
 
@@ -201,11 +201,11 @@ pub fn members(payload: &mut Payload, lie: Lie, liar: &Liar) -> Option<LieClass>
     let all = || (0..liar.replicas).map(ReplicaId::new);
     let joint = |op: OpNumber| {
         let left = all().filter(|id| !leaving.contains(id)).collect();
-        ReconfigState::new_joint(ClusterConfig::new(all().collect()), ClusterConfig::new(left), op)
+        ReconfigState::new_joint(shapes::config(all().collect()), shapes::config(left), op)
     };
     match payload {
         Payload::Prepare(content) => {
-            content.reconfig = Some(ReconfigCommand::Replace { add: Vec::new(), remove: leaving.to_vec() });
+            content.reconfig = Some(shapes::replace_members(Vec::new(), leaving.to_vec()));
         }
         Payload::DoViewChange(content) => content.reconfig_state = Some(joint(content.op_number)),
         Payload::StartView(content) => content.reconfig_state = Some(joint(content.op_number)),

@@ -12,7 +12,6 @@ use std::rc::Rc;
 
 use kimberlite_crypto::verified::VerifiedVerifyingKey;
 use kimberlite_types::{Generation, StreamId};
-use kimberlite_vsr::message::Hello;
 use kimberlite_vsr::{
     FrameDecoder, FrameEncoder, Message, MessagePayload, OpNumber, ReplicaEvent, ReplicaOutput, ReplicaState,
     ReplicaStatus, TimeoutKind,
@@ -34,8 +33,9 @@ use crate::steps::contradiction::{contradiction, is_leaders};
 use crate::steps::duties::Duties;
 use crate::steps::evidence::{Evidence, Numbers, Received, Step};
 use crate::steps::findings::{Facts, Marks};
+use crate::steps::forgeries::Forgeries;
 use crate::steps::rules::{self, Rule};
-use crate::{applicable, command, marks, members, own_lies, steps, tamper};
+use crate::{applicable, command, marks, members, new_messages, own_lies, shapes, steps, tamper};
 
 /// Timer: the leader's heartbeat.
 const TICK: TimerId = TimerId(0);
@@ -80,6 +80,7 @@ pub struct Kimberlite {
     evidence: Evidence,
     duties: Duties,
     wrong_steps: Marks,
+    forgeries: Forgeries,
     repairs: Repairs,
     /// The rule that the replica broke in its last step.
     broken: Option<Observation>,
@@ -139,7 +140,7 @@ enum Outgoing {
 fn new_state(id: ReplicaId, members: ReplicaSet, cluster: &Cluster) -> Box<ReplicaState> {
     let mut config = members::config(members);
     config.max_pipeline_depth = cluster.pipeline_max.into();
-    Box::new(ReplicaState::new(kimberlite_vsr::ReplicaId::new(id.0), config))
+    Box::new(shapes::replica(kimberlite_vsr::ReplicaId::new(id.0), config))
 }
 
 impl Kimberlite {
@@ -304,6 +305,15 @@ impl Kimberlite {
         contradiction(message, self.state().config())
     }
 
+    fn try_forgeries(&mut self, env: &mut Env<'_, Self>, message: &Message) {
+        let Some(state) = self.state.as_deref().filter(|_| self.cluster.byzantine > 0) else { return };
+        let clocks = (env.monotonic(), EPOCH.saturating_add(env.wall_clock()));
+        if let Some((forged, rule)) = self.forgeries.accepted(state, message, clocks) {
+            env.print(&format!("vopr: a copy of the replica takes in {:?} from {}", forged.payload, forged.from));
+            env.observe(rule.broken(state));
+        }
+    }
+
     /// Whether the leader's log contains this request or a later one of its session. The crate requires that request
     /// numbers increase, and promises to recognize committed ones. Its host is responsible for the rest.
     fn is_under_way(&self, request: &Request) -> bool {
@@ -329,10 +339,7 @@ impl Kimberlite {
             env.observe(rules::ACCEPTS_INVALID.broken(state));
         }
         if let Some(command) = kernel.next_command(state, env.random()) {
-            self.step(
-                env,
-                ReplicaEvent::ClientRequest { command, idempotency_id: None, client_id: None, request_number: None },
-            );
+            self.step(env, shapes::request(command, None, None));
         }
     }
 
@@ -358,15 +365,7 @@ impl Kimberlite {
     }
 
     fn housekeeping(&mut self, env: &mut Env<'_, Self>) {
-        for kind in [
-            TimeoutKind::Ping,
-            TimeoutKind::ClockSync,
-            TimeoutKind::RepairSync,
-            TimeoutKind::CommitStall,
-            TimeoutKind::CommitMessage,
-            TimeoutKind::StartViewChangeWindow,
-            TimeoutKind::Scrub,
-        ] {
+        for &kind in shapes::PERIODIC {
             self.step(env, ReplicaEvent::Timeout(kind));
         }
         self.work(env, None, ReplicaState::expire_stale_repairs);
@@ -414,7 +413,7 @@ impl Kimberlite {
 
     fn greet(&self, env: &mut Env<'_, Self>, to: ReplicaId, members: ReplicaSet) {
         let sender_id = self.state().replica_id();
-        let hello = MessagePayload::Hello(Hello { sender_id, cluster_hash: members.0.into() });
+        let hello = shapes::hello(sender_id, members.0);
         env.send(to, Rc::new(Message::targeted(sender_id, kimberlite_vsr::ReplicaId::new(to.0), hello)));
     }
 
@@ -474,6 +473,7 @@ impl System for Kimberlite {
     const NAME: &'static str = "kimberlite";
     const VERSION: &'static str = VERSION;
     const LIES: &'static [LieRule] = own_lies::LIES;
+    const DERIVED_LIES: Option<sim::DerivedLies<Rc<Message>>> = Some(new_messages::LIES);
     const EXEMPT: &'static [(&'static str, &'static str)] = applicable::EXEMPT;
     const INVARIANTS: &'static [OwnInvariant] = steps::INVARIANTS;
     const LOCAL_RULES: &'static [&'static str] = rules::LOCAL;
@@ -521,6 +521,7 @@ impl System for Kimberlite {
             evidence: Evidence::default(),
             duties: left.duties,
             wrong_steps: Marks::default(),
+            forgeries: Forgeries::default(),
             repairs: Repairs::default(),
             broken: None,
             keys: (0..signers).map(|id| members::key(id).verifying_key()).collect(),
@@ -581,6 +582,7 @@ impl System for Kimberlite {
         self.stall.heard.insert(from);
         let flaw = self.flaw(&message);
         if flaw.is_none() {
+            self.try_forgeries(env, &message);
             self.repairs.received(&message).into_iter().for_each(|ended| env.observe(ended));
         }
         if let MessagePayload::Prepare(prepare) = &message.payload
@@ -634,12 +636,8 @@ impl System for Kimberlite {
         if self.waits || self.is_stuck() || !self.state().can_accept_requests() || self.is_under_way(&request) {
             return;
         }
-        let event = ReplicaEvent::ClientRequest {
-            command: command::command(&request),
-            idempotency_id: None,
-            client_id: Some(command::session(&request)),
-            request_number: Some(request.number.into()),
-        };
+        let event =
+            shapes::request(command::command(&request), Some(command::session(&request)), Some(request.number.into()));
         self.step(env, event);
         self.command_kernel(env);
     }
@@ -701,21 +699,7 @@ impl System for Kimberlite {
     }
 
     fn kind(message: &Rc<Message>) -> MessageKind {
-        match message.payload {
-            MessagePayload::Prepare(_) => MessageKind::Prepare,
-            MessagePayload::PrepareOk(_) => MessageKind::PrepareOk,
-            MessagePayload::Commit(_) | MessagePayload::Heartbeat(_) => MessageKind::Commit,
-            MessagePayload::StartViewChange(_) => MessageKind::StartViewChange,
-            MessagePayload::DoViewChange(_) => MessageKind::DoViewChange,
-            MessagePayload::StartView(_) => MessageKind::StartView,
-            MessagePayload::RecoveryRequest(_) => MessageKind::RequestStartView,
-            MessagePayload::RepairRequest(_) | MessagePayload::WriteReorderGapRequest(_) => MessageKind::RequestRepair,
-            MessagePayload::RepairResponse(_) | MessagePayload::WriteReorderGapResponse(_) => MessageKind::Repair,
-            MessagePayload::Nack(_) => MessageKind::Nack,
-            MessagePayload::StateTransferRequest(_) => MessageKind::RequestState,
-            MessagePayload::RecoveryResponse(_) | MessagePayload::StateTransferResponse(_) => MessageKind::State,
-            MessagePayload::Hello(_) => MessageKind::Other,
-        }
+        shapes::kind(&message.payload)
     }
 
     fn zones(_: &Cluster) -> Vec<Zone> {

@@ -6,13 +6,14 @@
 //! them may be the liar alone. So they get the class after which only "no panic" and bounded resources are owed.
 
 use kimberlite_kernel::Command;
-use kimberlite_types::{DataClass, Hash, Placement, StreamName};
+use kimberlite_types::Hash;
 use kimberlite_vsr::{CommitNumber, LogEntry, Message, MessagePayload as Payload, OpNumber, ViewNumber};
 use sim::{Field, How, Liar, Lie, LieClass, ReplicaSet};
 
 use crate::members::{self, key};
 use crate::own_lies::{self, BEYOND};
-use crate::steps::contradiction::{ENTRIES_MAX, contradiction, hash_of};
+use crate::shapes::{self, hash_of};
+use crate::steps::contradiction::{ENTRIES_MAX, contradiction};
 
 /// A number that is larger than any in a run, and small enough to count up to.
 const LARGE: u64 = 1 << 14;
@@ -77,7 +78,7 @@ fn change(payload: &mut Payload, lie: Lie, liar: &Liar) -> Option<LieClass> {
             if lie.how == How::Forge && start.commit_number.as_u64() % 2 == 0 && start.commit_number.as_u64() > 0 =>
         {
             let op = start.commit_number.as_op_number();
-            start.log_tail.insert(0, LogEntry::new(op, ViewNumber::ZERO, forged_command(), None, None, None));
+            start.log_tail.insert(0, shapes::entry(op, ViewNumber::ZERO, forged_command(), None));
             start.log_tail_hash = hash_of(&start.log_tail);
             Some(BEYOND)
         }
@@ -167,7 +168,7 @@ fn log(
                 // A log with one entry too many has no other flaw.
                 let length = if lie.how == How::Increase { ENTRIES_MAX + 1 } else { 1 };
                 let ops = (entries.len()..length).map(|index| OpNumber::new(before.saturating_add(index as u64 + 1)));
-                entries.extend(ops.map(|op| LogEntry::new(op, view, forged_command(), None, None, None)));
+                entries.extend(ops.map(|op| shapes::entry(op, view, forged_command(), None)));
             }
             let class = tail(entries, field, lie)?;
             if lie.how != How::Huge {
@@ -230,21 +231,17 @@ fn entry(entry: &mut LogEntry, field: Field, lie: Lie) -> Option<LieClass> {
 }
 
 fn same(entry: &LogEntry, op: OpNumber, view: ViewNumber) -> LogEntry {
-    LogEntry::new(op, view, entry.command.clone(), entry.idempotency_id, entry.client_id, entry.request_number)
+    shapes::entry(op, view, entry.command.clone(), Some(entry))
 }
 
 /// A command that no client requested. It must be one that the kernel accepts: a rejected command keeps a leader in an endless
 /// loop (docs/findings), and with it the run.
 fn forged_command() -> Command {
-    Command::CreateStreamWithAutoId {
-        stream_name: StreamName::new("a lie"),
-        data_class: DataClass::Public,
-        placement: Placement::Global,
-    }
+    shapes::create_stream("a lie".into())
 }
 
 fn forged(entry: &LogEntry, op: OpNumber, view: ViewNumber) -> LogEntry {
-    LogEntry::new(op, view, forged_command(), entry.idempotency_id, entry.client_id, entry.request_number)
+    shapes::entry(op, view, forged_command(), Some(entry))
 }
 
 #[cfg(test)]

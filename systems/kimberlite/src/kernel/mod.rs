@@ -140,26 +140,29 @@ impl Kernel {
 /// Whether the effects store exactly these events, and advance the projections to the positions behind them.
 fn has_effects(appends: &[Append<'_>], effects: &[Effect], state: &State) -> bool {
     let mut stored = effects.iter().filter_map(|effect| match effect {
-        Effect::StorageAppend { stream_id, base_offset, events } if *stream_id != MEMBERS_STREAM.into() => {
+        Effect::StorageAppend { stream_id, base_offset, events, .. } if *stream_id != MEMBERS_STREAM.into() => {
             Some((*stream_id, base_offset.as_u64(), events))
         }
         _ => None,
     });
     let has_effect = |append: &Append<'_>| {
         let Some((stream, offset, events)) = stored.next() else { return false };
-        let from_offset = append.offset.into();
-        let to_offset = (append.offset + append.events.len() as u64).into();
-        let (is_its_stream, advance) = match append.to {
-            Destination::Stream(stream_id) => {
-                (stream == stream_id, Effect::WakeProjection { stream_id, from_offset, to_offset })
-            }
-            Destination::Table(tenant_id, table_id) => (
-                // A later command of the same step may have dropped the table.
-                state.get_table(&table_id).is_none_or(|table| table.stream_id == stream),
-                Effect::UpdateProjection { tenant_id, table_id, from_offset, to_offset },
-            ),
+        let is_its_stream = match append.to {
+            Destination::Stream(stream_id) => stream == stream_id,
+            // A later command of the same step may have dropped the table.
+            Destination::Table(_, table_id) => state.get_table(&table_id).is_none_or(|table| table.stream_id == stream),
         };
-        is_its_stream && offset == append.offset && *events == append.events && effects.contains(&advance)
+        let wanted = (append.to, append.offset.into(), (append.offset + append.events.len() as u64).into());
+        let advances = |effect: &Effect| match *effect {
+            Effect::WakeProjection { stream_id, from_offset, to_offset, .. } => {
+                wanted == (Destination::Stream(stream_id), from_offset, to_offset)
+            }
+            Effect::UpdateProjection { tenant_id, table_id, from_offset, to_offset, .. } => {
+                wanted == (Destination::Table(tenant_id, table_id), from_offset, to_offset)
+            }
+            _ => false,
+        };
+        is_its_stream && offset == append.offset && *events == append.events && effects.iter().any(advances)
     };
     appends.iter().all(has_effect) && stored.next().is_none()
 }

@@ -46,7 +46,7 @@ pub struct Append<'a> {
     pub events: Vec<&'a [u8]>,
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Destination {
     Stream(StreamId),
     Table(TenantId, TableId),
@@ -72,7 +72,7 @@ pub fn tenant_of(command: &Command) -> Option<usize> {
         | Command::Delete { tenant_id, .. }
         | Command::Upsert { tenant_id, .. }
         | Command::SealTenant { tenant_id, .. }
-        | Command::UnsealTenant { tenant_id }
+        | Command::UnsealTenant { tenant_id, .. }
         | Command::CreateMaskingPolicy { tenant_id, .. }
         | Command::AttachMaskingPolicy { tenant_id, .. }
         | Command::DetachMaskingPolicy { tenant_id, .. }
@@ -91,7 +91,7 @@ impl Model {
                 self.streams.insert(*stream_id, 0);
                 None
             }
-            (Command::AppendBatch { stream_id, events, expected_offset }, _) => {
+            (Command::AppendBatch { stream_id, events, expected_offset, .. }, _) => {
                 let offset = expected_offset.as_u64();
                 let length = self.streams.get_mut(stream_id).filter(|length| **length == offset).ok_or(Invalid)?;
                 *length += events.len() as u64;
@@ -172,9 +172,9 @@ impl Tenant {
             Command::Upsert { table_id, conflict_exists: true, do_nothing: true, .. } => {
                 self.table(*table_id)?;
             }
-            Command::Insert { tenant_id, table_id, row_data }
-            | Command::Update { tenant_id, table_id, row_data }
-            | Command::Delete { tenant_id, table_id, row_data }
+            Command::Insert { tenant_id, table_id, row_data, .. }
+            | Command::Update { tenant_id, table_id, row_data, .. }
+            | Command::Delete { tenant_id, table_id, row_data, .. }
             | Command::Upsert { tenant_id, table_id, row_data, .. } => {
                 let table = self.table(*table_id)?;
                 table.length += 1;

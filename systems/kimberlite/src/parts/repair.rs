@@ -4,13 +4,50 @@ use std::time::Instant;
 
 use kimberlite_vsr::OpNumber;
 use kimberlite_vsr::repair_budget::RepairBudget;
+use properties::{Kind, Property};
+use rand::SeedableRng;
+use rand::rngs::StdRng;
 use sim::base::ids::REPLICAS_MAX;
+use sim::base::time::MILLISECOND;
 use sim::config::spec::Cluster;
 use sim::{ReplicaId, Time};
 use vsr::bugs::Bugs;
 use vsr::parts::{Asked, AskedEnd, RepairPeers};
 
 use crate::replica::EPOCH;
+
+const PLACE: (&str, &str, u32) = (module_path!(), "kimberlite-vsr/src/repair_budget.rs", 0);
+static FOLLOWS: Property =
+    Property::new(Kind::Always, "a peer's average latency follows its answers", "follows", PLACE);
+static PREFERS: Property = Property::new(Kind::Always, "most repairs go to the fastest peer", "prefers", PLACE);
+
+/// The crate documents that nine choices in ten go to the fastest peer. Of so many, more than half have to.
+const CHOICES: usize = 32;
+
+/// Reports only a failure, so that other runs keep their traces.
+fn require(property: &'static Property, holds: bool, budget: &RepairBudget) {
+    if !holds {
+        let averages: Vec<_> = ids().filter_map(|id| budget.replica_latency(id)).collect();
+        properties::simulation::report(property, false, &[("averages in ns", &averages)]);
+    }
+}
+
+fn ids() -> impl Iterator<Item = kimberlite_vsr::ReplicaId> {
+    (0..REPLICAS_MAX as u8).map(kimberlite_vsr::ReplicaId::new)
+}
+
+fn prefers_fastest(budget: &RepairBudget) -> bool {
+    let idle = ids().filter(|id| budget.replica_inflight(*id) == Some(0));
+    let Some(least) = idle.filter_map(|id| budget.replica_latency(id)).min() else { return true };
+    let mut random = StdRng::seed_from_u64(0);
+    let chosen = (0..CHOICES).filter_map(|_| budget.replica_latency(budget.select_replica(&mut random)?));
+    chosen.filter(|latency| *latency <= least).count() > CHOICES / 2
+}
+
+/// Whether an average has moved towards a sample, where rounding cannot hide that.
+fn follows(before: Time, sample: Time, after: Time) -> bool {
+    before.abs_diff(sample) < MILLISECOND || after.abs_diff(sample) < before.abs_diff(sample)
+}
 
 /// The crate's repair budget in one replica.
 #[derive(Clone, Debug)]
@@ -54,7 +91,14 @@ impl RepairPeers for Peers {
         let (from, to) = range(asked);
         let peer = kimberlite_vsr::ReplicaId::new(peer.0);
         match end {
-            AskedEnd::Answered => self.budget.record_repair_completed(peer, from, to, instant(now)),
+            AskedEnd::Answered => {
+                let before = self.budget.replica_latency(peer);
+                self.budget.record_repair_completed(peer, from, to, instant(now));
+                if let Some((before, after)) = before.zip(self.budget.replica_latency(peer)) {
+                    require(&FOLLOWS, follows(before, now.saturating_sub(asked.at), after), &self.budget);
+                }
+                require(&PREFERS, prefers_fastest(&self.budget), &self.budget);
+            }
             // The budget has no other way to give the place back.
             AskedEnd::Expired | AskedEnd::Dropped => self.budget.record_repair_expired(peer, from, to),
         }

@@ -1,21 +1,14 @@
 //! Messages that contradict themselves. A receiver can tell without knowing more, and has to treat them as lost.
 
 use kimberlite_types::Hash;
-use kimberlite_vsr::{
-    ClusterConfig, CommitNumber, LogEntry, Message, MessagePayload as Payload, OpNumber, StartView, ViewNumber,
-};
+use kimberlite_vsr::{ClusterConfig, CommitNumber, LogEntry, Message, MessagePayload as Payload, OpNumber};
 
 use super::rules::{self, Rule};
 use crate::command;
+use crate::shapes::hash_of;
 
 /// The most entries that the crate accepts in a vote or at the start of a view.
 pub const ENTRIES_MAX: usize = 10_000;
-
-/// The hash of a tail, as the crate computes it for a message.
-pub fn hash_of(entries: &[LogEntry]) -> Hash {
-    let op = OpNumber::new(entries.len() as u64);
-    StartView::new(ViewNumber::ZERO, op, CommitNumber::ZERO, entries.to_vec()).log_tail_hash
-}
 
 /// Whether it is a message that only the leader of its view sends.
 pub fn is_leaders(payload: &Payload) -> bool {

@@ -115,7 +115,7 @@ impl Step<'_> {
     }
 
     /// Whether the replica has believed the message. To ask for entries or to leave its view is always safe.
-    fn takes_in(&self) -> bool {
+    pub fn takes_in(&self) -> bool {
         self.changes_log()
             || self.enters_view()
             || self.sends(|sent| matches!(sent, Payload::PrepareOk(_) | Payload::RepairResponse(_)))

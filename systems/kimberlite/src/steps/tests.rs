@@ -213,3 +213,18 @@ fn a_replica_that_ignores_a_message_neglects_its_duty() {
     demands(&mut other, &answer, &rules::UNUSED_REPAIR);
     demands(&mut other, &backup.time_out(), &rules::NO_WISH);
 }
+
+#[test]
+fn a_forgery_is_refused_only_for_its_flaw() {
+    use super::forgeries::{forgeries, takes_in};
+    let [mut leader, mut backup, _] = three();
+    backup.get(&leader.request(1));
+    let heartbeat = leader.state.generate_heartbeat().unwrap();
+    assert!(!takes_in(&backup.state, &heartbeat), "the true one has no news");
+    let all = forgeries(&backup.state, &heartbeat);
+    let names: Vec<_> = all.iter().map(|(_, rule)| rule.name).collect();
+    assert_eq!(names, [rules::NOT_LEADER.name, rules::SIGNATURE.name, rules::LATER_VIEW.name]);
+    assert!(all.iter().all(|(forged, _)| !takes_in(&backup.state, forged)));
+    let from_leader = Message::broadcast(heartbeat.from, all[0].0.payload.clone()).sign(&members::key(0));
+    assert!(takes_in(&backup.state, &from_leader));
+}
