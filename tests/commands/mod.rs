@@ -4,6 +4,8 @@
 pub(crate) mod applications;
 mod bench;
 mod black_box;
+#[cfg(all(feature = "kimberlite", target_os = "linux"))]
+mod checkouts;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod cluster_projects;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]

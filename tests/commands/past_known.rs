@@ -23,8 +23,9 @@ fn the_summary_says_how_many_runs_met_a_known_bug_and_how_far_they_got() {
 #[test]
 fn a_scenario_that_known_bugs_keep_from_its_situation_is_named() {
     let run = "run --system kimberlite --scenario commit_stall_detection --iterations 2 --seed 1 --known built-in";
-    let text = stdout(&mut vopr(directory().path(), run), 0);
-    assert!(text.contains("hardly tested: known bugs keep most runs of commit_stall_detection from"), "{text}");
+    let text = stdout(&mut vopr(directory().path(), run), 1);
+    assert!(text.contains("not tested: commit_stall_detection: known bugs are in the way"), "{text}");
+    assert!(text.ends_with("; 1 scenario not tested\n"), "{text}");
 }
 
 #[test]

@@ -206,8 +206,11 @@ fn the_workflow_replays_fixed_failures_and_seeds_what_judges_a_change() {
 fn kimberlite_picks_the_part_of_a_scenario_and_a_missing_server_does_not_stop_their_justfile() {
     let here = directory();
     let with = |line| vopr(here.path(), &format!("{line} --system kimberlite --known built-in --runs 2 --seed 1"));
-    for line in ["run --json --scenario silent-disk-failure", "fuzz --json corruption_silent_disk_failure"] {
-        assert_eq!(json(&mut with(line), 0)["system"], "kimberlite+parts");
+    // The modules do not test this subject, which only `run` reports.
+    for (line, code) in
+        [("run --json --scenario silent-disk-failure", 1), ("fuzz --json corruption_silent_disk_failure", 0)]
+    {
+        assert_eq!(json(&mut with(line), code)["system"], "kimberlite+parts");
     }
     for (line, code) in
         [("--scenario bit-flip", 0), ("run --scenario bit-flip", 1), ("run --scenario baseline,bit-flip", 1)]

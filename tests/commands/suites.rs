@@ -192,7 +192,7 @@ fn a_checkout_of_an_earlier_release_has_the_four_suites() {
     assert_eq!(tenants["others"][0]["result"], "NoViolation");
     assert!(stdout(&mut vopr("worker-server"), 0).ends_with("/vopr/server/gate.toml"));
     let all = json_either_way(&mut vopr("run -n 1 -s 1 --json"));
-    for (system, count) in [("kimberlite", 35), ("kimberlite+kernel", 4), ("kimberlite+parts", 7), ("servers", 9)] {
+    for (system, count) in [("kimberlite", 35), ("kimberlite+kernel", 4), ("kimberlite+parts", 9), ("servers", 9)] {
         let own = documents(&all).into_iter().find(|it| it["system"] == system).expect(system);
         let scenarios = own["scenarios"].as_array().expect("a list");
         assert_eq!(scenarios.len(), count, "{system}");

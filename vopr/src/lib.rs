@@ -84,6 +84,8 @@ mod suites;
 mod system_option;
 #[cfg(all(feature = "tui", not(fuzzing)))]
 mod tui;
+#[cfg(not(fuzzing))]
+mod width;
 
 #[doc(inline)]
 pub use ::engine::entry::check::{check, check_bugs, check_ignoring, check_known};

@@ -91,9 +91,10 @@ impl Table {
     }
 }
 
+/// A width, as in `{table:120}`, takes the place of the terminal's.
 impl fmt::Display for Table {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.fitted(terminal::columns().map(usize::from)).fmt(f)
+        write!(f, "{}", self.fitted(f.width().or_else(|| terminal::columns().map(usize::from))))
     }
 }
 

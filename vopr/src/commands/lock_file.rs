@@ -13,7 +13,7 @@ pub(crate) fn of_vopr() -> String {
 }
 
 /// A lock file without the published crates of Kimberlite.
-pub(crate) fn without_kimberlite(lock: &str) -> String {
+fn without_kimberlite(lock: &str) -> String {
     let packages = lock.split(PACKAGE);
     packages.filter(|package| !name_of(package).starts_with("kimberlite")).collect::<Vec<_>>().join(PACKAGE)
 }

@@ -65,7 +65,7 @@ pub(crate) fn run(line: &Line, own: &Suites, named: Option<&str>, has_code: bool
         }
         shares.push((suite.filter(|_| is_search).map(|suite| announcement(suite, &share)), share));
     }
-    processes::run(line, &shares).map(Some)
+    processes::run(line, &mut shares).map(Some)
 }
 
 fn announcement(suite: &Suite, share: &Share) -> String {

@@ -10,7 +10,9 @@ use serde_json::Value;
 
 use crate::arguments::signals::{stop_at_interrupt, unfinished};
 use crate::line::Line;
+use crate::suites::rows;
 use crate::suites::share::{self, Share};
+use crate::width;
 use engine::base::error::Error;
 use engine::base::{exit, terminal, text};
 use engine::process::subprocess::this_program;
@@ -18,12 +20,16 @@ use engine::process::subprocess::this_program;
 /// A share, after the line that announces it.
 type Announced = (Option<String>, Share);
 
-pub(super) fn run(line: &Line, shares: &[Announced]) -> Result<u8, Error> {
+pub(super) fn run(line: &Line, shares: &mut [Announced]) -> Result<u8, Error> {
     let cannot_start = |error| Error::Io(format!("cannot start a process: {error}; try again"));
     // In the place of this process, so that signals and debuggers reach it.
     #[cfg(unix)]
     if let [share] = shares {
         return Err(cannot_start(std::os::unix::process::CommandExt::exec(&mut command(share).map_err(cannot_start)?)));
+    }
+    let rows = line.is(&["run"]).then(tempfile::NamedTempFile::new).transpose().map_err(cannot_start)?;
+    for (_, share) in &mut *shares {
+        share.rows = rows.as_ref().map(|file| file.path().into());
     }
     let stop = &*stop_at_interrupt()?;
     let is_json = line.has("json") || line.values("format") == ["json"];
@@ -50,7 +56,14 @@ pub(super) fn run(line: &Line, shares: &[Announced]) -> Result<u8, Error> {
     };
     let mut results = results.map_err(cannot_start)?;
     let codes: Vec<_> = shares.iter().zip(&results).map(|((_, it), (code, _))| format!("{} {code}", it.name)).collect();
-    terminal::tell(&text::printable(&format!("exit codes: {}", codes.join(", "))));
+    let rows = rows.map(|file| rows::count(file.path())).transpose()?.unwrap_or_default();
+    let untested = if rows.untested == 0 {
+        String::new()
+    } else {
+        let nowhere = terminal::count(rows.nowhere, "scenario", "scenarios");
+        format!("; {} of {} rows not tested, {nowhere} in no suite", rows.untested, rows.tested + rows.untested)
+    };
+    terminal::tell(&text::printable(&format!("exit codes: {}{untested}", codes.join(", "))));
     // The worst result comes first, so that a script which reads only the top of the document sees no false pass.
     // A nightly job forgives the older bugs that a campaign finds, so they must not hide a suite that was not searched.
     let is_finding = |code| code == exit::VIOLATION && line.is(&["fuzz"]);
@@ -60,11 +73,16 @@ pub(super) fn run(line: &Line, shares: &[Announced]) -> Result<u8, Error> {
         first.insert("others".into(), documents.flatten().collect());
         terminal::print_json(&first)?;
     }
+    if rows.untested > 0 && rows.tested == 0 && results[0].0 == exit::CLEAN && !line.has("skip_elsewhere") {
+        return Ok(exit::VIOLATION);
+    }
     Ok(if are_parallel { results[0].0 } else { unfinished(results[0].0) })
 }
 
 fn command((announcement, share): &Announced) -> io::Result<Command> {
-    announcement.as_deref().into_iter().for_each(terminal::tell);
+    if let Some(text) = announcement {
+        terminal::tell(&if share.is_missing { text.clone() } else { width::wrapped(text) });
+    }
     let mut vopr = this_program()?;
     vopr.args(std::env::args_os().skip(1));
     vopr.env("VOPR_SYSTEM", &share.system).env(share::VARIABLE, serde_json::to_string(share)?);

@@ -34,6 +34,7 @@ mod sarif;
 pub(crate) mod scenario;
 mod summary;
 pub(crate) mod unchecked;
+mod untested;
 
 /// The files that reports are written to.
 #[derive(Args)]

@@ -33,7 +33,8 @@ impl<'a> Results<'a> {
     ) -> Results<'a> {
         let interruption = interrupted.then_some(Check::Undecided(Doubt::Interrupted));
         let check = Check::all(scenarios.iter().map(|scenario| scenario.check).chain(interruption));
-        let verdict = whole(check, scenarios);
+        let is_untested = !interrupted && scenario::are_untested(scenarios);
+        let verdict = if is_untested { ScenarioVerdict::Inconclusive } else { whole(check, scenarios) };
         let parts = scenarios.iter().map(|report| (report.name, &report.tally.unchecked));
         let unchecked = UncheckedReport::new(exploration.system, parts, directory, |number, example| {
             Some(
@@ -48,7 +49,7 @@ impl<'a> Results<'a> {
             system: (exploration.system.name, exploration.system.version),
             bugs: exploration.bugs.clone(),
             seed: exploration.seed.to_string(),
-            verdict: verdict.word().to_string(),
+            verdict: if is_untested { scenario::NOT_TESTED } else { verdict.word() }.to_string(),
             check,
             interrupted,
             parts: selection
@@ -98,6 +99,7 @@ fn part(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: 
         runs: report.tally.runs,
         elapsed: report.elapsed,
         ending: match report.verdict {
+            _ if report.untested.is_some() => Ending::Skipped,
             ScenarioVerdict::Passed | ScenarioVerdict::Known => Ending::Passed,
             ScenarioVerdict::Violated | ScenarioVerdict::Unstable | ScenarioVerdict::Vacuous => Ending::Failed,
             ScenarioVerdict::Died | ScenarioVerdict::CutOff => Ending::Died,
@@ -106,9 +108,14 @@ fn part(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: 
             | ScenarioVerdict::Interrupted
             | ScenarioVerdict::Inconclusive => Ending::Skipped,
         },
-        verdict: report.verdict.word().to_string(),
+        verdict: report.word().to_string(),
         no_verdict: None,
-        why: findings.iter().map(Found::to_string).chain([remarks.clone()]).collect(),
+        why: findings
+            .iter()
+            .map(Found::to_string)
+            .chain([remarks.clone()])
+            .chain(report.untested.map(String::from))
+            .collect(),
         remarks,
         findings,
         deaths: report.death.iter().map(|death| (format!("({})", death.how), replay(death))).collect(),

@@ -9,6 +9,7 @@ use serde::ser::SerializeMap;
 use serde::{Serialize, Serializer};
 
 use crate::reports::notes::excused_exits;
+use crate::reports::untested;
 use engine::__private::{Check, Doubt, Policy};
 use engine::base::terminal::rate;
 use engine::base::text;
@@ -17,6 +18,8 @@ use engine::cases::cause::Cause;
 use engine::cases::violation::Violation;
 use engine::search::explore::Exploration;
 use engine::search::summary::Tally;
+
+pub(super) const NOT_TESTED: &str = "not tested";
 
 /// The verdict on a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -148,6 +151,8 @@ pub(crate) struct ScenarioReport {
     pub check: Check,
     /// Why it is not applicable.
     pub reason: Option<&'static str>,
+    /// Why its green runs have not tested its subject.
+    pub untested: Option<&'static str>,
     pub tally: Tally,
     /// A run that proved nothing, if there were too many.
     pub vacuous_run: Option<VacuousRun>,
@@ -176,6 +181,7 @@ impl Serialize for ScenarioReport {
             "phase": self.phase;
             "verdict": self.verdict;
             "reason": self.reason, if self.reason.is_some();
+            "not_tested": self.untested, if self.untested.is_some();
             "runs": tally.runs;
             "passed": tally.passed;
             "vacuous": tally.vacuous;
@@ -232,6 +238,7 @@ impl ScenarioReport {
             verdict: ScenarioVerdict::of(check, violated),
             check,
             reason: None,
+            untested: untested::why(exploration.system.name, scenario.name, check).filter(|_| scenario.file.is_none()),
             vacuous_run: None,
             marks: shares(&scenario.marks, &tally),
             states: exploration.coverage.then(|| tally.slots.count()),
@@ -242,6 +249,11 @@ impl ScenarioReport {
         }
     }
 
+    /// The verdict in one or two words.
+    pub fn word(&self) -> &'static str {
+        if self.untested.is_some() { NOT_TESTED } else { self.verdict.word() }
+    }
+
     /// A report of a scenario that makes no sense for the system, for this reason.
     pub fn not_applicable(scenario: &scenarios::Scenario, exploration: &Exploration, reason: &'static str) -> Self {
         ScenarioReport {
@@ -250,6 +262,11 @@ impl ScenarioReport {
             ..ScenarioReport::new(scenario, Tally::default(), Duration::ZERO, exploration, Vec::new())
         }
     }
+}
+
+/// Whether scenarios have run, and none has tested its subject.
+pub(crate) fn are_untested(scenarios: &[ScenarioReport]) -> bool {
+    scenarios.iter().any(|it| it.untested.is_some()) && scenarios.iter().all(|it| it.untested.or(it.reason).is_some())
 }
 
 /// The tally of all scenarios together.

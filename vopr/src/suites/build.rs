@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use super::{Suites, is_same_file, share};
+use super::{Suites, is_same_file, kimberlite, share};
 use engine::__private::Suite;
 use engine::base::error::Error;
 use engine::base::{exit, system_file, terminal, text};
@@ -11,6 +11,7 @@ use engine::base::{exit, system_file, terminal, text};
 /// Runs the suite's `build` in the folder of this `vopr.toml`.
 pub(crate) fn run(suite: &Suite, project: &Path) -> Result<(), Error> {
     let Some(build) = &suite.build else { return Ok(()) };
+    kimberlite::lock_server(suite)?;
     let mut shell = Command::new("sh");
     shell.args(["-c", build]).current_dir(project.with_file_name(".")).env_remove(share::VARIABLE);
     let status = shell.stdin(Stdio::null()).stdout(std::io::stderr()).status();

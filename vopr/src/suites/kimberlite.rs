@@ -1,9 +1,11 @@
 //! The suites of Kimberlite where no `vopr.toml` has them.
 
+use std::path::Path;
+
 use engine::__private::{Suite, suites_of};
 use engine::base::error::Error;
 use engine::base::project::Project;
-use engine::base::system_file;
+use engine::base::{files, system_file};
 
 pub(crate) const SYSTEM: &str = "kimberlite";
 /// It runs behind the replica, and so meets the same known causes.
@@ -14,6 +16,20 @@ pub(crate) const TABLES: &str = include_str!("../../templates/kimberlite/suites.
 pub(crate) const WITHOUT_SERVER: &str =
     "run this in the root of a clone of vopr, which builds it, or in a checkout of Kimberlite after `vopr init`";
 
+/// The versions with which the test of the server was tried. Cargo adds the crates of the checkout.
+pub(crate) fn server_lock() -> String {
+    let packages = include_str!("../../templates/kimberlite/server.lock").split_inclusive("\n\n");
+    packages.filter(|package| !package.contains("name = \"kimberlite")).collect()
+}
+
+/// A checkout does not commit that file, so a fresh clone gets it before its first build.
+pub(super) fn lock_server(suite: &Suite) -> Result<(), Error> {
+    let cluster = Path::new(&suite.system).canonicalize().ok().filter(|cluster| cluster.ends_with(CLUSTER));
+    let Some(lock) = cluster.map(|it| it.with_file_name("Cargo.lock")).filter(|it| !it.exists()) else { return Ok(()) };
+    let written = files::write_absent(&lock, server_lock().as_bytes());
+    written.map(drop).map_err(|error| Error::io("write", &lock, &error, "make room for it"))
+}
+
 /// Earlier releases wrote the files of the suites, but no tables.
 pub(super) fn of_earlier_checkout(project: &Project) -> Result<Vec<Suite>, Error> {
     if project.system.as_deref() != Some(SYSTEM) || !project.file.with_file_name(CLUSTER).is_file() {
@@ -22,6 +38,15 @@ pub(super) fn of_earlier_checkout(project: &Project) -> Result<Vec<Suite>, Error
     let mut all = suites_of(&Project::parse(TABLES, &project.file)?);
     for lists in all.iter_mut().filter_map(|suite| suite.known.as_mut()) {
         lists.retain(|file| file.is_file());
+    }
+    // Their test of the server does not forge records.
+    let silent = "corruption_silent_disk_failure";
+    for Suite { name, scenarios, files, .. } in &mut all {
+        files.remove(silent);
+        if let Some(scenarios) = scenarios {
+            scenarios.retain(|it| it != silent);
+            scenarios.extend((name == "modules").then(|| silent.into()));
+        }
     }
     Ok(all)
 }

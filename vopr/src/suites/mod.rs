@@ -2,6 +2,7 @@
 
 pub(crate) mod build;
 pub(crate) mod kimberlite;
+pub(crate) mod rows;
 pub(crate) mod share;
 
 use std::path::{Path, PathBuf};

@@ -33,6 +33,8 @@ pub(crate) struct Share {
     pub iterations: Option<u64>,
     pub runs: Option<u64>,
     pub time: Option<Duration>,
+    /// Where `run` notes which scenarios it has tested.
+    pub rows: Option<PathBuf>,
 }
 
 /// Reads the variable. The workers of a share inherit it, so it counts only for its own command.

@@ -1,38 +1,40 @@
-  # The first job runs the scenarios of all suites, but searches only the replica.
+  # At night, the first job searches only the replica.
   search:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { name: kernel, system: kimberlite+kernel, runs: 1000 }
-          - { name: modules, system: kimberlite+parts, runs: 1000 }
-          - { name: server, system: vopr/server/gate.toml, runs: 300 }
+          - { name: kernel, system: kimberlite+kernel }
+          - { name: modules, system: kimberlite+parts }
+          - { name: server, system: vopr/server/gate.toml }
     env:
       RUSTUP_TOOLCHAIN: stable
       VOPR_SYSTEM: ${{ matrix.system }}
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install stable --profile minimal
-      - uses: Swatinem/rust-cache@v2
+      - run: echo "BUILDS=vopr-$(cat vopr/Cargo.toml <(rustc --version) | sha256sum | cut -c 1-16)" >> "$GITHUB_ENV"
+      - uses: actions/cache/restore@v5
         with:
-          key: ${{ matrix.name }}
-          workspaces: |
-            vopr
-            vopr/server
-          cache-on-failure: true
-      - if: github.event_name != 'schedule'
-        run: cargo run --bin vopr -- fuzz --runs ${{ matrix.runs }} --seed 1
-      - if: github.event_name == 'schedule'
-        run: cargo run --bin vopr -- fuzz --time 30m --jobs 4
+          path: |
+            ~/.cargo/git
+            ~/.cargo/registry
+            vopr/target
+            vopr/server/target
+          key: ${{ env.BUILDS }}-plain-${{ github.sha }}
+          restore-keys: ${{ env.BUILDS }}-plain-
+      - run: vopr/date-sources
+      - run: cargo run --bin vopr -- fuzz --time 30m --jobs 4
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
           name: vopr-failures-${{ matrix.name }}
           path: failures/*.kmb
           if-no-files-found: ignore
-  # A known bug ends most runs early. This job tests the change on top of the corrections, with no list of known causes.
+  # A known bug ends most runs early. This job tests the change on top of the corrections.
   corrected:
     runs-on: ubuntu-latest
     timeout-minutes: 120
@@ -41,12 +43,27 @@
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install stable --profile minimal
+      - run: echo "BUILDS=vopr-$(cat vopr/Cargo.toml <(rustc --version) | sha256sum | cut -c 1-16)" >> "$GITHUB_ENV"
+      - uses: actions/cache/restore@v5
+        with:
+          path: |
+            ~/.cargo/git
+            ~/.cargo/registry
+            vopr/target
+            vopr/server/target
+          key: ${{ env.BUILDS }}-corrected-${{ github.sha }}
+          restore-keys: ${{ env.BUILDS }}-corrected-
       - name: Test on top of the corrections
-        run: |
-          code=0
-          vopr/corrected run --scenario all --iterations 100 --seed 1 --save-failures || code=$?
-          [ $code = 7 ] || exit $code
-          echo "::warning::The corrections conflict with this code, so this job has tested nothing."
+        run: vopr/corrected run --scenario all --iterations 100 --seed 1 --save-failures
+      - if: github.event_name == 'push'
+        uses: actions/cache/save@v5
+        with:
+          path: |
+            ~/.cargo/git
+            ~/.cargo/registry
+            vopr/target
+            vopr/server/target
+          key: ${{ env.BUILDS }}-corrected-${{ github.sha }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

@@ -18,6 +18,11 @@ fn run() -> Result<ExitCode, Box<dyn std::error::Error>> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../vopr");
     let target = env::var_os("CARGO_TARGET_DIR");
     let target = path::absolute(target.map_or(folder.join("target"), PathBuf::from))?;
+    // The fuzz targets get the same versions, without a second lock file in the repository.
+    let lock = folder.join("fuzz/Cargo.lock");
+    if folder.join("fuzz").is_dir() && !lock.exists() {
+        std::fs::copy(folder.join("Cargo.lock"), lock).ok();
+    }
     let mut build = Command::new("cargo");
     build.args(["build", "--release"]);
     // What only a few commands need is built when one of them asks for it.
@@ -36,7 +41,7 @@ fn run() -> Result<ExitCode, Box<dyn std::error::Error>> {
     build.env_remove("RUSTUP_TOOLCHAIN");
     build.arg("--target-dir").arg(&target);
     if !build.current_dir(&folder).status()?.success() {
-        return Err("the program in vopr/ cannot be built".into());
+        return Err("the program in vopr/ cannot be built; if a type changed, mend vopr/adapter".into());
     }
     let mut program = Command::new(target.join("release/vopr-checkout"));
     program.args(arguments);

@@ -27,8 +27,10 @@ const CRATES: [&str; 5] =
 const LAUNCHER: &str = "crates/vopr-launcher";
 
 /// Makes the recipes of their justfile start the launcher. Its other programs, such as `vopr-dpor`, stay in `kimberlite-sim`.
-/// Their `vopr-quick` runs only `baseline`, which would leave out the modules and the server.
-const RECIPES: &str = r"sed -i -E '/^vopr-quick:/{n;s/--scenario baseline/--scenario all/}; s/-p kimberlite-sim( .*--bin vopr( |$))/-p vopr-launcher\1/' justfile";
+/// Their `vopr-quick` runs only `baseline`, and the loop behind `vopr-full` names 27 scenarios.
+const RECIPES: &str = r"sed -i -E -e '/^vopr-quick:/{n;s/--scenario baseline/--scenario all/}' \
+        -e '/^vopr-all-scenarios/,/; do$/{/\\$/d;s/.*; do$/    for scenario in all; do/}' \
+        -e 's/-p kimberlite-sim( .*--bin vopr( |$))/-p vopr-launcher\1/' justfile";
 
 macro_rules! template {
     ($file:literal) => {
@@ -45,6 +47,7 @@ pub(super) fn files(origin: &Origin, root: &Path, fuzz: &'static str) -> Result<
     if let Some(name) = CRATES.iter().find(|name| !root.join("crates").join(name).join("Cargo.toml").is_file()) {
         return Err(Error::usage(format!("this checkout of Kimberlite has no crates/{name}, which the adapter needs")));
     }
+    check_versions(root)?;
     let vopr = origin.dependency(&["kimberlite", "servers"]);
     let manifest = format!(
         r#"# vopr with the crates of this checkout. A workspace of its own, so that its patches reach no other build.
@@ -71,11 +74,16 @@ slow-parts = ["vopr/kimberlite-slow-parts"]
     let main = "//! vopr with the crates of this checkout.\n\nfn main() -> std::process::ExitCode {\n    vopr::main_of_project()\n}\n";
     let toolchain = "# vopr needs a newer Rust than the product may.\n[toolchain]\nchannel = \"stable\"\n";
     let config = "# Whatever the product's configuration says: these make each build slower by minutes.\n\
-                  [profile.release]\nlto = false\ncodegen-units = 16\n";
+                  [profile.release]\nlto = false\ncodegen-units = 16\n\n\
+                  # The part of the adapter that this checkout owns.\n\
+                  [env]\nVOPR_KIMBERLITE_ADAPTER = { value = \"adapter\", relative = true, force = true }\n";
     let mut files = vec![
         ("vopr/Cargo.toml".into(), manifest),
         ("vopr/Cargo.lock".into(), lock_file::of_vopr()),
         ("vopr/src/main.rs".into(), main.into()),
+        ("vopr/adapter/kernel/commands.rs".into(), template!("commands.rs")),
+        ("vopr/adapter/renames.txt".into(), template!("renames.txt")),
+        ("vopr/adapter/shapes.rs".into(), template!("shapes.rs")),
         ("vopr/build.rs".into(), template!("build.rs")),
         ("vopr/known.toml".into(), template!("known.toml")),
         ("vopr/mac/Cargo.toml".into(), template!("mac.toml")),
@@ -111,9 +119,10 @@ slow-parts = ["vopr/kimberlite-slow-parts"]
 pub(super) fn notes(root: &Path) -> Vec<String> {
     let read = |file: &str| fs::read_to_string(root.join(file)).unwrap_or_default();
     let mut notes = Vec::new();
-    if read("justfile").contains("-p kimberlite-sim --bin vopr ") {
+    let justfile = read("justfile");
+    if justfile.contains("-p kimberlite-sim --bin vopr ") || justfile.contains("race-commit-dvc; do") {
         notes.push(format!(
-            "the recipes of the justfile still start the vopr of kimberlite-sim; this changes them:\n    {RECIPES}"
+            "the recipes of the justfile do not run all scenarios with this vopr yet; this changes them:\n    {RECIPES}"
         ));
     }
     if let Some(name) = kimberlite_server::missing(root) {
@@ -125,16 +134,39 @@ pub(super) fn notes(root: &Path) -> Vec<String> {
                 .to_string(),
         );
     }
-    let manifest = read("Cargo.toml").parse::<toml::Table>().unwrap_or_default();
-    let version = manifest.get("workspace").and_then(|workspace| workspace.get("package")?.get("version")?.as_str());
-    let numbers = |version: &str| version.split('.').map(|part| part.parse().unwrap_or(u64::MAX)).collect::<Vec<_>>();
-    if let Some(version) = version.filter(|version| numbers(version) < vec![0, 9, 1]) {
-        let version = text::printable(version);
-        notes.push(format!(
-            "this checkout has version {version}; the program builds only with 0.9.1 or later, so update it"
-        ));
-    }
     notes
+}
+
+/// Refuses a checkout in whose place Cargo would take the published crates.
+fn check_versions(root: &Path) -> Result<(), Error> {
+    let read =
+        |file: &str| fs::read_to_string(root.join(file)).ok()?.parse::<toml::Table>().ok().map(toml::Value::Table);
+    let version = |table: &toml::Value| Some(table.get("package")?.get("version")?.as_str()?.to_string());
+    let shared = read("Cargo.toml").and_then(|manifest| version(manifest.get("workspace")?));
+    for name in CRATES {
+        let own = read(&format!("crates/{name}/Cargo.toml")).as_ref().and_then(version);
+        let Some(version) = own.or_else(|| shared.clone()) else { continue };
+        let numbers = version.split('+').take(1).flat_map(|it| it.split('.')).map(|part| part.parse::<u64>().ok());
+        if numbers.collect::<Option<Vec<_>>>().is_none_or(|numbers| numbers < vec![0, 9, 1]) {
+            return Err(Error::usage(format!(
+                "crates/{name} has version {}, and the adapter needs 0.9.1 or later, without a suffix such as -rc; \
+                 nothing was written",
+                text::printable(&version)
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// Keeps the lock file of the fuzz targets out of the repository. It begins as a copy of the program's.
+pub(super) fn share_lock(files: &mut Files, fuzz: &str) {
+    for (name, text) in files {
+        if *name == format!("{fuzz}/.gitignore") {
+            *text = text.replace("!/Cargo.lock", "/Cargo.lock");
+        } else if name == ".clusterfuzzlite/build.sh" {
+            *text = text.replacen("\ncd ", &format!("\ncp vopr/Cargo.lock {fuzz}\ncd "), 1);
+        }
+    }
 }
 
 fn patches(root: &str) -> String {
@@ -185,17 +217,19 @@ mod tests {
 
     #[test]
     fn the_printed_command_makes_each_recipe_start_the_launcher() {
-        let recipes = |package: &str, quick: &str| {
+        let recipes = |package: &str, quick: &str, full: &str| {
             format!(
                 "vopr-quick:\n    cargo run -p {package} --bin vopr -- --scenario {quick}\n\
                  other:\n    cargo run -p {package} --bin vopr -- --scenario baseline\n    \
-                 cargo run -p kimberlite-sim --bin vopr-dpor\n"
+                 cargo run -p kimberlite-sim --bin vopr-dpor\n\
+                 vopr-all-scenarios n:\n    set -e\n    for scenario in {full}; do\n    done\n\
+                 ci:\n    for scenario in a \\\n        b; do\n    done\n"
             )
         };
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("justfile");
-        fs::write(&file, recipes("kimberlite-sim", "baseline")).unwrap();
+        fs::write(&file, recipes("kimberlite-sim", "baseline", "a \\\n  b \\\n  c")).unwrap();
         std::process::Command::new("sh").args(["-c", RECIPES]).current_dir(&folder).status().unwrap();
-        assert_eq!(fs::read_to_string(file).unwrap(), recipes("vopr-launcher", "all"));
+        assert_eq!(fs::read_to_string(file).unwrap(), recipes("vopr-launcher", "all", "all"));
     }
 }

@@ -3,9 +3,8 @@
 
 use std::path::Path;
 
-use crate::commands::lock_file;
 use crate::commands::scaffold::Files;
-use crate::suites::kimberlite::{CLUSTER, TABLES};
+use crate::suites::kimberlite::{CLUSTER, TABLES, server_lock};
 
 macro_rules! template {
     ($($part:literal),*) => {
@@ -44,15 +43,17 @@ fn manifest() -> String {
 }
 
 pub(super) fn files() -> Files {
-    let (manifest, lock) = (manifest(), lock_file::without_kimberlite(template!("server.lock")));
+    let (manifest, lock) = (manifest(), server_lock());
     let others = [
         ("vopr/corrected", template!("corrected")),
+        ("vopr/date-sources", template!("date-sources")),
         ("vopr/known-parts.toml", template!("known-parts.toml")),
-        ("vopr/server/.gitignore", "/target\n!/Cargo.lock\n"),
+        ("vopr/server/.gitignore", "/target\n/Cargo.lock\n"),
         ("vopr/server/Cargo.lock", &lock),
         ("vopr/server/Cargo.toml", &manifest),
         ("vopr/server/gate.toml", template!("gate.toml")),
         ("vopr/server/known.toml", template!("known-server.toml")),
+        ("vopr/server/silent.toml", template!("silent.toml")),
         ("vopr/server/tenants.toml", template!("tenants.toml")),
     ];
     let sources = sources!(
@@ -69,10 +70,17 @@ pub(super) fn with_jobs(mut files: Files) -> Files {
         project.push_str(TABLES);
     }
     for (_, workflow) in files.iter_mut().filter(|(name, _)| has_server && name.ends_with("workflows/vopr.yml")) {
-        let both = "workspaces: |\n            vopr\n            vopr/server\n";
+        let (start, end) = ("      - uses: Swatinem/rust-cache", "      - name: Check the lock file");
+        if let Some((start, end)) = workflow.find(start).zip(workflow.find(end)) {
+            workflow.replace_range(start..end, template!("restore.yml"));
+        }
+        let (night, build) = ("      - name: Restore the corpus", "          if ! git cat-file");
+        let is_built =
+            r#"          [ ! -x "$RUNNER_TEMP/before" ] || { echo "built=true" >> "$GITHUB_OUTPUT"; exit; }"#;
         // An earlier commit without the server has nothing to compare it with.
         *workflow = workflow
-            .replace("workspaces: vopr\n", both)
+            .replacen(night, &[template!("search.yml"), night].concat(), 1)
+            .replace(build, &format!("{is_built}\n{build}"))
             .replace("--time 1h --jobs 4", "--time 1h --jobs 4 --system kimberlite")
             .replace("$commit:vopr.toml", "$commit:vopr/server/gate.toml")
             .replace("has no vopr.toml", "has no vopr/server/gate.toml")

@@ -1,7 +1,8 @@
-//! `vopr init`: sets vopr up in an existing workspace. It replaces no file, so it can be run again.
+//! `vopr init`: sets vopr up in an existing workspace. Without `--update` it replaces no file, so it can be run again.
 
 mod kimberlite;
 mod kimberlite_server;
+mod update;
 mod without_cargo;
 
 use std::fmt::Write;
@@ -31,8 +32,8 @@ Examples:
   vopr init --kind library       in the workspace of a consensus library: with an example of an adapter in vopr/
   vopr init --kind service       in a project in any language: with a cluster file in vopr/, and a workflow
 
-It adds files and replaces none. Only in a checkout of Kimberlite does it change any: Cargo.toml and Cargo.lock get the member
-crates/vopr-launcher. Your own builds keep their compiler, flags and dependencies.")]
+Without --update, it replaces no file. Only in a checkout of Kimberlite does it change any: Cargo.toml and Cargo.lock
+get the member crates/vopr-launcher. Your own builds keep their compiler, flags and dependencies.")]
 pub(crate) struct Arguments {
     /// The root of the workspace
     #[arg(default_value = ".")]
@@ -40,6 +41,9 @@ pub(crate) struct Arguments {
     /// The kind of example adapter to write, if the workspace has no adapter yet [default: state-machine]
     #[arg(long, value_enum)]
     kind: Option<Kind>,
+    /// In a checkout of Kimberlite: bring the generated files up to date, and keep your edits
+    #[arg(long)]
+    update: bool,
     #[command(flatten)]
     origin: OriginArguments,
 }
@@ -49,6 +53,7 @@ pub(crate) struct Arguments {
 struct Done {
     /// What is tested, in a sentence.
     subject: String,
+    is_update: bool,
     written: Vec<String>,
     kept: Vec<String>,
     /// Files to which lines were added.
@@ -61,6 +66,9 @@ struct Done {
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let root = &text::not_an_option(&arguments.folder);
     let manifest = root.join("Cargo.toml");
+    if arguments.update && (!kimberlite::is_checkout(root) || arguments.kind.is_some()) {
+        return Err(Error::usage("--update is for the root of a checkout of Kimberlite, and takes no --kind"));
+    }
     if root.is_dir() && arguments.kind.map_or(!manifest.is_file(), Kind::is_cluster) {
         return without_cargo::set_up(root, arguments)?.print(common.format).map(|()| exit::CLEAN);
     }
@@ -103,7 +111,17 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         let kind = arguments.kind.unwrap_or(Kind::StateMachine);
         new::example(&origin, FOLDER, &name_of(root), kind, fuzz_folder(root, FOLDER))
     };
-    done.write(root, kimberlite_server::with_jobs(scaffold.files(all)))?;
+    let mut all = kimberlite_server::with_jobs(scaffold.files(all));
+    if kimberlite::is_checkout(root) {
+        kimberlite::share_lock(&mut all, scaffold.fuzz);
+        done.is_update = arguments.update;
+        if arguments.update {
+            done.notes.extend(update::make_room(root, &mut all)?);
+        } else {
+            done.notes.extend(update::keep_earlier(root, &mut all)?);
+        }
+    }
+    done.write(root, all)?;
     for (name, text) in longer.into_iter().filter_map(|(name, text)| Some((name, text?))) {
         let path = root.join(name);
         fs::write(&path, text)
@@ -238,6 +256,7 @@ impl Printed for Done {
             }
         }
         let changed = match self.extended.join(" and ") {
+            _ if self.is_update => "`git diff` shows the update.".to_string(),
             none if none.is_empty() => "None of your files was changed.".to_string(),
             files => format!("Of your files, only {files} changed, by the new member crates/vopr-launcher."),
         };

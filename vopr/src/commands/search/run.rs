@@ -15,7 +15,8 @@ use crate::arguments::{
 use crate::reports::ReportArguments;
 use crate::reports::kimberlite::Keys;
 use crate::reports::results::Results;
-use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun};
+use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun, are_untested};
+use crate::suites::{rows, share};
 use engine::__private::Check;
 use engine::analysis::minimize;
 use engine::base::error::Error;
@@ -185,9 +186,9 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         stop.load(Ordering::Relaxed),
         directory.map(|directory| &*directory.path),
     );
-    if arguments.skip_elsewhere && crate::suites::share::own().is_some_and(|share| share.is_missing) {
-        results.check = Check::Excused;
-    }
+    results.check = of_share(results.check, &scenarios, arguments.skip_elsewhere);
+    let ran = scenarios.iter().filter(|it| it.reason.is_none());
+    failed = failed.or(rows::add(ran.map(|it| (it.name, it.untested.is_none()))).err());
     if common.format == Format::Json {
         results.kimberlite = Keys::of(&exploration, &selection, &scenarios);
     }
@@ -196,6 +197,16 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         tolerance.known.note_misspelling(cause);
     }
     arguments.reports.conclude(common, &results, failed)
+}
+
+/// A command that has tested no subject is not green. If it has several suites, its first process decides that.
+fn of_share(check: Check, scenarios: &[ScenarioReport], skip_elsewhere: bool) -> Check {
+    match share::own() {
+        Some(share) if skip_elsewhere && share.is_missing => Check::Excused,
+        Some(share) if share.is_divided => check,
+        _ if !skip_elsewhere && check.is_green() && are_untested(scenarios) => Check::held(0),
+        _ => check,
+    }
 }
 
 /// The report of a scenario. Its failures are on the disk before they are reported. One that cannot be written is reported

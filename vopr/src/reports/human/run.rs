@@ -9,8 +9,10 @@ use sim::base::time::MILLISECOND;
 use crate::reports::results::{Found, Results};
 use crate::reports::scenario::{self, ScenarioReport, ScenarioVerdict};
 use crate::reports::{known, notes};
+use crate::suites::share;
+use crate::width;
 use engine::base::table::Table;
-use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, shown_rate, styled};
+use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, grouped, shown_rate, styled};
 use engine::cases::cause::Cause;
 use engine::search::summary::Tally;
 use engine::systems::{SystemEntry, Wording, wording};
@@ -28,9 +30,12 @@ pub(super) fn text(
     if !results.bugs.is_empty() {
         let _ = write!(text, ", planted bugs: {}", results.bugs.join(", "));
     }
-    let _ = writeln!(text, "\n{}", table(scenarios, &total, wording(results.system.0)));
+    let table = table(scenarios, &total, wording(results.system.0));
+    let is_suite = share::own().is_some();
+    let _ = if is_suite { writeln!(text, "\n{table:0$}", width::of_table()) } else { writeln!(text, "\n{table}") };
     text.push_str(&known::text(&results.known, wording(results.system.0), verbose));
     text.push_str(&mostly_untested(scenarios));
+    text.push_str(&untested(scenarios));
     found(results, &mut text);
     let mut reasons: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for (part, scenario) in results.parts.iter().zip(scenarios) {
@@ -74,21 +79,37 @@ pub(super) fn text(
         | ScenarioVerdict::Vacuous
         | ScenarioVerdict::CutOff => BAD,
     };
-    let word = styled(style, verdict.word());
+    let word = styled(style, &results.verdict);
     let _ = if results.known.iter().any(|cause| cause.runs > 0) {
         let reached = grouped(total.reached_situation);
         write!(text, "{word}{}, and {reached} reached the situation that their scenario tests", results.known_share())
     } else {
         write!(text, "{word}")
     };
+    let untested = scenarios.iter().filter(|it| it.untested.is_some()).count();
+    if untested > 0 {
+        let _ = write!(text, "; {} not tested", count(untested, "scenario", "scenarios"));
+    }
     let _ = writeln!(text, "{}", results.cut_off_share());
+    // The line of a cause is pasted into lists, so it stays whole.
+    if is_suite && total.violated == 0 { width::wrapped(&text) } else { text }
+}
+
+/// A line for each reason why scenarios have not tested their subject.
+fn untested(scenarios: &[ScenarioReport]) -> String {
+    let mut text = String::new();
+    for reason in scenarios.iter().filter_map(|it| it.untested).collect::<BTreeSet<_>>() {
+        let names: Vec<_> = scenarios.iter().filter(|it| it.untested == Some(reason)).map(|it| it.name).collect();
+        let _ = writeln!(text, "{} {}: {reason}", styled(DOUBTFUL, "not tested:"), names.join(", "));
+    }
     text
 }
 
 /// A line with the scenarios in which known bugs keep most runs from the situation that the scenario tests.
 fn mostly_untested(scenarios: &[ScenarioReport]) -> String {
     let is_hidden = |it: &&ScenarioReport| !it.tally.known.is_empty() && 2 * it.tally.reached_situation < it.tally.runs;
-    let names: Vec<_> = scenarios.iter().filter(is_hidden).map(|scenario| scenario.name).collect();
+    let names: Vec<_> =
+        scenarios.iter().filter(is_hidden).filter(|it| it.untested.is_none()).map(|scenario| scenario.name).collect();
     if names.is_empty() {
         return String::new();
     }
@@ -133,7 +154,7 @@ fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording) -> Table
         row.extend([tally.known.values().sum(), tally.reached_situation].map(grouped).into_iter().filter(|_| known));
         row
     };
-    for ScenarioReport { name, tally, elapsed, states, verdict, .. } in shown() {
+    for report @ ScenarioReport { name, tally, elapsed, states, .. } in shown() {
         let broken = [&tally.violations, &tally.beyond].map(|runs| wording.text(&scenario::counts(runs)));
         let mut row = counts(name.to_string(), tally, broken);
         row.extend([
@@ -144,7 +165,7 @@ fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording) -> Table
             shown_rate(tally.runs, *elapsed),
         ]);
         row.extend(coverage.then(|| grouped(states.unwrap_or(0) as u64)));
-        row.push(verdict.word().to_string());
+        row.push(report.word().to_string());
         table.add_row(row);
     }
     if shown().nth(1).is_some() {

@@ -1,0 +1,131 @@
+//! The gate in a checkout of Kimberlite follows the code: versions, updates, cached builds and corrections.
+
+use std::fs;
+use std::path::Path;
+
+use predicates::prelude::*;
+use predicates::str::contains;
+
+use super::projects::write;
+use crate::repository::tidy::root;
+use crate::support::{command, directory, vopr};
+
+fn checkout(version: &str) -> tempfile::TempDir {
+    let here = directory();
+    write(here.path(), "Cargo.toml", &format!("[workspace]\nmembers = []\npackage.version = '{version}'\n"));
+    let server = read(&root(), "examples/servers/kimberlite/Cargo.lock");
+    for name in server.lines().filter_map(|line| line.strip_prefix("name = \"kimberlite")?.strip_suffix('"')) {
+        write(here.path(), &format!("crates/kimberlite{name}/Cargo.toml"), "package.version.workspace = true");
+    }
+    here
+}
+
+fn read(root: &Path, file: &str) -> String {
+    fs::read_to_string(root.join(file)).expect(file)
+}
+
+fn bash(folder: &Path, script: &str) -> assert_cmd::assert::Assert {
+    command(Path::new("bash"), folder, "-ec").arg(script).env("SOURCE", root()).assert()
+}
+
+#[test]
+fn a_version_that_does_not_fit_is_refused_before_anything_is_written() {
+    for version in ["0.8.0", "0.10.0-rc.1"] {
+        let here = checkout(version);
+        vopr(here.path(), "init").assert().code(2).stderr(contains(format!("has version {version}")));
+        assert_eq!(here.path().read_dir().expect("a folder").count(), 2);
+    }
+}
+
+#[test]
+fn an_update_replaces_what_vopr_wrote_and_loses_no_edit() {
+    let root = checkout("0.10.0");
+    let here = root.path();
+    let init = |options| vopr(here, &format!("init --vopr-git file:///none --vopr-rev {options}")).assert();
+    init("aaaa").code(0);
+    for file in ["vopr/adapter/shapes.rs", "vopr/fuzz/Cargo.toml"] {
+        write(here, file, "ours");
+    }
+    let stale = "cp vopr/build.rs vopr/gone.rs; cp vopr/build.rs theirs.rs
+        sed -i '/vopr.build.rs/{p;s/build/gone/p;s,gone,../theirs,}' vopr/generated.txt";
+    bash(here, stale).code(0);
+    init("bbbb").code(0).stdout(contains("`vopr init --update` brings"));
+    init("bbbb --update").code(0).stdout(contains("merge these into them:\n    vopr/fuzz/Cargo.toml.new\n"));
+    assert!(["vopr/Cargo.toml", "vopr/fuzz/Cargo.toml.new"].iter().all(|file| read(here, file).contains("bbbb")));
+    assert_eq!(["vopr/adapter/shapes.rs", "vopr/fuzz/Cargo.toml"].map(|file| read(here, file)), ["ours"; 2]);
+    assert_eq!(["vopr/gone.rs", "theirs.rs"].map(|file| here.join(file).exists()), [false, true]);
+    init("cccc --update").code(2).stderr(contains("Cargo.toml.new is in the way"));
+
+    // As an earlier release has left it.
+    bash(here, "rm -r vopr/generated.txt vopr/adapter").code(0);
+    init("cccc").code(0);
+    assert!(!here.join("vopr/adapter").exists());
+    init("cccc --update").code(0);
+    assert_eq!(read(here, "vopr/fuzz/Cargo.toml.old"), "ours");
+    assert!(here.join("vopr/adapter/shapes.rs").exists());
+}
+
+/// A script stands in for Cargo. Like Cargo, it builds if the source is newer than the program.
+#[test]
+fn a_pull_request_takes_the_programs_of_its_base_from_the_cache() {
+    let (root, outer) = (checkout("0.9.1"), directory());
+    let here = &outer.path().join("clone");
+    fs::rename(root.path(), here).expect("moved");
+    vopr(here, "init").assert().code(0);
+    let workflow = read(here, ".github/workflows/vopr.yml");
+    assert!(workflow.contains("Search every suite") && !workflow.contains("$code = 7"), "{workflow}");
+    let step = |name: &str| {
+        let step = workflow.split("\n      - ").find(|step| step.contains(name)).expect(name);
+        step.split_once("run: |\n").expect("its script").1
+    };
+    let script = format!(
+        "program=vopr/target/release/vopr-checkout RUNNER_TEMP=.. GITHUB_BASE_REF=main GITHUB_OUTPUT=../output
+        cargo() {{ [ ! source -nt $program ] || {{ echo building; install -pD source $program; }}; }}
+        commit() {{ echo echo $1 > source; git add -A; git -c user.name=a -c user.email=a@example.com commit -qm $1; }}
+        git init -q; commit base; git update-ref refs/remotes/origin/main HEAD; git ls-files '*.lock'
+        vopr/date-sources; cargo
+        commit change; GITHUB_SHA=$(git rev-parse HEAD)
+        ({}\n) | sed /^HEAD/d
+        vopr/date-sources; cargo
+        ({}\n)
+        ../before; $program; cat ../output",
+        step("Keep the programs"),
+        step("Build the earlier commit")
+    );
+    bash(here, &script).code(0).stdout("vopr/Cargo.lock\nbuilding\nbuilding\nbase\nchange\nbuilt=true\n");
+}
+
+#[test]
+fn a_conflict_leaves_out_one_correction_and_those_that_need_it() {
+    let here = directory();
+    // The corrections of the server stand for those that conflict, so its crates need not be downloaded.
+    let prepare = "cp -rL \"$SOURCE/vopr/templates/kimberlite\" tools; mkdir -p vopr/server; cp tools/known*.toml vopr
+        cp tools/replica-corrections/crate tools/server-corrections";
+    bash(here.path(), prepare).code(0);
+    let correct = "python3 tools/correct.py .";
+    bash(here.path(), correct).code(7).stderr(contains("nothing was tested"));
+    let fix = "tools/edit-crate tools/replica-corrections --only 24 --output crates/kimberlite-vsr
+        sed -i '180s|$| // ours|' crates/kimberlite-vsr/src/replica/view_change.rs";
+    bash(here.path(), fix).code(0);
+    let told = contains("conflicts with your src/replica/view_change.rs").and(contains("it needs replica:37"));
+    bash(here.path(), correct).code(0).stderr(told.and(contains("the replica has 36 of 39 corrections")));
+    let known = read(here.path(), "vopr/known.toml");
+    assert!(known.contains("finding 37:") && !known.contains("finding 36:"), "{known}");
+}
+
+#[test]
+fn rows_without_their_subject_are_counted_and_alone_are_not_green() {
+    let here = directory();
+    let suites = "known = 'built-in'\n[[suite]]\nname = 'replica'\nsystem = 'kimberlite'\n[[suite]]\nname = 'modules'
+        system = 'kimberlite+parts'\nknown = 'built-in'\nscenarios = ['clock_drift', 'repair_ewma_selection']";
+    write(here.path(), "vopr.toml", suites);
+    let run = |line| vopr(here.path(), &format!("{line} -n 1 --seed 1")).assert();
+    let fits = || predicate::function(|text: &str| text.lines().all(|line| line.chars().count() <= 120));
+    run("run --scenario clock_drift,repair_ewma_selection,commit_stall_detection")
+        .code(0)
+        .stdout(fits().and(contains("   not tested").count(4)))
+        .stderr(fits().and(predicate::str::ends_with("; 4 of 5 rows not tested, 2 scenarios in no suite\n")));
+    run("run --scenario clock_drift").code(1);
+    // The loops of Kimberlite's justfile go on.
+    run("--scenario clock_drift").code(0);
+}

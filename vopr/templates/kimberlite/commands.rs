@@ -1,0 +1,1 @@
+../../../systems/kimberlite/src/kernel/commands.rs
