@@ -117,14 +117,14 @@ fn a_conflict_leaves_out_one_correction_and_those_that_need_it() {
 fn rows_without_their_subject_are_counted_and_alone_are_not_green() {
     let here = directory();
     let suites = "known = 'built-in'\n[[suite]]\nname = 'replica'\nsystem = 'kimberlite'\n[[suite]]\nname = 'modules'
-        system = 'kimberlite+parts'\nknown = 'built-in'\nscenarios = ['clock_drift', 'repair_ewma_selection']";
+        system = 'kimberlite+parts'\nknown = 'built-in'\nscenarios = ['clock_drift', 'client_session_view_change_lockout']";
     write(here.path(), "vopr.toml", suites);
     let run = |line| vopr(here.path(), &format!("{line} -n 1 --seed 1")).assert();
     let fits = || predicate::function(|text: &str| text.lines().all(|line| line.chars().count() <= 120));
-    run("run --scenario clock_drift,repair_ewma_selection,commit_stall_detection")
+    run("run --scenario clock_drift,client_session_view_change_lockout")
         .code(0)
-        .stdout(fits().and(contains("   not tested").count(4)))
-        .stderr(fits().and(predicate::str::ends_with("; 4 of 5 rows not tested, 2 scenarios in no suite\n")));
+        .stdout(fits().and(contains("   not tested").count(3)))
+        .stderr(fits().and(predicate::str::ends_with("; 3 of 4 rows not tested, 1 scenario in no suite\n")));
     run("run --scenario clock_drift").code(1);
     // The loops of Kimberlite's justfile go on.
     run("--scenario clock_drift").code(0);

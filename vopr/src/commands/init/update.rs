@@ -81,12 +81,13 @@ fn changes(root: &Path, all: &Files) -> Result<Changes, Error> {
     let (mut recorded, mut changes) = (hashes(&earlier), Changes::default());
     for (name, new) in all.iter().filter(|(name, _)| !is_lock(name)) {
         let generated = recorded.remove(name.as_str());
-        let Some(present) = read(root, name)?.map(|text| hash(&text)).filter(|it| *it != hash(new)) else { continue };
+        let Some(present) = read(root, name)?.filter(|it| hash(it) != hash(new)) else { continue };
+        let is_ours = name.contains("vopr") || present.contains("VOPR_FUZZ_TARGETS");
         match generated {
             Some(generated) if generated == hash(new) => {}
-            Some(generated) if generated == present => changes.removed.push(name.clone()),
-            // Earlier releases kept no record. A file in another place may never have been vopr's.
-            None if earlier.is_empty() && name.contains("vopr") => changes.set_aside.push(name.clone()),
+            Some(generated) if generated == hash(&present) => changes.removed.push(name.clone()),
+            // Earlier releases kept no record. Other files may never have been vopr's.
+            None if earlier.is_empty() && is_ours => changes.set_aside.push(name.clone()),
             _ => changes.offered.push((format!("{name}.new"), new.clone())),
         }
     }
