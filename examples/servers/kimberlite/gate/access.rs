@@ -1,39 +1,50 @@
-//! What the server has to refuse: requests without a token, for another tenant, or beyond a role.
+//! Who may send which request. In some steps, an intruder sends each request first, and has to be refused.
 
-use kimberlite_types::{DataClass, Offset, StreamId};
+use kimberlite_wire::RequestPayload;
 
-use crate::session::{Caller, Session};
-use crate::verdict::{Checked, accepted, refused};
+use crate::hazards::Hazards;
+use crate::step::Step;
+use crate::wire;
 
 const TOKENS: &str = "a request needs a token of its tenant";
+const ALL_TOKENS: &str = "a request about subscriptions, the schema or compliance needs a token of its tenant";
 const ROLES: &str = "a role that only reads cannot write";
-const FOREIGN: &str = "a tenant cannot use the stream of another";
+const ADMINS: &str = "only an admin manages tenants and keys";
 
-pub fn check_tokens(session: &mut Session, tenant: u64, stream: StreamId, end: Offset) -> Checked {
-    let mut length = |token| session.read(Caller { token, tenant }, |client| client.stream_length(stream));
-    accepted(TOKENS, "a user of the tenant", length(Some((tenant, "User")))?)?;
-    refused(TOKENS, "a user of another tenant", &length(Some((tenant + 1, "User")))?)?;
-    refused(TOKENS, "no token", &length(None)?)?;
-
-    let reader = Caller { token: Some((tenant, if fastrand::bool() { "Analyst" } else { "Auditor" })), tenant };
-    refused(ROLES, "an append", &session.insist(reader, |client| client.append(stream, vec![vec![0]], end))?.0)?;
-    refused(
-        ROLES,
-        "a new stream",
-        &session.insist(reader, |client| client.create_stream("new", DataClass::Public))?.0,
-    )?;
-    let create = "CREATE TABLE new (id BIGINT NOT NULL, PRIMARY KEY (id))";
-    refused(ROLES, create, &session.insist(reader, |client| client.execute(create, &[]))?.0)
+/// Who asks: the tenant and the role in the token, the tenant that the requests name, and on which of its connections.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Caller {
+    pub token: Option<(u64, &'static str)>,
+    pub tenant: u64,
+    pub connection: usize,
 }
 
-/// The caller names its own tenant, and the id of the owner's stream.
-pub fn check_foreign_stream(session: &mut Session, owner: u64, stream: StreamId, end: Offset) -> Checked {
-    let other = Caller { token: Some((owner + 1, "User")), tenant: owner + 1 };
-    match fastrand::u8(..3) {
-        0 => refused(FOREIGN, "a read", &session.read(other, |client| client.read_events(stream, Offset::ZERO, 1))?),
-        1 => refused(FOREIGN, "its length", &session.read(other, |client| client.stream_length(stream))?),
-        _ => {
-            refused(FOREIGN, "an append", &session.insist(other, |client| client.append(stream, vec![vec![0]], end))?.0)
+impl Caller {
+    pub fn new(tenant: u64, role: &'static str) -> Caller {
+        Caller { token: Some((tenant, role)), tenant, connection: 0 }
+    }
+
+    pub fn actor(self) -> String {
+        format!("actor {}", self.connection)
+    }
+}
+
+pub fn intruder(step: &mut Step, Caller { tenant, .. }: Caller) -> Option<Caller> {
+    let own = |role| Some((tenant, role));
+    let tokens = [None, Some((tenant + 1, "User")), own("Analyst"), own("Auditor"), own("User"), own("Unknown")];
+    Some(Caller { token: *tokens.get(63 - step.below(64))?, tenant, connection: 0 })
+}
+
+/// The rule that forbids this request, if any does.
+pub fn ban(caller: Caller, request: &RequestPayload, is_write: bool, hazards: &mut Hazards) -> Option<&'static str> {
+    let role = caller.token.filter(|(tenant, _)| *tenant == caller.tenant).map(|(_, role)| role);
+    match (&*wire::kind(request), role) {
+        (kind, _) if kind.starts_with("Tenant") || kind.starts_with("ApiKey") => Some(ADMINS),
+        ("CreateStream" | "AppendEvents" | "Query", Some("Analyst" | "Auditor")) if is_write => Some(ROLES),
+        ("GetServerInfo" | "SubscribeCredit" | "Unsubscribe", _) | (_, Some(_)) => None,
+        ("CreateStream" | "AppendEvents" | "Query" | "QueryAt" | "ReadEvents" | "StreamInfo" | "Sync", _) => {
+            Some(TOKENS)
         }
+        _ => hazards.take(ALL_TOKENS).then_some(ALL_TOKENS),
     }
 }

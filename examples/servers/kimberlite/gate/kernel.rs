@@ -6,21 +6,19 @@ use kimberlite_types::{DataClass, Placement, SealReason, StreamName, TenantId};
 
 use crate::node::SideRequest;
 use crate::session::Session;
+use crate::step::{Step, announce};
 use crate::verdict::{Answer, Checked, accepted, refused};
 
 const VALID: &str = "the kernel accepts a valid command";
 const FOREIGN: &str = "the kernel refuses a command on the table of another tenant";
 const SEALED: &str = "the kernel refuses the commands of a sealed tenant";
 
-const TABLE: TableId = TableId(1 << 60);
-
 fn column(name: &str) -> ColumnDefinition {
     ColumnDefinition { name: name.into(), data_type: "BIGINT".into(), nullable: true }
 }
 
 /// Commands that are valid for the table's owner, in this order.
-fn commands(tenant_id: TenantId) -> [Command; 8] {
-    let table_id = TABLE;
+fn commands(tenant_id: TenantId, table_id: TableId) -> [Command; 8] {
     let event = |kind: &str| {
         let key = r#"[{"op":"eq","column":"id","values":[1]}]"#;
         format!(r#"{{"type":"{kind}","data":{{"id":1}},"set":[],"where":{key}}}"#).into()
@@ -38,7 +36,7 @@ fn commands(tenant_id: TenantId) -> [Command; 8] {
         Command::Delete { tenant_id, table_id, row_data: event("delete") },
         Command::CreateIndex {
             tenant_id,
-            index_id: IndexId(1),
+            index_id: IndexId(table_id.0),
             table_id,
             index_name: "i".into(),
             columns: vec!["id".into()],
@@ -49,17 +47,20 @@ fn commands(tenant_id: TenantId) -> [Command; 8] {
     ]
 }
 
-pub fn check_owners_and_seals(session: &mut Session) -> Checked {
+pub fn check_owners_and_seals(session: &mut Session, step: &mut Step) -> Checked {
+    announce("each command of the kernel on a new table, by its owner and by another tenant");
+    session.names += 1;
+    let table_id = TableId((1 << 60) + session.names);
     let (tenant_id, other) = (TenantId::new(8), TenantId::new(9));
     let (columns, primary_key) = (vec![column("id")], vec!["id".into()]);
     valid(
         session,
         &Command::create_stream_with_auto_id(StreamName::new("auto"), DataClass::Public, Placement::Global),
     )?;
-    valid(session, &Command::CreateTable { tenant_id, table_id: TABLE, table_name: "k".into(), columns, primary_key })?;
-    for (own, foreign) in commands(tenant_id).into_iter().zip(commands(other)) {
+    valid(session, &Command::CreateTable { tenant_id, table_id, table_name: "k".into(), columns, primary_key })?;
+    for (own, foreign) in commands(tenant_id, table_id).into_iter().zip(commands(other, table_id)) {
         invalid(session, FOREIGN, &foreign)?;
-        if fastrand::u8(..3) == 0 {
+        if step.one_in(3) {
             let seal = Command::SealTenant { tenant_id, reason: SealReason::ForensicHold, sealed_at_ns: 0 };
             valid(session, &seal)?;
             for command in [&own, &seal, &Command::UnsealTenant { tenant_id: other }] {
@@ -74,13 +75,7 @@ pub fn check_owners_and_seals(session: &mut Session) -> Checked {
 
 /// Also returns whether the command was repeated.
 fn submit(session: &mut Session, command: &Command) -> Checked<(Answer<()>, bool)> {
-    let mut is_repeated = false;
-    loop {
-        match session.write_aside(&SideRequest::Submit(command.clone()))? {
-            Some(answer) => return Ok((answer, is_repeated)),
-            None => is_repeated = true,
-        }
-    }
+    session.repeat(|session| session.write_aside(&SideRequest::Submit(command.clone())))
 }
 
 fn valid(session: &mut Session, command: &Command) -> Checked {

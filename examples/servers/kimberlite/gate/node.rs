@@ -1,23 +1,26 @@
-//! The server, and a side port for what its protocol lacks: the applied position, kernel commands, and a small log.
+//! The server, and a side port for what its protocol lacks: its position and time, its library, and a small log.
 
 use std::error::Error;
 use std::hash::{BuildHasher, RandomState};
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::time::{Duration, Instant, SystemTime};
 use std::{panic, process, thread};
 
 use kimberlite::{Kimberlite, KimberliteConfig};
 use kimberlite_kernel::Command;
-use kimberlite_server::{AuthMode, JwtConfig, ReplicationMode, Server, ServerConfig};
+use kimberlite_server::{ApiKeyConfig, AuthMode, JwtConfig, ReplicationMode, Server, ServerConfig};
+use kimberlite_types::TenantId;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::library::Call;
 use crate::log_host::{LogHost, LogRequest};
 
 pub const PORT: u16 = 5432;
 pub const SIDE_PORT: u16 = 5431;
+pub const SECRET: &str = "the secret of a simulated server, and of no other";
 /// So few that a run evicts pages, and reads them back.
 const CACHED_PAGES: usize = 32;
 
@@ -26,18 +29,30 @@ const CACHED_PAGES: usize = 32;
 pub enum SideRequest {
     /// A number that differs after each restart.
     Incarnation,
-    Position,
+    Now,
+    Sql(Call),
     Submit(Command),
     Log(LogRequest),
 }
 
-/// The tokens outlast every jump of a clock.
-pub fn tokens() -> JwtConfig {
-    JwtConfig::new("the secret of a simulated server, and of no other").with_expiration(Duration::from_secs(1 << 32))
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+pub struct Moment {
+    pub position: u64,
+    /// Nanoseconds since 1970.
+    pub time: u64,
+    /// When the node has started, by its present clock. This moves if the clock jumps.
+    pub start: u64,
+}
+
+/// It outlasts every jump of a clock.
+pub fn token(tenant: u64, role: &str) -> String {
+    let config = JwtConfig::new(SECRET).with_expiration(Duration::from_secs(1 << 32));
+    config.create_token("test", TenantId::new(tenant), vec![role.into()]).expect("any claims can be signed")
 }
 
 struct Side {
     incarnation: u64,
+    start: Instant,
     database: Kimberlite,
     log: Mutex<LogHost>,
 }
@@ -46,7 +61,13 @@ impl Side {
     fn answer(&self, request: SideRequest) -> Result<Value, Box<dyn Error + '_>> {
         Ok(match request {
             SideRequest::Incarnation => json!(self.incarnation),
-            SideRequest::Position => json!(self.database.projection_position()?.as_u64()),
+            SideRequest::Now => {
+                let position = self.database.projection_position()?.as_u64();
+                let time = SystemTime::UNIX_EPOCH.elapsed()?;
+                let start = time.saturating_sub(self.start.elapsed());
+                json!(Moment { position, time: time.as_nanos().try_into()?, start: start.as_nanos().try_into()? })
+            }
+            SideRequest::Sql(call) => json!(call.run(&self.database)?),
             SideRequest::Submit(command) => json!(self.database.submit(command)?),
             SideRequest::Log(request) => self.log.lock()?.answer(request)?,
         })
@@ -69,12 +90,18 @@ pub fn run(host: IpAddr) -> Result<(), Box<dyn Error>> {
         process::exit(101);
     }));
     let database = Kimberlite::open_with_config(KimberliteConfig::new("data").with_cache_capacity(CACHED_PAGES))?;
-    let config = ServerConfig::new(SocketAddr::new(host, PORT), "data")
+    let mut config = ServerConfig::new(SocketAddr::new(host, PORT), "data")
         .with_replication(ReplicationMode::single_node())
-        .with_auth(AuthMode::Jwt(tokens()));
+        .with_auth(AuthMode::Both { jwt: JwtConfig::new(SECRET), api_key: ApiKeyConfig::new() });
+    config.metrics_bind_addr = None;
     let mut server = Server::new(config, database.clone())?;
     let listener = TcpListener::bind((host, SIDE_PORT))?;
-    let side = Arc::new(Side { incarnation: RandomState::new().hash_one(0), database, log: Mutex::default() });
+    let side = Arc::new(Side {
+        incarnation: RandomState::new().hash_one(0),
+        start: Instant::now(),
+        database,
+        log: Mutex::default(),
+    });
     thread::spawn(move || {
         for stream in listener.incoming().flatten() {
             let side = side.clone();

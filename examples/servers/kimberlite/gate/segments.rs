@@ -1,50 +1,47 @@
-//! The workload for the log behind the side port: new segments, checkpoints, compression and reopening.
+//! The steps of the log behind the side port: new segments, checkpoints, compression and reopening.
 
 use kimberlite_types::CompressionKind;
 
 use crate::log_host::LogRequest;
 use crate::node::SideRequest;
-use crate::session::{Session, think};
+use crate::session::Session;
+use crate::step::{Step, announce};
 use crate::streams::{batch, page};
 use crate::verdict::{Checked, accepted, check, equal, equal_lists};
 
-const STEPS: usize = 120;
 const WRITES: &str = "each record of a log gets the next offset";
 const READS: &str = "a log returns its events across segments and checkpoints";
 const BEGINS: &str = "a log returns its events if a checkpoint or a pipelined append begins a segment";
 
 /// The records by offset. A checkpoint has no event.
-type Records = Vec<Option<String>>;
+pub type Records = Vec<Option<String>>;
 
-pub fn run(session: &mut Session) -> Checked {
-    let mut records = Records::new();
-    // Before this step, only a plain append begins a segment, since the published crate gets the others wrong.
-    let late = if fastrand::u8(..4) == 0 { STEPS * 2 / 3 } else { STEPS };
-    for step in 0..STEPS {
-        let is_late = step >= late;
-        think();
-        match fastrand::u8(..20) {
-            0..8 => {
-                let (events, is_pipelined) =
-                    (batch(80), fastrand::u8(..3) == 0 && (is_late || is_segment_begun(session)?));
-                let new = events.iter().cloned().map(Some).collect();
-                write(session, &mut records, LogRequest::Append { events, is_pipelined }, new)?;
-            }
-            8 | 9 if is_late || is_segment_begun(session)? => {
-                write(session, &mut records, LogRequest::Checkpoint, vec![None])?;
-            }
-            10 => {
-                let compressed = [CompressionKind::Lz4, CompressionKind::Zstd].get(fastrand::usize(..8)).copied();
-                write(session, &mut records, LogRequest::Reopen(compressed.unwrap_or(CompressionKind::None)), vec![])?;
-            }
-            _ => {
-                let (from, bytes_max) = (fastrand::u64(..=records.len() as u64), fastrand::u64(1..1500));
-                let expected = page(events(&records).filter(|it| it.0 >= from), bytes_max, |it| it.1.len());
-                read(session, if is_late { BEGINS } else { READS }, LogRequest::Read { from, bytes_max }, &expected)?;
-            }
+pub fn step(session: &mut Session, step: &mut Step, records: &mut Records) -> Checked {
+    for _ in 0..=step.below(5) {
+        let choice = step.below(10);
+        let is_plain = !(5..9).contains(&choice) || !(is_segment_begun(session)? || session.hazards.take(BEGINS));
+        if choice == 9 {
+            let compressed = [CompressionKind::Lz4, CompressionKind::Zstd].get(4 - step.below(5)).copied();
+            write(session, records, LogRequest::Reopen(compressed.unwrap_or(CompressionKind::None)), vec![])?;
+        } else if choice < 7 || is_plain {
+            let padding = step.below(160);
+            let events = batch(step, records.len(), padding);
+            let new = events.iter().cloned().map(Some).collect();
+            write(session, records, LogRequest::Append { events, is_pipelined: !is_plain }, new)?;
+        } else {
+            write(session, records, LogRequest::Checkpoint, vec![None])?;
         }
     }
-    read(session, READS, LogRequest::ReadFromGenesis, &events(&records).collect::<Vec<_>>())
+    for from in [step.place(records.len() + 1), records.len().saturating_sub(1)] {
+        let (from, bytes_max) = (from as u64, 1 + step.below(1500) as u64);
+        let expected = page(events(records).filter(|it| it.0 >= from), bytes_max, |it| it.1.len());
+        read(session, LogRequest::Read { from, bytes_max }, &expected)?;
+    }
+    Ok(())
+}
+
+pub fn check_contents(session: &mut Session, records: &Records) -> Checked {
+    read(session, LogRequest::ReadFromGenesis, &events(records).collect::<Vec<_>>())
 }
 
 fn is_segment_begun(session: &mut Session) -> Checked<bool> {
@@ -57,6 +54,7 @@ fn events(records: &Records) -> impl Iterator<Item = (u64, String)> {
 
 fn write(session: &mut Session, records: &mut Records, request: LogRequest, new: Records) -> Checked {
     let (before, words) = (records.len(), format!("a write of {} records", new.len()));
+    announce(format!("the small log: {request:?}"));
     records.extend(new);
     if let Some(answer) = session.write_aside(&SideRequest::Log(request))? {
         return equal(WRITES, &words, &accepted(WRITES, &words, answer)?, &records.len());
@@ -67,8 +65,8 @@ fn write(session: &mut Session, records: &mut Records, request: LogRequest, new:
     Ok(())
 }
 
-fn read(session: &mut Session, rule: &'static str, request: LogRequest, expected: &[(u64, String)]) -> Checked {
+fn read(session: &mut Session, request: LogRequest, expected: &[(u64, String)]) -> Checked {
     let words = format!("{request:?}");
-    let seen: Vec<_> = accepted(rule, &words, session.read_aside(&SideRequest::Log(request))?)?;
-    equal_lists(rule, &words, &seen, expected)
+    let seen: Vec<_> = accepted(READS, &words, session.read_aside(&SideRequest::Log(request))?)?;
+    equal_lists(READS, &words, &seen, expected)
 }

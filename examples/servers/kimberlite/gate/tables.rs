@@ -1,225 +1,311 @@
-//! The workload for SQL. Tenants have tables of the same names, and `SQLite` gives each the right answers.
+//! The steps of SQL for one tenant. All tenants have tables of the same names.
 
-use kimberlite_client::{Client, QueryParam, QueryResponse, QueryValue};
-use kimberlite_types::Offset;
-use rusqlite::types::Value;
-use rusqlite::{Connection, params_from_iter};
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::catalog::Catalog;
-use crate::grammar::{self, CONTENTS, Form, Statement, generate, pick};
-use crate::kernel;
-use crate::node::SideRequest;
-use crate::session::{Session, admin, think};
-use crate::verdict::{Answer, Checked, accepted, check, equal, equal_lists, refused};
+use kimberlite_wire::{QueryResponse, RequestPayload};
 
-const STEPS: usize = 100;
+use crate::access::Caller;
+use crate::grammar::{Statement, generate};
+use crate::node::Moment;
+use crate::oracle::{self, Oracle, Table, compare};
+use crate::session::Session;
+use crate::step::{Step, noise};
+use crate::verdict::{Answer, Checked, accepted, check, equal, refused_with};
+
+/// Each table with the columns of its key, which come first.
+const KEYS: [(&str, &str); 6] = [("t", "id"), ("u", "k, j"), ("y", "id"), ("z", "name"), ("people", "id"), ("w", "id")];
+/// So many versions of each of its rows always fit into a page.
+const VERSIONS_MAX: usize = 14;
+
 const WRITES: &str = "a write agrees with SQLite";
+const CONTENTS: &str = "a table has the rows that its tenant wrote";
+const TOGETHER: &str = "queries in flight together agree with SQLite";
 const PAST: &str = "a query as of a position returns what was visible then";
 const FUTURE: &str = "a query as of a future position is refused";
 const POSITION: &str = "the applied position grows with each change, and never falls";
+const NEW_INDEX: &str = "a new index does not change the past";
+const HOT_ROW: &str = "a refused update leaves its row as it was";
+const ATOMIC: &str = "a refused INSERT adds no row";
+const NEW_COLUMN: &str = "a new column is empty, also if one of its name was dropped";
 
-type Rows = Vec<Vec<Option<String>>>;
-
-struct Tenant {
-    id: u64,
-    sqlite: Connection,
-    catalog: Catalog,
-    position: u64,
-    /// Queries with their answers at earlier positions.
-    past: Vec<(u64, Statement, Rows)>,
+/// A query with its answer at an earlier moment.
+struct Memory {
+    moment: Moment,
+    query: Statement,
+    expected: Answer<Table>,
+    precedes_index: bool,
 }
 
-pub fn run(session: &mut Session) -> Checked {
-    let mut tenants: Vec<_> = (1..=fastrand::u64(2..=3)).map(Tenant::new).collect();
-    for tenant in &mut tenants {
-        tenant.perform(session, WRITES, grammar::SCHEMA)?;
-        if tenant.id == 1 {
-            tenant.sync(session, "a sync succeeds")?;
-        }
-        // A node has eight keys, so the tree of the first tenant gets up to three levels.
-        for _ in 0..if tenant.id == 1 { fastrand::u8(2..14) } else { 1 } {
-            tenant.perform(session, WRITES, grammar::FILL)?;
-        }
-    }
-    for _ in 0..STEPS {
-        think();
-        let place = if fastrand::bool() { 0 } else { fastrand::usize(..tenants.len()) };
-        tenants[place].step(session)?;
-    }
-    kernel::check_owners_and_seals(session)?;
-    for tenant in &mut tenants {
-        CONTENTS.1.iter().try_for_each(|query| tenant.perform(session, CONTENTS.0, query))?;
-    }
-    if fastrand::bool() { tenants[0].last_step(session) } else { Ok(()) }
+#[derive(Default)]
+pub struct Tables {
+    pub oracle: Oracle,
+    created: BTreeSet<&'static str>,
+    /// How often each row was written, by its table and its key.
+    versions: BTreeMap<(&'static str, Vec<Option<String>>), usize>,
+    dropped_columns: BTreeSet<String>,
+    past: Vec<Memory>,
 }
 
-fn parameters(statement: &Statement) -> Vec<QueryParam> {
-    statement.parameters.iter().copied().map(QueryParam::BigInt).collect()
+fn tables_of(statement: &Statement) -> impl Iterator<Item = (&'static str, &'static str)> {
+    statement.words().filter_map(|word| KEYS.into_iter().find(|(table, _)| *table == word))
 }
 
-/// The protocol sends real numbers as text, so all cells are compared as text.
-fn compare(rule: &'static str, query: &Statement, answer: Answer<QueryResponse>, mut expected: Rows) -> Checked {
-    let cell = |value| match value {
-        QueryValue::Null => None,
-        QueryValue::BigInt(number) | QueryValue::Timestamp(number) => Some(number.to_string()),
-        QueryValue::Boolean(truth) => Some(u8::from(truth).to_string()),
-        QueryValue::Text(text) => Some(text),
-    };
-    let words = format!("{} {:?}", query.sql, query.parameters);
-    let rows = accepted(rule, &words, answer)?.rows;
-    let mut seen: Rows = rows.into_iter().map(|row| row.into_iter().map(cell).collect()).collect();
-    if !query.is_ordered() {
-        seen.sort();
-        expected.sort();
-    }
-    equal_lists(rule, &words, &seen, &expected)
-}
-
-impl Tenant {
-    fn new(id: u64) -> Tenant {
-        let sqlite = Connection::open_in_memory().expect("SQLite starts");
-        sqlite.execute_batch("PRAGMA case_sensitive_like = ON; PRAGMA temp_store = MEMORY").expect("SQLite has these");
-        Tenant { id, sqlite, catalog: Catalog::default(), position: 0, past: Vec::new() }
-    }
-
-    fn step(&mut self, session: &mut Session) -> Checked {
-        match fastrand::u8(..50) {
-            0..14 => self.change(session),
-            14..31 => self.try_form(session, pick(grammar::QUERIES)),
-            31..35 => self.try_form(session, pick(grammar::NESTED)),
-            35 => self.try_form(session, grammar::SCHEMA_CHANGES),
-            36..41 => self.catalog.step(session, self.id),
-            41..49 if !self.past.is_empty() => self.ask_about_the_past(session),
-            _ => {
-                let next = Offset::new(position(session)? + 1);
-                let answer = session.read(admin(self.id), |client| client.query_at("SELECT k FROM u", &[], next))?;
-                refused(FUTURE, "the next position", &answer)
-            }
+impl Tables {
+    /// A table of few rows also gets all indexes.
+    pub fn set_up(&mut self, session: &mut Session, rows: usize) -> Checked {
+        KEYS.iter().try_for_each(|(table, _)| self.need(session, table))?;
+        for index in (0..5).filter(|_| rows < 32) {
+            self.perform(session, &mut Step::new(&[index]), "index", WRITES)?;
         }
+        (0..rows / 4)
+            .try_for_each(|seed| self.perform(session, &mut Step::new(&noise(seed as u64, 64)), "fill", WRITES))
     }
 
-    /// One of the things that the published server gets wrong.
-    fn last_step(&mut self, session: &mut Session) -> Checked {
-        match fastrand::usize(..grammar::LAST.len() + 3).checked_sub(3) {
-            Some(place) => (0..4).try_for_each(|_| self.try_form(session, grammar::LAST[place])),
-            None => pick(&[Tenant::update_one_row, Tenant::ask_through_a_new_index, Tenant::sync_late])(self, session),
+    pub fn need(&mut self, session: &mut Session, table: &'static str) -> Checked {
+        if table == "w" || !self.created.insert(table) {
+            return Ok(());
         }
+        self.perform(session, &mut Step::new(&[]), table, WRITES)
     }
 
-    fn try_form(&mut self, session: &mut Session, (rule, templates): Form) -> Checked {
-        self.perform(session, rule, pick(templates))
+    /// Generates statements, and creates the tables that they name.
+    pub fn prepare(&mut self, session: &mut Session, step: &mut Step, symbol: &'static str) -> Checked<Vec<Statement>> {
+        let statements = generate(session, step, symbol);
+        statements.iter().flat_map(tables_of).try_for_each(|(table, _)| self.need(session, table))?;
+        Ok(statements)
     }
 
-    fn perform(&mut self, session: &mut Session, rule: &'static str, template: &str) -> Checked {
-        generate(template).iter().try_for_each(|statement| {
+    pub fn fill(&mut self, session: &mut Session, step: &mut Step) -> Checked {
+        (0..=step.below(4)).try_for_each(|_| self.perform(session, &mut Step::new(&step.stretch(64)), "fill", WRITES))
+    }
+
+    pub fn perform(
+        &mut self,
+        session: &mut Session,
+        step: &mut Step,
+        symbol: &'static str,
+        rule: &'static str,
+    ) -> Checked {
+        for statement in self.prepare(session, step, symbol)? {
             if statement.is_query() {
-                self.query(session, rule, statement)
+                self.query(session, step, rule, &statement)?;
             } else {
-                self.write(session, rule, statement)
+                self.write(session, rule, &statement)?;
             }
-        })
-    }
-
-    fn expected(&self, query: &Statement) -> rusqlite::Result<Rows> {
-        let cell = |value| match value {
-            Value::Null | Value::Blob(_) => None,
-            Value::Integer(number) => Some(number.to_string()),
-            Value::Real(number) => Some(number.to_string()),
-            Value::Text(text) => Some(text),
-        };
-        let mut prepared = self.sqlite.prepare(&query.sql)?;
-        let columns = prepared.column_count();
-        let cells = |row: &rusqlite::Row| (0..columns).map(|column| row.get(column).map(cell)).collect();
-        prepared.query_map(params_from_iter(&query.parameters), cells)?.collect()
-    }
-
-    fn query(&self, session: &mut Session, rule: &'static str, query: &Statement) -> Checked {
-        let answer = session.read(admin(self.id), |client| client.query(&query.sql, &parameters(query)))?;
-        match self.expected(query) {
-            Ok(expected) => compare(rule, query, answer, expected),
-            Err(error) => refused(rule, &format!("{} ({error})", query.sql), &answer),
-        }
-    }
-
-    fn write(&self, session: &mut Session, rule: &'static str, write: &Statement) -> Checked {
-        let sql = write.sql.trim();
-        println!("tenant {}: {sql} {:?}", self.id, write.parameters);
-        let (answer, is_repeated) = session.insist(admin(self.id), |client| client.execute(sql, &parameters(write)))?;
-        let (execute, before) =
-            (|| self.sqlite.execute(sql, params_from_iter(&write.parameters)), self.sqlite.total_changes());
-        match execute() {
-            Err(error) => refused(rule, &format!("{sql} ({error})"), &answer),
-            // The first attempt may have done the work. Later queries show whether it has.
-            Ok(_) if is_repeated && (answer.is_ok() || execute().is_err()) => Ok(()),
-            Ok(_) => equal(rule, sql, &accepted(rule, sql, answer)?.0, &(self.sqlite.total_changes() - before)),
-        }
-    }
-
-    /// Writes, and notes what some queries have to return as of the new position.
-    fn change(&mut self, session: &mut Session) -> Checked {
-        let (changes, before) = (self.sqlite.total_changes(), self.position);
-        let write = pick(grammar::WRITES);
-        self.perform(session, WRITES, write)?;
-        if write.starts_with("CREATE INDEX") {
-            // What a new index does to these has a rule of its own.
-            self.past.retain(|(_, query, _)| !query.sql.contains("WHERE"));
-        }
-        self.position = position(session)?;
-        let least = before + u64::from(self.sqlite.total_changes() > changes);
-        check(POSITION, self.position >= least, || format!("it was {before}, and is {}", self.position))?;
-        for query in [CONTENTS.1[0], pick(pick(grammar::QUERIES).1)].into_iter().flat_map(generate) {
-            let rows = self.expected(&query).expect("the query is valid");
-            self.past.push((self.position, query, rows));
         }
         Ok(())
     }
 
-    fn ask_about_the_past(&self, session: &mut Session) -> Checked {
-        let (position, query, expected) = &self.past[fastrand::usize(..self.past.len())];
-        let (parameters, is_in_sql) = (parameters(query), fastrand::bool());
-        let answer = session.read(admin(self.id), |client| {
-            if is_in_sql {
-                client.query(&format!("{} AT OFFSET {position}", query.sql), &parameters)
-            } else {
-                client.query_at(&query.sql, &parameters, Offset::new(*position))
-            }
-        })?;
-        compare(PAST, query, answer, expected.clone())
+    /// Asks in one of several equivalent forms.
+    fn query(&self, session: &mut Session, step: &mut Step, rule: &'static str, query: &Statement) -> Checked {
+        let form = match step.below(16) {
+            _ if query.is_for_library => query.clone(),
+            12 => query.between(" \n", ";"),
+            13 => query.between("-- a comment\n", ""),
+            14 => query.between("/* a */ /* comment */", " -- and another"),
+            15 => Statement { sql: query.sql.replace("SELECT ", "select\t"), ..query.clone() },
+            _ => query.clone(),
+        };
+        session.announce(&form);
+        let seen = if query.is_for_library {
+            session.read_aside(&form.call(session.caller.tenant, None))?
+        } else if step.one_in(16) {
+            oracle::result(session.read_as(Caller::new(session.caller.tenant, "Analyst"), &form.request())?)
+        } else {
+            oracle::result(session.read(&form.request())?)
+        };
+        compare(rule, &form, seen, self.oracle.run(&query.sqlite))
     }
 
-    fn sync(&self, session: &mut Session, rule: &'static str) -> Checked {
-        accepted(rule, "a sync", session.insist(admin(self.id), Client::sync)?.0)
-            .and_then(|()| check(rule, true, String::new))
+    pub fn check_query(&self, session: &mut Session, rule: &'static str, sql: &str) -> Checked {
+        let query = Statement::new(sql);
+        compare(rule, &query, oracle::result(session.read(&query.request())?), self.oracle.run(&query.sqlite))
     }
 
-    fn sync_late(&mut self, session: &mut Session) -> Checked {
-        self.sync(session, "a sync succeeds after the cache has evicted pages")
+    pub fn check_contents(&self, session: &mut Session) -> Checked {
+        let mut tables = KEYS.iter().filter(|(table, _)| *table != "people");
+        tables.try_for_each(|(table, _)| self.check_query(session, CONTENTS, &format!("SELECT * FROM {table}")))
     }
 
-    fn ask_through_a_new_index(&mut self, session: &mut Session) -> Checked {
-        const RULE: &str = "a new index does not change the past";
-        let (query, then) = (&generate("SELECT id FROM t WHERE b >= {v}")[0], Offset::new(position(session)?));
-        self.perform(session, RULE, "CREATE INDEX by_b ON t (b)")?;
-        let answer = session.read(admin(self.id), |client| client.query_at(&query.sql, &[], then))?;
-        compare(RULE, query, answer, self.expected(query).expect("the query is valid"))
-    }
-
-    /// The versions of a row have to fit into a page, so the server may refuse an update.
-    fn update_one_row(&mut self, session: &mut Session) -> Checked {
-        const RULE: &str = "a refused update leaves its row as it was";
-        self.perform(session, RULE, "{w}")?;
-        for value in 0..100 {
-            let sql = format!("UPDATE w SET x = {value} WHERE id = 1");
-            match session.insist(admin(self.id), |client| client.execute(&sql, &[]))? {
-                (Ok(_), _) => self.sqlite.execute(&sql, []).expect("the update is valid"),
-                (Err(_), false) => break,
-                (Err(_), true) => return Ok(()),
-            };
+    /// `SQLite` goes first, which shows the hazards of the write, and commits if the server has carried it out.
+    fn write(&mut self, session: &mut Session, rule: &'static str, write: &Statement) -> Checked {
+        let (table, key) = tables_of(write).next().unwrap_or(KEYS[0]);
+        let is_of_rows = ["INSERT", "UPDATE", "DELETE"].iter().any(|word| write.sql.starts_with(word));
+        let (plain, returned) = write.sqlite.split_once(" RETURNING ").unwrap_or((&write.sqlite, key));
+        self.oracle.cells("BEGIN");
+        let expected =
+            self.oracle.run(&if is_of_rows { format!("{plain} RETURNING {returned}") } else { plain.into() });
+        let keys = expected.as_ref().map_or(Vec::new(), |table| keys(table, key));
+        let hazard = self.hazard(write, table, &keys, expected.is_ok());
+        let is_tried = hazard.is_none_or(|hazard| session.hazards.take(hazard));
+        let before = session.moment.position;
+        let write = &Statement { may_be_refused: write.may_be_refused || hazard == Some(HOT_ROW), ..write.clone() };
+        let is_done = is_tried && send(session, rule, write, key, expected)?;
+        self.oracle.cells(if is_done { "COMMIT" } else { "ROLLBACK" });
+        if is_done {
+            self.note(write, table, &keys);
         }
-        self.perform(session, RULE, "SELECT * FROM w")
+        if session.hazards.taken.is_some() && table != "people" {
+            self.check_query(session, rule, &format!("SELECT * FROM {table}"))?;
+        }
+        if let (true, "t", Some([Some(id)])) = (is_done, table, keys.last().map(Vec::as_slice)) {
+            let (lookup, moment) = (format!("SELECT * FROM t WHERE id = {id}"), session.now()?);
+            let has_grown = moment.position > before || session.troubles.restart;
+            check(POSITION, has_grown, || format!("it was {before}, and is {}", moment.position))?;
+            self.check_query(session, rule, &lookup)?;
+            self.remember(moment, Statement::new(&lookup));
+        }
+        Ok(())
+    }
+
+    /// The hazards that depend on the contents of a table.
+    fn hazard(
+        &self,
+        write: &Statement,
+        table: &'static str,
+        keys: &oracle::Rows,
+        is_valid: bool,
+    ) -> Option<&'static str> {
+        match write.words().collect::<Vec<_>>()[..] {
+            ["ALTER", .., "ADD", "COLUMN", column, _] if self.dropped_columns.contains(column) => Some(NEW_COLUMN),
+            ["INSERT", ..] if !is_valid && write.sql.contains("), (") => Some(ATOMIC),
+            _ => keys
+                .iter()
+                .any(|key| self.versions.get(&(table, key.clone())) >= Some(&VERSIONS_MAX))
+                .then_some(HOT_ROW),
+        }
+    }
+
+    fn note(&mut self, write: &Statement, table: &'static str, keys: &oracle::Rows) {
+        for key in keys {
+            *self.versions.entry((table, key.clone())).or_default() += 1;
+        }
+        match write.words().collect::<Vec<_>>()[..] {
+            ["ALTER", .., "DROP", "COLUMN", column] => drop(self.dropped_columns.insert(column.into())),
+            ["DROP", "TABLE", ..] => self.dropped_columns.clear(),
+            ["CREATE", "INDEX", ..] => self.past.iter_mut().for_each(|memory| memory.precedes_index = true),
+            _ => {}
+        }
+    }
+
+    fn remember(&mut self, moment: Moment, query: Statement) {
+        self.past.push(Memory { moment, expected: self.oracle.run(&query.sqlite), query, precedes_index: false });
+    }
+
+    /// Notes the answer to a query, writes, and then asks for that answer and for some earlier ones.
+    pub fn ask_about_the_past(&mut self, session: &mut Session, step: &mut Step) -> Checked {
+        let choices = [0, step.below(4), step.below(32)].map(|age| (age, step.below(4)));
+        let query = self.prepare(session, step, "query")?.remove(0);
+        let first = self.past.len();
+        self.remember(session.now()?, query);
+        self.perform(session, step, "change of t", WRITES)?;
+        self.recall(session, &self.past[first], choices[0].1)?;
+        for (age, form) in choices {
+            self.past.iter().rev().nth(age).map_or(Ok(()), |memory| self.recall(session, memory, form))?;
+        }
+        let future = Statement::new("SELECT id FROM t").request_at(session.now()?.position + 1);
+        refused_with(FUTURE, "the next position", &session.read(&future)?, "PositionAhead")
+    }
+
+    fn recall(&self, session: &mut Session, memory: &Memory, form: usize) -> Checked {
+        let Memory { moment, query, expected, precedes_index } = memory;
+        if *precedes_index && query.sql.contains("WHERE") && !session.hazards.take(NEW_INDEX) {
+            return Ok(());
+        }
+        let seen = oracle::result(session.read(&self.as_of(session, query, *moment, form))?);
+        // The times of commits are only in memory, and so are the positions that subqueries have used up.
+        if form > 1 || session.names > 0 {
+            session.needs_memory()?;
+        }
+        compare(PAST, query, seen, expected.clone())
+    }
+
+    /// One of the four ways to ask about the past.
+    pub fn as_of(&self, session: &Session, query: &Statement, moment: Moment, form: usize) -> RequestPayload {
+        let (seconds, nanoseconds) = (moment.time / 1_000_000_000, moment.time % 1_000_000_000);
+        let clause = if form < 2 || session.has_clock_jumped {
+            format!(" AT OFFSET {}", moment.position)
+        } else {
+            let time = &self.oracle.cells(&format!("SELECT strftime('%FT%T', {seconds}, 'unixepoch')"))[0];
+            format!("{} AS OF '{time}.{nanoseconds:09}Z'", ["", " FOR SYSTEM_TIME"][form - 2])
+        };
+        session.announce(query.between(if form == 1 { "QueryAt " } else { "" }, &clause));
+        if form == 1 { query.request_at(moment.position) } else { query.between("", &clause).request() }
+    }
+
+    pub fn ask_together(&mut self, session: &mut Session, step: &mut Step) -> Checked {
+        let (count, connections, cut) = (step.pick(&[2, 3, 5, 10]), 1 + step.below(3), step.below(256));
+        let mut queries = Vec::new();
+        for _ in 0..count {
+            queries.extend(self.prepare(session, &mut Step::new(&step.stretch(64)), "selection")?);
+        }
+        // More requests than one turn of the server may take, or a response that exceeds the buffers of a socket.
+        let (more, sql) = match step.below(8) {
+            6 => (70, "SELECT a FROM t WHERE id = 0".into()),
+            7 => (2, format!("SELECT s || `'{}'` AS x FROM t ORDER BY id LIMIT 3", "a".repeat(70_000))),
+            _ => (0, String::new()),
+        };
+        queries.extend(vec![Statement::new(&sql); more]);
+        session.announce(format!("{} queries at once on {connections} connections, cut at byte {cut}", queries.len()));
+        let callers = (0..connections).cycle().map(|connection| Caller { connection, ..session.caller });
+        let requests: Vec<_> = callers.zip(queries.iter().map(Statement::request)).collect();
+        let (replies, _) = session.repeat(|session| session.exchange(&requests, false, cut))?;
+        let mut pairs = queries.iter().zip(replies);
+        pairs.try_for_each(|(query, reply)| {
+            compare(TOGETHER, query, oracle::result(reply), self.oracle.run(&query.sqlite))
+        })
+    }
+
+    /// Sends a query with a gap in it. Any answer will do.
+    pub fn garble(&mut self, session: &mut Session, step: &mut Step) -> Checked {
+        let (start, length) = (7 + step.below(80), step.pick(&[1, 2, 5, 1000]));
+        let mut query = self.prepare(session, step, "query")?.remove(0);
+        query.sql = query.sql.chars().take(start).chain(query.sql.chars().skip(start + length)).collect();
+        session.announce(&query);
+        session.read(&query.request()).map(drop)
     }
 }
 
-fn position(session: &mut Session) -> Checked<u64> {
-    accepted(POSITION, "the position", session.read_aside(&SideRequest::Position)?)
+fn keys(table: &Table, key: &str) -> oracle::Rows {
+    let places = key.split(", ").filter_map(|name| table.columns.iter().position(|column| column == name));
+    table.rows.iter().map(|row| places.clone().map(|place| row[place].clone()).collect()).collect()
+}
+
+/// Returns whether the server has carried out the write.
+fn send(
+    session: &mut Session,
+    rule: &'static str,
+    write: &Statement,
+    key: &str,
+    expected: Answer<Table>,
+) -> Checked<bool> {
+    let words = write.to_string();
+    session.announce(&words);
+    let (seen, is_repeated): (Answer<QueryResponse>, _) = if write.is_for_library {
+        session.repeat(|session| session.write_aside(&write.call(session.caller.tenant, None)))?
+    } else {
+        session.insist(&write.request()).map(|(reply, is_repeated)| (oracle::result(reply), is_repeated))?
+    };
+    match expected {
+        _ if write.may_be_refused && seen.is_err() => return Ok(false),
+        Err(error) => {
+            let has_code = error.starts_with("UNIQUE") && !write.is_for_library;
+            let code = if has_code { "UniqueConstraintViolation" } else { "" };
+            return refused_with(rule, &format!("{words} ({error})"), &seen, code).map(|()| false);
+        }
+        // The first attempt may have done some or all of the work. Later queries show whether it has.
+        Ok(_) if is_repeated => {
+            if seen.is_err() && write.sql.starts_with("INSERT") {
+                let rows = write.sql.split(" RETURNING").next().unwrap_or_default();
+                let rest = Statement { sql: format!("{rows} ON CONFLICT ({key}) DO NOTHING"), ..write.clone() };
+                accepted(rule, &words, session.insist(&rest.request())?.0)?;
+            }
+        }
+        Ok(_) if write.sql.contains("RETURNING") => compare(rule, write, seen, expected)?,
+        Ok(table) => {
+            let count = oracle::rows(accepted(rule, &words, seen)?).concat().into_iter().next().flatten();
+            equal(rule, &words, &count, &Some(table.rows.len().to_string()))?;
+        }
+    }
+    Ok(true)
 }

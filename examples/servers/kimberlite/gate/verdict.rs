@@ -3,15 +3,20 @@
 //! A restart or a failed write can break any later check. So such a failure is named after that trouble, and a list of
 //! known bugs that excuses it still excuses nothing in a run without the trouble.
 
+use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::fmt::Debug;
 use std::{fs, process};
 
+use serde_json::Value;
+
 /// Holds a refusal for the command `final`, whose failure vopr excuses if it has damaged the node's files.
 const REFUSAL: &str = "refusal";
-const DETAILS_MAX: usize = 700;
+const LINE_MAX: usize = 900;
 
 /// These keep their names after a restart, since they are about one.
 pub const DURABLE: &str = "a stream returns its acknowledged events, unchanged";
+pub const TORN: &str = "a stream can be read after a crash during an append to it";
 pub const ANSWERS: &str = "the server answers";
 
 /// What the test has noticed of the faults.
@@ -29,18 +34,48 @@ pub struct Failure {
     is_refusal: bool,
 }
 
-pub type Checked<T = ()> = Result<T, Failure>;
+pub enum Stop {
+    Failed(Failure),
+    /// After a fault, the step cannot know the right answer. The run goes on.
+    Interrupted,
+}
+
+pub type Checked<T = ()> = Result<T, Stop>;
 /// A result, or the error with which the server refused the request.
 pub type Answer<T> = Result<T, String>;
 
+thread_local! {
+    /// The lines that a run prints only once, and whether the set-up is over, before which nothing is printed.
+    static TOLD: RefCell<(BTreeSet<String>, bool)> = RefCell::default();
+}
+
+pub fn complete_set_up() {
+    TOLD.with_borrow_mut(|told| told.1 = true);
+    tell("setup_complete");
+    TOLD.with_borrow(|told| told.0.iter().for_each(|line| tell(line)));
+}
+
+/// Prints a line for vopr, with one write.
+pub fn tell(words: &str) {
+    if TOLD.with_borrow(|told| told.1) {
+        let line = format!("vopr {words:.LINE_MAX$}").replace('\n', "\\n") + "\n";
+        eprint!("{line}");
+    }
+}
+
+pub fn tell_once(words: &str) {
+    if TOLD.with_borrow_mut(|told| told.0.insert(words.into())) {
+        tell(words);
+    }
+}
+
 fn state(holds: bool, rule: &str, details: &str) {
-    let line = format!("vopr always_or_unreachable {} {rule}\t{details:.DETAILS_MAX$}", u8::from(holds));
-    println!("{}", line.replace('\n', " "));
+    tell_once(&format!("always_or_unreachable {} {rule}\t{details}", u8::from(holds)));
 }
 
 pub fn check(rule: &'static str, holds: bool, details: impl FnOnce() -> String) -> Checked {
     if !holds {
-        return Err(Failure { rule, details: details(), is_refusal: false });
+        return Err(Stop::Failed(Failure { rule, details: details(), is_refusal: false }));
     }
     state(true, rule, "");
     Ok(())
@@ -60,24 +95,49 @@ pub fn equal_lists<T: PartialEq + Debug>(rule: &'static str, request: &str, seen
 }
 
 pub fn accepted<T>(rule: &'static str, request: &str, answer: Answer<T>) -> Checked<T> {
-    answer.map_err(|error| Failure { rule, details: format!("{request}: {error}"), is_refusal: true })
+    answer.map_err(|error| Stop::Failed(Failure { rule, details: format!("{request}: {error}"), is_refusal: true }))
 }
 
 pub fn refused<T: Debug>(rule: &'static str, request: &str, answer: &Answer<T>) -> Checked {
     check(rule, answer.is_err(), || format!("{request}: expected an error, got {answer:?}"))
 }
 
-pub fn conclude(subject: &str, troubles: Troubles, result: Checked) {
+pub fn refused_with<T: Debug>(rule: &'static str, request: &str, answer: &Answer<T>, code: &str) -> Checked {
+    match answer {
+        Err(error) if !error.starts_with(code) => accepted(rule, &format!("{request}: not {code}"), Err(error.clone())),
+        _ => refused(rule, request, answer),
+    }
+}
+
+/// As [`equal`], but an object may have more fields than its pattern.
+pub fn fits(rule: &'static str, request: &str, seen: &Value, pattern: &Value) -> Checked {
+    fn is_like(seen: &Value, pattern: &Value) -> bool {
+        match (seen, pattern) {
+            (Value::Object(_), Value::Object(fields)) => fields.iter().all(|(name, field)| is_like(&seen[name], field)),
+            (Value::Array(seen), Value::Array(all)) => {
+                seen.len() == all.len() && seen.iter().zip(all).all(|(seen, item)| is_like(seen, item))
+            }
+            _ => seen == pattern,
+        }
+    }
+    check(rule, is_like(seen, pattern), || format!("{request}: expected {pattern}, got {seen}"))
+}
+
+pub fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+pub fn conclude(subject: &str, troubles: Troubles, hazard: Option<&str>, result: Checked) {
     let survival = match troubles {
         Troubles { failed_write: true, .. } => Some(format!("{subject} survive a failed write")),
         Troubles { restart: true, .. } => Some(format!("{subject} survive a restart")),
         Troubles { .. } => None,
     };
-    let Err(Failure { rule, details, is_refusal }) = result else {
+    let Err(Stop::Failed(Failure { rule, details, is_refusal })) = result else {
         return survival.iter().for_each(|rule| state(true, rule, ""));
     };
-    let keeps_name = rule == ANSWERS || rule == DURABLE && !troubles.failed_write;
-    let (name, details) = match survival.filter(|_| !keeps_name) {
+    let keeps_name = rule == ANSWERS || [DURABLE, TORN].contains(&rule) && !troubles.failed_write;
+    let (name, details) = match survival.or(hazard.map(Into::into)).filter(|_| !keeps_name) {
         Some(name) => (name, format!("{rule}: {details}")),
         None => (rule.to_string(), details),
     };

@@ -2,6 +2,8 @@
 //! operation a line. A key is a stream. It is a log of events, or a register whose value is the last event.
 //! With `table` in the place of `client`, a key is a row of the table that `kimberlite-node create ADDRESS` creates.
 
+#[path = "../gate/edges.rs"]
+mod edges;
 mod table;
 
 use std::error::Error;

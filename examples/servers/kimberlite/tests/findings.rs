@@ -1,5 +1,9 @@
 //! The findings of docs/findings/kimberlite-server.md, by their numbers and without vopr. Each test fails on the published
-//! crates, and passes with the corrections. Finding 3 needs a power failure, so it has only its scenario file.
+//! crates, and passes with the corrections unless it is in `uncorrected`. Finding 3 needs a power failure, so it has only
+//! its scenario file.
+
+#[path = "../gate/edges.rs"]
+mod edges;
 
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -7,7 +11,7 @@ use std::path::Path;
 
 use kimberlite::{Kimberlite, KimberliteConfig, TenantHandle};
 use kimberlite_client::{Client, ClientConfig};
-use kimberlite_server::{Server, ServerConfig};
+use kimberlite_server::{AuthMode, Server, ServerConfig};
 use kimberlite_storage::Storage;
 use kimberlite_types::{CheckpointPolicy, DataClass, Offset, StreamId, TenantId};
 use tempfile::{TempDir, tempdir};
@@ -107,15 +111,23 @@ fn finding_19() {
     assert!(after(&[]).2.execute("UPDATE t SET a = NULL WHERE id = 1", &[]).is_err());
 }
 
-#[test]
-fn finding_21() {
-    let (folder, database, _) = after(&[]);
-    let mut config = ServerConfig::new(std::net::SocketAddr::from(([127, 0, 0, 1], 0)), folder.path());
+/// A server on loopback, and a client of tenant 1.
+fn serve(statements: &[&str], auth: AuthMode, auth_token: Option<String>) -> (TempDir, Client) {
+    let (folder, database, _) = after(statements);
+    let mut config = ServerConfig::new(std::net::SocketAddr::from(([127, 0, 0, 1], 0)), folder.path()).with_auth(auth);
     config.metrics_bind_addr = None;
     let mut server = Server::new(config, database).unwrap();
     let address = server.local_addr().unwrap();
     std::thread::spawn(move || server.run());
-    let mut client = Client::connect(address, TenantId::new(1), ClientConfig::default()).unwrap();
+    (
+        folder,
+        Client::connect(address, TenantId::new(1), ClientConfig { auth_token, ..ClientConfig::default() }).unwrap(),
+    )
+}
+
+#[test]
+fn finding_21() {
+    let (_folder, mut client) = serve(&[], AuthMode::None, None);
     assert_eq!(client.query("WITH x AS (SELECT s FROM t) SELECT s FROM x", &[]).unwrap().rows.len(), 3);
 }
 
@@ -168,4 +180,143 @@ fn finding_29() {
     fs::write(&segment, &bytes).unwrap();
     let _ = storage.rebuild_index(stream);
     assert_eq!(fs::read(segment).unwrap().len(), bytes.len());
+}
+
+const MASK: &str = "CREATE MASK m ON t.s USING NULL";
+
+#[test]
+fn finding_30() {
+    let (_folder, database, tenant) = after(&[MASK]);
+    let now = database.projection_position().unwrap();
+    assert_eq!(cells(&tenant, &format!("SELECT s FROM t WHERE id = 2 AT OFFSET {now}")), "NULL");
+}
+
+#[test]
+fn finding_31() {
+    let (_folder, _, tenant) = after(&[]);
+    let key = if tenant.execute("UPDATE t SET id = 7 WHERE id = 1", &[]).is_ok() { "7" } else { "1" };
+    assert_eq!(cells(&tenant, &format!("SELECT id FROM t WHERE id = {key}")), key);
+}
+
+mod uncorrected {
+    use kimberlite::Purpose;
+    use kimberlite_server::JwtConfig;
+    use kimberlite_wire::{ConsentPurpose, QueryValue};
+
+    use super::*;
+
+    const OTHER: [&str; 2] = ["CREATE TABLE u (k BIGINT PRIMARY KEY, a BIGINT)", "INSERT INTO u VALUES (1, 6), (2, 5)"];
+
+    queries! {
+        finding_32: [MASK], "SELECT UPPER(s) FROM t WHERE id = 2" => "NULL";
+        finding_37: [], "SELECT ABS(a) AS x, ABS(n) AS y FROM t WHERE id = 1" => "9 4";
+        finding_43: ["ALTER TABLE t DROP COLUMN n", "ALTER TABLE t ADD COLUMN n BIGINT"], "SELECT COUNT(n) FROM t" => "0";
+        finding_44: [], "SELECT id FROM t WHERE a NOT IN (9, NULL)" => "";
+        finding_45: [], "SELECT COUNT(DISTINCT a) FROM t" => "2";
+        finding_46: [], "SELECT a FROM t GROUP BY a HAVING COUNT(*) > 1" => "8";
+        finding_47: [], "SELECT ABS(a), id FROM t WHERE id = 1" => "9 1";
+        finding_48: OTHER, "SELECT id FROM t JOIN u ON t.id = u.k ORDER BY k DESC" => "2 1";
+        finding_49: OTHER, "SELECT u.a FROM t JOIN u ON t.id = u.k WHERE id = 1" => "6";
+        finding_55: ["CREATE TABLE z (s TEXT PRIMARY KEY)", "INSERT INTO z VALUES ('a\0')"],
+            "SELECT COUNT(*) FROM z WHERE s > 'a'" => "1";
+        finding_50: [], "SELECT a FROM t UNION SELECT a FROM t ORDER BY a LIMIT 1" => "8";
+    }
+
+    #[test]
+    fn finding_33() {
+        let policy = [
+            "CREATE MASKING POLICY p STRATEGY NULL EXEMPT ROLES (admin)",
+            "ALTER TABLE t ALTER COLUMN s SET MASKING POLICY p",
+        ];
+        let tokens = JwtConfig::new("secret");
+        let token = tokens.create_token("test", TenantId::new(1), vec!["Analyst".into()]).unwrap();
+        let (_folder, mut client) = serve(&policy, AuthMode::Jwt(tokens), Some(token));
+        let rows = client.query("SELECT s FROM t", &[]).unwrap().rows;
+        assert!(matches!(rows[0][0], QueryValue::Null), "{rows:?}");
+    }
+
+    #[test]
+    fn finding_34() {
+        let (_folder, mut client) = serve(&[], AuthMode::Jwt(JwtConfig::new("secret")), None);
+        let subscription = client.subscribe(StreamId::new(0), Offset::ZERO, 1, None);
+        assert!(subscription.is_err(), "without a token: {:?}", client.next_push());
+    }
+
+    #[test]
+    fn finding_35() {
+        let (_folder, database, tenant) = after(&[]);
+        tenant.grant_consent("ann", Purpose::Marketing).unwrap();
+        assert!(!database.tenant(TenantId::new(2)).check_consent("ann", Purpose::Marketing).unwrap());
+    }
+
+    #[test]
+    fn finding_36() {
+        let (_folder, mut client) = serve(&[], AuthMode::None, None);
+        client.consent_grant_with_terms("ann", ConsentPurpose::Marketing, None, None, None, false).unwrap();
+        assert!(!client.consent_check("ann", ConsentPurpose::Marketing).unwrap());
+    }
+
+    #[test]
+    fn finding_38() {
+        let (_folder, mut client) = serve(&[], AuthMode::None, None);
+        client.query("a日本", &[]).unwrap_err();
+        client.query("SELECT id FROM t", &[]).unwrap();
+    }
+
+    #[test]
+    fn finding_39() {
+        let (_folder, mut client) = serve(&[], AuthMode::None, None);
+        let stream = client.create_stream("s", DataClass::Public).unwrap();
+        let _ = client.append(stream, Vec::new(), Offset::ZERO);
+        assert_eq!(client.stream_length(stream).unwrap(), 0);
+    }
+
+    #[test]
+    fn finding_40() {
+        let (_folder, _, tenant) = after(&[]);
+        let stream = tenant.create_stream("s", DataClass::Public).unwrap();
+        let is_accepted = tenant.append(stream, vec![vec![0; 5000]], Offset::ZERO).is_ok();
+        assert_eq!(tenant.read_events(stream, Offset::ZERO, 1).unwrap().len(), usize::from(is_accepted));
+    }
+
+    #[test]
+    fn finding_41() {
+        let (_folder, _, tenant) = after(&[]);
+        tenant.execute("INSERT INTO t (id, a) VALUES (4, 0), (1, 0)", &[]).unwrap_err();
+        assert_eq!(cells(&tenant, "SELECT id FROM t"), "1 2 3");
+    }
+
+    #[test]
+    fn finding_42() {
+        assert!(after(&[]).2.execute("INSERT INTO t (id) VALUES (4)", &[]).is_err());
+    }
+
+    #[test]
+    fn finding_51() {
+        let (_folder, database, tenant) = after(&[]);
+        let (query, now) =
+            ("SELECT id, RANK() OVER (ORDER BY id) AS r FROM t", database.projection_position().unwrap());
+        assert_eq!(cells(&tenant, &format!("{query} AT OFFSET {now}")), cells(&tenant, query));
+    }
+
+    #[test]
+    fn finding_52() {
+        let (_folder, _, tenant) = after(&[]);
+        let mut refused = vec!["SUBSTRING(s FROM 1)", "FLOOR(a)", "CEIL(a)", "EXTRACT(YEAR FROM NOW())"];
+        refused.retain(|call| tenant.query(&format!("SELECT {call} AS x FROM t"), &[]).is_err());
+        assert!(refused.is_empty(), "{refused:?}");
+    }
+
+    #[test]
+    fn finding_53() {
+        let (_folder, mut client) = serve(&[], AuthMode::None, None);
+        assert_eq!(client.query("DELETE FROM t RETURNING id", &[]).unwrap().columns, ["id"]);
+    }
+
+    #[test]
+    fn finding_54() {
+        let (_folder, mut client) = serve(&[INDEX], AuthMode::None, None);
+        let is_key = client.describe_table("t").unwrap().columns[0].primary_key;
+        assert_eq!((is_key, client.list_indexes("t").unwrap().len()), (true, 1));
+    }
 }

@@ -48,16 +48,20 @@ pub(super) fn files() -> Files {
     let others = [
         ("vopr/corrected", template!("corrected")),
         ("vopr/known-parts.toml", template!("known-parts.toml")),
+        ("vopr/server/.cargo/config.toml", template!("server-cargo.toml")),
+        ("vopr/server/.cargo/edges", template!("server-edges")),
         ("vopr/server/.gitignore", "/target\n!/Cargo.lock\n"),
         ("vopr/server/Cargo.lock", &lock),
         ("vopr/server/Cargo.toml", &manifest),
         ("vopr/server/gate.toml", template!("gate.toml")),
+        ("vopr/server/gate/grammar.txt", template!("gate/grammar.txt")),
         ("vopr/server/known.toml", template!("known-server.toml")),
         ("vopr/server/tenants.toml", template!("tenants.toml")),
     ];
     let sources = sources!(
-        "access", "catalog", "damage", "grammar", "kernel", "log_host", "main", "node", "segments", "session",
-        "streams", "tables", "verdict"
+        "access", "accounts", "catalog", "compliance", "damage", "edges", "grammar", "hazards", "kernel", "library",
+        "log_host", "main", "node", "oracle", "protocol", "run", "secrets", "segments", "session", "step", "store",
+        "streams", "tables", "verdict", "wire"
     );
     others.into_iter().chain(sources).map(|(name, text)| (name.into(), text.into())).collect()
 }

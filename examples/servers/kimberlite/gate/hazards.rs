@@ -1,0 +1,45 @@
+//! Keeps known bugs from ending runs early, and from hiding other bugs.
+//!
+//! A *hazard* is a feature of a request that the published server gets wrong, and has a rule of its own. The list of
+//! known causes decides how often it is tried:
+//!
+//! - If the list lacks the rule, as often as any other feature.
+//! - If the list has it, only after all other checks of a run.
+//! - If the entry says `untested`, never.
+
+use std::collections::BTreeMap;
+
+#[derive(Default)]
+pub struct Hazards {
+    /// Whether each listed rule is untested.
+    listed: BTreeMap<String, bool>,
+    pub is_end_of_run: bool,
+    /// The hazard of the present step, which gives its name to any failure.
+    pub taken: Option<&'static str>,
+}
+
+impl Hazards {
+    pub fn new(known: &str) -> Hazards {
+        let entry = |entry: &str| {
+            let rule = entry.lines().find_map(|line| line.strip_prefix("rule = \"property: ")?.split('"').next())?;
+            Some((rule.into(), entry.contains("\nuntested")))
+        };
+        Hazards { listed: known.split("[[known]]").filter_map(entry).collect(), ..Hazards::default() }
+    }
+
+    /// Whether the step may go on with this hazard.
+    pub fn take(&mut self, rule: &'static str) -> bool {
+        let is_allowed = match self.listed.get(rule) {
+            Some(is_untested) => self.is_end_of_run && !is_untested,
+            None => true,
+        };
+        if is_allowed && !self.has_taken_listed() {
+            self.taken = Some(rule);
+        }
+        is_allowed
+    }
+
+    pub fn has_taken_listed(&self) -> bool {
+        self.taken.is_some_and(|rule| self.listed.contains_key(rule))
+    }
+}
