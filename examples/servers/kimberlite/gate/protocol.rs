@@ -15,7 +15,7 @@ use crate::wire::{self, Connection, request};
 const HANDSHAKES: &str = "only a valid handshake gives access";
 const FRAMES: &str = "the server does not obey a damaged frame";
 const SYNCS: &str = "a sync succeeds";
-const LATE_SYNCS: &str = "a sync succeeds after the cache has evicted pages";
+pub const LATE_SYNCS: &str = "a sync succeeds after the cache has evicted pages";
 
 /// What a new connection may do after this handshake: read the data of the caller's tenant, and manage tenants.
 pub fn rights(session: &mut Session, version: u16, token: &Value) -> Checked<[bool; 2]> {

@@ -100,6 +100,8 @@ pub fn test(host: IpAddr, known: &str) {
     let set_up = run.set_up(&mut session);
     verdict::complete_set_up();
     wire::list_kinds();
+    // Runs share everything up to the first wait.
+    sleep(Duration::from_millis(10));
     let result = set_up.and_then(|()| run.work(&mut session));
     let (troubles, hazard) = (session.troubles, session.hazards.taken);
     // A server that does not go on after a restart may have lost events as well, which is worse.
@@ -185,7 +187,7 @@ impl Run {
             Kind::Stream => self.streams.step(session, step),
             Kind::Segments => segments::step(session, step, &mut self.records),
             Kind::Damage => damage::step(step),
-            Kind::Store => self.store.step(step),
+            Kind::Store => self.store.step(step, &mut session.hazards),
             Kind::Handshake => protocol::shake_hands(session, step),
             Kind::Frame => protocol::send_damaged_frame(session, step),
             Kind::Pause => {

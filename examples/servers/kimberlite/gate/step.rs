@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 use std::hash::{BuildHasher, RandomState};
-use std::{env, fs, iter};
+use std::{env, fs, iter, thread};
 
 use arbitrary::Unstructured;
 
@@ -15,7 +15,9 @@ pub fn all() -> Box<dyn Iterator<Item = Vec<u8>>> {
         return Box::new(iter::repeat_with(next).take_while(|bytes| !bytes.is_empty()));
     }
     let given = env::var("SEED").map(|seed| seed.parse().expect("SEED is a number"));
-    let mut random = fastrand::Rng::with_seed(given.unwrap_or_else(|_| RandomState::new().hash_one(0)));
+    // This thread has drawn its random keys in the set-up, which all runs share.
+    let fresh = |_| thread::spawn(|| RandomState::new().hash_one(0)).join().expect("hashing does not panic");
+    let mut random = fastrand::Rng::with_seed(given.unwrap_or_else(fresh));
     Box::new((0..random.usize(10..250)).map(move |_| noise(random.u64(..), 64)))
 }
 

@@ -6,6 +6,8 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use kimberlite::{BTreeStore, Key, Offset, ProjectionStore, StoreError, TableId, WriteBatch};
 
+use crate::hazards::Hazards;
+use crate::protocol::LATE_SYNCS;
 use crate::step::{Step, announce};
 use crate::verdict::{Checked, accepted, equal, equal_lists};
 
@@ -22,6 +24,7 @@ pub struct Store {
     tree: Option<BTreeStore>,
     tables: [BTreeMap<Key, Versions>; 2],
     position: u64,
+    is_reopened: bool,
 }
 
 fn done<T>(result: Result<T, StoreError>) -> Checked<T> {
@@ -33,7 +36,7 @@ fn key(number: usize) -> Key {
 }
 
 impl Store {
-    pub fn step(&mut self, step: &mut Step) -> Checked {
+    pub fn step(&mut self, step: &mut Step, hazards: &mut Hazards) -> Checked {
         let mut tree = self.tree.take().map_or_else(|| done(BTreeStore::open(FILE)), Ok)?;
         let (place, first) = (usize::from(step.one_in(4)), step.below(256));
         let (table, model) = (TableId::new(place as u64), &mut self.tables[place]);
@@ -63,7 +66,9 @@ impl Store {
             }
             done(tree.apply(batch))?;
         }
-        if step.one_in(2) {
+        // A reopened tree lacks its superblock in the cache, as after an eviction.
+        if step.one_in(3) && (!self.is_reopened || hazards.take(LATE_SYNCS)) {
+            self.is_reopened = true;
             announce("the tree is synced and reopened");
             done(tree.sync())?;
             drop(tree);
