@@ -12,6 +12,7 @@ use crate::verdict::{Checked, accepted, check, equal, equal_lists};
 const WRITES: &str = "each record of a log gets the next offset";
 const READS: &str = "a log returns its events across segments and checkpoints";
 const BEGINS: &str = "a log returns its events if a checkpoint or a pipelined append begins a segment";
+const EMPTY: &str = "a log may begin with a checkpoint";
 
 /// The records by offset. A checkpoint has no event.
 pub type Records = Vec<Option<String>>;
@@ -23,7 +24,7 @@ pub fn step(session: &mut Session, step: &mut Step, records: &mut Records) -> Ch
         if choice == 9 {
             let compressed = [CompressionKind::Lz4, CompressionKind::Zstd].get(4 - step.below(5)).copied();
             write(session, records, LogRequest::Reopen(compressed.unwrap_or(CompressionKind::None)), vec![])?;
-        } else if choice < 7 || is_plain {
+        } else if choice < 7 || is_plain || records.is_empty() && !session.hazards.take(EMPTY) {
             let padding = step.below(160);
             let events = batch(step, records.len(), padding);
             let new = events.iter().cloned().map(Some).collect();

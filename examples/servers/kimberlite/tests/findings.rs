@@ -319,4 +319,12 @@ mod uncorrected {
         let is_key = client.describe_table("t").unwrap().columns[0].primary_key;
         assert_eq!((is_key, client.list_indexes("t").unwrap().len()), (true, 1));
     }
+
+    #[test]
+    fn finding_56() {
+        let (folder, stream) = (tempdir().unwrap(), StreamId::new(1));
+        let mut storage = Storage::new(folder.path());
+        storage.create_checkpoint(stream, Offset::ZERO, None, 0, true).unwrap();
+        assert!(storage.read_from(stream, Offset::ZERO, 1).unwrap().is_empty());
+    }
 }
