@@ -78,7 +78,10 @@ impl Streams {
             8..10 => stream.append_together(session, step),
             10 | 11 => stream.append_elsewhere(session, step),
             12 => equal(NAMES, name, &accepted(NAMES, name, create(session, name)?)?, &stream.id),
-            13 | 14 => stream.check_length(session),
+            13 | 14 => {
+                session.announce(format!("StreamInfo {name}"));
+                stream.check_length(session)
+            }
             15..18 => stream.subscribe(session, step),
             18 => stream.read_with_the_client(session),
             19 if session.hazards.take(FOREIGN) => stream.trespass(session, step),
@@ -87,7 +90,9 @@ impl Streams {
     }
 
     pub fn check_contents(&self, session: &mut Session) -> Checked {
-        self.0.iter().try_for_each(|stream| stream.check_durability(session))
+        self.0
+            .iter()
+            .try_for_each(|stream| stream.check_durability(session).and_then(|()| stream.check_length(session)))
     }
 
     pub fn check_recovery(&self, session: &mut Session) -> Checked {
@@ -187,7 +192,8 @@ impl Stream {
     }
 
     fn check_length(&self, session: &mut Session) -> Checked {
-        let seen = session.look_up(LENGTH, "StreamInfo", &json!({"stream_id": self.id}))?;
+        let reply = session.read(&request("StreamInfo", &json!({"stream_id": self.id})))?;
+        let seen = wire::fields(&accepted(LENGTH, self.name, reply)?);
         fits(LENGTH, self.name, &seen, &json!({"length": self.events.len()}))?;
         let missing = request("StreamInfo", &json!({"stream_id": u64::from(self.id) + (1 << 30)}));
         refused(LENGTH, "a missing stream", &session.read(&missing)?)

@@ -59,9 +59,31 @@ pub(super) fn files() -> Files {
         ("vopr/server/tenants.toml", template!("tenants.toml")),
     ];
     let sources = sources!(
-        "access", "accounts", "catalog", "compliance", "damage", "edges", "grammar", "hazards", "kernel", "library",
-        "log_host", "main", "node", "oracle", "protocol", "run", "secrets", "segments", "session", "step", "store",
-        "streams", "tables", "verdict", "wire"
+        "access",
+        "accounts",
+        "catalog",
+        "compliance",
+        "damage",
+        "edges",
+        "grammar",
+        "hazards",
+        "kernel",
+        "library",
+        "log_host",
+        "main",
+        "node",
+        "oracle",
+        "protocol",
+        "run",
+        "secrets",
+        "segments",
+        "session",
+        "step",
+        "store",
+        "streams",
+        "tables",
+        "verdict",
+        "wire"
     );
     others.into_iter().chain(sources).map(|(name, text)| (name.into(), text.into())).collect()
 }
