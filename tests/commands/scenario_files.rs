@@ -116,3 +116,47 @@ fn what_an_export_says_for_people_changes_no_run() {
         assert_eq!(read(&described).random_case("vsr", &[], 1), read(&export).random_case("vsr", &[], 1));
     }
 }
+
+#[test]
+fn a_replica_that_was_added_again_without_knowing_it_follows_the_members() {
+    let here = directory();
+    let isolated = r#"
+name = "added_again"
+description = "A removed replica is added again while it is cut off, and the next change needs its vote."
+heal_at = "3s"
+
+[cluster]
+replicas = 4
+members = 4
+replication_quorum = 3
+view_change_quorum = 3
+abdicate_timeout = "180ms"
+
+[[actions]]
+when = { At = "200ms" }
+what = { Reconfigure = { members = 0b0100 } }
+
+[[actions]]
+when = { At = "900ms" }
+what = { Isolate = { target = { Replica = 1 }, duration = "1500ms" } }
+
+[[actions]]
+when = { At = "1000ms" }
+what = { Reconfigure = { members = 0b1011 } }
+
+[[actions]]
+when = { At = "1700ms" }
+what = { Reconfigure = { members = 0b0011 } }
+"#;
+    let run = "run --scenario-file mine.toml -n 5 --seed 1";
+    let deaf = isolated.replace("Isolate = {", "Cut = { outgoing = false,");
+    let down = isolated.replace("Isolate", "Crash").replace("duration", "down");
+    let restart = "[[actions]]\nwhen = { At = '1800ms' }\nwhat = { Crash = { target = 'Primary', down = '50ms' } }";
+    let restarted = isolated.replace("180ms", "0ms") + restart;
+    for text in [&deaf, &down, &restarted, isolated] {
+        std::fs::write(here.path().join("mine.toml"), text).expect("a file");
+        vopr(here.path(), run).assert().code(0);
+    }
+    let text = stdout(&mut vopr(here.path(), &format!("{run} --bug outsider-never-follows")), 1);
+    assert!(text.contains("liveness: ") && !text.contains("overloaded"), "{text}");
+}

@@ -5,7 +5,7 @@ use sim::Bug;
 
 macro_rules! bugs {
     ($($variant:ident $name:literal: $breaks:literal, caught by $caught_by:tt, from $origin:literal, in $target:literal $scenarios:tt;)*) => {
-        /// The bugs, in the order of [`BUGS`].
+        /// The first bugs of [`BUGS`], in its order. The enum is released, so later bugs have no variant.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         #[repr(usize)]
         pub enum PlantedBug {
@@ -20,12 +20,27 @@ macro_rules! bugs {
             origin: $origin,
             target: $target,
             scenarios: &$scenarios,
-        }),*];
+        },)* OUTSIDER_NEVER_FOLLOWS];
 
         #[cfg(test)]
         pub const VARIANTS: &[&str] = &[$(stringify!($variant)),*];
     };
 }
+
+/// The bugs behind those of [`PlantedBug`], with their places in [`BUGS`].
+#[derive(Clone, Copy)]
+pub(crate) enum LaterBug {
+    OutsiderNeverFollows = PlantedBug::ConfigurationInHeaderOnly as isize + 1,
+}
+
+const OUTSIDER_NEVER_FOLLOWS: Bug = Bug {
+    name: "outsider-never-follows",
+    breaks: "a removed replica that has missed that it was added again rejects the votes of the members that need it",
+    caught_by: &["liveness"],
+    origin: "found here by standing rules",
+    target: "reconfiguration",
+    scenarios: &[],
+};
 
 bugs! {
     ViewChangeOverwritesCommitted "view-change-overwrites-committed":

@@ -72,6 +72,7 @@ pub const HIDDEN: &[Hidden] = &[
         false,
     ),
     finding("raft", "raft-10", "liveness: a replica is not normal", true),
+    planted("vsr", "outsider-never-follows", false),
 ];
 
 #[cfg(test)]
@@ -86,7 +87,9 @@ mod tests {
         let without_script = default_system().bugs.iter().filter(|bug| bug.scenarios.is_empty());
         let mut names: Vec<_> = without_script.map(|bug| bug.name).collect();
         names.sort_unstable();
-        assert!(listed("vsr").eq(names) && listed("textbook-raft").eq(needles::of_system("textbook-raft")));
+        let mut of_vsr: Vec<_> = listed("vsr").collect();
+        of_vsr.sort_unstable();
+        assert!(of_vsr == names && listed("textbook-raft").eq(needles::of_system("textbook-raft")));
         for (place, bug) in HIDDEN.iter().enumerate() {
             assert_eq!(bug.is_aside, place % 3 == 2 && bug.name != "crash-loop-wipes-disk", "{}", bug.name);
         }
