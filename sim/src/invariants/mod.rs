@@ -433,6 +433,7 @@ impl Checkers {
     #[cold]
     pub(crate) fn diagnose(&mut self, violation: &mut Violation, has_stalled: bool, cluster_view: &ClusterView) {
         self.note_suspicion();
+        self.name_overload(violation, cluster_view);
         let evidence = self.evidence.as_ref().filter(|_| has_stalled || violation.rule == availability::RULE);
         // A panic names its place, and a known entry has to match it by that place.
         let suspected = self.suspected.filter(|_| !has_panics(violation.invariant));

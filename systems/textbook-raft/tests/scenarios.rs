@@ -76,3 +76,32 @@ fn bugs_of_a_small_cluster_are_caught_by_random_plans() {
         assert!(caught, "{name} is not caught");
     }
 }
+
+#[test]
+fn a_stall_by_retries_on_slow_disks_is_named_an_overload() {
+    let text = r#"
+name = "slow_disk"
+description = "No fault at all: a disk of up to 15 ms, frequent snapshots, and clients that retry after 90 ms."
+heal_at = "1500ms"
+
+[cluster]
+replicas = 5
+replication_quorum = 3
+view_change_quorum = 3
+checkpoint_interval = 2
+
+[disk]
+latency_max = "15ms"
+
+[workload]
+requests = 30
+reads = 0
+timeout = "90ms"
+"#;
+    let scenario = Scenario::from_toml(text).expect("a scenario").of_system::<TextbookRaft>();
+    for seed in [5_682_559_737_882_431_504, 7_848_209_598_300_273_141] {
+        let verdict =
+            World::<TextbookRaft>::new().run(&scenario.random_case(TextbookRaft::NAME, &[], seed), false).verdict;
+        assert!(matches!(&verdict, Verdict::Violated(it) if it.seen.contains("overloaded")), "{verdict:?}");
+    }
+}
