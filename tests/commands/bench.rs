@@ -135,3 +135,19 @@ fn a_strategy_is_switched_off_by_its_name() {
         assert!(error.contains(why), "{error}");
     }
 }
+
+#[test]
+fn one_campaign_counts_only_the_bugs_that_its_failures_need() {
+    let here = directory();
+    let bugs = "--bug skipped-fsync --bug commit-quorum-minus-one --bug dvc-inflated-commit";
+    let bench = format!("bench together --target crash_during_commit {bugs} --trials 1 --events 100000");
+    let report = json(&mut vopr(here.path(), &format!("{bench} --format json")), 0);
+    for (number, search) in ["fuzz", "control"].into_iter().enumerate() {
+        let trial = &report["trials"][number];
+        let found: Vec<_> = trial["found"].as_object().expect("bugs").keys().collect();
+        assert_eq!(found, ["commit-quorum-minus-one", "skipped-fsync"], "no replica lies");
+        assert_eq!(trial["search"], search);
+    }
+    assert!(stdout(&mut vopr(here.path(), &format!("{bench} --format compact")), 0).starts_with("fuzz 1 2.00 "));
+    vopr(here.path(), &format!("{bench} --seed 2")).assert().code(2);
+}

@@ -29,6 +29,7 @@ mod partial;
 pub mod plot;
 pub mod report;
 pub mod statistics;
+pub(crate) mod together;
 pub mod trial;
 pub(crate) mod without;
 

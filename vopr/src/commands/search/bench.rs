@@ -8,7 +8,7 @@ use sim::Bug;
 use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Format, stop_at_interrupt};
 use crate::commands::search::bench_options::{TrialArguments, progress_of};
-use crate::commands::search::{bench_blind, bench_canaries};
+use crate::commands::search::{bench_blind, bench_canaries, bench_together};
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::{exit, files, format};
@@ -38,6 +38,8 @@ enum ActionKind {
     Bugs(Bugs),
     /// Count the bugs that one campaign triggers in servers with canaries, with guidance and at random
     Canaries(bench_canaries::Arguments),
+    /// Count the planted bugs that one campaign finds when all are switched on, with feedback and without
+    Together(bench_together::Arguments),
     /// The same as `bugs` for the needles, a fixed set of benchmark bugs; the random search gets a larger budget
     #[command(hide = true)]
     Needles(Bugs),
@@ -86,6 +88,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let (without, benchmark) = match what {
         ActionKind::Bugs(bugs) => (bugs.each.without.clone(), bugs.benchmark(false)?),
         ActionKind::Canaries(canaries) => return bench_canaries::run(common, canaries),
+        ActionKind::Together(together) => return bench_together::run(common, together),
         ActionKind::Needles(mut bugs) => {
             if bugs.names.is_empty() {
                 bugs.names = needles::of_system(&bugs.system).map(str::to_string).collect();

@@ -31,7 +31,7 @@ pub(super) struct WithoutArguments {
     /// Switch off one strategy or one kind of mutation (repeatable), to measure its effect
     #[arg(long, value_name = "NAME", value_parser = PossibleValuesParser::new(Without::names()))]
     #[arg(hide_possible_values = true)]
-    without: Vec<String>,
+    pub without: Vec<String>,
 }
 
 impl WithoutArguments {

@@ -4,6 +4,7 @@ pub(crate) mod bench;
 mod bench_blind;
 mod bench_canaries;
 mod bench_options;
+mod bench_together;
 pub(crate) mod bench_trial;
 pub(crate) mod corpus;
 pub(crate) mod digests;

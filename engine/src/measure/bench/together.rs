@@ -1,0 +1,200 @@
+//! The benchmark behind `vopr bench together`: how many planted bugs one campaign finds, with feedback and without.
+//!
+//! All bugs are switched on. A failure is replayed to see which of them it needs, and that one is switched off. The control makes
+//! the same fresh plans, but learns nothing from their runs. Neither uses libFuzzer.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+
+use cpu_time::ThreadTime;
+use scenarios::Draw;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use sim::Case;
+
+use crate::base::error::Error;
+use crate::base::table::Table;
+use crate::base::{terminal, text};
+use crate::cases::seeds;
+use crate::execute::executor::Executor;
+use crate::measure::bench::journal::{Journal, cannot};
+use crate::measure::bench::needles;
+use crate::measure::bench::without::Without;
+use crate::search::fuzzing::INPUT_BYTES_MAX;
+use crate::search::mutator::Mutator;
+use crate::stored::known::Known;
+use crate::systems::{Engine, SystemEntry};
+
+/// The strategies that need to know what runs have reached.
+const WITH_FEEDBACK: [&str; 4] = ["continue", "change", "pair", "stall"];
+
+/// What to measure. The fields that are serialized decide the result of a campaign.
+#[derive(Serialize)]
+pub struct Together {
+    /// The system under test.
+    pub system: String,
+    /// The fuzz target.
+    pub target: String,
+    /// The planted bugs.
+    pub bugs: Vec<String>,
+    /// The seed from which those of the campaigns are derived.
+    pub seed: u64,
+    /// The CPU time of a campaign.
+    pub cpu_milliseconds: Option<u64>,
+    /// The events that a campaign simulates.
+    pub events: Option<u64>,
+    /// The values of `--without`.
+    pub without: Vec<String>,
+    /// `fuzz`, `control` or both.
+    #[serde(skip)]
+    pub searches: Vec<String>,
+    /// The number of campaigns for each of them.
+    #[serde(skip)]
+    pub trials: u32,
+    /// The directory of the results.
+    #[serde(skip)]
+    pub directory: PathBuf,
+    /// The number of campaigns that run at the same time.
+    #[serde(skip)]
+    pub jobs: usize,
+}
+
+/// One campaign: one line in the file.
+#[derive(Clone, Default, Serialize, Deserialize)]
+struct Trial {
+    search: String,
+    number: u32,
+    runs: u64,
+    events: u64,
+    /// The events until each bug was found.
+    found: BTreeMap<String, u64>,
+    /// The rules that were broken without any planted bug. A case for each is saved.
+    unplanted: BTreeSet<String>,
+}
+
+/// The results of all campaigns.
+pub struct TogetherReport<'a> {
+    benchmark: &'a Together,
+    trials: Vec<Trial>,
+}
+
+impl Together {
+    /// Runs the missing campaigns until all are complete or `stop` is set, and reports how many are done.
+    pub fn run(
+        &self,
+        stop: &AtomicBool,
+        progress: &(dyn Fn(usize, usize) + Sync),
+    ) -> Result<TogetherReport<'_>, Error> {
+        let (journal, known) = Journal::open::<_, Trial>(self.directory.join("together.jsonl"), &json!(self))?;
+        let wanted: Vec<_> =
+            (0..self.trials).flat_map(|number| self.searches.iter().map(move |it| (it, number))).collect();
+        let done = AtomicUsize::new(0);
+        let trials = Journal::in_parallel(&wanted, self.jobs, |&(search, number)| {
+            let trial = match known.iter().find(|it| (&it.search, it.number) == (search, number)) {
+                Some(trial) => Some(trial.clone()),
+                None => journal.record(stop, || self.trial(search, number, stop))?,
+            };
+            progress(done.fetch_add(1, Ordering::Relaxed) + 1, wanted.len());
+            Ok(trial)
+        })?;
+        Ok(TogetherReport { benchmark: self, trials: trials.into_iter().flatten().collect() })
+    }
+
+    fn failures(&self) -> PathBuf {
+        self.directory.join("failures")
+    }
+
+    fn trial(&self, search: &str, number: u32, stop: &AtomicBool) -> Result<Trial, Error> {
+        let (system, is_control) = (SystemEntry::find(&self.system)?, search == "control");
+        let (target, (changes, others)) = (needles::target(system, &self.target)?, Without::split(&self.without));
+        let mut mutator = Mutator::new(&target.choice).without(&changes);
+        if let Some(name) = others.0.iter().find(|name| !mutator.switch_off(name)) {
+            return Err(Error::usage(format!("--without: the search of {} has no strategy {name}", system.name)));
+        }
+        for name in WITH_FEEDBACK.iter().filter(|_| is_control) {
+            mutator.switch_off(name);
+        }
+        let engine = if is_control { Engine::without_coverage(system) } else { Engine::for_search(system) };
+        let [mut executor, mut judge] =
+            [engine, Engine::without_coverage(system)].map(|it| Executor::new(it, Known::default()));
+        let mut draw = Draw::new(seeds::mix(self.seed, "together", number.into()), "inputs");
+        let (mut bugs, mut data, started) = (self.bugs.clone(), [0; INPUT_BYTES_MAX], ThreadTime::now());
+        let mut trial = Trial { search: search.into(), number, ..Trial::default() };
+        while !bugs.is_empty()
+            && self.events.is_none_or(|events| trial.events < events)
+            && self.cpu_milliseconds.is_none_or(|limit| started.elapsed().as_millis() < limit.into())
+        {
+            if stop.load(Ordering::Relaxed) {
+                return Err(Error::Internal("the campaign was interrupted".into()));
+            }
+            let size = mutator.mutate(&mut data, 0, INPUT_BYTES_MAX, draw.below(1 << 32) as u32, None);
+            let run = executor.run_once(target.decoded(&bugs, &data[..size]), None);
+            (trial.runs, trial.events) = (trial.runs + 1, trial.events + run.engine.simulated());
+            if is_control {
+                mutator.saw(&data[..size], &[], &[], run.engine.simulated());
+            } else {
+                mutator.saw_run(&data[..size], run.engine, run.violation().is_some());
+            }
+            if run.violation().is_none() {
+                continue;
+            }
+            let with = |bugs| (Case { bugs, ..run.case.clone() }, run.origin.clone());
+            let correct = judge.run_once(with(Vec::new()), None);
+            if let Some(violation) = correct.violation() {
+                if trial.unplanted.insert(format!("{}: {}", violation.invariant, violation.rule)) {
+                    correct.kmb().write_new(&self.failures()).map_err(cannot("save a failure"))?;
+                }
+                continue;
+            }
+            // A failure that needs two bugs counts for neither.
+            let found = bugs.extract_if(.., |bug| judge.run_once(with(vec![bug.clone()]), None).violation().is_some());
+            trial.found.extend(found.map(|bug| (bug, trial.events)));
+        }
+        Ok(trial)
+    }
+}
+
+impl TogetherReport<'_> {
+    fn of<'a>(&'a self, search: &'a str) -> impl Iterator<Item = &'a Trial> {
+        self.trials.iter().filter(move |trial| trial.search == search)
+    }
+
+    /// The mean bugs and runs of a campaign.
+    fn means(&self, search: &str) -> [f64; 2] {
+        let sums = self.of(search).fold([0; 2], |[bugs, runs], it| [bugs + it.found.len() as u64, runs + it.runs]);
+        sums.map(|sum| sum as f64 / self.of(search).count().max(1) as f64)
+    }
+
+    /// A table with a row for each bug.
+    pub fn human(&self) -> String {
+        let Together { bugs, searches, system, .. } = self.benchmark;
+        let mut table = Table::new([system].into_iter().chain(searches).map(String::as_str));
+        let mut add = |name: &str, cell: &dyn Fn(&String) -> String| {
+            table.add_row([name.to_string()].into_iter().chain(searches.iter().map(cell)));
+        };
+        for bug in bugs {
+            add(bug, &|it| {
+                format!("{}/{}", self.of(it).filter(|it| it.found.contains_key(bug)).count(), self.of(it).count())
+            });
+        }
+        add("bugs in a campaign", &|it| format!("{:.1}", self.means(it)[0]));
+        add("runs in a campaign", &|it| format!("{:.0}", self.means(it)[1]));
+        let note = self.trials.iter().any(|trial| !trial.unplanted.is_empty()).then(|| {
+            format!("some runs failed without a planted bug: see {}\n", text::path(&self.benchmark.failures()))
+        });
+        format!("{table}\nhow many campaigns found each bug\n{}", note.unwrap_or_default())
+    }
+
+    /// A line for each search: its name, its campaigns, and the bugs and runs in a campaign.
+    pub fn compact(&self) -> String {
+        let line =
+            |it: &String| format!("{it} {} {:.2} {:.0}\n", self.of(it).count(), self.means(it)[0], self.means(it)[1]);
+        self.benchmark.searches.iter().map(line).collect()
+    }
+
+    /// The report as JSON.
+    pub fn json(&self) -> serde_json::Value {
+        json!({ "version": terminal::JSON_VERSION, "command": "bench", "settings": self.benchmark, "trials": self.trials })
+    }
+}
