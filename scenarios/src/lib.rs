@@ -8,7 +8,7 @@
 
 use std::path::PathBuf;
 
-use sim::__private::ServerSettings;
+use sim::__private::{Every, ServerSettings};
 use sim::observers::coverage::Goal;
 use sim::protocol::observation::Fault;
 use sim::{
@@ -39,6 +39,8 @@ mod released;
 mod roster;
 mod rule;
 mod script;
+mod settings;
+mod standing;
 pub mod swarm;
 mod system_faults;
 mod targets;
@@ -383,6 +385,9 @@ impl Scenario {
     /// An action that the palette does not allow is replaced by an allowed one, always by the same, so that no part of
     /// an input is wasted. An allowed action is not changed, except that a time in the heal phase is wrapped around.
     pub fn planned_case(&self, system: &str, bugs: &[String], plan: &Plan) -> Case {
+        if self.is_swarm() {
+            return settings::scenario_of(self, plan).planned_case(system, bugs, plan);
+        }
         if !self.own.is_earlier
             && let Some(variant) = self.variant(plan.seed.into())
         {
@@ -390,9 +395,11 @@ impl Scenario {
         }
         let seed = plan.seed.into();
         let mut actions = if plan.bare { Vec::new() } else { self.own_actions(seed, self.liar(plan.liar)) };
-        for action in &plan.actions {
-            if let Some(what) = self.allow(action) {
-                actions.push(Action { when: self.wrap(action.when), what });
+        for action in plan.actions.iter().filter(|action| settings::draws_of(action).is_none()) {
+            let Some(what) = self.allow(action) else { continue };
+            match Every::of(&action.when) {
+                Some(every) => self.expand(every, what, seed, &mut actions),
+                None => actions.push(Action { when: self.wrap(action.when), what }),
             }
         }
         self.case(system, bugs, seed, plan.liar, actions)

@@ -8,6 +8,7 @@ pub use crate::functions::{Entered, Functions};
 pub use crate::log_lines::{error_in, without_ids};
 pub use crate::neutral::server_settings;
 pub use crate::roster::{Roster, admits, exact_fault, has_clients, last_heal, nodes_of, roster_of, with_roster};
+pub use crate::settings::{drawn_settings, scenario_of};
 
 /// A `reachable` property whose message begins like this is a remark of vopr on a run, and no assertion of the system.
 pub const REMARK: &str = "vopr: ";

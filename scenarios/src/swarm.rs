@@ -164,7 +164,7 @@ impl Scenario {
     }
 
     /// Whether the system has all parts of the cluster, and would accept it for `combined`.
-    fn is_possible(&self, config: &Config) -> bool {
+    pub(crate) fn is_possible(&self, config: &Config) -> bool {
         let case = Case {
             system: String::new(),
             scenario: ScenarioType::Combined.name().to_string(),

@@ -73,6 +73,7 @@ pub mod __private {
     pub use crate::observers::timing::Timing;
     pub use crate::plan::action_kind::view::ActionView;
     pub use crate::plan::at_site::AtSite;
+    pub use crate::plan::every::Every;
     pub use crate::plan::label::Label;
     pub use crate::plan::named::{Bounds, Named};
     pub use crate::plan::view::View;

@@ -64,6 +64,7 @@ mod servers_sites;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_traffic;
 mod sharing;
+mod standing_rules;
 mod stored;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod suites;

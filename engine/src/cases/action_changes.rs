@@ -1,7 +1,7 @@
 //! Small changes of an action: another time, another replica.
 
 use scenarios::Draw;
-use sim::__private::AtSite;
+use sim::__private::{AtSite, Every};
 use sim::plan::Target;
 use sim::{Action, ActionKind, ReplicaId, When};
 
@@ -12,12 +12,15 @@ pub fn step(draw: &mut Draw, max: u64) -> i64 {
     if draw.chance(50) { size } else { -size }
 }
 
-/// A little or much earlier or later; after a trigger also the next or the last such observation.
+/// A little or much earlier or later; after a trigger also the next or the last such observation. A rule gets another gap.
 pub fn shift(when: &mut When, draw: &mut Draw) {
     const UNIT: u64 = 100 * sim::base::time::MICROSECOND;
     let stepped = |span: &mut u64, by: i64, unit: u64| *span = span.saturating_add_signed(by * unit as i64);
     let is_at_site = AtSite::of(when).is_some();
     match when {
+        _ if let Some(every) = Every::of(when) => {
+            *when = Every { gap: every.gap.saturating_add_signed(step(draw, 8) as i8), ..every }.into();
+        }
         When::At(at) => stepped(at, step(draw, 4_096), UNIT),
         When::After { count, .. } if is_at_site || draw.chance(50) => {
             *count = count.saturating_add_signed(step(draw, 4) as i8).max(1);

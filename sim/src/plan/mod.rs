@@ -7,6 +7,7 @@ pub(crate) mod at_site;
 pub(crate) mod clock;
 pub mod codec;
 pub mod detail;
+pub(crate) mod every;
 pub(crate) mod label;
 pub(crate) mod named;
 pub mod slots;

@@ -123,7 +123,7 @@ impl Together {
         let mut trial = Trial { search: search.into(), number, ..Trial::default() };
         while !bugs.is_empty()
             && self.events.is_none_or(|events| trial.events < events)
-            && self.cpu_milliseconds.is_none_or(|limit| started.elapsed().as_millis() < limit.into())
+            && self.cpu_milliseconds.is_none_or(|limit| started.elapsed().as_millis() < u128::from(limit))
         {
             if stop.load(Ordering::Relaxed) {
                 return Err(Error::Internal("the campaign was interrupted".into()));

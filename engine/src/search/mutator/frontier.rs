@@ -13,7 +13,7 @@
 use std::rc::Rc;
 
 use sim::observers::coverage::{
-    GOAL, MAP_SIZE, MET, Moment, REGIONS, STEPS, WAYPOINTS_MAX, slot_of_waypoint, waypoint,
+    GOAL, MAP_SIZE, MET, Moment, REGIONS, STEPS, WAYPOINTS_MAX, Waypoint, slot_of_waypoint, waypoint,
 };
 
 use super::focus::Focus;
@@ -159,6 +159,8 @@ impl Frontier {
         }
         let mut weights = self.trails.each_ref().map(Trail::weight);
         weights[trail(STEPS.start)] *= STEPS_WEIGHT;
+        // Only goals and reports use it, since rules repeat crashes anyway.
+        weights[REGIONS.len() + Waypoint::CrashesInARow as usize] = 0;
         for (number, weight) in weights.iter_mut().enumerate() {
             let is_named = number == TOWARD || REGIONS.get(number).is_some_and(|region| region.name == "properties");
             *weight *= if self.is_named_only && !is_named { 0 } else { self.focus.weight(REGIONS.get(number)) };
@@ -189,6 +191,11 @@ impl Frontier {
         *visits = visits.saturating_add(STAY);
         self.current = Some(Current { place: place.clone(), trail: number, known, left: STAY - 1, tried: true });
         Some(place)
+    }
+
+    /// How many runs have reached a slot, or gone on from it.
+    pub fn visits(&self, slot: u32) -> u64 {
+        self.slots[slot as usize].visits.into()
     }
 
     /// Whether the search has a goal that runs came closer to and did not meet.

@@ -9,7 +9,7 @@
 //! Mutations search close to known inputs. Most bugs are far from those, but common: a fresh plan of random actions (`fresh.rs`)
 //! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), change inputs that reached a new
 //! state, or are libFuzzer's own. What led to new states lately is done more often (`ways.rs`).
-//! In the target `swarm`, fresh plans have a cluster of their own and few kinds of faults (`stage.rs`).
+//! In the target `swarm`, fresh plans have a cluster and settings of their own, and consist of standing rules (`rules.rs`).
 //! Some plans come from a table of sites and faults (`pairs`). `strategy.rs` lists what each system uses.
 //! `vopr bench --without` measures what a part gains.
 //!
@@ -17,10 +17,10 @@
 
 use std::rc::Rc;
 
-use scenarios::__private::last_heal;
+use scenarios::__private::{drawn_settings, last_heal};
 use scenarios::{Choice, Draw, Scenario, swarm};
 use serde::{Deserialize, Serialize};
-use sim::__private::AtSite;
+use sim::__private::{AtSite, Every};
 use sim::base::time::MILLISECOND;
 use sim::observers::coverage::Moment;
 use sim::plan::detail::TIME_UNIT;
@@ -48,7 +48,9 @@ mod fresh;
 mod frontier;
 mod lying;
 mod pairs;
+mod rules;
 mod stage;
+mod stalls;
 mod strategy;
 mod traffic;
 mod ways;
@@ -150,8 +152,6 @@ const FURTHER_MAX: u64 = 4;
 const AGAIN: u64 = 25;
 /// The first time after a rare state, in which half of the new actions with a fixed time happen.
 const SOON: Time = 100 * MILLISECOND;
-/// The percentage of fresh plans of `swarm` that have the cluster and the kinds of faults of a known input.
-const SAME_SWARM: u64 = 30;
 /// The most actions of a plan that tries a fault at a site, or resumes a run of servers. Otherwise, plans would grow until the
 /// cluster does no work.
 const BRANCHED_MAX: usize = 16;
@@ -176,6 +176,8 @@ pub struct Mutator {
     /// The inputs that reached a new state, in the order in which they were found.
     inputs: Vec<Rc<[u8]>>,
     was_new: bool,
+    /// The last plan, healed while its run stalled.
+    stalled: Option<Plan>,
     runs: u64,
     /// The plans with which a search of a deployment begins, the first one last; `None` until they are drawn.
     classics: Option<Vec<Plan>>,
@@ -198,6 +200,7 @@ impl Mutator {
             pairs: Pairs::new(choice),
             inputs: Vec::new(),
             was_new: false,
+            stalled: None,
             runs: 0,
             classics: None,
             traffic: Traffic::default(),
@@ -310,10 +313,13 @@ impl Mutator {
 
     /// A plan that is independent of all others.
     fn fresh(&self, actions_max: usize, draw: &mut Draw) -> Plan {
+        if let Some(scenario) = self.swarm {
+            return self.swarmed(scenario, actions_max, draw);
+        }
         let scenario = self.any_scenario(draw);
         let is_aimed = self.makes(Change::Aim) && draw.chance(AIMED_FRESH);
         let seed = any_seed(draw);
-        let stage = Stage::fresh(self.choice.pick(scenario), seed, draw);
+        let stage = Stage::whole(self.choice.pick(scenario));
         Plan { scenario, seed, ..fresh::plan(&stage, is_aimed, actions_max, draw) }
     }
 
@@ -325,19 +331,16 @@ impl Mutator {
         Plan { scenario, seed: any_seed(draw), ..fresh::scripted(&stage, actions_max, draw) }
     }
 
-    /// A fresh plan of `swarm`, often with the cluster and the kinds of faults of an input that reached a new state.
-    fn swarmed(&self, size: usize, actions_max: usize, draw: &mut Draw) -> Plan {
-        let scenario = self.swarm.unwrap_or_default();
-        let known = if draw.chance(SAME_SWARM) { self.known(draw).map(codec::decode) } else { None };
-        let known = known.filter(|plan| plan.scenario == scenario);
-        let seed = known.as_ref().map_or(any_seed(draw), |plan| self.reseeded(plan, draw));
-        let seed = swarm::resized(seed, size);
-        let stage = match known {
-            Some(plan) => Stage::of(self.choice.pick(scenario), &Plan { seed, ..plan }, draw),
-            None => Stage::fresh(self.choice.pick(scenario), seed, draw),
+    /// A fresh plan of `swarm`, mostly in the cheaper of two clusters.
+    fn swarmed(&self, scenario: u8, actions_max: usize, draw: &mut Draw) -> Plan {
+        let cost = |seed: &u32| {
+            let it = &self.choice.pick(scenario).drawn(*seed).config.cluster;
+            it.size() + 2 * it.byzantine + 4 * u8::from(it.clock_ping > 0) + u8::from(it.scrub_iops > 0)
         };
-        let is_aimed = self.makes(Change::Aim) && draw.chance(AIMED_FRESH);
-        Plan { scenario, seed, ..fresh::plan(&stage, is_aimed, actions_max, draw) }
+        let seed = (0..draw.pick(&[1, 2, 2])).map(|_| any_seed(draw)).min_by_key(cost).unwrap_or_default();
+        let head = Plan { scenario, seed, actions: vec![drawn_settings(draw)], ..Plan::default() };
+        let plan = fresh::plan(&Stage::of(self.choice.pick(scenario), &head), false, actions_max, draw);
+        Plan { scenario, seed, actions: [head.actions, plan.actions].concat(), ..plan }
     }
 
     /// Another seed for a plan. In `swarm`, it chooses the same cluster.
@@ -354,7 +357,7 @@ impl Mutator {
     /// The plan of an input, with other actions and other random decisions from some moment on.
     fn continued(&self, place: &Place, actions_max: usize, draw: &mut Draw) -> Plan {
         let mut plan = open_ended(&place.input);
-        let scenario = &Stage::of(self.choice.pick(plan.scenario), &plan, draw);
+        let scenario = &Stage::of(self.choice.pick(plan.scenario), &plan);
         // Encoded times are rounded down. A state of the heal phase cannot be gone on from: there, nothing happens any more.
         let heal_at = scenario.config.heal_at;
         let Moment { at, replica, .. } = place.moment;
@@ -410,11 +413,12 @@ impl Mutator {
     }
 
     fn change(&self, plan: &mut Plan, draw: &mut Draw) {
-        let scenario = &Stage::of(self.choice.pick(plan.scenario), plan, draw);
+        let scenario = &Stage::of(self.choice.pick(plan.scenario), plan);
         let replicas = u64::from(scenario.config.cluster.replicas);
         let at = draw.below(plan.actions.len().max(1) as u64) as usize;
         let random = |draw: &mut Draw| scenario.action(draw);
         match self.pick(plan.actions.is_empty(), draw) {
+            Change::Add if has_rules(plan) && draw.chance(70) => plan.actions.extend(rules::any(scenario, draw)),
             Change::Add if self.makes(Change::Aim) && draw.chance(AIMED_ADDED) => {
                 let at = draw.below(plan.actions.len() as u64 + 1) as usize;
                 plan.actions.splice(at..at, aimed::reaction(None, scenario, draw));
@@ -436,7 +440,9 @@ impl Mutator {
                 plan.actions.insert(at + 1, twin);
             }
             Change::Move => match random(draw) {
-                Some(other) if draw.chance(30) => plan.actions[at].when = other.when,
+                Some(other) if Every::of(&plan.actions[at].when).is_none() && draw.chance(30) => {
+                    plan.actions[at].when = other.when
+                }
                 _ => shift(&mut plan.actions[at].when, draw),
             },
             Change::Retarget => retarget(&mut plan.actions[at], replicas, draw),
@@ -446,12 +452,8 @@ impl Mutator {
                     plan.actions[at].what = other.what;
                 }
             }
-            Change::Scenario if Some(plan.scenario) == self.swarm => {
-                plan.seed = swarm::resized(any_seed(draw), swarm::size(plan.seed));
-            }
-            Change::Header if Some(plan.scenario) == self.swarm => {
-                plan.seed = swarm::resized(plan.seed, draw.below(swarm::SIZES as u64) as usize);
-            }
+            Change::Scenario if scenario.is_swarm => plan.seed = any_seed(draw),
+            Change::Header if scenario.is_swarm => plan.actions.insert(0, drawn_settings(draw)),
             Change::Scenario => plan.scenario = self.any_scenario(draw),
             Change::Header if draw.chance(50) => plan.bare = !plan.bare,
             Change::Header => plan.liar = draw.below(replicas) as u8,
@@ -496,6 +498,10 @@ fn last_part(actions: &[Action], begin: Time) -> Vec<Action> {
         _ => *action,
     };
     part.iter().map(again).collect()
+}
+
+fn has_rules(plan: &Plan) -> bool {
+    plan.actions.iter().any(|action| Every::of(&action.when).is_some())
 }
 
 fn is_branch(action: &Action) -> bool {

@@ -1,22 +1,24 @@
-//! What the actions of one plan are drawn from: its scenario, and in `swarm` only a few kinds of faults.
-//!
-//! Where everything fails at once, the cluster does no work, and no fault gets to repeat itself. Most bugs need two or three
-//! kinds.
+//! What the actions of one plan are drawn from: its scenario, in the cluster and with the settings of that plan.
 
 use std::borrow::Cow;
 use std::ops::Deref;
 
-use scenarios::__private::{exact_fault, roster_of};
+use scenarios::__private::{exact_fault, roster_of, scenario_of};
 use scenarios::{Draw, Scenario};
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, MessageKind, Plan, Trigger, When};
 
-/// Nearly every bug needs another leader, or a restart: the percentage of plans that have each of these kinds.
-const COMMON: [(Fault, u64); 3] = [(Fault::Crash, 65), (Fault::Partition, 65), (Fault::Cut, 25)];
-/// How many other kinds a fresh plan has.
-const OTHERS: [u64; 8] = [0, 0, 0, 1, 1, 2, 3, 6];
-/// The percentage of changed plans that may get one more kind.
-const WIDENED: u64 = 20;
+/// In `swarm`, a family is drawn first, so that the many rare kinds of faults do not crowd out crashes and cuts.
+const FAMILIES: [&[Fault]; 8] = [
+    &[Fault::Crash, Fault::Crash, Fault::Crash, Fault::CrashMidway, Fault::CrashMidway, Fault::PowerLoss],
+    &[Fault::Crash, Fault::CrashMidway],
+    &[Fault::Partition, Fault::Partition, Fault::Cut, Fault::Link],
+    &[Fault::Partition, Fault::Cut],
+    &[Fault::Clog, Fault::Clog, Fault::Pause, Fault::Delay, Fault::Delay],
+    &[Fault::DiskSlow, Fault::DiskSlow, Fault::DiskError, Fault::DiskFull],
+    &[Fault::BitFlip, Fault::LostWrite, Fault::MisdirectedWrite, Fault::StaleRead, Fault::Wipe],
+    &[Fault::Loss, Fault::Duplication, Fault::Burst, Fault::ClientCrash, Fault::Transfer, Fault::Starvation],
+];
 /// The percentage of a server's random actions that are exact faults.
 const EXACT: u64 = 20;
 
@@ -35,8 +37,7 @@ const OF_DEPLOYMENTS: [Trigger; 8] = [
 /// A scenario in the cluster of a plan.
 pub struct Stage<'a> {
     scenario: Cow<'a, Scenario>,
-    /// The kinds of faults; none for all of the palette.
-    kinds: Vec<Fault>,
+    pub is_swarm: bool,
 }
 
 impl Deref for Stage<'_> {
@@ -48,66 +49,26 @@ impl Deref for Stage<'_> {
 }
 
 impl<'a> Stage<'a> {
-    /// With the whole palette.
+    /// With the scenario's own cluster.
     pub fn whole(scenario: &'a Scenario) -> Self {
-        Stage { scenario: Cow::Borrowed(scenario), kinds: Vec::new() }
+        Stage { scenario: Cow::Borrowed(scenario), is_swarm: false }
     }
 
-    /// For a fresh plan with this seed.
-    pub fn fresh(scenario: &'a Scenario, seed: u32, draw: &mut Draw) -> Self {
-        if !scenario.is_swarm() {
-            return Stage::whole(scenario);
-        }
-        let mut stage = Stage { scenario: scenario.drawn(seed), kinds: Vec::new() };
-        stage.kinds.extend(COMMON.into_iter().filter(|(_, percent)| draw.chance(*percent)).map(|(kind, _)| kind));
-        stage.add(draw.pick(&OTHERS), draw);
-        stage
+    /// With that of a plan.
+    pub fn of(scenario: &'a Scenario, plan: &Plan) -> Self {
+        Stage { scenario: scenario_of(scenario, plan), is_swarm: scenario.is_swarm() }
     }
 
-    /// For a change of this plan: mostly the kinds that it has.
-    pub fn of(scenario: &'a Scenario, plan: &Plan, draw: &mut Draw) -> Self {
-        if !scenario.is_swarm() {
-            return Stage::whole(scenario);
-        }
-        let mut stage = Stage { scenario: scenario.drawn(plan.seed), kinds: Vec::new() };
-        for what in plan.actions.iter().filter_map(|action| stage.scenario.allow(action)) {
-            let kind = what.fault();
-            if !matches!(kind, Fault::Branch | Fault::Heal | Fault::Tuning) && !stage.kinds.contains(&kind) {
-                stage.kinds.push(kind);
-            }
-        }
-        if draw.chance(WIDENED) {
-            stage.kinds.push(draw.pick(&COMMON).0);
-        }
-        stage.add(draw.chance(WIDENED).into(), draw);
-        stage
-    }
-
-    /// Adds random kinds, and those that the cluster is for.
-    fn add(&mut self, count: u64, draw: &mut Draw) {
-        let Scenario { palette, config, .. } = &*self.scenario;
-        let count = count.max(self.kinds.is_empty().into());
-        self.kinds.extend((0..count).filter_map(|_| palette.random_what(draw, config)).map(|what| what.fault()));
-        let cluster = &config.cluster;
-        let lie = if palette.system_faults.contains(&Fault::Falsification) { Fault::Falsification } else { Fault::Lie };
-        for (kind, is_meant) in [(Fault::Reconfiguration, cluster.reconfigures()), (lie, cluster.byzantine > 0)] {
-            if is_meant && !self.kinds.contains(&kind) {
-                self.kinds.push(kind);
-            }
-        }
-    }
-
-    /// Whether it has only some kinds.
-    pub fn is_narrow(&self) -> bool {
-        !self.kinds.is_empty()
+    /// This fault with random details, if it is allowed.
+    pub fn fault(&self, fault: Fault, draw: &mut Draw) -> Option<ActionKind> {
+        let is_listed = self.palette.faults.contains(&fault) || self.palette.system_faults.contains(&fault);
+        is_listed.then(|| self.palette.random(fault, draw, &self.config))
     }
 
     /// A random fault; `None` only if nothing is allowed.
     pub fn what(&self, draw: &mut Draw) -> Option<ActionKind> {
-        if self.is_narrow() {
-            return Some(self.palette.random(draw.pick(&self.kinds), draw, &self.config));
-        }
-        self.palette.random_what(draw, &self.config)
+        let family = (self.is_swarm && draw.chance(88)).then(|| draw.pick(&FAMILIES));
+        family.and_then(|it| self.fault(draw.pick(it), draw)).or_else(|| self.palette.random_what(draw, &self.config))
     }
 
     /// The same at a random moment.
@@ -119,7 +80,7 @@ impl<'a> Stage<'a> {
             return Some(action);
         }
         let mut action = self.palette.random_action(draw, &self.config)?;
-        if self.is_narrow() {
+        if self.is_swarm {
             action.what = self.what(draw)?;
             if let When::After { watch, .. } = &mut action.when {
                 *watch = self.trigger(draw);
@@ -136,7 +97,7 @@ impl<'a> Stage<'a> {
         // Every system gets requests, so this ends.
         loop {
             let watch = draw.pick(&Trigger::ALL);
-            if !self.is_narrow() || self.can_show(watch) {
+            if !self.is_swarm || self.can_show(watch) {
                 return watch;
             }
         }

@@ -11,8 +11,7 @@ use crate::systems::Engine;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Strategy {
     Fresh,
-    /// With the size of the run.
-    Swarm(u8),
+    Stall,
     Script,
     Continue,
     Change,
@@ -27,7 +26,7 @@ pub(super) enum Strategy {
     Batch,
 }
 use Strategy::{
-    BareMajority, Batch, Bytes, Change, Classic, Continue, Costly, Fresh, Pair, Random, Resume, Script, Swarm,
+    BareMajority, Batch, Bytes, Change, Classic, Continue, Costly, Fresh, Pair, Random, Resume, Script, Stall,
 };
 
 /// Which strategy is asked for a plan.
@@ -40,7 +39,7 @@ pub(super) enum Turn {
 use Turn::{Adaptive, Only, Weighted};
 
 /// The strategies of an adaptive turn.
-pub(super) const WAYS: [Strategy; 9] = [Fresh, Continue, Bytes, Change, Script, Swarm(0), Swarm(1), Swarm(2), Swarm(3)];
+pub(super) const WAYS: [Strategy; 5] = [Fresh, Continue, Bytes, Change, Script];
 
 /// The search of one kind of system.
 pub(super) struct Search {
@@ -59,7 +58,7 @@ pub(super) struct Search {
 
 /// A library's runs are so short that naming the steps of each would show in their rate.
 pub(super) const LIBRARIES: Search = Search {
-    turns: &[Only(Pair(10)), Adaptive],
+    turns: &[Only(Stall), Only(Pair(10)), Adaptive],
     last_resort: Change,
     frontier: Frontier::default,
     further_max: usize::MAX,
@@ -102,7 +101,8 @@ impl Strategy {
     /// Its name for `vopr bench --without`. No target uses two of the variants that share a name.
     pub fn name(self) -> &'static str {
         match self {
-            Fresh | Swarm(_) | Random => "fresh",
+            Fresh | Random => "fresh",
+            Stall => "stall",
             Continue | Resume => "continue",
             Script => "script",
             Change => "change",
@@ -121,7 +121,7 @@ impl Strategy {
         let chosen = &request.data[..size];
         let mut plan = match self {
             Fresh => mutator.fresh(actions_max, draw),
-            Swarm(size) => mutator.swarmed(size.into(), actions_max, draw),
+            Stall => mutator.stalled.take()?,
             Script => mutator.scripted(actions_max, draw),
             Continue => match mutator.frontier.pick(|count| draw.below(count)) {
                 Some(place) => mutator.continued(&place, actions_max, draw),
@@ -139,7 +139,7 @@ impl Strategy {
         };
         let scenario = mutator.choice.pick(plan.scenario);
         // Other options would lead away from the state that a plan goes on from.
-        if matches!(self, Fresh | Swarm(_) | Script | Change) && plan.actions.len() < actions_max {
+        if matches!(self, Fresh | Script | Change) && plan.actions.len() < actions_max {
             super::fresh::tune(scenario, &mut plan.actions, draw);
         }
         Some(request.write(scenario, plan))
@@ -152,6 +152,10 @@ impl Strategy {
         let outcomes = || if engine.cut_off().is_some() { &[] } else { engine.outcomes().actions() };
         match (self, &mut mutator.pairs) {
             (Costly, _) => mutator.traffic.saw(&codec::decode(input), engine.simulated(), engine.timing()),
+            (Stall, _) if engine.has_passed() => {
+                let is_rare = |slot| super::stalls::RARE * mutator.frontier.visits(slot) <= mutator.runs;
+                mutator.stalled = super::stalls::healed(input, engine.reached(), engine.moments(), is_rare);
+            }
             (Pair(_), Some(pairs)) => {
                 pairs.count_try(input, outcomes());
                 if mutator.was_new || mutator.runs.is_multiple_of(mutator.search.sampled) {

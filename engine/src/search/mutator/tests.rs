@@ -230,3 +230,14 @@ fn plans_for_a_deployment_resume_only_from_properties_and_stay_short() {
     assert!(branched_twice > 100, "{branched_twice} of 2,000");
     assert!(plans_for_a_deployment("replica states").iter().all(|actions| branches(actions) == 0));
 }
+
+#[test]
+fn a_run_is_healed_during_a_rare_wait_and_only_once() {
+    use sim::observers::coverage::{Waypoint, slot_of_waypoint};
+    let reached = [Waypoint::KeepingUp, Waypoint::Views].map(|it| slot_of_waypoint(it as usize, 5));
+    let moments = [7, 9].map(|at| Moment { at: at * MILLISECOND, ..Moment::default() });
+    let healed = |input: &[u8], is_rare| stalls::healed(input, &reached, &moments, |_| is_rare);
+    let plan = healed(&[], true).expect("a stall");
+    assert_eq!(plan.actions, [Action { when: When::At(7 * MILLISECOND), what: ActionKind::Heal }]);
+    assert_eq!((healed(&[], false), healed(&codec::encode(&plan), true)), (None, None));
+}

@@ -15,8 +15,6 @@ use super::strategy::{Strategy, WAYS};
 const PLANS_BEFORE: u64 = 200;
 /// After so many plans of a way, older ones count half.
 const PLANS_MAX: u64 = 10_000;
-/// The same in `swarm`, where it decides how soon runs grow.
-const PLANS_MAX_IN_SWARM: u64 = 2_000;
 /// No way has a share of less than one in so many.
 const SHARE_MIN: u64 = 50;
 
@@ -47,13 +45,11 @@ impl Strategy {
         }
     }
 
-    /// The same in the target `swarm`. Larger runs get their turn when small ones no longer lead to new states.
+    /// The same in the target `swarm`. Fresh rules come first, until they lead to few new states.
     fn worth_in_swarm(self) -> u64 {
         match self {
-            Strategy::Continue => 16,
-            Strategy::Swarm(size) => [14, 6, 2, 1][usize::from(size)],
-            Strategy::Change => 6,
-            Strategy::Script => 2,
+            Strategy::Fresh => 16,
+            Strategy::Continue | Strategy::Change => 4,
             _ => 0,
         }
     }
@@ -99,7 +95,7 @@ impl Ways {
         *plans += 1;
         *events += simulated;
         *successes += u64::from(to_a_new_state);
-        if *plans >= if self.is_swarm { PLANS_MAX_IN_SWARM } else { PLANS_MAX } {
+        if *plans >= PLANS_MAX {
             (*plans, *events, *successes) = (*plans / 2, *events / 2, *successes / 2);
         }
     }
@@ -116,13 +112,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn runs_grow_when_small_ones_bring_nothing_and_scripts_keep_their_share() {
+    fn scripts_keep_their_share_although_they_bring_nothing() {
         let (mut ways, mut draw) = (Ways::new(true), Draw::new(4, "ways"));
-        let (small, large) = (Strategy::Swarm(0).index(), Strategy::Swarm(3).index());
-        let first = count(&mut ways, &mut draw, |way| (way != Strategy::Script, 1_000));
-        assert!(first[small] > 5 * first[large], "{first:?}");
-        let later = count(&mut ways, &mut draw, |way| (way == Strategy::Swarm(3), 1_000));
-        assert!(later[large] > later[small] && later[Strategy::Script.index()] >= 50_000 / 8 - 1, "{later:?}");
+        let [_, later] = [(); 2].map(|()| count(&mut ways, &mut draw, |way| (way != Strategy::Script, 1_000)));
+        assert!(later[Strategy::Script.index()] >= 50_000 / 8 - 1, "{later:?}");
     }
 
     /// How often each way was picked in so many plans, if `led` says what each leads to.

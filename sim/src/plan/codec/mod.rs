@@ -38,6 +38,8 @@
 //! A lie has other fields from byte 8 on, one byte each: kind (a slot of `LIE_KINDS`), field (of `FIELDS`), way (of
 //! `HOWS`), amount (mostly 1, see `amount`), receiver (like the trigger's replica), count less 1.
 //!
+//! A record with a mark in bytes 0, 3 and 6 is a standing rule: bytes 2, 4 and 5 say when its action repeats (`plan/every.rs`).
+//!
 //! Stored inputs have every value in byte 1. So a slot from 40 on counts only in a record with a mark in bytes 10, 11 and 15.
 //!
 //! A record with a second mark in these bytes is a named action (`plan/named.rs`), whose slot is in byte 1 and whose label or number is in
@@ -48,6 +50,7 @@ use arbitrary::{Arbitrary, Unstructured};
 use crate::base::time::{MICROSECOND, Time};
 use crate::plan::at_site::AtSite;
 use crate::plan::detail::{Record, TIME_UNIT, decode, decode_replica, encode_replica, put, units};
+use crate::plan::every::Every;
 use crate::plan::label::Label;
 use crate::plan::named::{Named, Parts};
 use crate::plan::slots::{frozen, number, pick, slot};
@@ -55,6 +58,10 @@ use crate::plan::{ACTIONS_MAX, Action, ActionKind, Plan, RECORD_BYTES, Trigger, 
 
 /// The unit of a trigger's delay.
 const DELAY_UNIT: Time = 10 * MICROSECOND;
+
+/// The bytes that mark a standing rule, with their values, and those that hold its moments.
+const RULE_MARK: [(usize, u8); 3] = [(0, 0xC5), (3, 0x72), (6, 0x9B)];
+const RULE_BYTES: [usize; 3] = [2, 4, 5];
 
 /// The bytes that mark a record whose slot is one of the later ones, with their values.
 const MARK: [(usize, u8); 3] = [(10, 0xB7), (11, 0x5C), (15, 0xE9)];
@@ -159,7 +166,9 @@ fn record(u: &mut Unstructured<'_>) -> arbitrary::Result<[u8; RECORD_BYTES]> {
 /// Decodes the record of an action.
 pub fn decode_action(record: &[u8; RECORD_BYTES]) -> Action {
     let word = |at: usize| u16::from_le_bytes([record[at], record[at + 1]]);
-    let when = if record[0] & 1 == 0 {
+    let when = if has_mark(record, RULE_MARK) {
+        Every::decode(RULE_BYTES.map(|at| record[at])).into()
+    } else if record[0] & 1 == 0 {
         When::At(Time::from(word(5)) * TIME_UNIT)
     } else {
         When::After {
@@ -186,6 +195,9 @@ pub fn each_kind(byte: u8) -> impl Iterator<Item = ActionKind> {
 pub fn encode_action(action: &Action) -> [u8; RECORD_BYTES] {
     let mut record = [0; RECORD_BYTES];
     match action.when {
+        _ if let Some(every) = Every::of(&action.when) => {
+            put_bytes(&mut record, RULE_BYTES.into_iter().zip(every.encode()).chain(RULE_MARK));
+        }
         When::At(at) => put(&mut record, 5, units(at, TIME_UNIT)),
         When::After { watch, replica, count, delay } => {
             record[0] = 1;

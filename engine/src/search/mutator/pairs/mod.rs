@@ -9,6 +9,7 @@ pub(super) mod menu;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use scenarios::__private::scenario_of;
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
 use sim::__private::{ActionView, AtSite, Deed, Named, Site, SiteHit, SiteTally, SiteVisit, Situation, View};
 use sim::base::time::MILLISECOND;
@@ -166,7 +167,7 @@ impl Pairs {
         }
         let loads = plan.actions.iter().filter(|action| Named::is_lengthy(&action.what));
         let load_at = loads.map(|load| if let When::At(at) = load.when { at } else { 0 }).min();
-        let heal_at = scenario.drawn(plan.seed).config.heal_at;
+        let heal_at = scenario_of(scenario, &plan).config.heal_at;
         let mut draw = Draw::new(crc32fast::hash(input).into(), "places");
         let input = Rc::<[u8]>::from(input);
         let visits: Vec<_> = visits.filter(|visit| visit.since + AFTERMATH < heal_at).collect();
@@ -282,7 +283,7 @@ impl Pairs {
                 continue;
             }
             let mut plan = place.plan();
-            let scenario = choice.pick(plan.scenario).drawn(plan.seed);
+            let scenario = scenario_of(choice.pick(plan.scenario), &plan);
             let allowed = || tries.iter().filter(|(column, _)| self.columns[*column].is_allowed_in(&scenario));
             let fewest = allowed().map(|(_, tries)| *tries).min();
             let due = allowed().filter(|(_, tries)| Some(*tries) == fewest);
