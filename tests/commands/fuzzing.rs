@@ -223,7 +223,8 @@ fn concurrent_campaigns_are_distinguished() {
     // other's.
     let again = json(&mut vopr(here.path(), &fuzz("broken", &with_bug)), 1);
     let rules = |said: &serde_json::Value, part: &str| -> Vec<String> {
-        said[part].as_array().expect("a list").iter().map(|finding| finding["rule"].to_string()).collect()
+        let cause = |finding: &serde_json::Value| format!("{} on {}", finding["rule"], finding["step"]);
+        said[part].as_array().expect("a list").iter().map(cause).collect()
     };
     let known = rules(&broken, "findings");
     // With the inputs of the first campaign it may find other violations.

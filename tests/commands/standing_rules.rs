@@ -23,7 +23,8 @@ fn case(scenario: &Scenario, actions: &[Action]) -> Case {
 #[test]
 fn two_records_make_a_crash_loop() {
     let here = directory();
-    let actions = vec![Action { when: When::At(SECOND / 2), what: CRASH }, rule(Some(Trigger::Recovered), CRASH)];
+    let first = ActionKind::CrashMidway { target: Target::Primary, effects: 1, down: 5 * MILLISECOND };
+    let actions = vec![Action { when: When::At(SECOND / 2), what: first }, rule(Some(Trigger::Recovered), CRASH)];
     std::fs::write(here.path().join("input"), codec::encode(&Plan { bare: true, actions, ..Plan::default() })).unwrap();
     let repro = "repro input --target crash_during_commit";
     vopr(here.path(), repro).assert().code(0);
@@ -71,5 +72,5 @@ fn any_bytes_of_a_rule_make_a_valid_case_that_never_changes() {
         let words = case.actions.iter().flat_map(codec::encode_action).map(u64::from).chain(settings);
         sum = words.fold(sum, |sum, word| sum.wrapping_mul(31).wrapping_add(word));
     }
-    assert_eq!(sum, 0);
+    assert_eq!(sum, 17_445_973_013_147_161_898);
 }

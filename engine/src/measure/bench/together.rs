@@ -132,7 +132,7 @@ impl Together {
             let run = executor.run_once(target.decoded(&bugs, &data[..size]), None);
             (trial.runs, trial.events) = (trial.runs + 1, trial.events + run.engine.simulated());
             if is_control {
-                mutator.saw(&data[..size], &[], &[], run.engine.simulated());
+                mutator.saw_length(run.engine.simulated());
             } else {
                 mutator.saw_run(&data[..size], run.engine, run.violation().is_some());
             }

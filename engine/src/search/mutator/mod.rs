@@ -264,6 +264,12 @@ impl Mutator {
         self.ways.led(false, events);
     }
 
+    /// Records only that a run has taken so many events, for a search without feedback.
+    pub(crate) fn saw_length(&mut self, events: u64) {
+        self.runs += 1;
+        self.ways.led(false, events);
+    }
+
     /// Whether the last input was the first to reach some slot. libFuzzer need not read the counters of any other.
     pub(crate) fn was_new(&self) -> bool {
         self.was_new
@@ -321,6 +327,18 @@ impl Mutator {
         let seed = any_seed(draw);
         let stage = Stage::whole(self.choice.pick(scenario));
         Plan { scenario, seed, ..fresh::plan(&stage, is_aimed, actions_max, draw) }
+    }
+
+    /// Without a corpus, a named target soon runs each of its scripts, so that a few runs find what it was written for.
+    fn opening(&self, draw: &mut Draw) -> Option<Plan> {
+        let index = (self.runs as usize).checked_sub(1).filter(|index| *index < self.choice.scenarios().len())?;
+        let scenario = self.choice.byte(index);
+        self.swarm.is_none().then(|| Plan {
+            scenario,
+            seed: any_seed(draw),
+            liar: draw.below(256) as u8,
+            ..Plan::default()
+        })
     }
 
     /// A case of `vopr run`.

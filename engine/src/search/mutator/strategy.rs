@@ -11,6 +11,7 @@ use crate::systems::Engine;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Strategy {
     Fresh,
+    Opening,
     Stall,
     Script,
     Continue,
@@ -26,7 +27,7 @@ pub(super) enum Strategy {
     Batch,
 }
 use Strategy::{
-    BareMajority, Batch, Bytes, Change, Classic, Continue, Costly, Fresh, Pair, Random, Resume, Script, Stall,
+    BareMajority, Batch, Bytes, Change, Classic, Continue, Costly, Fresh, Opening, Pair, Random, Resume, Script, Stall,
 };
 
 /// Which strategy is asked for a plan.
@@ -58,7 +59,7 @@ pub(super) struct Search {
 
 /// A library's runs are so short that naming the steps of each would show in their rate.
 pub(super) const LIBRARIES: Search = Search {
-    turns: &[Only(Stall), Only(Pair(10)), Adaptive],
+    turns: &[Only(Opening), Only(Stall), Only(Pair(10)), Adaptive],
     last_resort: Change,
     frontier: Frontier::default,
     further_max: usize::MAX,
@@ -98,10 +99,10 @@ impl Search {
 }
 
 impl Strategy {
-    /// Its name for `vopr bench --without`. No target uses two of the variants that share a name.
+    /// Its name for `vopr bench --without`.
     pub fn name(self) -> &'static str {
         match self {
-            Fresh | Random => "fresh",
+            Fresh | Opening | Random => "fresh",
             Stall => "stall",
             Continue | Resume => "continue",
             Script => "script",
@@ -121,6 +122,7 @@ impl Strategy {
         let chosen = &request.data[..size];
         let mut plan = match self {
             Fresh => mutator.fresh(actions_max, draw),
+            Opening => mutator.opening(draw)?,
             Stall => mutator.stalled.take()?,
             Script => mutator.scripted(actions_max, draw),
             Continue => match mutator.frontier.pick(|count| draw.below(count)) {
