@@ -68,6 +68,7 @@ mod servers_sites;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_traffic;
 mod sharing;
+mod standing_rules;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod steps;
 mod stored;

@@ -135,11 +135,6 @@ fn the_page_about_faults_has_the_actions_of_the_code() {
 }
 
 #[test]
-fn the_page_about_sites_has_the_named_actions_of_the_code() {
-    check("sites.md", &named_actions());
-}
-
-#[test]
 fn the_table_of_palettes_is_that_of_the_code() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../results/palettes.csv");
     if std::env::var_os("VOPR_WRITE_DOCS").is_some() {

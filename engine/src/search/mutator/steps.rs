@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use scenarios::__private::scenario_of;
 use scenarios::{Choice, Draw};
 use sim::__private::{InputStep, STEP_BYTES, STEPS_MAX, join_input};
 use sim::Plan;
@@ -110,7 +111,7 @@ impl Steps {
             _ if room == 0 => None,
             Some(kept) => Some(kept[..room.min(kept.len())].to_vec()),
             None if varies && !plan.actions.iter().any(is_branch) => {
-                let (mut steps, scenario) = (self.varied(room, draw), choice.pick(plan.scenario).drawn(plan.seed));
+                let (mut steps, scenario) = (self.varied(room, draw), scenario_of(choice.pick(plan.scenario), &plan));
                 InputStep::spread(&mut steps, plan.seed.into(), scenario.config.heal_at);
                 Some(steps)
             }
