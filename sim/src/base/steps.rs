@@ -170,7 +170,6 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::base::random::hash;
     use crate::base::time::SECOND;
 
     /// Stored inputs and failure files without steps depend on them.
@@ -178,7 +177,8 @@ mod tests {
     fn the_drawn_steps_are_fixed() {
         let of_seed = |seed| StepFeed::new(Recipe { seed, count: 30, spares: 2, heal_at: SECOND }, None).ask().to_vec();
         let bytes: Vec<u8> = (0..20).flat_map(of_seed).flat_map(|step| step.record()).collect();
-        expect_test::expect![""].assert_eq(&format!("{:016x}", hash(&bytes)));
+        expect_test::expect!["f341667b7e1f5b2b"]
+            .assert_eq(&format!("{:016x}", bytes.iter().fold(0, |all, byte| prf(all, (*byte).into(), 0, 0))));
     }
 
     #[test]

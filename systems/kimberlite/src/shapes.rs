@@ -66,6 +66,7 @@ pub fn hello(sender_id: ReplicaId, members: u8) -> MessagePayload {
 }
 
 /// The role of a message. A new message needs no line: those without one get derived lies.
+#[allow(clippy::match_wildcard_for_single_variants)]
 pub fn kind(payload: &MessagePayload) -> MessageKind {
     match payload {
         MessagePayload::Prepare(_) => MessageKind::Prepare,

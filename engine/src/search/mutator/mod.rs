@@ -504,7 +504,7 @@ impl Mutator {
             }
             Change::Move => match random(draw) {
                 Some(other) if Every::of(&plan.actions[at].when).is_none() && draw.chance(30) => {
-                    plan.actions[at].when = other.when
+                    plan.actions[at].when = other.when;
                 }
                 _ => shift(&mut plan.actions[at].when, draw),
             },

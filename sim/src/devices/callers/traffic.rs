@@ -93,7 +93,8 @@ mod tests {
         while !callers.finished() {
             for id in (0..callers.count()).map(ClientId) {
                 let Some(at) = callers.think(keys, 0, id) else { continue };
-                let request: Value = callers.ask(keys, (at, 0), id).unwrap().2.operation();
+                let request: Value =
+                    callers.ask(keys, (at, 0), id, &mut crate::base::steps::StepFeed::default()).unwrap().2.operation();
                 let reply =
                     serde_json::json!({ "type": format!("{}_ok", request["type"].as_str().unwrap()), "value": [] });
                 callers.end(keys, (at, 0), (id, None), End::Ok(&reply));

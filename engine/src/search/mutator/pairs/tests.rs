@@ -82,7 +82,7 @@ fn only_faults_that_the_cluster_promises_and_the_target_has_are_columns() {
 /// A table after one run that has made these visits.
 fn table(choice: &Choice, visits: &[SiteVisit]) -> Pairs {
     let mut pairs = Pairs::new(choice).unwrap();
-    let tally = SiteTally { visits: visits.iter().map(|it| (it.situation.site, 1)).collect(), hits: Vec::new() };
+    let tally = SiteTally { visits: visits.iter().map(|it| (it.situation.site, 1)).collect(), ..SiteTally::default() };
     pairs.meet(choice, &[], (visits.iter().copied(), Some(&tally)), true);
     pairs
 }
@@ -130,7 +130,7 @@ fn the_many_sites_of_one_moment_do_not_fill_the_batches() {
 fn a_site_is_expected_in_the_scenarios_that_have_come_to_it() {
     let (mut frequencies, site) = (Frequencies::default(), visit(1, false).situation.site);
     for _ in 0..9 {
-        frequencies.add("idle", &SiteTally { visits: [(site, 7)].into(), hits: Vec::new() });
+        frequencies.add("idle", &SiteTally { visits: [(site, 7)].into(), ..SiteTally::default() });
         frequencies.add("kill", &SiteTally::default());
     }
     let percent = |scenario| 100 * frequencies.expected(scenario, &site).chance / frequencies::CERTAIN;
