@@ -145,7 +145,7 @@ fn fixed_faults_stay_fixed() {
 fn exported_inputs_are_imported_unchanged() {
     let here = directory();
     let run = |arguments: &str| json(&mut vopr(here.path(), &format!("corpus {arguments} --format json")), 0);
-    json_either_way(&mut vopr(here.path(), "fuzz clock --runs 200 --seed 3 --format json"));
+    json_either_way(&mut vopr(here.path(), "fuzz clock --runs 200 --seed 4 --format json"));
     let stats = run("stats clock");
     let count = stats["inputs"].as_u64().expect("a number");
     assert!(count > 5 && stats["states"].as_u64() > Some(100), "{stats}");

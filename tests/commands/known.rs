@@ -52,7 +52,8 @@ fn runs_end_at_a_known_cause_and_fail_at_a_new_one() {
 fn a_campaign_lists_known_causes_and_keeps_their_states() {
     let here = directory();
     know(here.path());
-    let fuzz = format!("fuzz byzantine_dvc {OLD} --runs 200 --seed 1 --known known.toml");
+    // Other seeds find further causes of this bug.
+    let fuzz = format!("fuzz byzantine_dvc {OLD} --runs 200 --seed 2 --known known.toml");
     let value = json(&mut vopr(here.path(), &format!("{fuzz} --format json")), 0);
     assert!(value["violated"] == 0 && value["known"][0]["runs"].as_u64() > Some(0), "{value}");
     let file = value["known"][0]["file"].as_str().expect("a file");

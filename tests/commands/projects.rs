@@ -280,7 +280,7 @@ fn in_a_checkout_of_kimberlite_only_the_launcher_joins_the_workspace() {
 fn a_checkout_with_the_server_gets_its_test_on_the_checkouts_own_crates() {
     let here = directory();
     write(here.path(), "Cargo.toml", "[workspace]\nmembers = []\n");
-    for name in ["", "-client", "-crypto", "-kernel", "-properties", "-server", "-storage", "-types", "-vsr"] {
+    for name in ["", "-client", "-crypto", "-kernel", "-properties", "-server", "-storage", "-types", "-vsr", "-wire"] {
         write(here.path(), &format!("crates/kimberlite{name}/Cargo.toml"), "");
     }
     vopr(here.path(), "init").assert().code(0);

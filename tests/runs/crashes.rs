@@ -48,9 +48,9 @@ fn every_command_goes_on_after_a_known_crash_and_fails_at_another() {
     assert_eq!(kept["result"], "died");
     assert_eq!(with(&format!("{run} --bug stack"), 1)["scenarios"][0]["verdict"], "died");
 
-    let fuzz = "fuzz baseline --runs 40 --seed 1";
+    let fuzz = "fuzz baseline --runs 120 --seed 1";
     let value = with(&format!("{fuzz} --bug abort --stop-on-first"), 0);
-    assert!(value["runs"].as_u64() >= Some(40) && value["known"][0]["runs"].as_u64() > Some(1), "{value}");
+    assert!(value["runs"].as_u64() >= Some(120) && value["known"][0]["runs"].as_u64() > Some(1), "{value}");
     assert!(here.join(text(&value["known"][0]["file"])).exists() && value["deaths"] == serde_json::json!([]));
     let other = with(&format!("{fuzz} --bug exit --stop-on crash"), 1);
     assert!(

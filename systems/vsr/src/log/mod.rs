@@ -46,14 +46,14 @@ pub struct Tail<'a> {
 }
 
 impl<'a> Tail<'a> {
-    /// The op of the last entry.
+    /// The op of the last entry. A liar can state any base.
     pub fn last_op(&self) -> u64 {
-        self.base.op + self.entries.len() as u64
+        self.base.op.saturating_add(self.entries.len() as u64)
     }
 
     /// The entry at `op`.
     pub fn get(&self, op: u64) -> Option<&'a Rc<Entry>> {
-        self.entries.get(usize::try_from(op.checked_sub(self.base.op + 1)?).ok()?)
+        self.entries.get(usize::try_from(op.checked_sub(self.base.op)?.checked_sub(1)?).ok()?)
     }
 
     /// The entry at `op`, or the base; `None` if it is unknown.
