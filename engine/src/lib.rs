@@ -33,6 +33,7 @@ pub mod systems;
 #[doc(hidden)]
 pub mod __private {
     use crate::analysis::explain;
+    pub use crate::analysis::minimize::reductions::sends_requests;
     pub use crate::base::clock::Clock;
     pub use crate::base::lock_file::check_one_copy_of_properties;
     pub use crate::base::suite::Suite;
@@ -46,6 +47,7 @@ pub mod __private {
     pub use crate::execute::policy::Policy;
     pub use crate::execute::replay::recheck::{Recheck, Recorded};
     pub use crate::measure::bench::canaries::{Canaries, CanaryReport};
+    pub use crate::measure::bench::together::Together;
     pub use crate::measure::bench::without::Without;
     pub use crate::process::needed::{cause_of_file, minimized_file, without_needless_faults};
     pub use crate::process::report::report_on;

@@ -4,6 +4,8 @@
 pub(crate) mod applications;
 mod bench;
 mod black_box;
+#[cfg(all(feature = "kimberlite", target_os = "linux"))]
+mod checkouts;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod cluster_projects;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
@@ -56,6 +58,8 @@ mod servers_leader;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_native;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod servers_races;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_roots;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_search;
@@ -64,6 +68,9 @@ mod servers_sites;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_traffic;
 mod sharing;
+mod standing_rules;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod steps;
 mod stored;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod suites;

@@ -11,6 +11,7 @@
 //! | `driver`, `test_command`, `composer`, `template_commands` | the user's own driver, test or templates |
 //! | `assertion`, `failures`, `errors`, `hang` | how these fail, and whether faults explain that |
 //! | `signals`, `rehearsal`, `window`, `checks`, `proof` | their phases: the end of the set-up, the faults, and the checks after them |
+//! | `stepping` | the steps of the case, from which processes make their operations |
 //! | `wire`, `last_words` | messages and logged errors, for people |
 //! | `runner`, `facts` | the world of a cluster, and what a failure file records of the cluster |
 //! | `trial`, `inspection` | the run without faults that precedes a search; files, processes and versions for people |
@@ -30,6 +31,7 @@ mod facts;
 mod failures;
 mod file;
 mod hang;
+mod holds;
 mod inspection;
 mod invariants;
 mod last_words;
@@ -42,6 +44,7 @@ mod operator;
 mod orders;
 mod pace;
 mod proof;
+mod race_reports;
 mod ready;
 mod rehearsal;
 pub(crate) mod released;
@@ -53,6 +56,7 @@ mod shared;
 mod signals;
 mod stage;
 mod statements;
+mod stepping;
 mod template_commands;
 mod test_command;
 mod trial;

@@ -9,6 +9,7 @@
 
 pub mod hooks;
 mod opening;
+mod pace;
 mod setup;
 mod shrinking;
 mod verdict;
@@ -152,8 +153,12 @@ pub fn mutate(target: &str, data: &mut [u8], size: usize, max_size: usize, seed:
         if let Some((input, _)) = &entry.minimized {
             return shrinking::shorter(input, data, max_size, seed);
         }
+        if !entry.is_searching && pace::end() {
+            // The corpus has grown from the seeds, and there is no time for more old inputs.
+            entry.opening.skip_seeds();
+        }
         entry.is_searching = true;
-        let max_size = entry.opening.limit(max_size);
+        let max_size = if entry.mutator.has_steps() { max_size } else { entry.opening.limit(max_size) };
         let next = entry.opening.next(&mut data[..max_size]);
         next.unwrap_or_else(|| entry.mutator.mutate(data, size.min(max_size), max_size, seed, Some(bytes)))
     });

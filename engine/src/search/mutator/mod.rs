@@ -9,7 +9,7 @@
 //! Mutations search close to known inputs. Most bugs are far from those, but common: a fresh plan of random actions (`fresh.rs`)
 //! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), change inputs that reached a new
 //! state, or are libFuzzer's own. What led to new states lately is done more often (`ways.rs`).
-//! In the target `swarm`, fresh plans have a cluster of their own and few kinds of faults (`stage.rs`).
+//! In the target `swarm`, fresh plans have a cluster and settings of their own, and consist of standing rules (`rules.rs`).
 //! Some plans come from a table of sites and faults (`pairs`). `strategy.rs` lists what each system uses.
 //! `vopr bench --without` measures what a part gains.
 //!
@@ -17,10 +17,10 @@
 
 use std::rc::Rc;
 
-use scenarios::__private::last_heal;
+use scenarios::__private::{drawn_settings, last_heal};
 use scenarios::{Choice, Draw, Scenario, swarm};
 use serde::{Deserialize, Serialize};
-use sim::__private::AtSite;
+use sim::__private::{AtSite, Every, STEPS_BYTES_MAX, split_input};
 use sim::base::time::MILLISECOND;
 use sim::observers::coverage::Moment;
 use sim::plan::detail::TIME_UNIT;
@@ -48,7 +48,11 @@ mod fresh;
 mod frontier;
 mod lying;
 mod pairs;
+mod races;
+mod rules;
 mod stage;
+mod stalls;
+mod steps;
 mod strategy;
 mod traffic;
 mod ways;
@@ -150,8 +154,6 @@ const FURTHER_MAX: u64 = 4;
 const AGAIN: u64 = 25;
 /// The first time after a rare state, in which half of the new actions with a fixed time happen.
 const SOON: Time = 100 * MILLISECOND;
-/// The percentage of fresh plans of `swarm` that have the cluster and the kinds of faults of a known input.
-const SAME_SWARM: u64 = 30;
 /// The most actions of a plan that tries a fault at a site, or resumes a run of servers. Otherwise, plans would grow until the
 /// cluster does no work.
 const BRANCHED_MAX: usize = 16;
@@ -159,6 +161,8 @@ const BRANCHED_MAX: usize = 16;
 const RESEEDED: u64 = 20;
 /// The percentage of changes that are immediately followed by another change.
 const FOLLOWED: u64 = 40;
+/// The room that steps leave to a plan.
+const PLAN_BYTES_MIN: usize = 1024;
 
 /// Mutates inputs of one fuzz target.
 pub struct Mutator {
@@ -176,10 +180,16 @@ pub struct Mutator {
     /// The inputs that reached a new state, in the order in which they were found.
     inputs: Vec<Rc<[u8]>>,
     was_new: bool,
+    /// The last plan, healed while its run stalled.
+    stalled: Option<Plan>,
     runs: u64,
     /// The plans with which a search of a deployment begins, the first one last; `None` until they are drawn.
     classics: Option<Vec<Plan>>,
     traffic: Traffic,
+    steps: steps::Steps,
+    /// Whether a branch of the last plan would get the steps of its run.
+    can_branch: bool,
+    races: races::Races,
 }
 
 impl Mutator {
@@ -198,9 +208,13 @@ impl Mutator {
             pairs: Pairs::new(choice),
             inputs: Vec::new(),
             was_new: false,
+            stalled: None,
             runs: 0,
             classics: None,
             traffic: Traffic::default(),
+            steps: steps::Steps::default(),
+            can_branch: true,
+            races: races::Races::default(),
         }
     }
 
@@ -212,14 +226,15 @@ impl Mutator {
 
     /// Switches off a strategy that [`Change`] has no variant for. Returns whether this search has it.
     pub(crate) fn switch_off(&mut self, name: &str) -> bool {
-        let known = self.strategies.iter().map(|strategy| strategy.name()).find(|known| *known == name);
+        let known =
+            self.strategies.iter().map(|strategy| strategy.name()).chain([steps::NAME]).find(|known| *known == name);
         self.without.extend(known);
         known.is_some()
     }
 
     /// The names of the strategies of all systems.
     pub(crate) fn strategy_names() -> impl Iterator<Item = &'static str> {
-        [LIBRARIES, SERVERS].iter().flat_map(Search::strategies).map(Strategy::name)
+        [LIBRARIES, SERVERS].iter().flat_map(Search::strategies).map(Strategy::name).chain([steps::NAME])
     }
 
     /// Leaves the states outside of this focus to other campaigns.
@@ -238,8 +253,10 @@ impl Mutator {
 
     /// Records the engine's last run, which was that of this input and may have ended at a known cause.
     pub(crate) fn saw_run(&mut self, input: &[u8], engine: &Engine, is_known: bool) {
+        let (input, steps) = split_input(input);
         let saw = if is_known { Mutator::saw_known } else { Mutator::saw };
         saw(self, input, engine.reached(), engine.moments(), engine.simulated());
+        self.can_branch = self.steps.learn((input, steps.is_some()), engine, self.was_new);
         self.runs += 1;
         for place in 0..self.strategies.len() {
             self.strategies[place].learn(self, input, engine);
@@ -261,6 +278,17 @@ impl Mutator {
         self.ways.led(false, events);
     }
 
+    /// Whether the system has asked for steps.
+    pub(crate) fn has_steps(&self) -> bool {
+        self.steps.are_used()
+    }
+
+    /// Records only that a run has taken so many events, for a search without feedback.
+    pub(crate) fn saw_length(&mut self, events: u64) {
+        self.runs += 1;
+        self.ways.led(false, events);
+    }
+
     /// Whether the last input was the first to reach some slot. libFuzzer need not read the counters of any other.
     pub(crate) fn was_new(&self) -> bool {
         self.was_new
@@ -277,6 +305,32 @@ impl Mutator {
     /// its length. `data[..size]` is the input that libFuzzer chose. Only its own mutations, which `bytes` runs, change that one,
     /// and all others as long as no input is known.
     pub fn mutate(
+        &mut self,
+        data: &mut [u8],
+        size: usize,
+        max_size: usize,
+        seed: u32,
+        bytes: Option<MutateBytes>,
+    ) -> usize {
+        // What an input may have beyond a whole plan is for its steps.
+        let of_plan = max_size.checked_sub(STEPS_BYTES_MAX).filter(|rest| *rest >= PLAN_BYTES_MIN).unwrap_or(max_size);
+        if !self.steps.are_used() {
+            return self.mutate_plan(data, size.min(of_plan), of_plan, seed, bytes);
+        }
+        let (draw, is_on) = (&mut Draw::new(seed.into(), steps::NAME), !self.without.contains(&steps::NAME));
+        let own = self.steps.plan(draw).map(|plan| codec::encode(&plan)).filter(|plan| is_on && plan.len() <= of_plan);
+        let varies = own.is_some() || is_on && draw.chance(50);
+        let plan = own.unwrap_or_else(|| {
+            let size = split_input(&data[..size]).0.len().min(of_plan);
+            let size = self.mutate_plan(data, size, of_plan, seed, bytes);
+            data[..size].to_vec()
+        });
+        let input = self.steps.input(&plan, (&self.choice, max_size), varies, draw);
+        data[..input.len()].copy_from_slice(&input);
+        input.len()
+    }
+
+    fn mutate_plan(
         &mut self,
         data: &mut [u8],
         size: usize,
@@ -310,11 +364,26 @@ impl Mutator {
 
     /// A plan that is independent of all others.
     fn fresh(&self, actions_max: usize, draw: &mut Draw) -> Plan {
+        if let Some(scenario) = self.swarm {
+            return self.swarmed(scenario, actions_max, draw);
+        }
         let scenario = self.any_scenario(draw);
         let is_aimed = self.makes(Change::Aim) && draw.chance(AIMED_FRESH);
         let seed = any_seed(draw);
-        let stage = Stage::fresh(self.choice.pick(scenario), seed, draw);
+        let stage = Stage::whole(self.choice.pick(scenario));
         Plan { scenario, seed, ..fresh::plan(&stage, is_aimed, actions_max, draw) }
+    }
+
+    /// Without a corpus, a named target soon runs each of its scripts, so that a few runs find what it was written for.
+    fn opening(&self, draw: &mut Draw) -> Option<Plan> {
+        let index = (self.runs as usize).checked_sub(1).filter(|index| *index < self.choice.scenarios().len())?;
+        let scenario = self.choice.byte(index);
+        self.swarm.is_none().then(|| Plan {
+            scenario,
+            seed: any_seed(draw),
+            liar: draw.below(256) as u8,
+            ..Plan::default()
+        })
     }
 
     /// A case of `vopr run`.
@@ -325,19 +394,16 @@ impl Mutator {
         Plan { scenario, seed: any_seed(draw), ..fresh::scripted(&stage, actions_max, draw) }
     }
 
-    /// A fresh plan of `swarm`, often with the cluster and the kinds of faults of an input that reached a new state.
-    fn swarmed(&self, size: usize, actions_max: usize, draw: &mut Draw) -> Plan {
-        let scenario = self.swarm.unwrap_or_default();
-        let known = if draw.chance(SAME_SWARM) { self.known(draw).map(codec::decode) } else { None };
-        let known = known.filter(|plan| plan.scenario == scenario);
-        let seed = known.as_ref().map_or(any_seed(draw), |plan| self.reseeded(plan, draw));
-        let seed = swarm::resized(seed, size);
-        let stage = match known {
-            Some(plan) => Stage::of(self.choice.pick(scenario), &Plan { seed, ..plan }, draw),
-            None => Stage::fresh(self.choice.pick(scenario), seed, draw),
+    /// A fresh plan of `swarm`, mostly in the cheaper of two clusters.
+    fn swarmed(&self, scenario: u8, actions_max: usize, draw: &mut Draw) -> Plan {
+        let cost = |seed: &u32| {
+            let it = &self.choice.pick(scenario).drawn(*seed).config.cluster;
+            it.size() + 2 * it.byzantine + 4 * u8::from(it.clock_ping > 0) + u8::from(it.scrub_iops > 0)
         };
-        let is_aimed = self.makes(Change::Aim) && draw.chance(AIMED_FRESH);
-        Plan { scenario, seed, ..fresh::plan(&stage, is_aimed, actions_max, draw) }
+        let seed = (0..draw.pick(&[1, 2, 2])).map(|_| any_seed(draw)).min_by_key(cost).unwrap_or_default();
+        let head = Plan { scenario, seed, actions: vec![drawn_settings(draw)], ..Plan::default() };
+        let plan = fresh::plan(&Stage::of(self.choice.pick(scenario), &head), false, actions_max, draw);
+        Plan { scenario, seed, actions: [head.actions, plan.actions].concat(), ..plan }
     }
 
     /// Another seed for a plan. In `swarm`, it chooses the same cluster.
@@ -354,7 +420,7 @@ impl Mutator {
     /// The plan of an input, with other actions and other random decisions from some moment on.
     fn continued(&self, place: &Place, actions_max: usize, draw: &mut Draw) -> Plan {
         let mut plan = open_ended(&place.input);
-        let scenario = &Stage::of(self.choice.pick(plan.scenario), &plan, draw);
+        let scenario = &Stage::of(self.choice.pick(plan.scenario), &plan);
         // Encoded times are rounded down. A state of the heal phase cannot be gone on from: there, nothing happens any more.
         let heal_at = scenario.config.heal_at;
         let Moment { at, replica, .. } = place.moment;
@@ -410,11 +476,12 @@ impl Mutator {
     }
 
     fn change(&self, plan: &mut Plan, draw: &mut Draw) {
-        let scenario = &Stage::of(self.choice.pick(plan.scenario), plan, draw);
+        let scenario = &Stage::of(self.choice.pick(plan.scenario), plan);
         let replicas = u64::from(scenario.config.cluster.replicas);
         let at = draw.below(plan.actions.len().max(1) as u64) as usize;
         let random = |draw: &mut Draw| scenario.action(draw);
         match self.pick(plan.actions.is_empty(), draw) {
+            Change::Add if has_rules(plan) && draw.chance(70) => plan.actions.extend(rules::any(scenario, draw)),
             Change::Add if self.makes(Change::Aim) && draw.chance(AIMED_ADDED) => {
                 let at = draw.below(plan.actions.len() as u64 + 1) as usize;
                 plan.actions.splice(at..at, aimed::reaction(None, scenario, draw));
@@ -436,7 +503,9 @@ impl Mutator {
                 plan.actions.insert(at + 1, twin);
             }
             Change::Move => match random(draw) {
-                Some(other) if draw.chance(30) => plan.actions[at].when = other.when,
+                Some(other) if Every::of(&plan.actions[at].when).is_none() && draw.chance(30) => {
+                    plan.actions[at].when = other.when;
+                }
                 _ => shift(&mut plan.actions[at].when, draw),
             },
             Change::Retarget => retarget(&mut plan.actions[at], replicas, draw),
@@ -446,12 +515,8 @@ impl Mutator {
                     plan.actions[at].what = other.what;
                 }
             }
-            Change::Scenario if Some(plan.scenario) == self.swarm => {
-                plan.seed = swarm::resized(any_seed(draw), swarm::size(plan.seed));
-            }
-            Change::Header if Some(plan.scenario) == self.swarm => {
-                plan.seed = swarm::resized(plan.seed, draw.below(swarm::SIZES as u64) as usize);
-            }
+            Change::Scenario if scenario.is_swarm => plan.seed = any_seed(draw),
+            Change::Header if scenario.is_swarm => plan.actions.insert(0, drawn_settings(draw)),
             Change::Scenario => plan.scenario = self.any_scenario(draw),
             Change::Header if draw.chance(50) => plan.bare = !plan.bare,
             Change::Header => plan.liar = draw.below(replicas) as u8,
@@ -496,6 +561,10 @@ fn last_part(actions: &[Action], begin: Time) -> Vec<Action> {
         _ => *action,
     };
     part.iter().map(again).collect()
+}
+
+fn has_rules(plan: &Plan) -> bool {
+    plan.actions.iter().any(|action| Every::of(&action.when).is_some())
 }
 
 fn is_branch(action: &Action) -> bool {

@@ -38,16 +38,21 @@
 //! A lie has other fields from byte 8 on, one byte each: kind (a slot of `LIE_KINDS`), field (of `FIELDS`), way (of
 //! `HOWS`), amount (mostly 1, see `amount`), receiver (like the trigger's replica), count less 1.
 //!
+//! A record with a mark in bytes 0, 3 and 6 is a standing rule: bytes 2, 4 and 5 say when its action repeats (`plan/every.rs`).
+//!
 //! Stored inputs have every value in byte 1. So a slot from 40 on counts only in a record with a mark in bytes 10, 11 and 15.
 //!
 //! A record with a second mark in these bytes is a named action (`plan/named.rs`), whose slot is in byte 1 and whose label or number is in
 //! bytes 8, 9, 12 and 13. With the slot 255 it is no action, but the site that the trigger of the next record waits for.
+
+pub(crate) mod steps;
 
 use arbitrary::{Arbitrary, Unstructured};
 
 use crate::base::time::{MICROSECOND, Time};
 use crate::plan::at_site::AtSite;
 use crate::plan::detail::{Record, TIME_UNIT, decode, decode_replica, encode_replica, put, units};
+use crate::plan::every::Every;
 use crate::plan::label::Label;
 use crate::plan::named::{Named, Parts};
 use crate::plan::slots::{frozen, number, pick, slot};
@@ -56,12 +61,22 @@ use crate::plan::{ACTIONS_MAX, Action, ActionKind, Plan, RECORD_BYTES, Trigger, 
 /// The unit of a trigger's delay.
 const DELAY_UNIT: Time = 10 * MICROSECOND;
 
+/// The bytes that mark a standing rule, with their values, and those that hold its moments.
+const RULE_MARK: [(usize, u8); 3] = [(0, 0xC5), (3, 0x72), (6, 0x9B)];
+const RULE_BYTES: [usize; 3] = [2, 4, 5];
+
 /// The bytes that mark a record whose slot is one of the later ones, with their values.
 const MARK: [(usize, u8); 3] = [(10, 0xB7), (11, 0x5C), (15, 0xE9)];
 /// The same for a named action or a site.
 const NAMED_MARK: [(usize, u8); 3] = [(10, 0x4E), (11, 0xA3), (15, 0x6D)];
 const SITE_SLOT: u8 = 255;
 const LABEL_BYTES: [usize; 4] = [8, 9, 12, 13];
+
+/// An action with a name and a duration has no target, and leaves bytes 8 and 9 to the duration.
+fn label_bytes(slot: u8) -> [usize; 4] {
+    let has_both = Named::TABLE.get(usize::from(slot)).is_some_and(|row| row.1 == ["name", "duration"]);
+    if has_both { [7, 14, 12, 13] } else { LABEL_BYTES }
+}
 
 fn has_mark(record: &Record, mark: [(usize, u8); 3]) -> bool {
     mark.iter().all(|(at, byte)| record[*at] == *byte)
@@ -74,11 +89,11 @@ fn put_bytes(record: &mut Record, bytes: impl IntoIterator<Item = (usize, u8)>) 
 }
 
 fn label_in(record: &Record) -> Label {
-    Label(u32::from_le_bytes(LABEL_BYTES.map(|at| record[at])))
+    Label(u32::from_le_bytes(label_bytes(record[1]).map(|at| record[at])))
 }
 
 fn put_named(record: &mut Record, slot: u8, label: Label) {
-    put_bytes(record, LABEL_BYTES.into_iter().zip(label.0.to_le_bytes()).chain(NAMED_MARK).chain([(1, slot)]));
+    put_bytes(record, label_bytes(slot).into_iter().zip(label.0.to_le_bytes()).chain(NAMED_MARK).chain([(1, slot)]));
 }
 
 /// Decodes a plan. Every byte string is a valid plan.
@@ -130,6 +145,9 @@ impl<'a> Arbitrary<'a> for Plan {
         let mut site = None;
         while !u.is_empty() && plan.actions.len() < ACTIONS_MAX {
             let record = record(u)?;
+            if steps::ends_plan(&record) {
+                break;
+            }
             if record[1] == SITE_SLOT && has_mark(&record, NAMED_MARK) {
                 site = Some(label_in(&record));
                 continue;
@@ -159,7 +177,9 @@ fn record(u: &mut Unstructured<'_>) -> arbitrary::Result<[u8; RECORD_BYTES]> {
 /// Decodes the record of an action.
 pub fn decode_action(record: &[u8; RECORD_BYTES]) -> Action {
     let word = |at: usize| u16::from_le_bytes([record[at], record[at + 1]]);
-    let when = if record[0] & 1 == 0 {
+    let when = if has_mark(record, RULE_MARK) {
+        Every::decode(RULE_BYTES.map(|at| record[at])).into()
+    } else if record[0] & 1 == 0 {
         When::At(Time::from(word(5)) * TIME_UNIT)
     } else {
         When::After {
@@ -186,6 +206,9 @@ pub fn each_kind(byte: u8) -> impl Iterator<Item = ActionKind> {
 pub fn encode_action(action: &Action) -> [u8; RECORD_BYTES] {
     let mut record = [0; RECORD_BYTES];
     match action.when {
+        _ if let Some(every) = Every::of(&action.when) => {
+            put_bytes(&mut record, RULE_BYTES.into_iter().zip(every.encode()).chain(RULE_MARK));
+        }
         When::At(at) => put(&mut record, 5, units(at, TIME_UNIT)),
         When::After { watch, replica, count, delay } => {
             record[0] = 1;
