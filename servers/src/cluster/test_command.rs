@@ -7,6 +7,7 @@ use sim::base::words::time;
 use sim::world::deployment::Deployment;
 use sim::{Invariant, Time};
 
+use super::failures::{Failure, is_of_input_or_output};
 use super::invariants::{TestPasses, report_test_pass, rule_of};
 use super::node::{Ended, Exit, Purpose};
 use super::replica::{Chore, Servers, World};
@@ -15,6 +16,7 @@ use super::{rehearsal, statements};
 use crate::kernel::Ending;
 
 const HANGS: &str = "the test does not end";
+const UNCHECKED: &str = "nothing checked a restart after the test; add a `final`, or `expected_errors`";
 /// A shorter timer is the pause of a loop that polls.
 const TIMER_MIN: Time = SECOND;
 
@@ -38,11 +40,12 @@ impl Servers {
         let is_needed = match test.state {
             TestState::Excused => true,
             TestState::Passed(restarts) if restarts == run.proof.restarts || keys.final_check.is_some() => false,
-            // Only a file with `expected_errors` says that its test can run twice.
+            // Only a file with `expected_errors` says that its test can run twice. In others, a second run might break
+            // a stated property, which no rehearsal would show.
             TestState::Passed(_) if keys.expected_errors.is_some() => true,
+            TestState::Passed(_) if run.checks == 1 && rehearsal::is_repeatable(site.cluster) => true,
             TestState::Passed(_) => {
-                let advice = "nothing checked a restart after the test; add a `final`, or `expected_errors`";
-                run.list(statements::remark(advice), true);
+                run.list(statements::remark(UNCHECKED), true);
                 return false;
             }
             TestState::Running | TestState::Judged => false,
@@ -141,11 +144,18 @@ impl Servers {
 
     fn repetition_failed(&self, env: &mut World<'_>, ended: &Ended, (test, since): (&mut Test, Time)) -> TestState {
         let now = self.now(env);
-        let excuse = self.excuse(ended, now);
+        // A test that was not written to run twice shows only whether the servers answer.
+        let is_probe = test.has_passed && self.site.cluster.keys.expected_errors.is_none();
+        let is_unserved = |it: &Failure| it.assertion().is_none() && it.is(is_of_input_or_output);
+        let of_probe = || (is_probe && is_unserved(&ended.failures(now)[0])).then(|| ended.error_in_words(now));
+        let excuse = self.excuse(ended, now).or_else(of_probe);
         if !self.site.owes_service() {
             return TestState::Judged;
         } else if ended.how == Exit::Stopped {
             self.report_hang(env, *test);
+            return TestState::Judged;
+        } else if is_probe && excuse.is_none() {
+            self.remark(UNCHECKED);
             return TestState::Judged;
         }
         let is_recovering = excuse.is_some() && now < since + self.site.cluster.recovery() + self.longest_timer(env);
