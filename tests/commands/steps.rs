@@ -114,6 +114,18 @@ fn the_search_of_a_test_tries_a_pair_within_its_first_runs() {
 }
 
 #[test]
+fn the_random_names_of_temporary_files_are_no_new_states() {
+    let program = "for step in steps:
+    name = '.tmp' + bytes(b'aeioAEIO'[byte % 8] for byte in os.urandom(6)).decode()
+    open(name, 'w').close(), os.rename('./' + name, name + '.old')
+    say('always 1 it renames')";
+    let here = directory();
+    with_program(here.path(), ("node = 'OWN'", program), CALM, 0, "passed");
+    let report = json(&mut on_cluster(here.path(), "fuzz baseline --runs 6 --seed 1 --jobs 1 --format json"), 0);
+    assert!(report["targets"][0]["states"].as_u64().expect("a number") < 100, "{report}");
+}
+
+#[test]
 fn notes_can_only_grow() {
     shows(&format!("{IDLE}\ntest = 'echo a > $VOPR_NOTES'"), CALM, 2, "only to read or only to append");
 }

@@ -7,7 +7,7 @@ pub(super) mod exact;
 pub(super) mod holding;
 mod lookups;
 pub(super) mod preemption;
-mod random_names;
+pub(super) mod random_names;
 mod read_only;
 pub(super) mod site_names;
 pub(super) mod sites;

@@ -28,13 +28,18 @@ fn looks_random(word: &[u8]) -> bool {
             && count(|byte| !byte.is_ascii_hexdigit() && *byte != b'x') > 0
             && (has_odd_capitals || inner_digits > 1 || is_unspeakable)
     };
-    // As Python's `tempfile` makes them.
-    word.len() == 11 && word.starts_with(b"tmp") || word.split(|byte| *byte == b'_').any(is_mixed)
+    // As the `tempfile` of Rust and that of Python make them.
+    let is_temporary = word.len() == 9 && word.iter().any(u8::is_ascii_uppercase) || word.len() == 11;
+    is_temporary && word.starts_with(b"tmp") || word.split(|byte| *byte == b'_').any(is_mixed)
 }
 
 /// The kind of a file with `*` for each random word, if it has one. `is_exclusive` says that it is created as by
 /// `mkstemp`.
-pub(super) fn kind_of(path: &[u8], is_exclusive: bool, shapes: &mut BTreeSet<(String, usize)>) -> Option<String> {
+pub(in crate::kernel) fn kind_of(
+    path: &[u8],
+    is_exclusive: bool,
+    shapes: &mut BTreeSet<(String, usize)>,
+) -> Option<String> {
     let (mut general, mut rest) = (Vec::new(), path);
     for word in path.chunk_by(|one, next| is_in_word(*one) == is_in_word(*next)) {
         rest = &rest[word.len()..];
@@ -67,6 +72,7 @@ mod tests {
             ("new.abcdef", "`new.*`"),
             ("new.abcde7", "`new.*`"),
             ("tmpa_bcedif/7.log", "`*/N.log`"),
+            (".tmpKewCrm", "`.*`"),
             ("state-k3j9xa_q.json", "`state-*.json`"),
             ("WiredTiger.turtle", ""),
             ("MANIFEST-000004", ""),

@@ -5,6 +5,7 @@
 
 use sim::base::random::{below, prf};
 
+use crate::kernel::faults::random_names;
 use crate::kernel::{Answer, Effect, Halt, Machine, Stop, Wait};
 use crate::model::files::Files;
 
@@ -82,6 +83,9 @@ impl Machine {
     /// Reports a step of a file, so that a search can aim a fault at it. Parts of the path with a digit only number the files of a
     /// kind.
     pub(in crate::kernel) fn note_file_step(&mut self, step: u64, path: &[u8]) {
+        // Only the names of sites may add shapes, since stored failures depend on those.
+        let general = random_names::kind_of(path, false, &mut self.files.random_names.clone());
+        let path = general.as_ref().map_or(path, String::as_bytes);
         let parts =
             path.split(|byte| !byte.is_ascii_alphanumeric()).filter(|part| !part.iter().any(u8::is_ascii_digit));
         let word = parts.flatten().fold(step, |hash, byte| prf(hash, (*byte).into(), 0, 0));
