@@ -240,7 +240,6 @@ impl Mutator {
             .chain([steps::NAME, steps::VARIANTS])
             .find(|known| *known == name);
         self.without.extend(known);
-        self.steps.is_blind |= name == steps::VARIANTS;
         known.is_some()
     }
 
@@ -352,7 +351,8 @@ impl Mutator {
             let size = self.mutate_plan(data, size, of_plan, seed, bytes);
             data[..size].to_vec()
         });
-        let input = self.steps.input(&plan, (&self.choice, max_size), varies, draw);
+        let has_variants = !self.without.contains(&steps::VARIANTS);
+        let input = self.steps.input(&plan, (&self.choice, max_size), (varies, has_variants), draw);
         data[..input.len()].copy_from_slice(&input);
         input.len()
     }

@@ -1,5 +1,8 @@
 //! Mutates the steps of an input, steered by the code that each step has reached.
 //!
+//! Fresh steps come first. While they still reach much new code, every step looks rare, and variants only take the place of
+//! the sequences that a fresh run builds from a few kinds of steps.
+//!
 //! A run costs much more than one of its steps. So a new input does not change one step of a known input, but has many
 //! variants of the steps that have reached rare code, either behind the steps that led up to one of them or among fresh
 //! ones. The other strategies see only plans. A plan that branches from a known run gets that run's steps back.
@@ -38,6 +41,9 @@ const WITNESSES: u16 = 2;
 const COUNTED_MAX: usize = 32;
 /// A discovery whose variants miss its code would stay rare for ever, so this many uses count as twice the hits.
 const USES_PER_DOUBLING: u32 = 8;
+/// Variants begin once fewer than one in so many steps reach new code, among the last `WINDOW` or more.
+const STEPS_PER_FIND: usize = 16;
+const WINDOW: usize = 500;
 
 /// A step that has reached new code.
 struct Discovery {
@@ -46,6 +52,23 @@ struct Discovery {
     place: usize,
     counters: Vec<u32>,
     uses: Cell<u32>,
+}
+
+/// The start of a search, which has only fresh steps.
+#[derive(Default)]
+struct Opening {
+    steps: usize,
+    finds: usize,
+    is_over: bool,
+}
+
+impl Opening {
+    fn count(&mut self, steps: usize, finds: usize) {
+        (self.steps, self.finds) = (self.steps + steps, self.finds + finds);
+        if self.steps >= WINDOW {
+            *self = Opening { is_over: self.is_over || self.finds * STEPS_PER_FIND < self.steps, ..Opening::default() };
+        }
+    }
 }
 
 #[derive(Default)]
@@ -62,7 +85,7 @@ pub(super) struct Steps {
     /// The steps that were made last, each with the way in which it was varied.
     made: Vec<(InputStep, Option<Kind>)>,
     yields: Yields,
-    pub is_blind: bool,
+    opening: Opening,
 }
 
 impl Steps {
@@ -87,7 +110,8 @@ impl Steps {
             self.taken_max = self.taken_max.max(Some(feed.taken().len()));
         }
         // The variants of a step that ends its run would mostly end theirs, too.
-        let places = feed.taken().len().saturating_sub(usize::from(!engine.has_passed()));
+        // A process makes its final checks after its last step, which does not deserve the credit for them.
+        let places = feed.taken().len().saturating_sub(usize::from(!engine.has_passed() || self.taken_max.is_none()));
         // A run counts once for each word, with the first step that has reached it.
         code.sort_unstable();
         code.dedup_by_key(|(word, _)| *word);
@@ -100,10 +124,11 @@ impl Steps {
             }
             self.counters[counter] = self.counters[counter].saturating_add(1);
         }
+        let is_find = |counters: &Vec<u32>| counters.iter().any(|counter| self.counters[*counter as usize] == 1);
+        self.opening.count(places, found.values().filter(|counters| is_find(counters)).count());
         for (place, (made, kind)) in self.made.drain(..).take(places).enumerate() {
             if let Some(kind) = kind.filter(|_| made.bytes == steps[place].bytes) {
-                let is_new = |counter: &u32| self.counters[*counter as usize] == 1;
-                self.yields.count(kind, found.get(&place).is_some_and(|counters| counters.iter().any(is_new)));
+                self.yields.count(kind, found.get(&place).is_some_and(is_find));
             }
         }
         self.barren_runs = if found.is_empty() { self.barren_runs + 1 } else { 0 };
@@ -145,7 +170,7 @@ impl Steps {
         &mut self,
         bytes: &[u8],
         (choice, bytes_max): (&Choice, usize),
-        varies: bool,
+        (varies, has_variants): (bool, bool),
         draw: &mut Draw,
     ) -> Vec<u8> {
         let plan = codec::decode(bytes);
@@ -155,7 +180,7 @@ impl Steps {
             _ if room == 0 => None,
             Some(kept) => Some(kept[..room.min(kept.len())].to_vec()),
             None if varies && !plan.actions.iter().any(is_branch) => {
-                self.made = self.varied(room, draw);
+                self.made = self.varied(room, has_variants && self.opening.is_over, draw);
                 let mut steps: Vec<_> = self.made.iter().map(|(step, _)| *step).collect();
                 let scenario = scenario_of(choice.pick(plan.scenario), &plan);
                 InputStep::spread(&mut steps, plan.seed.into(), scenario.config.heal_at);
@@ -177,10 +202,12 @@ impl Steps {
         Some(rarest)
     }
 
-    fn varied(&self, room: usize, draw: &mut Draw) -> Vec<(InputStep, Option<Kind>)> {
+    fn varied(&self, room: usize, has_variants: bool, draw: &mut Draw) -> Vec<(InputStep, Option<Kind>)> {
         let count = self.taken_max.unwrap_or_else(|| draw.between(64, 256) as usize).clamp(1, room);
         let (mut fresh, copy) = (InputStep::drawn(draw.below(u64::MAX), count), |step: &InputStep| (*step, None));
-        let Some(main) = self.rare(draw).filter(|_| !self.is_blind) else { return fresh.iter().map(copy).collect() };
+        let Some(main) = has_variants.then(|| self.rare(draw)).flatten() else {
+            return fresh.iter().map(copy).collect();
+        };
         let mut steps = Vec::new();
         if draw.chance(20) {
             // The way to the discovery has built the state that it needs. Thinning it leaves room for what follows.
@@ -225,4 +252,21 @@ fn repeated(mut step: InputStep, draw: &mut Draw) -> impl Iterator<Item = InputS
         step.bytes[place] = step.bytes[place].wrapping_add(1);
         step
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn variants_wait_until_fresh_steps_find_little() {
+        let mut opening = Opening::default();
+        // One run with few kinds of steps does not end the opening, and a rich one does not bring it back.
+        for (finds, is_over) in [([40, 0, 40], false), ([0, 30, 30], false), ([5, 5, 5], true), ([90, 90, 90], true)] {
+            for finds in finds {
+                opening.count(200, finds);
+            }
+            assert_eq!(opening.is_over, is_over, "{finds:?}");
+        }
+    }
 }
