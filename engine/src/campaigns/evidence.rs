@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::base::format;
-use crate::base::terminal::{count, grouped};
+use crate::base::terminal::count;
 use crate::campaigns::counts::{self, Counts};
 use crate::systems::Engine;
 
@@ -43,10 +43,38 @@ impl Evidence {
         if self.is_empty() {
             return "no run was checked to its end".to_string();
         }
-        let things = |(things, number): (&String, &u64)| format!("{} {}", grouped(*number), format::printable(things));
-        let examined: Vec<String> = self.examined.iter().map(things).collect();
+        let things = |(things, number): (&String, &u64)| count(*number as usize, &singular(things), things);
+        let examined: Vec<String> = self.examined.iter().map(things).map(|it| format::printable(&it)).collect();
         let runs = count(self.runs as usize, "passing run", "passing runs");
         let faults = count(self.faults as usize, "injected fault", "injected faults");
         format!("checked: {} in {runs} with {faults}", examined.join(" and "))
+    }
+}
+
+/// One of the things that checks examine. JSON has their plurals as keys, whose noun is the first word that ends in an s.
+fn singular(things: &str) -> String {
+    let one = |things: &str| match format!("{things} ").split_once("s ") {
+        Some((noun, rest)) if let Some(stem) = noun.strip_suffix("ie") => format!("{stem}y {rest}").trim_end().into(),
+        Some((noun, rest)) => format!("{noun} {rest}").trim_end().into(),
+        None => things.to_string(),
+    };
+    things.split(" and ").map(one).collect::<Vec<_>>().join(" or ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_thing_is_named_in_the_singular() {
+        for (things, number, words) in [
+            ("assertions and test results", 1, "1 assertion or test result"),
+            ("results of the system's own invariants", 1, "1 result of the system's own invariants"),
+            ("replies", 1, "1 reply"),
+            ("replies", 1_000, "1,000 replies"),
+        ] {
+            let evidence = Evidence { runs: 1, faults: 0, examined: [(things.into(), number)].into() };
+            assert_eq!(evidence.words(), format!("checked: {words} in 1 passing run with 0 injected faults"));
+        }
     }
 }
