@@ -69,6 +69,14 @@ pub trait Description: Debug + Send + Sync {
     fn first_leader(&'static self, _machines: u8) -> Result<Option<u8>, String> {
         Ok(None)
     }
+    /// What this process has measured in runs without faults. This method is no API.
+    #[doc(hidden)]
+    fn measured(&self) -> Vec<u8> {
+        Vec::new()
+    }
+    /// Takes over what another process of this program has measured. This method is no API.
+    #[doc(hidden)]
+    fn adopt(&self, _measured: &[u8]) {}
     /// Its roles and operations. This method is no API.
     #[doc(hidden)]
     fn roster(&self) -> Option<&Roster> {

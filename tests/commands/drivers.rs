@@ -135,3 +135,35 @@ fn a_registered_assertion_that_is_never_reached_is_listed() {
     }
     shows(&keys(&line(true, "a").replace("always", "ever")), CALM, 2, "an assertion that cannot be read");
 }
+
+#[test]
+fn a_command_and_its_worker_rehearse_a_test_only_once() {
+    let here = directory();
+    let starts = || {
+        let calls = fs::read_to_string(here.path().join("calls")).expect("a trace");
+        calls.lines().filter(|line| line.contains("mkdir(") && line.contains("begun")).count()
+    };
+    let keys = format!("{IDLE}\ncrashes = false\ntest = 'mkdir -p begun'");
+    shows_in(here.path(), &keys, &format!("{CALM} --trace-calls calls"), 0, "passed");
+    assert_eq!(starts(), 2, "the rehearsal and the run");
+}
+
+#[test]
+fn a_plain_test_runs_again_after_a_late_restart() {
+    let here = directory();
+    let late = "name = 'late'
+description = 'A crash after the reply.'
+[[actions]]
+when = { Site = { name = 'after the write to `count`', count = 1, delay = '500ms' } }
+what = { Crash = { target = 'Subject', down = '20ms' } }";
+    fs::write(here.path().join("late.toml"), late).expect("a file");
+    for (pause, test, code, words) in [
+        (3, "RUN impatient 1", 0, "ran again after the faults, and passed"),
+        (9999, "RUN impatient 1", 1, "the test still fails after the faults"),
+        (9999, "mkdir once && RUN impatient 1", 0, "nothing checked a restart"),
+    ] {
+        let node = format!("if [ -e count ]; then sleep {pause}; fi; exec RUN serve keeps");
+        let keys = format!("power_loss = false\nrecovery = '20s'\nnode = '{node}'\ntest = '{test}'");
+        shows_in(here.path(), &keys, "--scenario-file late.toml -n 1", code, words);
+    }
+}

@@ -4,6 +4,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use scenarios::Scenario;
+use scenarios::described::Description;
 
 use crate::base::error::Error;
 use crate::execute::tally::Tally;
@@ -55,6 +56,7 @@ impl Exploration {
             known: tolerance.known.clone(),
             name: scenario.name.to_string(),
             text: scenario.file.as_ref().map(|file| file.text.clone()),
+            measured: system.description().map(Description::measured),
         };
         let settings = Settings { seed, faults, check_determinism, coverage };
         let mut workers = Workers::new(order, settings, self.jobs, tolerance.limits)?;

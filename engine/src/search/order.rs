@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use scenarios::Scenario;
+use scenarios::described::Description;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +23,8 @@ pub(crate) struct Order {
     pub name: String,
     /// The text of its scenario file, if it is not built in.
     pub text: Option<String>,
+    /// What the command has measured of a described system. For a test, that takes as long as a whole run.
+    pub measured: Option<Vec<u8>>,
 }
 
 impl Order {
@@ -33,7 +36,16 @@ impl Order {
             known: known.clone(),
             name: target.name.clone(),
             text: target.scenario_of_file().and_then(|scenario| Some(scenario.file.as_ref()?.text.clone())),
+            measured: target.system.description().map(Description::measured),
         }
+    }
+
+    pub fn system(&self) -> Result<&'static SystemEntry, Error> {
+        let system = SystemEntry::find(&self.system)?;
+        if let Some((description, measured)) = system.description().zip(self.measured.as_ref()) {
+            description.adopt(measured);
+        }
+        Ok(system)
     }
 
     /// The scenario, before it is fitted to the system.
@@ -45,7 +57,7 @@ impl Order {
     }
 
     pub fn target(&self) -> Result<Target, Error> {
-        let system = SystemEntry::find(&self.system)?;
+        let system = self.system()?;
         let target = match self.text {
             Some(_) => Target::of_scenario(system, self.scenario()?)?,
             None => Target::find(system, &self.name, None)?,

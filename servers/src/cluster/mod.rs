@@ -104,7 +104,13 @@ impl Description for Cluster {
         Box::new(runner::ClusterRunner::new(site, |_| {}))
     }
     fn try_out(&'static self) -> Result<(), String> {
-        trial::try_out(self)
+        if trial::is_rehearsed(self) { Ok(()) } else { trial::try_out(self) }
+    }
+    fn measured(&self) -> Vec<u8> {
+        self.rehearsals.encoded()
+    }
+    fn adopt(&self, measured: &[u8]) {
+        self.rehearsals.adopt(measured);
     }
     fn difference(&'static self, case: &Case) -> Option<String> {
         trial::difference(self, case)

@@ -37,7 +37,7 @@ pub(super) fn speed_of(cluster: &'static Cluster, case: &Case) -> u8 {
 /// The same for a paced case. It is measured once in a process.
 pub(super) fn speed(cluster: &'static Cluster, has_phases: bool) -> u8 {
     let has_phases = has_phases && !cluster.keys.has_clients();
-    *cluster.measured_speed[usize::from(has_phases)].get_or_init(|| {
+    *cluster.rehearsals.speeds[usize::from(has_phases)].get_or_init(|| {
         let mut longest = 0;
         let rehearsal = (has_phases || cluster.keys.is_test).then(|| rehearsal::of(cluster, has_phases).ok()).flatten();
         match rehearsal {

@@ -1,5 +1,5 @@
 //! Runs without faults, outside of the world. They show where the set-up of a test, a driver or a program ends, and when
-//! it does its work. Each is made once in a process, and does not depend on a seed.
+//! it does its work. None depends on a seed, so a command makes each once, and its workers take the results over.
 
 use sim::__private::InputStep;
 use sim::Time;
@@ -75,6 +75,7 @@ fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsa
     Ok(Rehearsal {
         setup_end: SetupEnd { of_server, of_driver: complete.is_some(), is_exact: false },
         startup: begin,
+        has_passed,
         duration: ended.saturating_sub(origin),
         traffic: requests.flat_map(|&(at, sent)| [(at - origin, sent), (seen.replies[&sent] - origin, sent)]).collect(),
         first_check: seen.first_check.map(|at| at.saturating_sub(origin)),

@@ -14,6 +14,7 @@ use sim::{Action, ActionKind, Case, ReplicaId, ReplicaSet, System, Target, Verdi
 use super::deployment::Site;
 use super::file::Cluster;
 use super::invariants::INVALID_MESSAGE;
+use super::rehearsal;
 use super::replica::Servers;
 use super::setup::Setup;
 use super::shared::Shared;
@@ -48,6 +49,12 @@ pub fn try_out(cluster: &'static Cluster) -> Result<(), String> {
         }
         _ => Ok(()),
     }
+}
+
+/// Whether the rehearsal has shown all that a trial would: a test has passed, and the file has no other command to try.
+pub(super) fn is_rehearsed(cluster: &'static Cluster) -> bool {
+    let is_only_a_test = cluster.keys.is_test && cluster.keys.final_check.is_none() && operations(cluster).is_empty();
+    is_only_a_test && rehearsal::of(cluster, true).is_ok_and(|it| it.has_passed)
 }
 
 /// The node that is known to lead after the set-up of so many machines. Usually the trial has made that set-up.

@@ -70,7 +70,7 @@ fn made_once<T>(kept: &mut Option<T>, make: impl FnOnce() -> Result<T, Error>) -
 impl Child {
     fn new(encoded: &[u8]) -> Result<Self, Error> {
         let (order, Settings { seed, faults, check_determinism, coverage }): (Order, _) = order::decode(encoded)?.0;
-        let system = SystemEntry::find(&order.system)?;
+        let system = order.system()?;
         let exploration = Exploration {
             bugs: order.bugs.clone(),
             ignored: order.ignored.clone(),

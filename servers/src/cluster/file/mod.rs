@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use scenarios::__private::Roster;
 use scenarios::Layout;
@@ -79,8 +79,6 @@ pub struct Cluster {
     pub(crate) roster: Roster,
     /// The programs that were checked, by their roots and their names.
     programs: Mutex<BTreeMap<(Option<String>, String), Program>>,
-    /// The speed that `pace.rs` has measured, for cases without and with phases.
-    pub(crate) measured_speed: [OnceLock<u8>; 2],
     pub(crate) rehearsals: Rehearsals,
     pub(crate) templates: Templates,
     used: Mutex<Used>,
@@ -105,7 +103,7 @@ impl Cluster {
         misplaced::check(text)?;
         let (keys, roles) = Keys::parse(text)?;
         let admin = Admin::read(&keys, text)?;
-        let (layout, roster, programs, measured_speed) = Default::default();
+        let (layout, roster, programs) = Default::default();
         let mut cluster = Cluster {
             roots: roots::open(&keys, &roles, Path::new(&here))?,
             settings: Vec::new(),
@@ -117,7 +115,6 @@ impl Cluster {
             layout,
             roster,
             programs,
-            measured_speed,
             rehearsals: Rehearsals::default(),
             templates: Templates::default(),
             used: Mutex::default(),

@@ -2,11 +2,12 @@
 
 use std::sync::OnceLock;
 
+use serde::{Deserialize, Serialize};
 use sim::Time;
 use sim::base::ids::REPLICAS_MAX;
 
 /// Whose `setup_complete` the set-up waits for.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SetupEnd {
     pub of_server: bool,
     /// That of the driver or the test, which then starts in the set-up.
@@ -20,16 +21,46 @@ pub(crate) struct SetupEnd {
 pub(crate) struct Rehearsals {
     /// Without and with phases.
     pub first: [OnceLock<Result<Rehearsal, String>>; 2],
+    /// The speed of a paced case, likewise.
+    pub speeds: [OnceLock<u8>; 2],
     pub is_repeatable: OnceLock<bool>,
     pub last_checks: OnceLock<[Time; REPLICAS_MAX]>,
 }
 
+/// What a command passes on to its workers. A failed rehearsal ends the command.
+type Passed = ([Option<Rehearsal>; 2], [Option<u8>; 2], Option<bool>, Option<[Time; REPLICAS_MAX]>);
+
+impl Rehearsals {
+    pub fn encoded(&self) -> Vec<u8> {
+        let first = self.first.each_ref().map(|it| it.get()?.clone().ok());
+        let speeds = self.speeds.each_ref().map(|it| it.get().copied());
+        let passed: Passed = (first, speeds, self.is_repeatable.get().copied(), self.last_checks.get().copied());
+        serde_json::to_vec(&passed).unwrap_or_default()
+    }
+
+    /// What the bytes lack is rehearsed when a run needs it.
+    pub fn adopt(&self, encoded: &[u8]) {
+        fn fill<T>((own, value): (&OnceLock<T>, Option<T>)) {
+            if let Some(value) = value {
+                own.get_or_init(|| value);
+            }
+        }
+        let (first, speeds, is_repeatable, last_checks): Passed = serde_json::from_slice(encoded).unwrap_or_default();
+        self.first.iter().zip(first.map(|it| it.map(Ok))).for_each(fill);
+        self.speeds.iter().zip(speeds).for_each(fill);
+        fill((&self.is_repeatable, is_repeatable));
+        fill((&self.last_checks, last_checks));
+    }
+}
+
 /// Its times count from the end of the set-up.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Rehearsal {
     pub setup_end: SetupEnd,
     /// How long the servers took to start.
     pub startup: Time,
+    /// Whether a test has run to its end, and passed.
+    pub has_passed: bool,
     /// How long the test took.
     pub duration: Time,
     /// When the driver's machine sent requests and got their replies, each with the number of the request.
