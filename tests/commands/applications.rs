@@ -203,3 +203,9 @@ fn the_story_of_a_retry_has_both_requests_and_the_fix_passes() {
     fs::write(here.join("cluster.toml"), fixed).expect("a file");
     says(here, &format!("repro {file} --other-seeds 3"), 0, &["fixed"]);
 }
+
+#[test]
+fn an_error_of_the_set_up_names_the_role() {
+    let here = cluster("test = 'sleep 1'\nroles.db.node = 'false'");
+    says(here.path(), &format!("{RUN} --scenario baseline -n 1"), 2, &["db does not start"]);
+}

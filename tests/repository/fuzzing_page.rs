@@ -153,3 +153,12 @@ fn the_page_about_scenarios_has_the_targets_of_the_code() {
         assert!(source.exists(), "{} has a file for cargo-fuzz", target.name);
     }
 }
+
+#[test]
+fn clusterfuzzlite_reports_hangs_and_promises_no_alert() {
+    let own = [".github/workflows/cflite_batch.yml", ".github/workflows/cflite_pr.yml"];
+    for file in own.into_iter().chain(["vopr/templates/project/workflow.yml"]) {
+        let text = std::fs::read_to_string(super::tidy::root().join(file)).expect("a workflow");
+        assert!(text.contains("REPORT_TIMEOUTS: \"True\"") && !text.contains("output-sarif"), "{file}");
+    }
+}

@@ -32,6 +32,10 @@ enum Change {
 }
 
 fn main() -> Result {
+    open_and_take_steps()
+}
+
+fn open_and_take_steps() -> Result {
     let is_careless = std::env::args().any(|argument| argument == "--careless");
     let (steps, notes) = (std::env::var("VOPR_STEP")?, std::env::var("VOPR_NOTES")?);
     let mut store = Database::create("store.redb")?;
@@ -71,7 +75,7 @@ fn main() -> Result {
             Step::Reopen => {
                 // Closing reports no error, so it promises no more than a crash does.
                 drop(store);
-                return main();
+                return open_and_take_steps();
             }
         }
         if bytes.is_empty() {
