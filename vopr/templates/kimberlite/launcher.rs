@@ -25,6 +25,9 @@ fn run() -> Result<ExitCode, Box<dyn std::error::Error>> {
     }
     let mut build = Command::new("cargo");
     build.args(["build", "--release"]);
+    if cfg!(unix) {
+        build.args(["--config", "build.rustc-wrapper='.cargo/incremental'"]);
+    }
     // What only a few commands need is built when one of them asks for it.
     let arguments: Vec<_> = env::args_os().skip(1).collect();
     for command in ["dashboard", "tui"] {

@@ -90,6 +90,7 @@ slow-parts = ["vopr/kimberlite-slow-parts"]
         ("vopr/mac/src/lib.rs".into(), template!("mac.rs")),
         ("vopr/rust-toolchain.toml".into(), toolchain.into()),
         ("vopr/.cargo/config.toml".into(), config.into()),
+        ("vopr/.cargo/incremental".into(), template!("incremental")),
         ("vopr/.gitignore".into(), "/target/\n!/Cargo.lock\n".into()),
         (format!("{LAUNCHER}/Cargo.toml"), template!("launcher.toml")),
         (format!("{LAUNCHER}/src/main.rs"), template!("launcher.rs")),
