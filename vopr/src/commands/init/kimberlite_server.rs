@@ -114,3 +114,20 @@ pub(super) fn with_jobs(mut files: Files) -> Files {
     }
     files
 }
+
+#[cfg(test)]
+mod tests {
+    use sim::invariants::process::no_panic;
+
+    /// vopr shortens the last words of a process, so an entry with all of them would match no run.
+    #[test]
+    fn no_known_ending_is_longer_than_its_cause() {
+        let list: toml::Table = template!("known-server.toml").parse().unwrap();
+        let rules = list["known"].as_array().unwrap().iter().filter_map(|entry| entry.get("rule")?.as_str());
+        let endings: Vec<_> = rules.filter_map(|rule| rule.strip_prefix("final_check: ")).collect();
+        assert!(!endings.is_empty());
+        for ending in endings {
+            assert_eq!(no_panic::message(ending), ending);
+        }
+    }
+}
