@@ -20,6 +20,7 @@ use crate::replica::{EPOCH, start_monotonic_clock};
 static REFUSED_AGREEMENT: WrongStep = WrongStep {
     diagnosis: "clocks that agree are refused for the width of their interval",
     symptoms: &[
+        "availability: a quorum that could serve does not",
         "liveness: requests are not answered",
         "liveness: clients get no session",
         "liveness: a change of the membership is not done",
