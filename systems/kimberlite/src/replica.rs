@@ -314,6 +314,17 @@ impl Kimberlite {
         }
     }
 
+    /// Copies are slow, so one backup tries it, in the clusters that are set up for state transfers.
+    fn try_stuck_repair(&self, env: &mut Env<'_, Self>) {
+        if self.cluster.checkpoint_interval == 0 || self.id != ReplicaId(1) {
+            return;
+        }
+        let clocks = (env.monotonic(), EPOCH.saturating_add(env.wall_clock()));
+        if let Some(rule) = steps::stuck_repair::neglected(self.state(), clocks) {
+            env.observe(rule.broken(self.state()));
+        }
+    }
+
     /// Whether the leader's log contains this request or a later one of its session. The crate requires that request
     /// numbers increase, and promises to recognize committed ones. Its host is responsible for the rest.
     fn is_under_way(&self, request: &Request) -> bool {
@@ -547,6 +558,7 @@ impl System for Kimberlite {
             replica.work(env, None, |state| state.start_recovery(generation));
         } else {
             replica.set_timers(env);
+            replica.try_stuck_repair(env);
         }
         replica
     }

@@ -1,13 +1,26 @@
 //! The crate's log scrubber, which decides in which order the entries are read. The protocol reads and checks them.
 //!
 //! The module knows nothing but entries. The rest of the disk follows them in each tour, in the protocol's own order.
+//! The module's own budget and its check of an entry are tried on copies of it.
 
-use kimberlite_vsr::OpNumber;
-use kimberlite_vsr::log_scrubber::LogScrubber;
+use kimberlite_vsr::log_scrubber::{LogScrubber, ScrubResult};
+use kimberlite_vsr::{OpNumber, ViewNumber};
+use properties::{Kind, Property};
 use sim::ReplicaId;
 use vsr::bugs::Bugs;
 use vsr::parts::{Durable, Own, Parts, Piece, ScrubOrder};
 use vsr::storage::layout::Record;
+
+use crate::shapes;
+
+const PLACE: (&str, &str, u32) = (module_path!(), "kimberlite-vsr/src/log_scrubber.rs", 0);
+static PACES: Property = Property::new(Kind::Always, "the scrubber reads its budget in each tick", "paces", PLACE);
+static DETECTS: Property =
+    Property::new(Kind::Always, "the scrubber tells damaged entries from sound ones", "detects", PLACE);
+static NAMES: Property = Property::new(Kind::Always, "the scrubber names the entry to repair", "names", PLACE);
+
+/// A larger budget for a tick counts as none. The crate's is 10.
+const BUDGET_MAX: usize = 10_000;
 
 /// Consecutive entries are read together, as many as the protocol's own scrubber does: the scenarios' time for a tour needs that.
 const ENTRIES_PER_READ: u64 = 4;
@@ -24,6 +37,40 @@ fn skip_one(scrubber: &mut LogScrubber) {
     scrubber.budget_mut().reset_tick();
     // The module goes on by itself from an entry that it does not find in the log.
     scrubber.scrub_next(&[]);
+}
+
+/// Lets the module read its next entry.
+fn read(scrubber: &mut LogScrubber, is_damaged: bool) -> ScrubResult {
+    let log = scrubber.next_op_to_scrub().map(|op| {
+        let mut entry = shapes::entry(op, ViewNumber::ZERO, shapes::create_stream("scrubbed".into()), None);
+        entry.checksum ^= u32::from(is_damaged);
+        entry
+    });
+    scrubber.scrub_next(log.as_slice())
+}
+
+/// The property that this copy breaks in two ticks of sound entries, and then at a damaged one.
+fn broken_by(mut copy: LogScrubber) -> Option<&'static Property> {
+    let budget = copy.budget().max_reads_per_tick().clamp(1, BUDGET_MAX);
+    // The log grows, so that the tour does not end meanwhile. No log has op 0.
+    copy.update_log_head(OpNumber::new(u32::MAX.into()));
+    skip_one(&mut copy);
+    for _ in 0..2 {
+        for done in 0..=budget {
+            match read(&mut copy, false) {
+                ScrubResult::Corruption => return Some(&DETECTS),
+                result if (result == ScrubResult::BudgetExhausted) != (done == budget) => return Some(&PACES),
+                _ => {}
+            }
+        }
+        copy.budget_mut().reset_tick();
+    }
+    let damaged = copy.next_op_to_scrub();
+    if read(&mut copy, true) != ScrubResult::Corruption {
+        return Some(&DETECTS);
+    }
+    // The replica asks its peers for the last op of this list.
+    (copy.corruptions().last().map(|found| found.0) != damaged).then_some(&NAMES)
 }
 
 impl Scrubber {
@@ -53,6 +100,12 @@ impl ScrubOrder for Scrubber {
     fn begin(&mut self, durable: Durable, random: impl FnOnce() -> u64) {
         self.covers = durable;
         self.entries.start_new_tour(OpNumber::new(durable.entries));
+        // The copy logs and marks in a run of its own. Only a failure is reported, so that other runs keep their traces.
+        if self.entries.tour_count() == 1
+            && let Some(property) = hermetic::run(0, || broken_by(self.entries.clone()))
+        {
+            properties::simulation::report(property, false, &[("budget", self.entries.budget())]);
+        }
         self.rest.begin(Durable { entries: 0, ..durable }, random);
     }
 

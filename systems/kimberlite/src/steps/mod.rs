@@ -4,7 +4,7 @@
 //! `contradiction.rs` says whether a message contradicts itself, and `evidence.rs` whether what a replica did follows from
 //! the other messages. A broken rule (`rules.rs`) is an observation. `view_log.rs` compares the logs of different replicas.
 //! `duties.rs` checks that a replica leaves out no step, and `findings.rs` marks the wrong steps of known bugs.
-//! `forgeries.rs` tries flawed messages on copies of a replica.
+//! `forgeries.rs` tries flawed messages on copies of a replica, and `stuck_repair.rs` silent peers.
 
 pub mod contradiction;
 pub mod duties;
@@ -12,6 +12,7 @@ pub mod evidence;
 pub mod findings;
 pub mod forgeries;
 pub mod rules;
+pub mod stuck_repair;
 #[cfg(test)]
 mod tests;
 mod view_log;

@@ -163,6 +163,10 @@ rules! {
         "sends a StartView when it has a majority's votes and their commits";
     NO_JOINING steps "does not join a view that has started",
         "becomes normal at the StartView of its view";
+    NO_ESCALATION steps "does not ask for a state when a long repair is stuck",
+        "asks for a state at the timeout of a repair of many entries, which vopr tries on a copy";
+    NO_EXPIRY steps "never gives up a request for repair",
+        "can ask again a minute after requests that got no answer, which vopr tries on a copy";
 
     // The kernel, in `kimberlite+kernel`.
     REFUSES_VALID kernel_command_validation "its kernel refuses a valid command", "can apply each command of its log";
@@ -222,6 +226,8 @@ pub const LOCAL: &[&str] = &[
     NO_VOTE.name,
     NO_NEW_VIEW.name,
     NO_JOINING.name,
+    NO_ESCALATION.name,
+    NO_EXPIRY.name,
     "vsr_agreement: a committed entry was truncated",
     "vsr_view_change_safety: a primary dropped a committed entry",
     "view_monotonic: a view was left for itself",
