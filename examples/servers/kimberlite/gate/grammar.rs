@@ -107,12 +107,15 @@ impl Statement {
             sqlite += right;
         }
         let (mut sql, mut parameters) = (String::new(), Vec::new());
+        // Half of the statements number their parameters from the right.
+        let (count, is_reversed) = (own.matches('`').count() / 2, marked.len() % 2 == 1);
         for (place, part) in own.replace("\\0", "\0").split('`').enumerate() {
             if place % 2 == 0 {
                 sql += part;
             } else {
-                parameters.push(parameter(part));
-                write!(sql, "${}", parameters.len()).expect("a string has room");
+                let (at, number) = if is_reversed { (0, count - place / 2) } else { (place / 2, place / 2 + 1) };
+                parameters.insert(at, parameter(part));
+                write!(sql, "${number}").expect("a string has room");
             }
         }
         let sqlite = sqlite.replace("`@", "").replace('`', "").replace("\\0", "' || char(0) || '");

@@ -192,13 +192,18 @@ impl Tables {
         self.past.push(Memory { moment, expected: self.oracle.run(&query.sqlite), query, precedes_index: false });
     }
 
-    /// Notes the answer to a query, writes, and then asks for that answer and for some earlier ones.
+    /// Notes the answer to a query, changes its tables, and then asks for that answer and for some earlier ones.
     pub fn ask_about_the_past(&mut self, session: &mut Session, step: &mut Step) -> Checked {
         let choices = [0, step.below(4), step.below(32)].map(|age| (age, step.below(4)));
         let query = self.prepare(session, step, "query")?.remove(0);
         let first = self.past.len();
+        let read: BTreeSet<_> = tables_of(&query).map(|(table, _)| table).collect();
         self.remember(session.now()?, query);
-        self.perform(session, step, "change of t", WRITES)?;
+        for (table, change) in [("t", "change of t"), ("u", "change of u"), ("z", "change of z")] {
+            if read.contains(table) {
+                self.perform(session, step, change, WRITES)?;
+            }
+        }
         self.recall(session, &self.past[first], choices[0].1)?;
         for (age, form) in choices {
             self.past.iter().rev().nth(age).map_or(Ok(()), |memory| self.recall(session, memory, form))?;
