@@ -2,8 +2,9 @@
 
     jobs.py start TARGET              the target starts with its options, and runs its seeds
     jobs.py all TARGET VOPR CORPUS    the jobs of .github/workflows/cflite_*.yml, in a tenth of their time
+    jobs.py coverage TARGET LLVM      a coverage build counts the lines of its seeds; LLVM is the tools' version
 
-`all` needs a target of Kimberlite with planted.edit. scripts/oss-fuzz-build calls both, and removes $TMPDIR.
+`all` needs a target of Kimberlite with planted.edit. scripts/oss-fuzz-build calls these, and removes $TMPDIR.
 """
 
 import json
@@ -109,6 +110,25 @@ def findings(target: str, vopr: str) -> None:
     require(f"FuzzerHash={cause}h" in report.crash_state, "`vopr repro` shows the same cause", replay.stdout)
 
 
+def coverage(target: str, llvm: str) -> None:
+    """The package lacks this job. OSS-Fuzz's runner merges the corpus into an empty one, and reads the profile."""
+    corpus, folder = mkdtemp(), Path(mkdtemp())
+    if os.path.exists(seeds := f"{target}_seed_corpus.zip"):
+        shutil.unpack_archive(seeds, corpus)
+    Path(corpus, "zero").write_bytes(bytes(1))
+    with patch.dict(os.environ, LLVM_PROFILE_FILE=str(folder / "%1m.profraw"), VOPR_REPLAY_SECONDS="20"):
+        merge = [target, "-merge=1", "-timeout=100", mkdtemp(), corpus]
+        result = subprocess.run(merge, cwd=folder, capture_output=True, text=True, check=False)
+    require(result.returncode == 0 and "ERROR: libFuzzer" not in result.stderr, "the seeds run", result.stderr)
+    profile = folder / "profile"
+    subprocess.run([f"llvm-profdata-{llvm}", "merge", "-sparse", *folder.glob("*.profraw"), "-o", profile], check=True)
+    export = subprocess.check_output([f"llvm-cov-{llvm}", "export", "-summary-only", f"-instr-profile={profile}", target])
+    subject = "/kimberlite-vsr-" if Path(target).name.startswith("kimberlite_") else "/engine/src/"
+    lines = [it["summary"]["lines"] for it in json.loads(export)["data"][0]["files"] if subject in it["filename"]]
+    covered, count = (sum(it[key] for it in lines) for key in ("covered", "count"))
+    require(covered > 0, f"they cover {covered} of {count} lines in {subject.strip('/-')}", result.stderr)
+
+
 def main() -> None:
     match sys.argv[1:]:
         case ["start", target]:
@@ -119,6 +139,8 @@ def main() -> None:
                 prune(target, corpus)
                 pull_request(target, corpus)
                 findings(target, vopr)
+        case ["coverage", target, llvm]:
+            coverage(target, llvm)
         case _:
             sys.exit(__doc__)
 
