@@ -86,8 +86,8 @@ incremental = true
 /// The profile of the program in a checkout of Kimberlite.
 pub(crate) fn of_kimberlite() -> String {
     let lines = "# For a debugger and for backtraces.\nkimberlite-vsr.debug = \"line-tables-only\"\n";
-    let servers = "# With 1, the server makes about twice as many runs, and the first build takes minutes longer.\n\
-                   vopr-door.opt-level = 0\n";
+    let servers = "# With 0, the first build is minutes shorter, and the server makes about half as many runs.\n\
+                   vopr-door.opt-level = 1\n";
     format!("{WHY}{}{lines}{servers}", packages("release", &FOR_KIMBERLITE))
 }
 
