@@ -415,6 +415,9 @@ impl<S: System> Core<S> {
             self.take_output();
             self.trace.observe(&seen);
             self.show(&seen);
+        } else {
+            // Otherwise, a lie could replace an entry of the second instance by a request that no client has made.
+            self.lies.observe(&seen);
         }
     }
 

@@ -82,8 +82,9 @@ impl Durability {
             for (op, first) in (1..).zip(&cluster_view.committed) {
                 let held = state.entry(op);
                 let is_lost = match held {
-                    Some(held) => held.entry != first.entry,
-                    None => all_can_learn || !is_held(op, first.entry),
+                    Some(held) if held.entry == first.entry => false,
+                    Some(_) if op <= state.commit => true,
+                    _ => all_can_learn || !is_held(op, first.entry),
                 };
                 if is_lost {
                     return violation(

@@ -70,8 +70,9 @@ pub(in crate::invariants) struct CorruptionDetection {
     /// Whether each replica has crashed and not yet recovered.
     starting: [bool; REPLICAS_MAX],
     crashed: ReplicaSet,
-    /// The highest view that a replica was in before a restart. It may have named it to others, and lost it with its disk.
-    view_before_restart: u64,
+    /// The highest view that each replica was in before a restart. It may have named it to others, and lost it with its disk.
+    /// After a misread, it may also find that view only at a later start.
+    view_before_restart: [u64; REPLICAS_MAX],
     pub excuses: Excuses,
 }
 
@@ -89,7 +90,7 @@ impl Invariant for CorruptionDetection {
         self.believed.iter_mut().for_each(Vec::clear);
         self.starting = [false; REPLICAS_MAX];
         self.crashed = ReplicaSet::default();
-        self.view_before_restart = 0;
+        self.view_before_restart = [0; REPLICAS_MAX];
         self.excuses = Excuses::default();
         for reading in &mut self.reading {
             reading.event = 0;
@@ -110,7 +111,7 @@ impl Invariant for CorruptionDetection {
                 believed.clear();
                 self.starting[id.index()] = true;
                 self.crashed.insert(id);
-                self.view_before_restart = self.view_before_restart.max(context.me.view);
+                self.view_before_restart[id.index()] = self.view_before_restart[id.index()].max(context.me.view);
                 None
             }
             Observation::Loading => {
@@ -232,11 +233,11 @@ impl CorruptionDetection {
 }
 
 /// Rule 7.
-fn never_entered(context: &Context<'_>, view: u64, before_restart: u64) -> Option<Box<Violation>> {
+fn never_entered(context: &Context<'_>, view: u64, before_restart: [u64; REPLICAS_MAX]) -> Option<Box<Violation>> {
     let (id, me) = (context.id, context.me);
     // After the loss of its disk, the others tell it which views there are.
-    let others = context.cluster_view.replicas.iter().map(|replica| replica.view).chain([before_restart]);
-    let highest = others.filter(|_| me.replaced).fold(me.view.max(me.voted), u64::max);
+    let others = context.cluster_view.replicas.iter().map(|replica| replica.view).chain(before_restart);
+    let highest = others.filter(|_| me.replaced).fold(me.view.max(me.voted).max(before_restart[id.index()]), u64::max);
     if !me.damaged || view <= highest {
         return None;
     }

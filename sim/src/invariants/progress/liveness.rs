@@ -13,7 +13,8 @@
 //! Source: "Viewstamped Replication Revisited", section 4 (with at most f failed replicas and messages delivered in
 //! time, requests are executed). Owed only if enough replicas are intact (`invariants/guarantees.rs`).
 //! Not checked: how fast; the time during the faults; the state of liars, except for the primary, which may be a liar; the
-//! logs, if such a primary cannot tell others of the last committed entry (`ClusterView::can_tell_of_last_commit`).
+//! logs and recoveries, if such a primary cannot tell others of the last committed entry
+//! (`ClusterView::can_tell_of_last_commit`).
 
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::time::Time;
@@ -95,7 +96,9 @@ pub(in crate::invariants) fn missing(
         if !state.up || state.paused {
             return Some(Missing::Down(id));
         }
-        if elects && settles && state.status != Status::Normal {
+        // After a restart, it has to refuse a log without the last committed entry.
+        let refuses = !can_tell && state.status == Status::Recovering;
+        if elects && settles && state.status != Status::Normal && !refuses {
             return Some(Missing::Status(id));
         }
         if elects && state.view != view {
@@ -312,7 +315,12 @@ mod tests {
         script.ok(2, Script::executed(4, 4, put(4), found(4, 4, 4)));
         assert_eq!(script.answer(4, found(4, 4, 4)), None);
         assert_eq!(script.finish(), None);
+        let status = |status| O::StatusChanged { status, view: 1, primary: false };
+        script.ok(0, status(Status::Recovering));
+        assert_eq!(script.finish(), None);
         script.ok(1, Script::appended(4, 1));
+        stuck(&mut script, "a replica is not normal");
+        script.ok(0, status(Status::Normal));
         stuck(&mut script, "replicas differ in their logs");
     }
 
