@@ -20,7 +20,7 @@ macro_rules! bugs {
             origin: $origin,
             target: $target,
             scenarios: &$scenarios,
-        },)* OUTSIDER_NEVER_FOLLOWS];
+        },)* OUTSIDER_NEVER_FOLLOWS, COMMIT_NEVER_PROVEN];
 
         #[cfg(test)]
         pub const VARIANTS: &[&str] = &[$(stringify!($variant)),*];
@@ -31,6 +31,7 @@ macro_rules! bugs {
 #[derive(Clone, Copy)]
 pub(crate) enum LaterBug {
     OutsiderNeverFollows = PlantedBug::ConfigurationInHeaderOnly as isize + 1,
+    CommitNeverProven,
 }
 
 const OUTSIDER_NEVER_FOLLOWS: Bug = Bug {
@@ -39,6 +40,15 @@ const OUTSIDER_NEVER_FOLLOWS: Bug = Bug {
     caught_by: &["liveness"],
     origin: "found here by standing rules",
     target: "reconfiguration",
+    scenarios: &[],
+};
+
+const COMMIT_NEVER_PROVEN: Bug = Bug {
+    name: "commit-never-proven",
+    breaks: "a new primary collects no certificate for a commit that only it knows of, so its backups never commit",
+    caught_by: &["liveness"],
+    origin: "found here by the benchmark of mutants",
+    target: "byzantine_start_view",
     scenarios: &[],
 };
 

@@ -106,6 +106,8 @@ pub struct Vsr<P: Parts = Own> {
     pub(crate) acknowledged_by: [u64; REPLICAS_MAX],
     /// Primary, where replicas may lie: the signatures for the ops after `commit`.
     pub(crate) shares: VecDeque<Share>,
+    /// Whether they begin at the commit number instead, since nothing proves that to the backups.
+    pub(crate) lacks_proof: bool,
     /// Primary: the last op at the previous heartbeat. Entries up to it that are not acknowledged are sent again.
     pub(crate) resend_to: u64,
     /// Backup: entries of this view that arrived before their predecessors.
@@ -464,6 +466,7 @@ impl<P: Parts> System for Vsr<P> {
             acknowledged: 0,
             acknowledged_by: [0; REPLICAS_MAX],
             shares: VecDeque::new(),
+            lacks_proof: false,
             resend_to: 0,
             pending: Vec::new(),
             repair: Repair::new(id, &cluster, bugs),

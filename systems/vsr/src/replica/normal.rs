@@ -296,6 +296,11 @@ impl<P: Parts> Vsr<P> {
         Ok(())
     }
 
+    /// The op of the first of `shares`.
+    fn first_share(&self) -> u64 {
+        self.commit + u64::from(!self.lacks_proof)
+    }
+
     fn count(&mut self, from: ReplicaId, op: u64, signature: u128) {
         let highest = &mut self.acknowledged_by[from.index()];
         if *highest == op && self.bugs.on(PlantedBug::RepeatedAcknowledgementsCount) {
@@ -303,8 +308,8 @@ impl<P: Parts> Vsr<P> {
             return;
         }
         *highest = op.max(*highest);
-        if self.distrusts() && op > self.commit {
-            let index = (op - self.commit - 1) as usize;
+        if self.distrusts() && op >= self.first_share() {
+            let index = (op - self.first_share()) as usize;
             if index >= self.shares.len() {
                 self.shares.resize(index + 1, Share::default());
             }
@@ -319,7 +324,7 @@ impl<P: Parts> Vsr<P> {
             let quorum = self.replication_quorum();
             let Some(index) = self.shares.iter().rposition(|share| share.by.len() as usize >= quorum) else { return };
             let share = self.shares[index];
-            let op = self.commit + 1 + index as u64;
+            let op = self.first_share() + index as u64;
             self.certificate = Some(Rc::new(Certificate {
                 view: self.view,
                 op,
@@ -328,6 +333,7 @@ impl<P: Parts> Vsr<P> {
                 checked: true.into(),
             }));
             self.shares.drain(..=index);
+            self.lacks_proof = false;
             self.commit_to(env, op);
         } else {
             // A shortcut, since most acknowledgements arrive after their op is committed.

@@ -15,7 +15,7 @@ use std::rc::Rc;
 
 use sim::{Env, Observation, RejectReason, ReplicaId, Status, Time};
 
-use crate::bugs::PlantedBug;
+use crate::bugs::{LaterBug, PlantedBug};
 use crate::log::{Log, Tail};
 use crate::messages::log_selection::{Choice, Claim, choose};
 use crate::messages::message::{Body, DoViewChange, Message, StartView, Vote};
@@ -356,6 +356,9 @@ impl<P: Parts> Vsr<P> {
         let view = self.view;
         self.reasons = if self.distrusts() { reasons.into() } else { Rc::from([]) };
         self.do_view_changes = Default::default();
+        // This replica may know of a commit from the votes for an earlier view, or from its checkpoint.
+        self.lacks_proof =
+            self.commit > commit.max(self.commit_claim().op) && !self.bugs.has(LaterBug::CommitNeverProven);
         self.start_view(env, view, log.tail(), op, commit);
         if self.bugs.on(PlantedBug::TimestampReassignedByNewPrimary) {
             for entry in self.log.since(self.commit + 1).to_vec() {
