@@ -18,10 +18,11 @@ use std::time::{Duration, Instant};
 use scenarios::Draw;
 use sim::__private::steps_of;
 use sim::invariants::is_absence;
+use sim::plan::detail::TIME_UNIT;
 use sim::{Case, Outcome};
 
 use crate::base::error::Error;
-use crate::base::{exit, text};
+use crate::base::{exit, terminal, text};
 use crate::campaigns::finding::Smaller;
 use crate::cases::{crash, limits};
 use crate::process::judge::{Ended, Judged};
@@ -39,6 +40,8 @@ use shrink::{Shrink, Test};
 
 /// The time limit for minimizing a finding automatically.
 const TIME_BESIDE: Duration = Duration::from_secs(10);
+/// With at most so many actions, a file is worth reading even if it is not minimal.
+const READABLE: usize = 5;
 
 /// The result of a minimization.
 #[derive(Debug)]
@@ -112,6 +115,12 @@ pub fn beside_within(file: &Path, jobs: usize, time: Duration, stop: &AtomicBool
     let Ending::Exited(exit::CLEAN, output) = subprocess::wait(child, limits, stop).ok()? else { return None };
     let value: serde_json::Value = serde_json::from_slice(&output).ok()?;
     let actions = |side: &str| value[side]["actions"].as_u64().map(|actions| actions as usize);
+    if value["minimal"] == false && actions("after")? > READABLE {
+        let file = text::path(&smaller);
+        terminal::tell(&format!(
+            "{file} may have needless actions, since the time ran out; `minimize` can go on with it"
+        ));
+    }
     Some(Smaller { file: smaller, actions: actions("after")?, actions_before: actions("before")? })
 }
 
@@ -176,9 +185,13 @@ impl Minimizer<'_> {
             shrink.pin_steps()?;
         }
         shrink.fewer_steps(steps::COARSE);
+        let first = shrink.kept;
         let minimal = loop {
             let before = shrink.kept;
             shrink.fewer_actions();
+            if before == first {
+                shrink.keep(reductions::early_visits(&shrink.best));
+            }
             shrink.fewer_steps(1);
             shrink.simpler_actions();
             shrink.simpler_steps();
@@ -259,6 +272,12 @@ impl Shrink<Work<'_, '_>> {
             self.test.runs += 1;
             let mut engine = Engine::for_case(&self.best)?;
             engine.run(&self.best, true);
+            if self.best.actions.len() > READABLE && !engine.system().is_described() {
+                let timed = [TIME_UNIT, 1].map(|unit| reductions::timed(&self.best, engine.outcomes().actions(), unit));
+                if timed[0] != self.best && self.keep(timed.into()) {
+                    return Ok(true);
+                }
+            }
             sources[0] = reductions::anchored(&self.best, engine.recorded());
         }
         Ok(!self.best.actions.is_empty() && self.keep_alike(&sources))

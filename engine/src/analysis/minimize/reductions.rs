@@ -3,6 +3,7 @@
 use scenarios::Draw;
 use sim::__private::{AtSite, Named};
 use sim::base::time::MILLISECOND;
+use sim::observers::outcomes::ActionOutcome;
 use sim::plan::Detail;
 use sim::{Action, ActionKind, Case, Lie, Seen, Target, Time, Trigger, When};
 
@@ -29,6 +30,21 @@ pub fn anchored(case: &Case, recorded: &[Seen]) -> Case {
     anchored
 }
 
+/// The reverse: each action that waited for an observation comes at the next multiple of `unit` instead, and hits the same
+/// replica. The firings of a standing rule count the same observations, so removing one would move all later ones.
+pub fn timed(case: &Case, outcomes: &[ActionOutcome], unit: Time) -> Case {
+    let mut timed = case.clone();
+    for (action, outcome) in timed.actions.iter_mut().zip(outcomes) {
+        if let (When::After { .. }, &ActionOutcome::Done { at, target, .. }) = (action.when, outcome) {
+            action.when = When::At((at + 1).next_multiple_of(unit));
+            if let (Some(aimed), Some(hit)) = (action.what.target_mut(), target) {
+                *aimed = Target::Replica(hit);
+            }
+        }
+    }
+    timed
+}
+
 /// A similar case with one or more actions removed. Often it has another seed, and some of the remaining actions are
 /// moved slightly in time, to another replica, or replaced by what another action does.
 pub fn alike(case: &Case, draw: &mut Draw) -> Case {
@@ -53,6 +69,17 @@ pub fn alike(case: &Case, draw: &mut Draw) -> Case {
         }
     }
     alike
+}
+
+/// Each fault at a late visit to a site, alone and at the first visits. A server often passes a site several times for one
+/// request, so other faults may be needed only to make the count fit.
+pub fn early_visits(case: &Case) -> Vec<Case> {
+    const EARLY: u8 = 8;
+    let late =
+        case.actions.iter().filter_map(|it| Some((AtSite::of(&it.when).filter(|at| at.count > EARLY)?, it.what)));
+    let early =
+        late.flat_map(|(at, what)| (1..=EARLY).map(move |count| Action { when: AtSite { count, ..at }.into(), what }));
+    early.map(|action| Case { actions: vec![action], ..case.clone() }).collect()
 }
 
 /// The index of a random action, if there is one.
