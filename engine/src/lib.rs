@@ -47,6 +47,7 @@ pub mod __private {
     pub use crate::execute::policy::Policy;
     pub use crate::execute::replay::recheck::{Recheck, Recorded};
     pub use crate::measure::bench::canaries::{Canaries, CanaryReport};
+    pub use crate::measure::bench::control::Control;
     pub use crate::measure::bench::together::Together;
     pub use crate::measure::bench::without::Without;
     pub use crate::process::needed::{cause_of_file, minimized_file, without_needless_faults};

@@ -1,8 +1,6 @@
-//! The protocol steps of a library are sites: as triggers, and as the rows of a campaign's table.
+//! The protocol steps of a library are sites: an action can wait for one.
 
 use std::fs;
-
-use predicates::str::contains;
 
 use crate::support::{directory, json, kmb_files, stdout, vopr};
 
@@ -31,18 +29,10 @@ fn an_action_waits_for_a_step_and_a_step_that_no_replica_takes_is_no_pass() {
 }
 
 #[test]
-fn a_campaign_tries_faults_and_lies_at_steps_and_the_next_one_goes_on() {
+fn a_campaign_has_no_table_and_keeps_its_json_keys() {
     let here = directory();
-    let fuzz = "fuzz byzantine_dvc --no-seeds --seed 1 --runs 400 --jobs 1 --format json";
-    let tried = || json(&mut vopr(here.path(), fuzz), 0)["targets"][0]["pairs"]["tried"].as_u64().expect("a number");
-    let (first, second) = (tried(), tried());
-    assert!(10 < first && first < second, "{first}, then {second}");
-    let table = fs::read_to_string(here.path().join("failures/pairs-byzantine_dvc.jsonl")).unwrap();
-    let lies: Vec<_> = table.lines().filter(|line| line.contains("\"lie: DoViewChange")).collect();
-    assert!(!lies.is_empty(), "{table}");
-    assert!(lies.iter().all(|line| line.contains("sends DoViewChange") && line.contains("lying")), "{lies:?}");
-    let stats = stdout(&mut vopr(here.path(), "stats --sites"), 0);
-    assert!(stats.contains(SITE) && !stats.contains("just after the line"), "{stats}");
-    let other = "fuzz byzantine_dvc --no-seeds --seed 1 --runs 1 --corpus other --bug repair-gives-up";
-    vopr(here.path(), other).assert().stderr(contains("the program has changed"));
+    let fuzz = "fuzz byzantine_dvc --no-seeds --seed 1 --runs 20 --jobs 1 --format json";
+    let report = json(&mut vopr(here.path(), fuzz), 0);
+    assert_eq!(report["targets"][0]["pairs"], serde_json::json!({ "all": 0, "tried": 0 }));
+    assert!(!here.path().join("failures/pairs-byzantine_dvc.jsonl").exists());
 }

@@ -7,13 +7,17 @@ use std::process::Command;
 use tempfile::TempDir;
 
 use super::servers_faults::{RUN, scenario};
-use crate::support::{directory, stdout, vopr};
+use crate::support::{directory, kmb_files, stdout, vopr};
 
 const SOON: &str = "At = '200ms'";
 
 fn compiled() -> TempDir {
+    with_node(include_str!("servers_disks.c"))
+}
+
+fn with_node(source: &str) -> TempDir {
     let here = directory();
-    fs::write(here.path().join("node.c"), include_str!("servers_disks.c")).expect("a file");
+    fs::write(here.path().join("node.c"), source).expect("a file");
     let status = Command::new("cc").args(["node.c", "-o", "node"]).current_dir(here.path()).status();
     assert!(status.expect("a C compiler").success());
     here
@@ -48,6 +52,44 @@ fn each_fault_shows_its_mistake() {
         scenario(here.path(), &[(SOON, what)]);
         assert_pair(here.path(), turn, RUN);
     }
+}
+
+/// A failed open loses nothing at the first start, and the next write hides a failed rename.
+#[test]
+fn a_short_search_finds_ignored_errors_that_need_a_restart() {
+    for (ignored, runs, code) in [("open", 60, 1), ("rename", 160, 1), ("nothing", 60, 0)] {
+        let here = with_node(include_str!("servers_set.c"));
+        let keys =
+            format!("nodes = 1\nmaelstrom = true\nworkload = 'g-set'\ncrashes = true\nnode = './node {ignored}'");
+        fs::write(here.path().join("cluster.toml"), keys).expect("a file");
+        let search =
+            format!("fuzz --system cluster.toml --runs {runs} --seed 1 --jobs 1 --stop-on-first --no-minimize");
+        let text = stdout(&mut vopr(here.path(), &search), code);
+        assert_eq!(text.contains("an element is lost"), code == 1, "{ignored}: {text}");
+    }
+}
+
+#[test]
+fn a_fault_at_a_late_visit_is_minimized_to_the_first_one_that_fails() {
+    let program = r#"
+        #include <fcntl.h>
+        #include <stdio.h>
+        #include <unistd.h>
+        int main() {
+            int log = open("log", O_WRONLY | O_CREAT | O_APPEND, 0600);
+            for (int is_torn = lseek(log, 0, SEEK_END) % 7 == 3;; usleep(50000)) {
+                dprintf(1, "vopr always %d the log is whole\n", !is_torn);
+                for (int part = 0; part < 7; part++) write(log, "x", 1);
+            }
+        }"#;
+    let here = with_node(program);
+    cluster(here.path(), "");
+    let late = "Site = { name = 'after the write to `log`', count = 73 }";
+    scenario(here.path(), &[(late, "Restart = { target = 'Subject' }")]);
+    stdout(&mut vopr(here.path(), &format!("{RUN} --save-failures --no-minimize")), 1);
+    let mut minimize = vopr(here.path(), "minimize --system cluster.toml --jobs 1 --output small.kmb");
+    let text = stdout(minimize.arg(&kmb_files(&here.path().join("failures"))[0]), 0);
+    assert!(text.contains("(visit 3 of"), "{text}");
 }
 
 #[test]

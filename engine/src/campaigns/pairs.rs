@@ -97,6 +97,11 @@ impl Ledger {
         Ok(before.extent().tried > 0)
     }
 
+    /// Removes the file that 0.5.0 has kept for one build of a library. If it stays, reports only show an old table.
+    pub(crate) fn remove(directory: &Path, target: &str) {
+        _ = std::fs::remove_file(path_of(directory, target));
+    }
+
     /// The ledger of a worker. It is in memory only if the file cannot be opened.
     pub(crate) fn open(directory: &Path, target: &str) -> Ledger {
         Ledger::of(open_regular(&path_of(directory, target), File::options().read(true).append(true)))

@@ -210,8 +210,7 @@ impl Engine {
 
     /// Where the last run came to sites.
     pub(crate) fn visits(&self) -> impl Iterator<Item = SiteVisit> {
-        let trace = self.runner.trace();
-        SiteVisit::of(trace).iter().copied().chain(SiteVisit::of_steps(trace))
+        SiteVisit::of(self.runner.trace()).iter().copied()
     }
 
     /// How often the servers came to each site in the last run, and where actions became due.

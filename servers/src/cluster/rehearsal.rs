@@ -1,5 +1,5 @@
 //! Runs without faults, outside of the world. They show where the set-up of a test, a driver or a program ends, and when
-//! it does its work. None depends on a seed, so a command makes each once, and its workers take the results over.
+//! it does its work. None depends on a seed, so workers take over the results that their command has when it starts them.
 
 use sim::__private::InputStep;
 use sim::Time;

@@ -14,7 +14,6 @@ use crate::observers::exercised::Exercised;
 use crate::observers::journal::{JournalEntry, NodeStep};
 pub use crate::observers::notes::Note;
 use crate::observers::notes::{PacketLabel, SentPacket};
-use crate::observers::sites::steps::StepVisit;
 use crate::observers::sites::{SiteTally, SiteVisit};
 use crate::observers::timing::Timing;
 use crate::protocol::observation::{Seen, Who};
@@ -41,7 +40,6 @@ pub struct Trace {
     pub(crate) reached_its_situation: bool,
     pub(crate) exercised: Exercised,
     pub(crate) visits: Vec<SiteVisit>,
-    pub(crate) steps: Vec<StepVisit>,
     pub(crate) tally: SiteTally,
     pub(crate) timing: Timing,
     pub(crate) feed: StepFeed,
@@ -65,11 +63,6 @@ impl SiteVisit {
     /// Where the run with this trace came to sites, behind the last branch of its plan and before its heal phase.
     pub fn of(trace: &Trace) -> &[SiteVisit] {
         &trace.visits
-    }
-
-    /// The same for the protocol steps of a library.
-    pub fn of_steps(trace: &Trace) -> impl Iterator<Item = SiteVisit> {
-        trace.steps.iter().filter_map(StepVisit::named)
     }
 }
 
@@ -127,7 +120,6 @@ impl Default for Trace {
             exercised: Exercised::default(),
             visits: Vec::new(),
             tally: SiteTally::default(),
-            steps: Vec::new(),
             timing: Timing::default(),
             feed: StepFeed::default(),
         }

@@ -3,7 +3,6 @@
 use crate::base::ids::ReplicaId;
 use crate::observers::journal::NodeStep;
 use crate::observers::sites::concurrency::Concurrency;
-use crate::observers::sites::steps::StepVisit;
 use crate::observers::sites::{Site, SiteHit, Situation};
 use crate::observers::triggers::Fired;
 use crate::plan::ActionKind;
@@ -55,15 +54,11 @@ impl<S: System> Core<S> {
     /// This replica has ended a step.
     #[inline]
     pub(super) fn visit_step(&mut self, id: ReplicaId) {
-        if self.healed || self.deployment().is_some() || !(self.coverage.counted || self.sites.is_armed()) {
-            return;
-        }
-        let Some(taken) = self.step.and_then(|step| self.sites.steps.taken(step)) else { return };
-        if self.coverage.counted {
-            let (standing, faults) = (self.coverage.standing(id), self.sites.faults);
-            self.sites.steps.note(StepVisit { taken, standing, at: self.now, id, faults });
-        }
-        if self.sites.is_armed() {
+        if self.sites.is_armed()
+            && !self.healed
+            && self.deployment().is_none()
+            && let Some(taken) = self.step.and_then(|step| self.sites.steps.taken(step))
+        {
             self.fire_at_site(id, &taken.site());
         }
     }

@@ -165,7 +165,10 @@ impl<S: System> World<S> {
                     let heard = simulation::end();
                     // A panic of an observer or of the world itself is no violation.
                     let culprit = if self.core.observing { None } else { self.core.running };
-                    let Some(culprit) = culprit else { std::panic::resume_unwind(payload) };
+                    let Some(culprit) = culprit else {
+                        // The first panic was silenced, and resuming it would print nothing.
+                        panic!("{} ({})", panics::words(&*payload), panics::last_place());
+                    };
                     if heard {
                         self.core.judge_properties(culprit);
                     }
@@ -721,7 +724,6 @@ impl<S: System> World<S> {
         core.trace.wrong_step = core.wrong_step;
         core.trace.tally = std::mem::take(&mut core.sites.tally);
         core.trace.visits = std::mem::take(&mut core.sites.visits);
-        core.trace.steps = std::mem::take(&mut core.sites.steps.visits);
         core.trace.own_with_data = core.checkers.own_with_data();
         core.trace.reached_its_situation = core.has_reached_its_situation();
         Outcome {

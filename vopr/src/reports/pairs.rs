@@ -29,7 +29,7 @@ pub(crate) fn context(row: &Row) -> String {
     line.strip_prefix("after the line ").unwrap_or(&line).to_string()
 }
 
-/// Whether a log line tells some rows apart. A library has none.
+/// Whether a log line tells some rows apart.
 pub(crate) fn has_lines(ledger: &Ledger) -> bool {
     ledger.rows().keys().any(|row| row.line.is_some())
 }

@@ -23,6 +23,7 @@ use trial::{Arm, Found};
 
 pub mod blind;
 pub(crate) mod canaries;
+pub(crate) mod control;
 mod journal;
 pub mod needles;
 mod partial;

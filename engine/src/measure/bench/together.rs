@@ -18,6 +18,7 @@ use crate::base::table::Table;
 use crate::base::{terminal, text};
 use crate::cases::seeds;
 use crate::execute::executor::Executor;
+use crate::measure::bench::control::WITH_FEEDBACK;
 use crate::measure::bench::journal::{Journal, cannot};
 use crate::measure::bench::needles;
 use crate::measure::bench::without::Without;
@@ -25,9 +26,6 @@ use crate::search::fuzzing::INPUT_BYTES_MAX;
 use crate::search::mutator::Mutator;
 use crate::stored::known::Known;
 use crate::systems::{Engine, SystemEntry};
-
-/// The strategies that need to know what runs have reached.
-const WITH_FEEDBACK: [&str; 4] = ["continue", "change", "pair", "stall"];
 
 /// What to measure. The fields that are serialized decide the result of a campaign.
 #[derive(Serialize)]

@@ -19,7 +19,7 @@ use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::turn::Turn;
 use crate::search::sharing::Sharing;
 use crate::search::tolerance::Tolerance;
-use crate::stored::kmb::provenance::{digest_of_build, digest_of_cluster};
+use crate::stored::kmb::provenance::digest_of_cluster;
 
 const OTHER: &str = "choose another with --output-dir";
 /// The minimum length of a turn, unless the total time is too short for one such turn per target.
@@ -96,21 +96,18 @@ impl Campaign {
     /// Prepares the files in which the workers count their tries of sites and faults, and the functions that they reach.
     fn begin_ledgers(&self) -> Result<(), Error> {
         for target in &self.targets {
-            let (tested, programs) = if self.system.is_described() {
-                ("cluster", digest_of_cluster(self.system, &target.case(&[], &[])))
-            } else {
-                ("program", Some(digest_of_build(self.system, &self.bugs)))
-            };
-            let Some(programs) = programs else { continue };
-            if self.system.is_described() {
-                let failed = |error| Error::io("write the reached functions in", &self.output_directory, &error, OTHER);
-                files::unless_full(functions::begin(&self.output_directory, &programs)).map_err(failed)?;
+            if !self.system.is_described() {
+                Ledger::remove(&self.output_directory, &target.name);
+                continue;
             }
+            let Some(programs) = digest_of_cluster(self.system, &target.case(&[], &[])) else { continue };
+            let failed = |error| Error::io("write the reached functions in", &self.output_directory, &error, OTHER);
+            files::unless_full(functions::begin(&self.output_directory, &programs)).map_err(failed)?;
             let had_others = files::unless_full(Ledger::begin(&self.output_directory, &target.name, &programs));
             if had_others
                 .map_err(|error| Error::io("write the tried pairs in", &self.output_directory, &error, OTHER))?
             {
-                terminal::tell(&format!("the {tested} has changed, so each fault is tried at each site again"));
+                terminal::tell("the cluster has changed, so each fault is tried at each site again");
             }
         }
         Ok(())

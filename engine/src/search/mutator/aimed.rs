@@ -50,7 +50,7 @@ fn together(when: When, target: Target, scenario: &Stage<'_>, draw: &mut Draw) -
 }
 
 /// Random faults at this target, with the details that matter at one moment.
-pub fn shaped(mut faults: Vec<ActionKind>, target: Target, scenario: &Scenario, draw: &mut Draw) -> Vec<ActionKind> {
+fn shaped(mut faults: Vec<ActionKind>, target: Target, scenario: &Scenario, draw: &mut Draw) -> Vec<ActionKind> {
     let Scenario { palette, config, .. } = scenario;
     // A replica reads most of its disk only when it restarts. Until then, the damage may be overwritten or repaired.
     if faults.iter().any(|what| what.fault().damages()) && palette.faults.contains(&Fault::Crash) && draw.chance(75) {

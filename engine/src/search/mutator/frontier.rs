@@ -6,7 +6,7 @@
 //! decisions behind the branch. It stays there for a number of plans, which continue from one snapshot.
 //!
 //! Places are grouped into trails: each waypoint is one, and so is each other region of the map. Trails that
-//! lead to new states are followed more often.
+//! lead to new states are followed more often, and so are those whose states stand for paths through the system's code.
 //!
 //! Source: Ecoffet et al., "First return, then explore", 2021.
 
@@ -21,7 +21,7 @@ use super::focus::Focus;
 /// How many plans in a row go on from one place.
 const STAY: u32 = 8;
 /// Of a trail, so many places are drawn at random, and the one that was reached least is taken.
-const DRAWN: u32 = 8;
+const DRAWN: u32 = 4;
 /// The number of places that count as the newest of a trail.
 const NEWEST: usize = 4;
 /// The trail toward the goal of the search. If it has one, half of the stays are there.
@@ -30,6 +30,9 @@ const TOWARD: usize = REGIONS.len() + GOAL;
 const STAYS_MAX: u64 = 32;
 /// The trail of steps counts so many times: its moments are those at which writes are unsynced.
 const STEPS_WEIGHT: u64 = 4;
+/// The states of these regions stand for paths through the code, and count so many times. Most others only combine known ones.
+const OF_CODE: [&str; 5] = ["message outcomes", "lies told", "properties", "steps", "edges"];
+const CODE_WEIGHT: u8 = 16;
 
 /// The visits of a slot count so many times as long as all of them ended at known causes.
 const DOOMED_WEIGHT: u32 = 8;
@@ -51,9 +54,13 @@ struct Slot {
     /// The faults before its place.
     faults: u16,
     /// The index of its place in its trail.
-    place: u16,
+    place: Option<u16>,
+    /// That of its region.
+    weight: u8,
     /// Whether the run of its place ended at a known cause, which it may be unable to avoid from there.
     doomed: bool,
+    /// The same for all runs that have reached it.
+    is_always_doomed: bool,
 }
 
 /// The places that reached the slots of one kind.
@@ -127,14 +134,15 @@ impl Frontier {
         let (mut is_new, slots) = (false, &mut self.slots[..]);
         for (&number, &moment) in reached.iter().zip(moments) {
             let slot = &mut slots[number as usize];
-            is_new |= slot.doomed && !doomed;
-            if slot.visits == 0 || (doomed, moment.faults) < (slot.doomed, slot.faults) {
+            is_new |= slot.visits == 0 || slot.is_always_doomed && !doomed;
+            slot.is_always_doomed = doomed && (slot.visits == 0 || slot.is_always_doomed);
+            if slot.place.is_none() || (doomed, moment.faults) < (slot.doomed, slot.faults) {
                 let (places, place) = (&mut self.trails[trail(number)].places, Place { input: input.clone(), moment });
-                if slot.visits == 0 {
-                    (is_new, slot.place) = (true, places.len() as u16);
-                    places.push((number, place));
+                if let Some(index) = slot.place {
+                    places[usize::from(index)].1 = place;
                 } else {
-                    places[usize::from(slot.place)].1 = place;
+                    (slot.place, slot.weight) = (Some(places.len() as u16), weight_of(trail(number)));
+                    places.push((number, place));
                 }
                 (slot.faults, slot.doomed) = (moment.faults, doomed);
             }
@@ -164,6 +172,7 @@ impl Frontier {
         for (number, weight) in weights.iter_mut().enumerate() {
             let is_named = number == TOWARD || REGIONS.get(number).is_some_and(|region| region.name == "properties");
             *weight *= if self.is_named_only && !is_named { 0 } else { self.focus.weight(REGIONS.get(number)) };
+            *weight *= if self.is_named_only { 1 } else { weight_of(number).into() };
         }
         let all = weights.iter().sum();
         if all == 0 {
@@ -193,13 +202,29 @@ impl Frontier {
         Some(place)
     }
 
+    /// Forgets the places, except those of waypoints and properties, which mark progress. The visits stay.
+    pub fn forget(&mut self) {
+        self.current = None;
+        for (trail, _) in self.trails.iter_mut().zip(REGIONS).filter(|(_, region)| region.name != "properties") {
+            for (slot, _) in std::mem::take(trail).places {
+                self.slots[slot as usize].place = None;
+            }
+        }
+    }
+
+    /// The sum of how rare these slots are.
+    pub fn rarity(&self, reached: &[u32]) -> u64 {
+        let slots = reached.iter().map(|slot| self.slots[*slot as usize]);
+        slots.map(|slot| u64::from(slot.weight) * u64::from(u32::MAX / slot.visits.saturating_add(2))).sum()
+    }
+
     /// How many runs have reached a slot, or gone on from it.
     pub fn visits(&self, slot: u32) -> u64 {
         self.slots[slot as usize].visits.into()
     }
 
     /// Whether the search has a goal that runs came closer to and did not meet.
-    fn has_goal(&self) -> bool {
+    pub fn has_goal(&self) -> bool {
         self.trails[TOWARD].places.last().is_some_and(|(slot, _)| *slot < slot_of_waypoint(GOAL, MET))
     }
 }
@@ -209,6 +234,10 @@ impl Trail {
     fn weight(&self) -> u64 {
         if self.places.is_empty() { 0 } else { 1000 * (self.successes + 1) / (self.stays + 2) }
     }
+}
+
+fn weight_of(trail: usize) -> u8 {
+    if REGIONS.get(trail).is_some_and(|region| OF_CODE.contains(&region.name)) { CODE_WEIGHT } else { 1 }
 }
 
 /// The trail that a slot belongs to.
@@ -232,6 +261,17 @@ mod tests {
     fn a_slot_is_new_once() {
         let mut frontier = Frontier::default();
         assert_eq!([(); 2].map(|()| saw(&mut frontier, b"", &[5], &[0])), [true, false]);
+    }
+
+    #[test]
+    fn a_forgotten_slot_gets_the_next_place_and_is_not_new_again() {
+        let mut frontier = Frontier::default();
+        saw(&mut frontier, b"first", &[5, slots(0)], &[1, 2]);
+        frontier.forget();
+        assert_eq!(frontier.pick(|_| 0).expect("the waypoint stays").moment.at, 2);
+        frontier.forget();
+        assert!(!saw(&mut frontier, b"next", &[5], &[3]));
+        assert_eq!(*frontier.pick(|_| 0).expect("a place").input, *b"next");
     }
 
     #[test]

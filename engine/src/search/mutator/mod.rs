@@ -7,10 +7,10 @@
 //! replaced before it is changed, so that a small step remains small.
 //!
 //! Mutations search close to known inputs. Most bugs are far from those, but common: a fresh plan of random actions (`fresh.rs`)
-//! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), change inputs that reached a new
-//! state, or are libFuzzer's own. What led to new states lately is done more often (`ways.rs`).
+//! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), change plans that reached rare
+//! states (`population.rs`), or are libFuzzer's own. `ways.rs` has their shares.
 //! In the target `swarm`, fresh plans have a cluster and settings of their own, and consist of standing rules (`rules.rs`).
-//! Some plans come from a table of sites and faults (`pairs`). `strategy.rs` lists what each system uses.
+//! Plans for servers come from a table of sites and faults (`pairs`). `strategy.rs` lists what each system uses.
 //! `vopr bench --without` measures what a part gains.
 //!
 //! The output is a pure function of the bytes, libFuzzer's seed, the focus (`focus.rs`), and the earlier inputs and mutations.
@@ -35,6 +35,7 @@ use focus::Focus;
 use frontier::{Frontier, Place};
 use pairs::Pairs;
 pub(crate) use pairs::drop_waiting;
+use population::Population;
 use stage::Stage;
 use strategy::{LIBRARIES, SERVERS, Search, Strategy, Turn};
 use traffic::Traffic;
@@ -48,6 +49,7 @@ mod fresh;
 mod frontier;
 mod lying;
 mod pairs;
+mod population;
 mod races;
 mod rules;
 mod stage;
@@ -101,9 +103,7 @@ changes! {
     Heal = "heal",
     /// libFuzzer's own mutations of bytes.
     Bytes = "bytes",
-    /// Not a part of the mutator; switching it off changes nothing.
-    #[doc(hidden)]
-    #[cfg_attr(feature = "clap", value(hide = true))]
+    /// Take some actions of another plan.
     Cross = "cross",
     /// Change the seed together with another mutation.
     Reseed = "reseed",
@@ -148,7 +148,16 @@ const AIMED_FRESH: u64 = 50;
 const AIMED_CONTINUED: u64 = 80;
 const AIMED_ADDED: u64 = 70;
 /// The percentage of plans that go on from a rare state for only 25 to 800 ms. Most of what follows from it shows by then.
-const HEALED: u64 = 60;
+const HEALED: u64 = 70;
+/// The percentage of a library's resumed plans that add no fault, and only have other orders of messages and timers.
+const REORDERED: u64 = 30;
+/// The percentage of the others that add a standing rule.
+const RULED: u64 = 50;
+/// The percentage of changes that start from the population, and the percentage of those that cross two plans.
+const BRED: u64 = 85;
+const CROSSED: u64 = 70;
+/// After so many plans, the search starts from other runs. Otherwise, the descendants of a few early ones get most of its time.
+const ERA: u64 = 6_000;
 /// An upper bound on the random actions behind a rare state (exclusive).
 const FURTHER_MAX: u64 = 4;
 /// The percentage of resumed plans that repeat the actions which led up to the rare state.
@@ -159,7 +168,7 @@ const SOON: Time = 100 * MILLISECOND;
 /// cluster does no work.
 const BRANCHED_MAX: usize = 16;
 /// The percentage of changed plans that also get another seed.
-const RESEEDED: u64 = 20;
+const RESEEDED: u64 = 50;
 /// The percentage of changes that are immediately followed by another change.
 const FOLLOWED: u64 = 40;
 /// The room that steps leave to a plan.
@@ -180,6 +189,9 @@ pub struct Mutator {
     pairs: Option<Pairs>,
     /// The inputs that reached a new state, in the order in which they were found.
     inputs: Vec<Rc<[u8]>>,
+    population: Population,
+    /// The number of plans that were made.
+    plans: u64,
     was_new: bool,
     /// The last plan, healed while its run stalled.
     stalled: Option<Plan>,
@@ -212,6 +224,8 @@ impl Mutator {
             frontier: (search.frontier)(),
             pairs: Pairs::new(choice),
             inputs: Vec::new(),
+            population: Population::default(),
+            plans: 0,
             was_new: false,
             stalled: None,
             runs: 0,
@@ -288,6 +302,7 @@ impl Mutator {
         let input = Rc::from(input);
         self.was_new = self.frontier.saw(&input, reached, moments);
         self.ways.led(self.was_new, events);
+        self.population.add(&input, || self.frontier.rarity(reached), events);
         self.inputs.extend(self.was_new.then_some(input));
     }
 
@@ -319,11 +334,18 @@ impl Mutator {
         self.was_new
     }
 
-    /// An input that reached a new state: mostly one of the newest.
-    fn known(&self, draw: &mut Draw) -> Option<&[u8]> {
-        let count = self.inputs.len() as u64;
-        let place = (count > 0).then(|| draw.below(count).max(draw.below(count)))?;
-        Some(&self.inputs[place as usize])
+    /// The plan to change: from the population, or of an input that reached a new state, mostly one of the newest.
+    fn parent(&self, chosen: &[u8], draw: &mut Draw) -> Plan {
+        let Some(mut plan) = self.population.pick(draw).filter(|_| draw.chance(BRED)) else {
+            let count = self.inputs.len().max(1) as u64;
+            let place = draw.below(count).max(draw.below(count));
+            return open_ended(self.inputs.get(place as usize).map_or(chosen, |input| input));
+        };
+        if let Some(other) = self.population.pick(draw).filter(|_| self.makes(Change::Cross) && draw.chance(CROSSED)) {
+            let stage = Stage::of(self.choice.pick(plan.scenario), &plan);
+            plan.actions = population::crossed(&plan.actions, &other.actions, &stage, draw);
+        }
+        plan
     }
 
     /// Implements libFuzzer's `LLVMFuzzerCustomMutator`: writes another input of at most `max_size` bytes to `data`, and returns
@@ -370,13 +392,18 @@ impl Mutator {
             return bytes.map_or(size, |bytes| bytes(data, size, max_size));
         };
         let request = &mut Request { data, size, max_size, actions_max, seed, bytes };
+        self.plans += 1;
+        if self.plans.is_multiple_of(ERA) {
+            self.frontier.forget();
+            self.population = Population::default();
+        }
         let mut asked = None;
         let made = self.search.turns.iter().find_map(|turn| {
             let is_on = |it: Strategy| !self.without.contains(&it.name()) && (it != Strategy::Bytes || bytes.is_some());
             let strategy = match turn {
                 Turn::Only(strategy) => *strategy,
                 Turn::Weighted(weights) => by_weight(weights.iter().copied(), &mut draw)?,
-                Turn::Adaptive => self.ways.pick(is_on, &mut draw),
+                Turn::Adaptive => self.ways.pick(is_on, self.frontier.has_goal(), &mut draw),
             };
             // A strategy that has just had no plan is not asked again.
             let is_due = is_on(strategy) && asked.replace(strategy) != Some(strategy);
@@ -464,7 +491,11 @@ impl Mutator {
         }
         let draws = draw.between(1, u16::MAX.into()) as u16;
         let mut further = vec![Action { when: When::At(begin), what: ActionKind::Branch { draws } }];
-        further.extend(if self.makes(Change::Aim) && draw.chance(AIMED_CONTINUED) {
+        further.extend(if !scenario.has_layout() && draw.chance(REORDERED) {
+            Vec::new()
+        } else if !scenario.has_layout() && draw.chance(RULED) {
+            rules::any(scenario, draw)
+        } else if self.makes(Change::Aim) && draw.chance(AIMED_CONTINUED) {
             aimed::from(begin, replica, scenario, draw)
         } else {
             scattered(begin, scenario, draw)
@@ -486,9 +517,8 @@ impl Mutator {
         plan
     }
 
-    /// The plan that an input decodes to, after one or more changes.
-    fn changed(&self, input: &[u8], actions_max: usize, draw: &mut Draw) -> Plan {
-        let mut plan = open_ended(input);
+    /// A plan after one or more changes.
+    fn changed(&self, mut plan: Plan, actions_max: usize, draw: &mut Draw) -> Plan {
         loop {
             self.change(&mut plan, draw);
             if !draw.chance(FOLLOWED) {

@@ -17,8 +17,7 @@ pub(super) enum Strategy {
     Continue,
     Change,
     Bytes,
-    /// With the percentage of its turns that it takes.
-    Pair(u64),
+    Pair,
     Classic,
     EarlyPair,
     Costly,
@@ -36,7 +35,7 @@ use Strategy::{
 pub(super) enum Turn {
     Only(Strategy),
     Weighted(&'static [(Strategy, u64)]),
-    /// The weights follow what has led to new states lately (`ways.rs`).
+    /// The weights follow how often fresh plans still lead to new states (`ways.rs`).
     Adaptive,
 }
 use Turn::{Adaptive, Only, Weighted};
@@ -53,20 +52,13 @@ pub(super) struct Search {
     pub frontier: fn() -> Frontier,
     /// The most actions that one continuation adds to a plan.
     pub further_max: usize,
-    /// The table takes the visits of one in so many runs, and those of each run that reaches a new state.
-    sampled: u64,
-    /// Whether runs count how often they visit each site.
-    has_tally: bool,
 }
 
-/// A library's runs are so short that naming the steps of each would show in their rate.
 pub(super) const LIBRARIES: Search = Search {
-    turns: &[Only(Opening), Only(Stall), Only(Pair(10)), Adaptive],
+    turns: &[Only(Opening), Only(Stall), Adaptive],
     last_resort: Change,
     frontier: Frontier::default,
     further_max: usize::MAX,
-    sampled: 8,
-    has_tally: false,
 };
 
 /// Each restart of a server costs as much as many requests, so continuations are short.
@@ -76,15 +68,13 @@ pub(super) const SERVERS: Search = Search {
         Only(Strategy::EarlyPair),
         Only(Strategy::Races),
         Only(Costly),
-        Weighted(&[(Random, 1), (BareMajority, 1), (Resume, 1), (Pair(100), 2), (Batch, 5)]),
+        Weighted(&[(Random, 1), (BareMajority, 1), (Resume, 1), (Pair, 2), (Batch, 5)]),
         Only(Batch),
         Only(Resume),
     ],
     last_resort: Random,
     frontier: Frontier::of_named_progress,
     further_max: 4,
-    sampled: 1,
-    has_tally: true,
 };
 
 impl Search {
@@ -112,7 +102,7 @@ impl Strategy {
             Script => "script",
             Change => "change",
             Bytes => "bytes",
-            Pair(_) | Strategy::EarlyPair => "pair",
+            Pair | Strategy::EarlyPair => "pair",
             Classic => "classic",
             Costly => "costly",
             Strategy::Races => "races",
@@ -132,11 +122,11 @@ impl Strategy {
             Script => mutator.scripted(actions_max, draw),
             Continue => match mutator.frontier.pick(|count| draw.below(count)) {
                 Some(place) => mutator.continued(&place, actions_max, draw),
-                None => mutator.changed(chosen, actions_max, draw),
+                None => mutator.changed(super::open_ended(chosen), actions_max, draw),
             },
-            Change => mutator.changed(mutator.known(draw).unwrap_or(chosen), actions_max, draw),
+            Change => mutator.changed(mutator.parent(chosen, draw), actions_max, draw),
             Bytes => return Some(request.bytes?(request.data, size, max_size)),
-            Pair(percent) => mutator.pairs.as_mut().filter(|_| draw.chance(percent))?.plan(&mutator.choice, draw)?,
+            Pair => mutator.pairs.as_mut()?.plan(&mutator.choice, draw)?,
             Classic => mutator.next_classic(request.seed)?,
             Strategy::EarlyPair => mutator.early_pair(draw)?,
             Costly => mutator.costly(draw)?,
@@ -166,11 +156,10 @@ impl Strategy {
                 let is_rare = |slot| super::stalls::RARE * mutator.frontier.visits(slot) <= mutator.runs;
                 mutator.stalled = super::stalls::healed(input, engine.reached(), engine.moments(), is_rare);
             }
-            (Pair(_), Some(pairs)) => {
+            (Pair, Some(pairs)) => {
                 pairs.count_try(input, outcomes());
-                if mutator.can_branch && (mutator.was_new || mutator.runs.is_multiple_of(mutator.search.sampled)) {
-                    let tally = mutator.search.has_tally.then(|| engine.tally());
-                    pairs.meet(&mutator.choice, input, (engine.visits(), tally), engine.has_passed());
+                if mutator.can_branch {
+                    pairs.meet(&mutator.choice, input, (engine.visits(), engine.tally()), engine.has_passed());
                 }
             }
             // A violation may have come before the other faults of a batch could show theirs.

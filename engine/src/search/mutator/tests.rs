@@ -165,7 +165,7 @@ fn a_step_in_time_is_mostly_small() {
 }
 
 #[test]
-fn changes_start_from_known_inputs_and_mostly_from_new_ones() {
+fn without_a_population_changes_start_from_known_inputs_and_mostly_from_new_ones() {
     let inputs = [input(1, 2), input(2, 2), input(3, 2)];
     let without = [Change::Fresh, Change::Continue, Change::Bytes, Change::Reseed, Change::Seed];
     let mut mutator = Mutator::new(&choice()).without(&without);
@@ -173,6 +173,7 @@ fn changes_start_from_known_inputs_and_mostly_from_new_ones() {
         mutator.saw(input, &[slot as u32], &[Moment::default()], 1);
         mutator.saw(b"nothing new", &[slot as u32], &[Moment::default()], 1);
     }
+    mutator.population = Population::default();
     let seeds: Vec<u32> =
         (0..900).map(|seed| codec::decode(&mutated(&mut mutator, &input(4, 2), 2048, seed)).seed).collect();
     let count = |input: &[u8]| seeds.iter().filter(|seed| **seed == codec::decode(input).seed).count();

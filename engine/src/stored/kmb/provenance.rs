@@ -143,12 +143,6 @@ impl Identity {
     }
 }
 
-/// A digest of a library as this program has it. Its size and time stand for the program, which takes long to read.
-pub(crate) fn digest_of_build(system: &SystemEntry, bugs: &[String]) -> String {
-    let program = std::env::current_exe().and_then(std::fs::metadata).ok().map(|it| (it.len(), it.modified().ok()));
-    format!("{:.16}", blake3::hash(format!("{:?}", (system.name, bugs, program)).as_bytes()).to_hex())
-}
-
 fn bounded(entries: impl Iterator<Item = (String, String)>) -> Texts {
     let mut bytes = 0;
     let fits = |(name, value): &(String, String)| {

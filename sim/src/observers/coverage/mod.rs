@@ -44,7 +44,6 @@ pub use goal::{Goal, MET};
 pub use regions::EDGES;
 pub use regions::{GOAL, MAP_SIZE, REGIONS, Region, STEPS, WAYPOINT_SLOTS, WAYPOINTS_MAX, slot_of_waypoint, waypoint};
 pub use waypoints::{WAYPOINTS, Waypoint};
-pub(crate) use words::Standing;
 
 pub(crate) mod calls;
 #[cfg(vopr_edges)]
@@ -281,12 +280,6 @@ impl Coverage {
                 self.lies_handled(self.lied_to.1);
             }
         }
-    }
-
-    /// The abstract state in which a replica takes its steps.
-    #[inline]
-    pub(crate) fn standing(&self, id: ReplicaId) -> Standing {
-        Standing::of(if self.started { self.words[id.index()] } else { 0 })
     }
 
     /// The message with this number leaves with these derived lies.

@@ -1,11 +1,8 @@
 //! Abstract states as bit words: of a replica, of the part of it that transitions count, and of the groups that form
 //! the state of a cluster.
 
-use std::sync::OnceLock;
-
 use crate::base::ids::ReplicaId;
 use crate::observers::cluster_view::ClusterView;
-use crate::plan::label::Label;
 use crate::protocol::observation::Status;
 
 /// The number of groups of replicas in the cluster's state: see `groups`.
@@ -76,33 +73,6 @@ pub(super) fn coarse(fine: u32) -> u32 {
 /// The part of a fine word that counts with a step: primary, status, whether the log has diverged, and damaged.
 pub(super) fn acting(fine: u32) -> u32 {
     coarse(fine) & 0b100_1100_1000 | fine & 1 << 5
-}
-
-/// The part of a fine word that tells apart the rows of a site, one bit each: primary, liar, old view, diverged log, and a change
-/// of the membership in progress.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Standing(u8);
-
-impl Standing {
-    pub(super) fn of(fine: u32) -> Standing {
-        let diverged = u32::from(fine >> 10 & 3 == 3);
-        Standing((fine >> 3 & 3 | (fine >> 9 & 1) << 2 | diverged << 3 | (fine >> 16 & 1) << 4) as u8)
-    }
-
-    pub fn bits(self) -> u64 {
-        self.0.into()
-    }
-
-    /// Such as "backup, lying, in an old view".
-    pub fn label(self) -> Label {
-        static LABELS: [OnceLock<Label>; 32] = [const { OnceLock::new() }; 32];
-        *LABELS[usize::from(self.0)].get_or_init(|| {
-            let role = if self.0 & 1 == 1 { "primary" } else { "backup" };
-            let all = [", lying", ", in an old view", ", with a diverged log", ", in a membership change"];
-            let those = (1..).zip(all).filter(|(bit, _)| self.0 >> bit & 1 == 1).map(|(_, words)| words);
-            Label::of(&std::iter::once(role).chain(those).collect::<String>())
-        })
-    }
 }
 
 /// The groups that a replica with this fine word belongs to, one bit each: it is down; it reads its disk; it is not a

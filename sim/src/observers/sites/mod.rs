@@ -47,10 +47,7 @@ pub enum Deed {
     /// It sends to a client or another process on its own machine.
     Local,
     /// A replica of a library takes a protocol step.
-    Step {
-        /// A bit for each kind of message that it sends.
-        sends: u32,
-    },
+    Step,
     /// It enters a function. Only the moment before the first instruction is a site.
     Enter,
     /// It reads from a file, or lists a folder. Only the moment before that is a site.
@@ -242,14 +239,11 @@ impl Sites {
         if !matches!(fault, Fault::Branch | Fault::Heal | Fault::Burst) {
             self.faults += 1;
             self.counts.clear();
-            self.steps.count_anew();
         }
     }
 
     /// A branch of the plan begins. A further one cannot come earlier, so earlier visits are of no use.
     pub fn branch(&mut self) {
-        self.steps.visits.clear();
-        self.steps.count_anew();
         (self.entries, self.branches) = (0, self.branches + 1);
         self.visits.clear();
         self.counts.clear();

@@ -6,13 +6,9 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-use super::{Deed, Site, SiteVisit, Situation, VISITS_MAX, time_before};
-use crate::base::ids::ReplicaId;
-use crate::base::time::Time;
-use crate::observers::coverage::Standing;
+use super::{Deed, Site};
 use crate::observers::triggers::{bit, bit_of};
 use crate::plan::Trigger;
-use crate::plan::at_site::AtSite;
 use crate::plan::label::Label;
 use crate::protocol::observation::{MessageKind, Observation};
 use crate::protocol::step::{Handling, Step};
@@ -35,9 +31,6 @@ const DEEDS: [(Trigger, &str); 15] = [
     (Trigger::ReconfigurationStarted, "proposes members"),
     (Trigger::Reconfigured, "adopts members"),
 ];
-
-/// The number of counters for the visits of a run. Two situations may share one, and then some visits are not noted.
-const COUNTERS: usize = 1_024;
 
 /// A step, as far as its name goes.
 #[derive(Clone, Copy, Debug)]
@@ -71,50 +64,18 @@ impl Taken {
     }
 
     fn named(self) -> Site {
-        let sent = || MessageKind::ALL.into_iter().filter(|kind| self.does(Trigger::Sent(*kind)));
+        let sent = MessageKind::ALL.into_iter().filter(|kind| self.does(Trigger::Sent(*kind)));
         let deeds = DEEDS.into_iter().filter(|(watch, _)| self.does(*watch)).map(|(_, words)| words.to_string());
-        let deeds: Vec<_> = deeds.chain(sent().map(|kind| format!("sends {kind:?}"))).collect();
+        let deeds: Vec<_> = deeds.chain(sent.map(|kind| format!("sends {kind:?}"))).collect();
         let deeds = if deeds.is_empty() { String::new() } else { format!(" ({})", deeds.join(", ")) };
-        let deed = Deed::Step { sends: sent().map(|kind| 1 << kind as u32).sum() };
-        Site::new(Label::of(&format!("after {}{deeds}", self.step)), deed, false)
+        Site::new(Label::of(&format!("after {}{deeds}", self.step)), Deed::Step, false)
     }
 }
 
-/// A visit without its names.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct StepVisit {
-    pub taken: Taken,
-    pub standing: Standing,
-    pub at: Time,
-    pub id: ReplicaId,
-    pub faults: u16,
-}
-
-impl StepVisit {
-    /// `None` at time 0, since no branch comes before that.
-    pub fn named(&self) -> Option<SiteVisit> {
-        let (site, since) = (self.taken.site(), time_before(self.at)?);
-        // A replica seldom takes the same step twice within the unit of an input's times.
-        let at_site = AtSite { name: site.name, replica: Some(self.id), count: 1, delay: 0 };
-        let situation = Situation { site, role: self.standing.label() };
-        Some(SiteVisit { situation, since, at_site, faults: self.faults })
-    }
-}
-
-/// The steps of a run.
-#[derive(Clone, Debug)]
+/// What the current step has done.
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Steps {
     did: u128,
-    /// How often each situation was met since the last branch or fault.
-    counts: [u8; COUNTERS],
-    /// The 1st, 4th, 16th and 64th of these visits, since the last branch.
-    pub visits: Vec<StepVisit>,
-}
-
-impl Default for Steps {
-    fn default() -> Self {
-        Steps { did: 0, counts: [0; COUNTERS], visits: Vec::new() }
-    }
 }
 
 impl Steps {
@@ -134,24 +95,6 @@ impl Steps {
     pub fn taken(&self, step: Step) -> Option<Taken> {
         let did = self.did & const { named_bits() };
         (did != 0 || !matches!(step.handling, Handling::Timer | Handling::Disk)).then_some(Taken { step, did })
-    }
-
-    /// Notes a visit for the search.
-    #[inline]
-    pub fn note(&mut self, visit: StepVisit) {
-        let (did, step) = visit.taken.key();
-        let spread = |word: u64| word.wrapping_mul(0x9E37_79B9_7F4A_7C15).rotate_left(32);
-        let key = spread(spread(did as u64) ^ (did >> 64) as u64) ^ u64::from(step) << 32 ^ visit.standing.bits();
-        let seen = &mut self.counts[spread(key) as u32 as usize / (u32::MAX as usize / COUNTERS + 1)];
-        *seen = seen.saturating_add(1);
-        if matches!(*seen, 1 | 4 | 16 | 64) && self.visits.len() < VISITS_MAX {
-            self.visits.push(visit);
-        }
-    }
-
-    /// The next visit of each situation is a first one again.
-    pub fn count_anew(&mut self) {
-        self.counts.fill(0);
     }
 }
 

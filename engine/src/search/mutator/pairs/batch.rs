@@ -46,7 +46,10 @@ impl Pairs {
             let Candidate { site, expected, columns, .. } = candidates.swap_remove(index);
             let name = site.name_with_line.unwrap_or(site.name);
             let Some(column) = by_weight(columns.into_iter(), draw).filter(|_| taken.insert(name)) else { continue };
-            let visit = any_visit(name, expected.visits, scenario, draw);
+            let mut visit = any_visit(name, expected.visits, scenario, draw);
+            if self.columns[column].needs_data() && draw.chance(75) {
+                visit.count = visit.count.saturating_add(nodes_of(scenario) + draw.below(2) as u8);
+            }
             let fault = self.columns[column].actions(&site, visit, scenario, draw);
             self.last_batch.extend(fault.last().map(|action| (action.when, column)));
             time_left = time_left.saturating_sub(expected.chance * (super::duration_of(&fault) + FAILOVER / 4));

@@ -4,10 +4,7 @@ use scenarios::__private::{admits, nodes_of, roster_of};
 use scenarios::{Draw, FAILOVER, Scenario};
 use sim::__private::{AtSite, Deed, Named, Site};
 use sim::base::time::{MICROSECOND, MILLISECOND};
-use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, Lie, MessageKind, ReplicaSet, Target, Time};
-
-use super::super::aimed::shaped;
+use sim::{Action, ActionKind, ReplicaSet, Target, Time};
 
 const NODE: Target = Target::Subject;
 const LEADER: Target = Target::Primary;
@@ -23,10 +20,6 @@ enum Spot {
     Anywhere,
     /// After a step of a node that does not lead.
     AfterFollower,
-    /// In a step of a library that sends a message.
-    Sending,
-    /// In a step in which a liar sends this kind of message.
-    Lying(MessageKind),
 }
 
 /// Draws the actions of a fault, for the cluster of a scenario.
@@ -39,15 +32,13 @@ pub(super) struct Column {
     pub weight: u64,
     spot: Spot,
     make: Make,
-    /// Whether its second action comes in the middle of the first.
+    /// Whether its second action comes in the middle of the first, or soon after one that takes no time.
     is_staggered: bool,
-    /// What the palette of a run's scenario has to allow. At the sites of servers, the palette does not count.
-    needs: Option<ActionKind>,
 }
 
 impl Column {
     fn new(name: &str, weight: u64, spot: Spot, make: Make) -> Column {
-        Column { name: name.into(), weight, spot, make, is_staggered: false, needs: None }
+        Column { name: name.into(), weight, spot, make, is_staggered: false }
     }
 
     /// Draws the fault for a visit to a site.
@@ -56,33 +47,28 @@ impl Column {
         if site.deed == Deed::Local && !site.is_before && draw.chance(75) {
             visit.delay = MICROSECOND;
         }
+        let fault = (self.make)(draw, scenario);
         let action = |what: ActionKind| {
             let when = visit.into();
-            visit.delay += what.duration().filter(|_| self.is_staggered).unwrap_or(0) / 2;
+            if self.is_staggered {
+                visit.delay += what.duration().map_or_else(|| draw.magnitude(MILLISECOND, 4), |span| span / 2);
+            }
             Action { when, what }
         };
-        (self.make)(draw, scenario).into_iter().map(action).collect()
+        fault.into_iter().map(action).collect()
     }
 
-    /// Whether the fault has to begin before the step of its site.
-    pub fn precedes(&self) -> bool {
-        matches!(self.spot, Spot::Sending | Spot::Lying(_))
-    }
-
-    pub fn is_allowed_in(&self, scenario: &Scenario) -> bool {
-        self.needs.is_none_or(|what| scenario.palette.allows(&what))
+    /// Whether the fault keeps a node from reading its data, of which it has none at its first start.
+    pub fn needs_data(&self) -> bool {
+        matches!(self.spot, Spot::Before([Deed::Read | Deed::Open]))
     }
 
     /// `role` is the text of the row's role.
     pub fn fits(&self, site: &Site, role: &str) -> bool {
-        let sends = if let Deed::Step { sends } = site.deed { sends } else { 0 };
         match self.spot {
-            Spot::Sending => sends != 0,
-            Spot::Lying(kind) => sends >> kind as u32 & 1 == 1 && role.contains(", lying"),
             Spot::Before(deeds) => site.is_before && deeds.contains(&site.deed),
             Spot::After => !site.is_before,
             Spot::Anywhere => !site.is_before || site.deed == Deed::Enter,
-            Spot::AfterFollower if matches!(site.deed, Deed::Step { .. }) => role.starts_with("backup"),
             Spot::AfterFollower => !site.is_before && role == "follower",
         }
     }
@@ -117,9 +103,9 @@ fn any_time(draw: &mut Draw) -> Time {
     }
 }
 
-/// The faults that one of the scenarios admits.
+/// The faults that one of the scenarios admits; none for a library.
 pub(super) fn columns(scenarios: &[Scenario]) -> Vec<Column> {
-    let Some(roster) = scenarios.iter().find_map(roster_of) else { return of_library(scenarios) };
+    let Some(roster) = scenarios.iter().find_map(roster_of) else { return Vec::new() };
     let mut all: Vec<_> = of_calls().into_iter().chain(of_nodes()).chain(of_several_actions()).collect();
     for named in roster.operations(NODE) {
         let name = if let Named::Admin { name, .. } = named { format!("`{name}`") } else { "upgrade".into() };
@@ -135,53 +121,6 @@ fn column(name: &str, weight: u64, spot: Spot, make: fn(&mut Draw) -> ActionKind
     Column::new(name, weight, spot, Box::new(move |draw, _| vec![make(draw)]))
 }
 
-/// Each fault and each lie of the scenarios' palettes.
-fn of_library(scenarios: &[Scenario]) -> Vec<Column> {
-    let mut all: Vec<Column> = Vec::new();
-    let mut add = |column: Column, needs| {
-        if all.iter().all(|other| other.name != column.name) {
-            all.push(Column { needs: Some(needs), ..column });
-        }
-    };
-    for Scenario { palette, config, .. } in scenarios.iter().filter(|scenario| !scenario.has_layout()) {
-        for &fault in palette.faults.iter().chain(palette.system_faults) {
-            let needs = palette.random(fault, &mut Draw::new(0, "menu"), config);
-            let at = |target| -> Make {
-                Box::new(move |draw, it| shaped(vec![it.palette.random(fault, draw, &it.config)], target, it, draw))
-            };
-            let name = format!("{fault:?}");
-            match fault {
-                Fault::Crash | Fault::Partition => {
-                    add(Column::new(&name, 8, Spot::After, at(NODE)), needs);
-                    add(Column::new(&format!("{name} of the primary"), 8, Spot::AfterFollower, at(LEADER)), needs);
-                }
-                Fault::CrashMidway => add(Column::new(&name, 8, Spot::Sending, at(NODE)), needs),
-                Fault::Cut
-                | Fault::Clog
-                | Fault::Pause
-                | Fault::DiskSlow
-                | Fault::PowerLoss
-                | Fault::Reconfiguration => {
-                    add(Column::new(&name, 4, Spot::After, at(NODE)), needs);
-                }
-                _ if needs.target().is_some() => add(Column::new(&name, 1, Spot::After, at(NODE)), needs),
-                // These do not hit one replica at one moment.
-                _ => {}
-            }
-        }
-        for &(kind, field, how) in palette.lies.iter().chain(palette.system_lies).filter(|_| !palette.lies.is_empty()) {
-            let told = move |draw: &mut Draw, it: &Scenario| match it.palette.random(Fault::Lie, draw, &it.config) {
-                ActionKind::Lie(lie) => vec![ActionKind::Lie(Lie { kind, field, how, ..lie })],
-                _ => Vec::new(),
-            };
-            let name = format!("lie: {kind:?} {field:?} {how:?}");
-            let needs = ActionKind::Lie(Lie { kind, field, how, amount: 1, to: None, count: 1 });
-            add(Column::new(&name, 2, Spot::Lying(kind), Box::new(told)), needs);
-        }
-    }
-    all
-}
-
 fn of_calls() -> [Column; 8] {
     use Deed::{Change, Create, Enter, Local, Message, Open, Stream, Sync, Write};
     let before = Spot::Before;
@@ -189,6 +128,12 @@ fn of_calls() -> [Column; 8] {
     let short_write = |draw: &mut Draw, _: &Scenario| {
         let both = [Named::ShortWrite { target: NODE }, Named::NoSpace { target: NODE }].map(ActionKind::from);
         both[..draw.between(1, 2) as usize].to_vec()
+    };
+    // If a node ignores the error, its next write often hides the loss.
+    let error = |draw: &mut Draw, scenario: &Scenario| {
+        let (mut all, restart) = (vec![Named::IoError { target: NODE }.into()], Named::Restart { target: NODE }.into());
+        all.extend((draw.chance(50) && admits(scenario, &restart)).then_some(restart));
+        all
     };
     // The other threads need work in order to overtake it.
     let held = |draw: &mut Draw, scenario: &Scenario| {
@@ -206,7 +151,7 @@ fn of_calls() -> [Column; 8] {
     };
     [
         column("ENOSPC", 8, before(&[Write, Create]), |_| Named::NoSpace { target: NODE }.into()),
-        column("EIO", 8, before(&[Write, Sync, Create, Change]), |_| Named::IoError { target: NODE }.into()),
+        Column { is_staggered: true, ..Column::new("EIO", 8, before(&[Write, Sync, Create, Change]), Box::new(error)) },
         Column::new("short write", 8, before(&[Write]), Box::new(short_write)),
         Column::new(
             "held thread",

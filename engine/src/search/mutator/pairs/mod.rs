@@ -1,6 +1,6 @@
-//! The table of sites and faults. The search takes a pair that it has tried least, returns to a run that came to the site, and
+//! The servers' table of sites and faults. The search takes a pair that it has tried least, returns to a run that came to the site, and
 //! injects that one fault there. The sites behind the fault join the table, and get their turn since they are untried.
-//! A run of servers can also try many pairs (`batch.rs`).
+//! A run can also try many pairs (`batch.rs`).
 
 mod batch;
 mod frequencies;
@@ -9,14 +9,13 @@ pub(super) mod menu;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use scenarios::__private::scenario_of;
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
 use sim::__private::{ActionView, AtSite, Deed, Named, Site, SiteHit, SiteTally, SiteVisit, Situation, View};
 use sim::base::time::MILLISECOND;
 use sim::observers::outcomes::ActionOutcome;
 use sim::plan::codec;
 use sim::plan::detail::TIME_UNIT;
-use sim::{Action, ActionKind, Plan, Target, Time, When};
+use sim::{Action, ActionKind, Plan, Time, When};
 
 use super::focus::Focus;
 use super::{BRANCHED_MAX, by_weight, is_branch, open_ended};
@@ -49,8 +48,8 @@ const CROWD_MAX: u64 = 256;
 struct Place {
     input: Rc<[u8]>,
     visit: SiteVisit,
-    /// Where the actions of that run became due; `None` for a library.
-    hits: Option<Rc<[SiteHit]>>,
+    /// Where the actions of that run became due.
+    hits: Rc<[SiteHit]>,
     /// Whether a load or the wait for a slow recovery has begun before the visit.
     is_in_load: bool,
 }
@@ -59,7 +58,7 @@ impl Place {
     /// A plan that leads to the visit.
     fn plan(&self) -> Plan {
         let mut plan = open_ended(&self.input);
-        self.hits.iter().for_each(|hits| drop_waiting(&mut plan.actions, hits, self.visit.since + TIME_UNIT));
+        drop_waiting(&mut plan.actions, &self.hits, self.visit.since + TIME_UNIT);
         plan
     }
 
@@ -138,16 +137,16 @@ impl Pairs {
         })
     }
 
-    /// Takes in the visits of a run. Only a run of servers has a tally.
+    /// Takes in the visits of a run.
     pub fn meet(
         &mut self,
         choice: &Choice,
         input: &[u8],
-        (visits, tally): (impl Iterator<Item = SiteVisit>, Option<&SiteTally>),
+        (visits, tally): (impl Iterator<Item = SiteVisit>, &SiteTally),
         has_passed: bool,
     ) {
         let plan = open_ended(input);
-        let (hits, scenario) = (tally.map(|tally| Rc::from(&tally.hits[..])), choice.pick(plan.scenario));
+        let (hits, scenario) = (Rc::<[_]>::from(&tally.hits[..]), choice.pick(plan.scenario));
         // These would make each later try costly. The steps of a slow recovery cannot be reached for less.
         let awaits_recovery = awaits_recovery(&plan.actions);
         let is_costly = |it: &Action| {
@@ -155,32 +154,32 @@ impl Pairs {
                 || super::races::is_of_races(it)
         };
         // Runs with a branch share their first parts, and are shorter.
-        let of_whole_run = tally
-            .filter(|_| !plan.actions.iter().any(|it| is_branch(it) || Named::is_lengthy(&it.what) || is_costly(it)));
-        of_whole_run.inspect(|tally| self.frequencies.add(scenario.name, tally));
+        let is_whole = !plan.actions.iter().any(|it| is_branch(it) || Named::is_lengthy(&it.what) || is_costly(it));
+        if is_whole {
+            self.frequencies.add(scenario.name, tally);
+        }
         // A further branch would wait for one whose time is not known.
         let is_triggered = |action: &Action| is_branch(action) && !matches!(action.when, When::At(_));
 
-        if of_whole_run.is_none() && plan.actions.len() + ADDED_MAX > BRANCHED_MAX
+        if !is_whole && plan.actions.len() + ADDED_MAX > BRANCHED_MAX
             || plan.actions.iter().any(|it| is_triggered(it) || is_costly(it))
         {
             return;
         }
         let loads = plan.actions.iter().filter(|action| Named::is_lengthy(&action.what));
         let load_at = loads.map(|load| if let When::At(at) = load.when { at } else { 0 }).min();
-        let heal_at = scenario_of(scenario, &plan).config.heal_at;
         let mut draw = Draw::new(crc32fast::hash(input).into(), "places");
         let input = Rc::<[u8]>::from(input);
-        let visits: Vec<_> = visits.filter(|visit| visit.since + AFTERMATH < heal_at).collect();
+        let visits: Vec<_> = visits.filter(|visit| visit.since + AFTERMATH < scenario.config.heal_at).collect();
         // These kinds come in crowds of their own, which take no turns from the other sites.
         let apart = |deed| matches!(deed, Deed::Enter | Deed::Read | Deed::Lookup).then_some(deed);
         let moment = |it: &SiteVisit| (it.since, it.at_site.replica, apart(it.situation.site.deed));
         let mut crowds = BTreeMap::new();
-        for visit in visits.iter().filter(|_| tally.is_some()) {
+        for visit in &visits {
             *crowds.entry(moment(visit)).or_default() += 1;
         }
         for visit in visits {
-            let crowd = crowds.get(&moment(&visit)).copied().unwrap_or(CROWD_MAX);
+            let crowd = crowds[&moment(&visit)];
             let visit = SiteVisit { faults: visit.faults.saturating_add(if has_passed { 0 } else { DOOMED }), ..visit };
             let place = Place {
                 input: input.clone(),
@@ -284,17 +283,10 @@ impl Pairs {
                 continue;
             }
             let mut plan = place.plan();
-            let scenario = scenario_of(choice.pick(plan.scenario), &plan);
-            let allowed = || tries.iter().filter(|(column, _)| self.columns[*column].is_allowed_in(&scenario));
-            let fewest = allowed().map(|(_, tries)| *tries).min();
-            let due = allowed().filter(|(_, tries)| Some(*tries) == fewest);
-            let Some(column) = by_weight(due.map(|(column, _)| (*column, self.columns[*column].weight)), draw) else {
-                // By the next round, the row may have a visit in another scenario.
-                self.known.get_mut(&place.visit.situation)?.columns.values_mut().for_each(|tries| *tries += 1);
-                self.tries_at(&place.visit.situation);
-                return None;
-            };
-            let behind = add_fault(&mut plan, &scenario, &place, &self.columns[column], draw);
+            let (scenario, fewest) = (choice.pick(plan.scenario), tries.iter().map(|(_, tries)| *tries).min());
+            let due = tries.iter().filter(|(_, tries)| Some(*tries) == fewest);
+            let column = by_weight(due.map(|(column, _)| (*column, self.columns[*column].weight)), draw)?;
+            let behind = add_fault(&mut plan, scenario, &place, &self.columns[column], draw);
             self.last = Some(Attempt { input: codec::encode(&plan), place, column, behind, stay: stay + 1, round });
             return Some(plan);
         }
@@ -339,7 +331,7 @@ fn duration_of(fault: &[Action]) -> Time {
 }
 
 fn kind_of(site: &Site) -> (Deed, bool) {
-    (if let Deed::Step { .. } = site.deed { Deed::Step { sends: 0 } } else { site.deed }, site.is_before)
+    (site.deed, site.is_before)
 }
 
 /// Adds this fault at a visit of the plan's run. Returns the number of actions behind the fault's first one.
@@ -349,13 +341,7 @@ fn add_fault(plan: &mut Plan, scenario: &Scenario, place: &Place, column: &Colum
     let is_later = |action: &Action| is_branch(action) && matches!(action.when, When::At(at) if at > visit.since);
     plan.actions.truncate(plan.actions.iter().position(is_later).unwrap_or(usize::MAX));
     plan.actions.push(Action { when: When::At(visit.since), what: ActionKind::Branch { draws: 0 } });
-    let (first, mut fault) = (plan.actions.len(), column.actions(&visit.situation.site, visit.at_site, scenario, draw));
-    if let Some(node) = visit.at_site.replica.filter(|_| column.precedes()) {
-        for Action { when, what } in &mut fault {
-            *when = When::At(visit.since);
-            what.target_mut().into_iter().for_each(|target| *target = Target::Replica(node));
-        }
-    }
+    let (first, fault) = (plan.actions.len(), column.actions(&visit.situation.site, visit.at_site, scenario, draw));
     plan.actions.extend(&fault);
     // What is left of the load would cost as much as the way to the site.
     let no_load = Action { when: visit.at_site.into(), what: Named::Load { count: 0 }.into() };

@@ -33,13 +33,13 @@ const DONE: ActionOutcome = ActionOutcome::Done { at: 0, event: 0, target: None 
 fn no_pair_is_tried_twice_before_each_was_tried_and_new_sites_come_first() {
     let choice = choice(&[]);
     let mut pairs = Pairs::new(&choice).unwrap();
-    pairs.meet(&choice, &[], ([visit(1, true), visit(2, false)].into_iter(), None), true);
+    pairs.meet(&choice, &[], ([visit(1, true), visit(2, false)].into_iter(), &SiteTally::default()), true);
     let all = pairs.ledger.extent().all;
     for tried in 1..=all {
         attempt(&mut pairs, &choice, tried as u64, DONE);
         assert_eq!(pairs.ledger.extent().tried, tried);
     }
-    pairs.meet(&choice, &[], ([visit(3, false)].into_iter(), None), true);
+    pairs.meet(&choice, &[], ([visit(3, false)].into_iter(), &SiteTally::default()), true);
     let plan = attempt(&mut pairs, &choice, 0, DONE);
     assert_eq!(AtSite::of(&plan.actions[1].when).map(|site| site.name), Some(Label(3)));
 }
@@ -48,7 +48,12 @@ fn no_pair_is_tried_twice_before_each_was_tried_and_new_sites_come_first() {
 fn a_kind_of_site_with_few_rows_gets_as_many_turns_as_one_with_many() {
     let choice = choice(&[]);
     let mut pairs = Pairs::new(&choice).unwrap();
-    pairs.meet(&choice, &[], ((1..=500).map(|name| visit(name, false)).chain([visit(0, true)]), None), true);
+    pairs.meet(
+        &choice,
+        &[],
+        ((1..=500).map(|name| visit(name, false)).chain([visit(0, true)]), &SiteTally::default()),
+        true,
+    );
     let is_rare =
         |seed: &u64| pairs.next_row(false, &mut Draw::new(*seed, "")).unwrap().place.visit.situation.site.is_before;
     assert!((30..70).contains(&(0..100).filter(is_rare).count()));
@@ -58,7 +63,7 @@ fn a_kind_of_site_with_few_rows_gets_as_many_turns_as_one_with_many() {
 fn a_fault_that_has_not_taken_place_is_not_counted_and_holds_up_no_other() {
     let choice = choice(&[]);
     let mut pairs = Pairs::new(&choice).unwrap();
-    pairs.meet(&choice, &[], ([visit(1, true)].into_iter(), None), true);
+    pairs.meet(&choice, &[], ([visit(1, true)].into_iter(), &SiteTally::default()), true);
     let all = pairs.ledger.extent().all;
     let mut columns = BTreeSet::new();
     for seed in 0..all as u64 {
@@ -83,7 +88,7 @@ fn only_faults_that_the_cluster_promises_and_the_target_has_are_columns() {
 fn table(choice: &Choice, visits: &[SiteVisit]) -> Pairs {
     let mut pairs = Pairs::new(choice).unwrap();
     let tally = SiteTally { visits: visits.iter().map(|it| (it.situation.site, 1)).collect(), ..SiteTally::default() };
-    pairs.meet(choice, &[], (visits.iter().copied(), Some(&tally)), true);
+    pairs.meet(choice, &[], (visits.iter().copied(), &tally), true);
     pairs
 }
 

@@ -1,0 +1,152 @@
+//! Writes a copy of the reference protocol in which each mutant is a switch, and the list of their names.
+//!
+//! A mutant leaves out a statement, a condition or one part of a condition, or moves the bound of a comparison by one.
+//! cargo-mutants has few of these, and cannot switch on many at once.
+
+use std::path::{Path, PathBuf};
+
+use quote::{ToTokens, quote};
+use syn::visit_mut::{self, VisitMut};
+use syn::{BinOp, Block, Expr, ImplItemFn, Item, ItemFn, Signature, Stmt, parse_quote};
+
+/// The planted bugs, the lies and the encodings are no part of the protocol.
+const LEFT_OUT: [&str; 4] = ["bugs", "byzantine", "wire", "layout"];
+
+#[derive(Default)]
+struct Mutants {
+    module: String,
+    /// `None` where nothing is changed.
+    function: Option<String>,
+    names: Vec<String>,
+}
+
+fn text(code: &impl ToTokens) -> String {
+    code.to_token_stream().to_string()
+}
+
+impl Mutants {
+    /// Puts the files of modules in the place of their declarations, and changes all functions.
+    fn inline(&mut self, file: &Path, module: &str) -> Vec<Item> {
+        let source = std::fs::read_to_string(file).expect("a source file").replace("crate::", "crate::vsr::");
+        let mut items = syn::parse_file(&source).expect("Rust").items;
+        items
+            .retain(|item| !matches!(item, Item::Mod(it) if it.attrs.iter().any(|it| text(it).contains("cfg (test)"))));
+        for item in &mut items {
+            match item {
+                Item::Mod(inner) if inner.content.is_none() => {
+                    let path = file.with_file_name(inner.ident.to_string());
+                    let path = if path.is_dir() { path.join("mod.rs") } else { path.with_extension("rs") };
+                    let items = self.inline(&path, &format!("{module}{}::", inner.ident));
+                    inner.content = Some((syn::token::Brace::default(), items));
+                }
+                _ if LEFT_OUT.iter().any(|name| module.contains(name)) => {}
+                _ => {
+                    self.module = module.into();
+                    self.visit_item_mut(item);
+                }
+            }
+        }
+        items
+    }
+
+    fn change(&mut self, signature: &Signature, body: &mut Block) {
+        let name = signature.constness.is_none().then(|| format!("{}{}", self.module, signature.ident));
+        let outer = std::mem::replace(&mut self.function, name);
+        self.visit_block_mut(body);
+        self.function = outer;
+    }
+
+    /// The switch of a new mutant of this code. A missing report would be a bug of the adapter, and not of the protocol.
+    fn switch(&mut self, change: &str, code: &impl ToTokens) -> Option<Expr> {
+        let (code, number) = (text(code), self.names.len());
+        let is_kept = ["bugs .", "observe", "let "].iter().any(|word| code.contains(word));
+        self.names.push(format!("{} {change}: {code}", self.function.as_ref().filter(|_| !is_kept)?));
+        Some(parse_quote!(crate::switches::is_on(#number)))
+    }
+
+    /// Adds a mutant for each of these values, in which the condition always has that value.
+    fn fix(&mut self, condition: &mut Expr, values: &[bool]) {
+        let switches: Vec<_> =
+            values.iter().filter_map(|it| Some((self.switch(&it.to_string(), condition)?, it))).collect();
+        self.visit_expr_mut(condition);
+        for (switch, value) in switches {
+            *condition = parse_quote!((if #switch { #value } else { #condition }));
+        }
+    }
+}
+
+fn is_chain(condition: &Expr) -> bool {
+    matches!(condition, Expr::Binary(it) if matches!(it.op, BinOp::And(_) | BinOp::Or(_)))
+}
+
+impl VisitMut for Mutants {
+    fn visit_item_fn_mut(&mut self, function: &mut ItemFn) {
+        self.change(&function.sig, &mut function.block);
+    }
+
+    fn visit_impl_item_fn_mut(&mut self, function: &mut ImplItemFn) {
+        self.change(&function.sig, &mut function.block);
+    }
+
+    fn visit_stmt_mut(&mut self, statement: &mut Stmt) {
+        let has_effect = match &*statement {
+            // A local variable may have no value yet.
+            Stmt::Expr(Expr::Assign(it), Some(_)) => text(&it.left).contains(['.', '*']),
+            other => matches!(other, Stmt::Expr(Expr::MethodCall(_) | Expr::Try(_) | Expr::Binary(_), Some(_))),
+        };
+        let switch = has_effect.then(|| self.switch("without", statement)).flatten();
+        visit_mut::visit_stmt_mut(self, statement);
+        if let Some(switch) = switch {
+            *statement = parse_quote!(if !#switch { #statement });
+        }
+    }
+
+    fn visit_expr_mut(&mut self, expression: &mut Expr) {
+        match expression {
+            Expr::If(it) => {
+                let values: &[bool] = if is_chain(&it.cond) { &[false] } else { &[false, true] };
+                self.fix(&mut it.cond, values);
+                self.visit_block_mut(&mut it.then_branch);
+                it.else_branch.iter_mut().for_each(|(_, other)| self.visit_expr_mut(other));
+            }
+            Expr::Binary(it) if matches!(it.op, BinOp::And(_) | BinOp::Or(_)) => {
+                let neutral = [matches!(it.op, BinOp::And(_))];
+                for part in [&mut it.left, &mut it.right] {
+                    let values: &[bool] = if is_chain(part) { &[] } else { &neutral };
+                    self.fix(part, values);
+                }
+            }
+            Expr::Binary(it) => {
+                let mut other = it.clone();
+                other.op = match it.op {
+                    BinOp::Lt(_) => parse_quote!(<=),
+                    BinOp::Le(_) => parse_quote!(<),
+                    BinOp::Gt(_) => parse_quote!(>=),
+                    BinOp::Ge(_) => parse_quote!(>),
+                    _ => return visit_mut::visit_expr_binary_mut(self, it),
+                };
+                let switch = self.switch("off by one", it);
+                visit_mut::visit_expr_binary_mut(self, it);
+                if let Some(switch) = switch {
+                    *expression = parse_quote!((if #switch { #other } else { #it }));
+                }
+            }
+            Expr::MethodCall(it) if it.method == "resize" => {
+                let length = &it.args[0];
+                it.args[0] = parse_quote!(crate::switches::bounded(#length));
+            }
+            _ => visit_mut::visit_expr_mut(self, expression),
+        }
+    }
+}
+
+fn main() {
+    let sources = Path::new("../../systems/vsr/src");
+    println!("cargo::rerun-if-changed={}", sources.display());
+    println!("cargo::rustc-check-cfg=cfg(feature, values(\"planted-bugs\"))");
+    let mut mutants = Mutants::default();
+    let (items, names) = (mutants.inline(&sources.join("lib.rs"), ""), &mutants.names);
+    let code = quote!(pub const MUTANTS: &[&str] = &[#(#names),*]; #(#items)*);
+    let output = PathBuf::from(std::env::var_os("OUT_DIR").expect("Cargo sets it"));
+    std::fs::write(output.join("vsr.rs"), code.to_string()).expect("a writable folder");
+}
