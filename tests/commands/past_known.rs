@@ -148,3 +148,12 @@ fn a_false_op_number_in_a_state_transfer_is_a_known_bug() {
     let file = root().join("results/findings/kimberlite-vsr-0.9.1/state-with-a-false-op-number.kmb");
     vopr(here.path(), "repro --known built-in").arg(file).assert().code(0).stdout(contains("finding 6:"));
 }
+
+#[test]
+fn a_huge_commit_number_that_becomes_an_op_number_does_not_hang_the_gate() {
+    let here = directory();
+    fs::write(here.path().join("input"), include_bytes!("far_op.input")).unwrap();
+    let repro = "repro input --target byzantine_dvc --system kimberlite --known built-in";
+    let text = stdout(&mut vopr(here.path(), repro), 0);
+    assert!(text.contains("events") && !text.contains("died"), "{text}");
+}

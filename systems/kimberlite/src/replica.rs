@@ -375,8 +375,15 @@ impl Kimberlite {
         }
     }
 
+    /// Whether a loop over its ops, such as the scrubber's (finding 22), would hang. No list of known causes can excuse a
+    /// hang, and the rule `FAR_OP` reports this state.
+    fn is_far_past_log(&self) -> bool {
+        self.state().op_number().as_u64() > self.state().log_len() as u64 + (1 << 20)
+    }
+
     fn housekeeping(&mut self, env: &mut Env<'_, Self>) {
-        for &kind in shapes::PERIODIC {
+        let is_far = self.is_far_past_log();
+        for &kind in shapes::PERIODIC.iter().filter(|kind| !is_far || !matches!(kind, TimeoutKind::Scrub)) {
             self.step(env, ReplicaEvent::Timeout(kind));
         }
         self.work(env, None, ReplicaState::expire_stale_repairs);
@@ -668,7 +675,7 @@ impl System for Kimberlite {
             }
             PREPARE => {
                 env.set_timer(PREPARE, self.cluster.view_change_timeout / 4);
-                if self.state().is_acting_leader() {
+                if self.state().is_acting_leader() && !self.is_far_past_log() {
                     let first = self.state().commit_number().as_u64() + 1;
                     for op in first..=self.state().op_number().as_u64() {
                         self.step(env, ReplicaEvent::Timeout(TimeoutKind::Prepare(OpNumber::new(op))));
