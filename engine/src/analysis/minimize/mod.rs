@@ -18,7 +18,6 @@ use std::time::{Duration, Instant};
 use scenarios::Draw;
 use sim::__private::steps_of;
 use sim::invariants::is_absence;
-use sim::plan::detail::TIME_UNIT;
 use sim::{Case, Outcome};
 
 use crate::base::error::Error;
@@ -272,12 +271,6 @@ impl Shrink<Work<'_, '_>> {
             self.test.runs += 1;
             let mut engine = Engine::for_case(&self.best)?;
             engine.run(&self.best, true);
-            if self.best.actions.len() > READABLE && !engine.system().is_described() {
-                let timed = [TIME_UNIT, 1].map(|unit| reductions::timed(&self.best, engine.outcomes().actions(), unit));
-                if timed[0] != self.best && self.keep(timed.into()) {
-                    return Ok(true);
-                }
-            }
             sources[0] = reductions::anchored(&self.best, engine.recorded());
         }
         Ok(!self.best.actions.is_empty() && self.keep_alike(&sources))

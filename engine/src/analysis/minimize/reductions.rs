@@ -3,7 +3,6 @@
 use scenarios::Draw;
 use sim::__private::{AtSite, Named};
 use sim::base::time::MILLISECOND;
-use sim::observers::outcomes::ActionOutcome;
 use sim::plan::Detail;
 use sim::{Action, ActionKind, Case, Lie, Seen, Target, Time, Trigger, When};
 
@@ -28,21 +27,6 @@ pub fn anchored(case: &Case, recorded: &[Seen]) -> Case {
         action.when = When::After { watch, replica: Some(replica), count, delay: at - seen_at };
     }
     anchored
-}
-
-/// The reverse: each action that waited for an observation comes at the next multiple of `unit` instead, and hits the same
-/// replica. The firings of a standing rule count the same observations, so removing one would move all later ones.
-pub fn timed(case: &Case, outcomes: &[ActionOutcome], unit: Time) -> Case {
-    let mut timed = case.clone();
-    for (action, outcome) in timed.actions.iter_mut().zip(outcomes) {
-        if let (When::After { .. }, &ActionOutcome::Done { at, target, .. }) = (action.when, outcome) {
-            action.when = When::At((at + 1).next_multiple_of(unit));
-            if let (Some(aimed), Some(hit)) = (action.what.target_mut(), target) {
-                *aimed = Target::Replica(hit);
-            }
-        }
-    }
-    timed
 }
 
 /// A similar case with one or more actions removed. Often it has another seed, and some of the remaining actions are
