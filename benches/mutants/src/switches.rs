@@ -13,13 +13,14 @@ pub static SYSTEM: SystemEntry = SystemEntry::of::<Vsr>();
 static ON: [AtomicBool; MUTANTS.len()] = [const { AtomicBool::new(false) }; _];
 /// How often this run has passed a mutant that is switched on.
 static PASSES: AtomicU32 = AtomicU32::new(0);
-const PASSES_MAX: u32 = 10_000_000;
+const PASSES_MAX: u32 = 1 << 23;
 
 #[inline]
 pub fn is_on(mutant: usize) -> bool {
     ON[mutant].load(Relaxed) && {
-        PASSES.store(PASSES.load(Relaxed) + 1, Relaxed);
-        assert!(PASSES.load(Relaxed) < PASSES_MAX, "an endless loop");
+        // It wraps around, since the search also calls the protocol between runs.
+        PASSES.store((PASSES.load(Relaxed) + 1) % PASSES_MAX, Relaxed);
+        assert!(PASSES.load(Relaxed) > 0, "an endless loop");
         true
     }
 }
