@@ -34,5 +34,5 @@ fn a_campaign_has_no_table_and_keeps_its_json_keys() {
     let fuzz = "fuzz byzantine_dvc --no-seeds --seed 1 --runs 20 --jobs 1 --format json";
     let report = json(&mut vopr(here.path(), fuzz), 0);
     assert_eq!(report["targets"][0]["pairs"], serde_json::json!({ "all": 0, "tried": 0 }));
-    assert!(!here.path().join("failures/pairs-byzantine_dvc.jsonl").exists());
+    assert_eq!(json(&mut vopr(here.path(), "stats --format json"), 0)["pairs"], serde_json::json!([]));
 }

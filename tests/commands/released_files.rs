@@ -207,6 +207,11 @@ fn each_command_has_the_json_keys_and_types_that_it_had() {
         for part in text.split("$ ").skip(1) {
             let (command, wanted) = part.split_once('\n').expect("a command and its keys");
             let found = printed.entry(command.to_string()).or_insert_with(|| {
+                // A campaign on a library writes no table, but `stats` shows the one that a release has written.
+                if command == "stats" {
+                    let table = "pairs-byzantine_dvc.jsonl";
+                    fs::copy(stored("ed1ae5b9/data").join(table), here.path().join("failures").join(table)).unwrap();
+                }
                 let mut all = BTreeSet::new();
                 keys(&json_either_way(&mut vopr(here.path(), &format!("{command} --format json"))), "", &mut all);
                 all

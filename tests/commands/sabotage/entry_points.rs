@@ -342,7 +342,8 @@ fn corpus_counts_the_same_violations_as_repro() {
         json(&mut vopr(here.path(), &line), code)
     };
     json("fuzz crash_recovery --runs 15 --seed 1 --jobs 1 --no-minimize", 1);
-    let line = "repro failures/corpus/crash_recovery --bug skipped-fsync";
+    // Without a release, `repro` also runs a passing input as 0.1.0 has read it.
+    let line = "repro failures/corpus/crash_recovery --bug skipped-fsync --written-by 0.2.0";
     let replayed = stdout(&mut vopr(here.path(), line), 1);
     let totals = replayed.lines().last().unwrap();
     for line in ["corpus stats crash_recovery", "corpus minimize crash_recovery"] {

@@ -335,9 +335,7 @@ fn as_json(data: &Directory, ledgers: &[(String, Ledger)], copy: Option<&Path>) 
         "properties": data.properties(),
         "unreadable": data.unreadable.iter().map(|(file, why)| json!({ "file": file, "why": why })).collect::<Vec<_>>(),
     });
-    if !ledgers.is_empty() {
-        value["pairs"] = ledgers.iter().map(|(target, ledger)| pairs::json(target, ledger)).collect();
-    }
+    value["pairs"] = ledgers.iter().map(|(target, ledger)| pairs::json(target, ledger)).collect();
     if let Some(copy) = copy {
         value["fleet"] = json!({ "directory": copy.to_string_lossy(), "running": data.active(now()) });
     }
