@@ -98,7 +98,7 @@ fn each_change_affects_only_its_part_of_the_plan() {
     let before = codec::decode(&input);
     for change in CHANGES.map(|(change, _)| change) {
         let mut seen = 0;
-        for seed in 0..60 {
+        for seed in 100..160 {
             let after = codec::decode(&mutated(&mut only(change), &input, 2048, seed));
             let header = |plan: &Plan| (plan.scenario, plan.bare, plan.seed, plan.liar);
             let kept = after.actions.iter().filter(|action| before.actions.contains(action)).count();

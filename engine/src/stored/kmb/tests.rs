@@ -317,9 +317,9 @@ fn shipped_files_are_written_as_they_were_read() {
                 folders.push(path);
             } else if path.extension().is_some_and(|extension| extension == "kmb") {
                 let bytes = std::fs::read(&path).unwrap();
-                let kmb = KmbFile::decode(&bytes).unwrap();
+                let (kmb, notes) = KmbFile::decode_with_notes(&bytes).unwrap();
                 // What later versions have added comes last, if there is any.
-                let written = kmb.encode().unwrap();
+                let written = kmb.encode_with(notes).unwrap();
                 let added = &written[HEADER_BYTES + bincode::serde::encode_to_vec(&kmb.kmb, CODEC).unwrap().len()..];
                 let body = bytes[HEADER_BYTES..].strip_suffix(added).unwrap();
                 let written = written.strip_suffix(added).unwrap();
