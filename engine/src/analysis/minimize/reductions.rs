@@ -55,6 +55,17 @@ pub fn alike(case: &Case, draw: &mut Draw) -> Case {
     alike
 }
 
+/// Each fault at a late visit to a site, alone and at the first visits. A server often passes a site several times for one
+/// request, so other faults may be needed only to make the count fit.
+pub fn early_visits(case: &Case) -> Vec<Case> {
+    const EARLY: u8 = 8;
+    let late =
+        case.actions.iter().filter_map(|it| Some((AtSite::of(&it.when).filter(|at| at.count > EARLY)?, it.what)));
+    let early =
+        late.flat_map(|(at, what)| (1..=EARLY).map(move |count| Action { when: AtSite { count, ..at }.into(), what }));
+    early.map(|action| Case { actions: vec![action], ..case.clone() }).collect()
+}
+
 /// The index of a random action, if there is one.
 fn any(actions: &[Action], draw: &mut Draw) -> Option<usize> {
     (!actions.is_empty()).then(|| draw.below(actions.len() as u64) as usize)
