@@ -56,7 +56,8 @@ impl Mutants {
         self.function = outer;
     }
 
-    /// The switch of a new mutant of this code. A missing report would be a bug of the adapter, and not of the protocol.
+    /// The switch of a new mutant of this code. A missing report would be a bug of the adapter, and not of the
+    /// protocol.
     fn switch(&mut self, change: &str, code: &impl ToTokens) -> Option<Expr> {
         let (code, number) = (text(code), self.names.len());
         let is_kept = ["bugs .", "observe", "let "].iter().any(|word| code.contains(word));

@@ -55,8 +55,8 @@ pub fn alike(case: &Case, draw: &mut Draw) -> Case {
     alike
 }
 
-/// Each fault at a late visit to a site, alone and at the first visits. A server often passes a site several times for one
-/// request, so other faults may be needed only to make the count fit.
+/// Each fault at a late visit to a site, alone and at the first visits. A server often passes a site several times for
+/// one request, so other faults may be needed only to make the count fit.
 pub fn early_visits(case: &Case) -> Vec<Case> {
     const EARLY: u8 = 8;
     let late =

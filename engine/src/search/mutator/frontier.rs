@@ -30,7 +30,8 @@ const TOWARD: usize = REGIONS.len() + GOAL;
 const STAYS_MAX: u64 = 32;
 /// The trail of steps counts so many times: its moments are those at which writes are unsynced.
 const STEPS_WEIGHT: u64 = 4;
-/// The states of these regions stand for paths through the code, and count so many times. Most others only combine known ones.
+/// The states of these regions stand for paths through the code, and count so many times. Most others only combine
+/// known ones.
 const OF_CODE: [&str; 5] = ["message outcomes", "lies told", "properties", "steps", "edges"];
 const CODE_WEIGHT: u8 = 16;
 

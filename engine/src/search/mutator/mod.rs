@@ -7,8 +7,8 @@
 //! replaced before it is changed, so that a small step remains small.
 //!
 //! Mutations search close to known inputs. Most bugs are far from those, but common: a fresh plan of random actions (`fresh.rs`)
-//! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), change plans that reached rare
-//! states (`population.rs`), or are libFuzzer's own. `ways.rs` has their shares.
+//! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), change plans that
+//! reached rare states (`population.rs`), or are libFuzzer's own. `ways.rs` has their shares.
 //! In the target `swarm`, fresh plans have a cluster and settings of their own, and consist of standing rules (`rules.rs`).
 //! Plans for servers come from a table of sites and faults (`pairs`). `strategy.rs` lists what each system uses.
 //! `vopr bench --without` measures what a part gains.
@@ -156,7 +156,8 @@ const RULED: u64 = 50;
 /// The percentage of changes that start from the population, and the percentage of those that cross two plans.
 const BRED: u64 = 85;
 const CROSSED: u64 = 70;
-/// After so many plans, the search starts from other runs. Otherwise, the descendants of a few early ones get most of its time.
+/// After so many plans, the search starts from other runs. Otherwise, the descendants of a few early ones get most of
+/// its time.
 const ERA: u64 = 6_000;
 /// An upper bound on the random actions behind a rare state (exclusive).
 const FURTHER_MAX: u64 = 4;

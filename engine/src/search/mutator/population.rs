@@ -1,6 +1,8 @@
-//! The recent plans, of which the search changes and crosses those that have reached the most rare states for their cost.
+//! The recent plans, of which the search changes and crosses those that have reached the most rare states for their
+//! cost.
 //!
-//! A plan of standing rules behaves alike under other seeds, so its variants reach such states again, in other combinations.
+//! A plan of standing rules behaves alike under other seeds, so its variants reach such states again, in other
+//! combinations.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -37,7 +39,8 @@ impl Population {
     }
 }
 
-/// Three quarters of a plan's actions with all of its settings, and a quarter of another's. Actions of one moment stay together.
+/// Three quarters of a plan's actions with all of its settings, and a quarter of another's. Actions of one moment stay
+/// together.
 pub fn crossed(own: &[Action], other: &[Action], scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
     let is_setting = |action: &Action| action.what.fault() == Fault::Tuning;
     let [own, other] = [own, other].map(|actions| actions.chunk_by(|one, next| one.when == next.when));

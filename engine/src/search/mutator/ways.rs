@@ -1,7 +1,8 @@
 //! The shares of the strategies of a library. Fresh plans come first, until they stop bringing new states.
 //!
-//! Fresh plans never get less than a third. Other strategies reach more states, but in fewer kinds of runs, so shares that
-//! follow the new states of each find fewer bugs. A share is one of events, since a resumed run costs less than others.
+//! Fresh plans never get less than a third. Other strategies reach more states, but in fewer kinds of runs, so shares
+//! that follow the new states of each find fewer bugs. A share is one of events, since a resumed run costs less than
+//! others.
 
 use scenarios::Draw;
 

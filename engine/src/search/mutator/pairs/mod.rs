@@ -1,5 +1,6 @@
-//! The servers' table of sites and faults. The search takes a pair that it has tried least, returns to a run that came to the site, and
-//! injects that one fault there. The sites behind the fault join the table, and get their turn since they are untried.
+//! The servers' table of sites and faults. The search takes a pair that it has tried least, returns to a run that came
+//! to the site, and injects that one fault there. The sites behind the fault join the table, and get their turn since
+//! they are untried.
 //! A run can also try many pairs (`batch.rs`).
 
 mod batch;
