@@ -242,7 +242,9 @@ impl ReplicaView {
         if let Some((view, acknowledged, _)) = self.acknowledged
             && (acknowledged <= op || !follows)
         {
-            self.acknowledged = Some((view, op, entry));
+            // A state that only a start has found is no new promise: the crash may have cut off its further copies.
+            let earlier = self.entry(acknowledged).filter(|_| self.loading && acknowledged < op);
+            self.acknowledged = Some(earlier.map_or((view, op, entry), |held| (view, acknowledged, held.entry)));
         }
     }
 
