@@ -250,9 +250,12 @@ impl Entry {
     /// Runs an input of libFuzzer.
     fn run(&mut self, input: &[u8], publish: fn(&[u32])) {
         let run = self.executor.run_once(self.target.decoded(&self.settings.bugs, input), None);
-        publish(run.engine.reached());
         self.opening.ran(input);
         self.mutator.saw_run(input, run.engine, run.has_met_known());
+        // It takes libFuzzer time to read counters. A merge needs those of every input.
+        if !self.is_searching || self.mutator.was_new() {
+            publish(run.engine.reached());
+        }
         let goes_past = !self.is_searching || past_known::is_worth_it(input, self.mutator.was_new());
         let run = if goes_past { run.past_known() } else { run };
         match &self.minimized {

@@ -55,6 +55,22 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_crossed_plan_has_its_own_settings_and_whole_moments_of_both() {
+        let (scenario, draw) = (Scenario::swarm(), &mut Draw::new(1, ""));
+        let [own, other] = [1, 2].map(|at| {
+            let what = ActionKind::Crash { target: sim::Target::Primary, down: 1 };
+            let crash = Action { when: sim::When::At(at), what };
+            [scenarios::__private::drawn_settings(draw), crash, crash]
+        });
+        let count = |_| {
+            let all = crossed(&own, &other, &scenario, draw);
+            [own[0], other[0], own[1], other[1]].map(|action| all.iter().filter(|it| **it == action).count())
+        };
+        let counts: std::collections::BTreeSet<_> = (0..200).map(count).collect();
+        assert_eq!(counts, [[1, 0, 0, 0], [1, 0, 0, 2], [1, 0, 2, 0], [1, 0, 2, 2]].into());
+    }
+
+    #[test]
     fn the_whole_plan_with_the_most_rare_states_for_its_cost_is_picked() {
         let (mut population, draw) = (Population::default(), &mut Draw::new(1, ""));
         assert_eq!(population.pick(draw), None);

@@ -39,7 +39,9 @@ impl Ways {
         if self.is_swarm && self.scripted < scripts_due(self.all) && is_possible(Strategy::Script) {
             return *self.last.insert(Strategy::Script);
         }
-        let fresh = if has_goal { 34 } else { (34 + 200 * self.novelty / CERTAIN).min(80) };
+        // Fresh plans of `swarm` differ far more than those of a named target, so they pay for longer.
+        let (slope, most) = if self.is_swarm { (400, 94) } else { (200, 80) };
+        let fresh = if has_goal { 34 } else { (34 + slope * self.novelty / CERTAIN).min(most) };
         let share = |way| match way {
             _ if !is_possible(way) => 0,
             Strategy::Fresh => fresh,
@@ -89,6 +91,11 @@ mod tests {
     #[test]
     fn scripts_keep_their_share_although_they_bring_nothing() {
         assert!(matches!(shares(true, false, |way| (way != Strategy::Script, 1_000)), [.., 12]));
+    }
+
+    #[test]
+    fn in_swarm_fresh_plans_get_nearly_all_that_the_scripts_leave_at_first() {
+        assert!(matches!(shares(true, false, |_| (true, 1_000)), [81..84, 2, 0, 2, 12]));
     }
 
     #[test]
