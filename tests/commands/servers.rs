@@ -141,6 +141,25 @@ for line in sys.stdin:
 );
 
 #[test]
+fn an_invalid_reply_is_explained_with_the_call_that_a_crash_has_interrupted() {
+    let here = directory();
+    let node = [&*python(), "-IS", "{here}/node.py", "garbage"].map(String::from);
+    let crash = "{ when = { After = { watch = 'Synced', count = 4 } }, what = { PowerLoss = { down = '5ms' } } }";
+    for (name, text) in [
+        ("node.py", AFTER_A_CRASH.to_string()),
+        ("own.toml", format!("name = 'own'\ndescription = 'd'\nactions = [{crash}]\n[workload]\nrequests = 30\n")),
+        ("cluster.toml", format!("node = {node:?}\nmaelstrom = true\nnodes = 1\n")),
+    ] {
+        fs::write(here.path().join(name), text).expect("a file");
+    }
+    let with =
+        |arguments: &str, code| stdout(&mut vopr(here.path(), &format!("{arguments} --system cluster.toml")), code);
+    with("run --scenario-file own.toml -n 1 --seed 1 --save-failures --no-minimize", 1);
+    let text = with(&format!("explain {}", super::applications::failure(here.path())), 0);
+    assert!(text.contains("gets an invalid reply") && text.contains("never learns whether `"), "{text}");
+}
+
+#[test]
 fn a_node_that_misbehaves_after_a_crash_is_never_a_pass_and_fixes_nothing() {
     let here = directory();
     fs::write(here.path().join("node.py"), AFTER_A_CRASH).expect("a file");

@@ -1,7 +1,8 @@
 //! The steps of an explanation that come from the witness of a violation: its calls, in the words of the workload, and its notes.
 
 use sim::history::{Described, Moment, Transcript};
-use sim::{ReplicaId, Seen};
+use sim::world::calls::MISFIT;
+use sim::{Observation, ReplicaId, Seen};
 
 use crate::analysis::explain::{Step, phrase};
 use crate::analysis::picture::shortened;
@@ -16,7 +17,18 @@ const WORDS_MAX: usize = 300;
 /// another call of the witness happens before its end.
 pub fn steps(transcript: &Transcript, recorded: &[Seen], others: &[Step], wording: Wording) -> (Vec<Step>, usize) {
     let Some(witness) = &transcript.witness else { return (Vec::new(), 0) };
-    let calls: Vec<_> = witness.calls.iter().rev().take(TOLD_MAX).filter_map(|index| transcript.call(*index)).collect();
+    let mut calls: Vec<_> =
+        witness.calls.iter().rev().take(TOLD_MAX).filter_map(|index| transcript.call(*index)).collect();
+    let misfit = calls.first().map(|call| call.index).filter(|_| witness.rule == MISFIT);
+    // The witness of an invalid reply is that call alone. Often, a crash has left half of an earlier one on the disk.
+    calls.extend(misfit.iter().flat_map(|misfit| at_last_crash(transcript, recorded).filter(|it| it.index != *misfit)));
+    let ending = |call: &Described, name: &str| {
+        if Some(call.index) == misfit {
+            format!("gets an invalid reply to {name}")
+        } else {
+            ending(call, name, wording)
+        }
+    };
     let moments: Vec<Moment> = calls.iter().flat_map(|call| [Some(call.invoked), call.ended]).flatten().collect();
     let mut steps = Vec::new();
     for call in &calls {
@@ -33,13 +45,10 @@ pub fn steps(transcript: &Transcript, recorded: &[Seen], others: &[Step], wordin
         match call.ended {
             Some(end) if is_interrupted(&end) => {
                 tell(call.invoked, format!("Client {client} {sends} `{asked}` (#{index})."));
-                tell(end, format!("Client {client} {} (#{index}).", ending(call, &format!("`{asked}`"), wording)));
+                tell(end, format!("Client {client} {} (#{index}).", ending(call, &format!("`{asked}`"))));
             }
             Some(end) => {
-                tell(
-                    end,
-                    format!("Client {client} {sends} `{asked}`, and {} (#{index}).", ending(call, "it", wording)),
-                );
+                tell(end, format!("Client {client} {sends} `{asked}`, and {} (#{index}).", ending(call, "it")));
             }
             None => tell(call.invoked, format!("Client {client} {sends} `{asked}`, and gets no reply (#{index}).")),
         }
@@ -53,6 +62,17 @@ pub fn steps(transcript: &Transcript, recorded: &[Seen], others: &[Step], wordin
     steps.sort_by_key(|(order, step)| (step.at, step.event, *order));
     let left_out = witness.calls.len().saturating_sub(TOLD_MAX) + witness.notes.len() - notes.len();
     (steps.into_iter().map(|(_, step)| step).collect(), left_out)
+}
+
+/// The calls without a result that were waiting for a node at the last crash.
+fn at_last_crash<'a>(transcript: &'a Transcript, recorded: &'a [Seen]) -> impl Iterator<Item = &'a Described> {
+    let crash = recorded.iter().rfind(|seen| seen.what == Observation::Crashed);
+    let was_waiting = |call: &Described, crash: &Seen| {
+        call.node.map(ReplicaId) == crash.who.replica()
+            && (call.invoked.event..call.ended.map_or(u64::MAX, |end| end.event)).contains(&crash.event)
+    };
+    let unknown = transcript.calls.iter().filter(|call| call.outcome == "unknown");
+    unknown.filter(move |call| crash.is_some_and(|crash| was_waiting(call, crash))).take(TOLD_MAX)
 }
 
 /// The last event that can have had a part in a violation whose witness is made of calls. The checkers run
