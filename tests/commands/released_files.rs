@@ -221,3 +221,15 @@ fn each_command_has_the_json_keys_and_types_that_it_had() {
         }
     }
 }
+
+#[test]
+fn a_campaign_says_that_it_deletes_the_table_of_an_earlier_build() {
+    let (here, table) = (directory(), "pairs-byzantine_dvc.jsonl");
+    let says_so = || {
+        let done = vopr(here.path(), "fuzz byzantine_dvc --runs 20 --seed 1 --no-seeds").assert().success();
+        String::from_utf8_lossy(&done.get_output().stderr).contains(&format!("deleted ./failures/{table}"))
+    };
+    assert!(!says_so());
+    fs::copy(stored("ed1ae5b9/data").join(table), here.path().join("failures").join(table)).unwrap();
+    assert!(says_so());
+}

@@ -13,9 +13,11 @@ const VOPR: &str = env!("CARGO_BIN_EXE_vopr");
 fn the_dashboard_has_verdicts_and_searches_the_logs() {
     let here = cluster(ROLES);
     says(here.path(), "fuzz power_loss --seed 1 --jobs 1 --runs 4 --no-minimize", 1, &[]);
+    crate::support::vopr(here.path(), "fuzz --system vsr --runs 20 --seed 1 --no-seeds").assert().success();
     let system = format!("--system={}", here.path().join("cluster.toml").display());
     let dashboard = Dashboard::with(Path::new(VOPR), &here.path().join("failures"), &[&system]);
     let page = dashboard.page("/");
+    assert!(!page.contains("exactly_once"), "only the other system has checked that: {page}");
     assert!(page.contains("<option selected>swarm</option>") && !page.contains("combined"), "{page}");
     for (verdict, property) in [("violated", "a job runs once"), ("held", "the schema"), ("never reached", "a vacuum")]
     {

@@ -97,9 +97,9 @@ impl Ledger {
         Ok(before.extent().tried > 0)
     }
 
-    /// Removes the file that 0.5.0 has kept for one build of a library. If it stays, reports only show an old table.
-    pub(crate) fn remove(directory: &Path, target: &str) {
-        _ = std::fs::remove_file(path_of(directory, target));
+    /// Removes the file that 0.5.0 has kept for one build of a library, and returns its path if there was one.
+    pub(crate) fn remove(directory: &Path, target: &str) -> Option<PathBuf> {
+        Some(path_of(directory, target)).filter(|path| std::fs::remove_file(path).is_ok())
     }
 
     /// The ledger of a worker. It is in memory only if the file cannot be opened.

@@ -335,21 +335,39 @@ mod tests {
     use crate::stored::kmb::KmbFile;
     use crate::systems::default_system;
 
-    #[test]
-    fn a_violation_that_needs_no_planted_bug_is_saved_once_and_does_not_end_the_trial() {
-        let (system, failures) = (default_system(), tempfile::tempdir().expect("a folder"));
-        let options = Options {
+    fn options(bug: &str, failures: &tempfile::TempDir) -> Options {
+        Options {
             target: "baseline".into(),
             arm: Arm::Random,
-            system,
-            bugs: vec!["one-liar-expected".into()],
+            system: default_system(),
+            bugs: vec![bug.into()],
             seed: 0,
             cpu_milliseconds: None,
             runs: None,
             corpus: PathBuf::new(),
             failures: failures.path().into(),
             without: Vec::new(),
-        };
+        }
+    }
+
+    #[test]
+    fn a_bug_is_found_by_an_invariant_that_its_list_lacks() {
+        let failures = tempfile::tempdir().expect("a folder");
+        let options = options("commit-quorum-minus-one", &failures);
+        let listed = options.system.find_bug(&options.bugs[0]).expect("a bug").caught_by;
+        let scenario = scenarios::ScenarioType::CrashDuringCommit.create_scenario();
+        let mut trial = Trial::new(&options).expect("a trial");
+        assert!((0..200).any(|seed| {
+            let ignored = listed.iter().map(ToString::to_string).collect();
+            let case = Case { ignored, ..scenario.random_case("vsr", &options.bugs, seed) };
+            !matches!(trial.run((case, Origin::Run { seed, scenario: scenario.name.into() })), Next::Continue)
+        }));
+    }
+
+    #[test]
+    fn a_violation_that_needs_no_planted_bug_is_saved_once_and_does_not_end_the_trial() {
+        let failures = tempfile::tempdir().expect("a folder");
+        let options = options("one-liar-expected", &failures);
         let mut trial = Trial::new(&options).expect("a trial");
         // Another bug stands for a fault of the system itself.
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../corpus/needles/view-led-twice.kmb");

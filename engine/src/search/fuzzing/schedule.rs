@@ -97,7 +97,10 @@ impl Campaign {
     fn begin_ledgers(&self) -> Result<(), Error> {
         for target in &self.targets {
             if !self.system.is_described() {
-                Ledger::remove(&self.output_directory, &target.name);
+                if let Some(file) = Ledger::remove(&self.output_directory, &target.name) {
+                    let file = crate::base::text::path(&file);
+                    terminal::tell(&format!("deleted {file}, which counted the faults tried on an earlier build"));
+                }
                 continue;
             }
             let Some(programs) = digest_of_cluster(self.system, &target.case(&[], &[])) else { continue };
