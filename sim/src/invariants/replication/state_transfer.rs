@@ -13,7 +13,7 @@
 //!    may need its vote to elect a primary. No state is owed if a message from before has the missing entries. Whether that state is recent enough is checked by `liveness`.
 //! 7. A replica asks for a state only if it needs one: another's log begins after what this one has committed, or no longer fits
 //!    into its own, or its log has not grown for `sync_timeout`. Owed if the replica is
-//!    sound, and says that it asks by this rule.
+//!    sound, and says that it asks by this rule. Not owed beside a liar, whose claims may show another log.
 //!
 //! Source: "Viewstamped Replication Revisited", sections 5.1 and 5.2, and its known defect: a replica that truncates
 //! its log to its commit number before it asks for a state, and votes in a view change before it has the state, loses
@@ -186,7 +186,7 @@ impl StateTransfer {
         let (me, lagging) = (context.me, context.seen.at - self.replicas[context.id.index()].grew);
         let beyond = |other: &ReplicaView| other.dropped > me.commit || other.op() > me.checkpoint + self.log_slots;
         let needed = lagging + lagging / 50 >= self.sync_timeout || context.cluster_view.replicas.iter().any(beyond);
-        if needed || !me.sound {
+        if needed || !me.sound || !context.cluster_view.liars.is_empty() {
             return None;
         }
         context.violation(

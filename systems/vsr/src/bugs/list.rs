@@ -20,7 +20,7 @@ macro_rules! bugs {
             origin: $origin,
             target: $target,
             scenarios: &$scenarios,
-        },)* OUTSIDER_NEVER_FOLLOWS, COMMIT_NEVER_PROVEN];
+        },)* OUTSIDER_NEVER_FOLLOWS, COMMIT_NEVER_PROVEN, UNKNOWN_SESSION_IGNORED];
 
         #[cfg(test)]
         pub const VARIANTS: &[&str] = &[$(stringify!($variant)),*];
@@ -32,6 +32,7 @@ macro_rules! bugs {
 pub(crate) enum LaterBug {
     OutsiderNeverFollows = PlantedBug::ConfigurationInHeaderOnly as isize + 1,
     CommitNeverProven,
+    UnknownSessionIgnored,
 }
 
 const OUTSIDER_NEVER_FOLLOWS: Bug = Bug {
@@ -48,7 +49,16 @@ const COMMIT_NEVER_PROVEN: Bug = Bug {
     breaks: "a new primary collects no certificate for a commit that only it knows of, so its backups never commit",
     caught_by: &["liveness"],
     origin: "found here by the benchmark of mutants",
-    target: "byzantine_start_view",
+    target: "swarm",
+    scenarios: &[],
+};
+
+const UNKNOWN_SESSION_IGNORED: Bug = Bug {
+    name: "unknown-session-ignored",
+    breaks: "a backup from which a lying primary has hidden a session sees no stall when that session's request waits",
+    caught_by: &["liveness"],
+    origin: "found here by standing rules",
+    target: "swarm",
     scenarios: &[],
 };
 

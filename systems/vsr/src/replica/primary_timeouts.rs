@@ -18,7 +18,7 @@
 use sim::base::ids::REPLICAS_MAX;
 use sim::{Env, Observation, ReplicaId, Request, Status, Time};
 
-use crate::bugs::PlantedBug;
+use crate::bugs::{LaterBug, PlantedBug};
 use crate::parts::{ClientTable, Parts, SessionStatus};
 use crate::replica::{HEARTBEAT_TIMER, Vsr};
 use crate::state::membership::Kind;
@@ -62,10 +62,14 @@ impl<P: Parts> Vsr<P> {
     pub(crate) fn request_waits(&mut self, request: &Request) {
         // The primary is not to blame for a full log.
         if self.log.last_op() < self.journal.last_place() {
-            self.primary_timeouts.request_waits |= matches!(
-                self.sessions.session_status(request, self.executed),
-                SessionStatus::New | SessionStatus::Logged
-            );
+            self.primary_timeouts.request_waits |= match self.sessions.session_status(request, self.executed) {
+                SessionStatus::New | SessionStatus::Logged => true,
+                // A lying primary may have registered the session with the other backups, who now need this vote.
+                SessionStatus::Unknown if !self.bugs.has(LaterBug::UnknownSessionIgnored) => {
+                    self.distrusts() && u64::from(request.session) > self.commit
+                }
+                _ => false,
+            };
         }
     }
 

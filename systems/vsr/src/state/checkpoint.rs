@@ -70,11 +70,16 @@ impl Checkpoint {
         Checkpoint { last, state, bytes: bytes.into(), proof }
     }
 
+    /// The encoded state without the signatures.
+    pub(crate) fn unsigned(&self) -> &[u8] {
+        let split = if self.proof.is_some() { StateProof::split(self.last, &self.bytes) } else { None };
+        split.map_or(&self.bytes, |(state, _)| state)
+    }
+
     /// Decodes the store, and the client table and the membership of the same kind as these; `None` if the bytes are
     /// not the encoding of them.
     pub fn decode<C: ClientTable>(&self, clients: &C, membership: &Membership) -> Option<(Store, C, Membership)> {
-        let split = if self.proof.is_some() { StateProof::split(self.last, &self.bytes) } else { None };
-        let mut at = Reader::new(split.as_ref().map_or(&self.bytes, |(state, _)| state));
+        let mut at = Reader::new(self.unsigned());
         let state = (Store::decode(&mut at)?, clients.decode(&mut at)?, membership.decode(&mut at)?);
         (at.left() == 0).then_some(state)
     }

@@ -74,6 +74,7 @@ pub const HIDDEN: &[Hidden] = &[
     finding("raft", "raft-10", "liveness: a replica is not normal", true),
     planted("vsr", "outsider-never-follows", false),
     planted("vsr", "commit-never-proven", false),
+    planted("vsr", "unknown-session-ignored", false),
 ];
 
 #[cfg(test)]
