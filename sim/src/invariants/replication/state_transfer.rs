@@ -26,7 +26,7 @@ use crate::base::time::{SECOND, Time};
 use crate::base::words::time;
 use crate::config::spec::Config;
 use crate::invariants::support::{Context, Invariant, Violation, kinds, set, short};
-use crate::observers::cluster_view::{ClusterView, ReplicaView};
+use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::{EntryHash, Observation, Status};
 
 /// The invariant's name.
@@ -69,6 +69,9 @@ pub(in crate::invariants) struct StateTransfer {
     /// (op, state) of all states so far, sorted by op.
     states: Vec<(u64, EntryHash)>,
     replicas: [Known; REPLICAS_MAX],
+    /// The latest beginning and end that any log has had. A message about that log may arrive after it was lost.
+    dropped_max: u64,
+    op_max: u64,
     sync_timeout: Time,
     log_slots: u64,
     bound: Time,
@@ -85,6 +88,8 @@ impl Invariant for StateTransfer {
     fn reset(&mut self, config: &Config, _: ReplicaSet) {
         self.states.clear();
         self.replicas = [Known::default(); REPLICAS_MAX];
+        self.dropped_max = 0;
+        self.op_max = 0;
         self.bound = bound(config);
         self.sync_timeout = config.cluster.sync_timeout;
         self.log_slots = config.cluster.log_slots.into();
@@ -121,6 +126,10 @@ impl Invariant for StateTransfer {
                 format!("{id} drops its log at most up to op {}, its durable checkpoint", me.checkpoint),
                 format!("it dropped it up to op {op}"),
             ),
+            Observation::LogDropped { op } => {
+                self.dropped_max = self.dropped_max.max(op);
+                None
+            }
             Observation::Conditions { sound, .. } => {
                 if sound {
                     self.sound = context.seen.at;
@@ -132,6 +141,7 @@ impl Invariant for StateTransfer {
                 if at_least > 0 { self.needless(context) } else { None }
             }
             Observation::Appended { op, .. } => {
+                self.op_max = self.op_max.max(op);
                 let known = &mut self.replicas[id.index()];
                 known.grew = context.seen.at;
                 // A message from before may contain the entries that the others have dropped.
@@ -184,8 +194,8 @@ impl StateTransfer {
     /// Rule 7. The clock may run up to 1 % too fast.
     fn needless(&self, context: &Context<'_>) -> Option<Box<Violation>> {
         let (me, lagging) = (context.me, context.seen.at - self.replicas[context.id.index()].grew);
-        let beyond = |other: &ReplicaView| other.dropped > me.commit || other.op() > me.checkpoint + self.log_slots;
-        let needed = lagging + lagging / 50 >= self.sync_timeout || context.cluster_view.replicas.iter().any(beyond);
+        let is_behind = self.dropped_max > me.commit || self.op_max > me.checkpoint + self.log_slots;
+        let needed = lagging + lagging / 50 >= self.sync_timeout || is_behind;
         if needed || !me.sound || !context.cluster_view.liars.is_empty() {
             return None;
         }
@@ -210,6 +220,7 @@ impl StateTransfer {
         last: u64,
     ) -> Option<Box<Violation>> {
         let (id, me) = (context.id, context.me);
+        self.dropped_max = self.dropped_max.max(op);
         let known = &mut self.replicas[id.index()];
         if !me.loading {
             known.asking = false;
@@ -366,6 +377,10 @@ mod tests {
         script.ok(2, Script::appended(2, 0));
         script.ok(0, O::Checkpointed { op: 4, state: 9 });
         script.ok(0, O::LogDropped { op: 3 });
+        script.ok(2, asks);
+        for lost in [O::Crashed, O::Restarted, O::Loading] {
+            script.ok(0, lost);
+        }
         script.ok(2, asks);
     }
 

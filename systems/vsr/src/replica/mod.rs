@@ -584,11 +584,7 @@ impl<P: Parts> System for Vsr<P> {
 
     fn needs_on_disk(&self, need: &mut dyn FnMut(&[Range<u64>])) {
         if self.loader.is_none() {
-            // Damage may bring back the same state with other valid signatures, which serve as well.
-            let mut superblock = *self.journal.superblock();
-            let named = self.journal.checkpoints.newest().filter(|it| it.last == superblock.checkpoint.last);
-            superblock.checkpoint.length = named.map_or(superblock.checkpoint.length, |it| it.unsigned().len() as u64);
-            self.journal.layout().needed(&superblock, &self.log, self.journal.durable(), need);
+            self.journal.layout().needed(self.journal.superblock(), &self.log, self.journal.durable(), need);
         }
     }
 

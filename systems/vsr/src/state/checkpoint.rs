@@ -70,16 +70,16 @@ impl Checkpoint {
         Checkpoint { last, state, bytes: bytes.into(), proof }
     }
 
-    /// The encoded state without the signatures.
-    pub(crate) fn unsigned(&self) -> &[u8] {
-        let split = if self.proof.is_some() { StateProof::split(self.last, &self.bytes) } else { None };
-        split.map_or(&self.bytes, |(state, _)| state)
+    /// It includes the signatures, since damage may bring back the same state with other valid ones.
+    pub(crate) fn hash_of_bytes(&self) -> EntryHash {
+        if self.proof.is_some() { hash(&self.bytes) } else { self.state }
     }
 
     /// Decodes the store, and the client table and the membership of the same kind as these; `None` if the bytes are
     /// not the encoding of them.
     pub fn decode<C: ClientTable>(&self, clients: &C, membership: &Membership) -> Option<(Store, C, Membership)> {
-        let mut at = Reader::new(self.unsigned());
+        let split = if self.proof.is_some() { StateProof::split(self.last, &self.bytes) } else { None };
+        let mut at = Reader::new(split.as_ref().map_or(&self.bytes, |(state, _)| state));
         let state = (Store::decode(&mut at)?, clients.decode(&mut at)?, membership.decode(&mut at)?);
         (at.left() == 0).then_some(state)
     }
@@ -228,8 +228,12 @@ impl Pipeline {
         let ready = |stage: &Stage| *stage == Stage::Durable || early && *stage == Stage::Written;
         let (checkpoint, stage) = self.under_way.as_mut().filter(|(_, stage)| ready(stage))?;
         *stage = Stage::Named;
-        let Checkpoint { last, state, ref bytes, .. } = *checkpoint;
-        Some(Name { last, state, length: bytes.len() as u64, place })
+        Some(Name {
+            last: checkpoint.last,
+            state: checkpoint.hash_of_bytes(),
+            length: checkpoint.bytes.len() as u64,
+            place,
+        })
     }
 
     /// Handles the end of a sync. Returns the checkpoint that the superblock durably names from now on, if it is new.

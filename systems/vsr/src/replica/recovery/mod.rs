@@ -183,11 +183,8 @@ impl<P: Parts> Vsr<P> {
             }
             Stage::Checkpoint => {
                 let name = loader.superblock.checkpoint;
-                // Damage to the signatures is damage, too.
-                let (signed, signers) = (self.cluster.byzantine > 0, u32::from(self.cluster.byzantine) + 1);
-                let found = Checkpoint::new(name.last, bytes.to_vec(), signed);
-                let proven = !signed || found.proof.as_ref().is_some_and(|proof| proof.verify(signers, &self.keys));
-                let intact = found.state == name.state && proven || self.bugs.on(PlantedBug::CheckpointUnverified);
+                let found = Checkpoint::new(name.last, bytes.to_vec(), self.cluster.byzantine > 0);
+                let intact = found.hash_of_bytes() == name.state || self.bugs.on(PlantedBug::CheckpointUnverified);
                 if !intact || found.decode(&self.sessions, &self.membership).is_none() {
                     return self.finish_loading(env, true);
                 }
