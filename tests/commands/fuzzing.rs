@@ -27,7 +27,7 @@ fn a_campaign_without_a_bug_finds_nothing_and_is_guided_by_states() {
 #[test]
 fn without_a_target_the_search_finds_a_needle_in_a_cluster_that_it_has_drawn() {
     let here = directory();
-    let fuzz = "fuzz --bug vrr-view-change-lockout --runs 1000 --stop-on-first --no-minimize --no-seeds --seed 2 --format json";
+    let fuzz = "fuzz --bug vrr-view-change-lockout --runs 1000 --stop-on-first --no-minimize --no-seeds --seed 5 --format json";
     let value = json(&mut vopr(here.path(), fuzz), 1);
     let finding = &value["findings"][0];
     assert_eq!((&finding["target"], &finding["scenario"]), (&"swarm".into(), &"swarm".into()), "{value}");

@@ -29,7 +29,8 @@ fn every_scenario_is_named_by_a_planted_bug_and_every_name_is_a_scenario() {
     assert_eq!(names.len(), ScenarioType::ALL.len());
     assert!(own.iter().all(|name| names.contains(name)), "{own:?}");
     let targets: Vec<&str> = bugs.as_array().into_iter().flatten().filter_map(|bug| bug["target"].as_str()).collect();
-    assert!(targets.iter().all(|name| TARGETS.iter().any(|target| target.name == *name)), "{targets:?}");
+    let known: Vec<&str> = TARGETS.iter().map(|target| target.name).chain([scenarios::swarm::NAME]).collect();
+    assert!(targets.iter().all(|name| known.contains(name)), "{targets:?}");
     let unproven: Vec<_> = names.iter().filter(|name| !own.contains(name)).collect();
     assert!(unproven.is_empty(), "{unproven:?}");
 }

@@ -144,9 +144,10 @@ for line in sys.stdin:
 fn an_invalid_reply_is_explained_with_the_call_that_a_crash_has_interrupted() {
     let here = directory();
     let node = [&*python(), "-IS", "{here}/node.py", "garbage"].map(String::from);
-    let crash = "{ when = { After = { watch = 'Synced', count = 4 } }, what = { PowerLoss = { down = '5ms' } } }";
+    let crash = "{ when = { After = { watch = 'Synced', count = 5, delay = '0ms' } }, what = { PowerLoss = { down = '5ms' } } }";
     for (name, text) in [
-        ("node.py", AFTER_A_CRASH.to_string()),
+        // The crash comes between the two syncs of a write.
+        ("node.py", AFTER_A_CRASH.replace("os.fsync(file)", "os.fsync(file); os.fsync(file)")),
         ("own.toml", format!("name = 'own'\ndescription = 'd'\nactions = [{crash}]\n[workload]\nrequests = 30\n")),
         ("cluster.toml", format!("node = {node:?}\nmaelstrom = true\nnodes = 1\n")),
     ] {

@@ -477,6 +477,10 @@ impl Checkers {
                 self.idle |= NAMES.iter().position(|name| *name == keeping_up::NAME).map_or(0, |place| 1 << place);
                 None
             }
+            Observation::Injected { fault: Fault::Twins } => {
+                self.each.state_transfer.has_twins = true;
+                None
+            }
             // A custom observation of a client ends a call that has not succeeded.
             Observation::ClientCrashed { .. } | Observation::Custom { .. } => {
                 let Who::Client(client) = seen.who else { return None };

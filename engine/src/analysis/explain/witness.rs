@@ -64,15 +64,17 @@ pub fn steps(transcript: &Transcript, recorded: &[Seen], others: &[Step], wordin
     (steps.into_iter().map(|(_, step)| step).collect(), left_out)
 }
 
-/// The calls without a result that were waiting for a node at the last crash.
+/// The calls without a result that were waiting for a node at the last crash, which may be of several nodes.
 fn at_last_crash<'a>(transcript: &'a Transcript, recorded: &'a [Seen]) -> impl Iterator<Item = &'a Described> {
-    let crash = recorded.iter().rfind(|seen| seen.what == Observation::Crashed);
+    let crashes = || recorded.iter().rev().filter(|seen| seen.what == Observation::Crashed);
+    let last = crashes().next().map(|crash| crash.at);
+    let crashes: Vec<&Seen> = crashes().take_while(|crash| Some(crash.at) == last).collect();
     let was_waiting = |call: &Described, crash: &Seen| {
         call.node.map(ReplicaId) == crash.who.replica()
             && (call.invoked.event..call.ended.map_or(u64::MAX, |end| end.event)).contains(&crash.event)
     };
     let unknown = transcript.calls.iter().filter(|call| call.outcome == "unknown");
-    unknown.filter(move |call| crash.is_some_and(|crash| was_waiting(call, crash))).take(TOLD_MAX)
+    unknown.filter(move |call| crashes.iter().any(|crash| was_waiting(call, crash))).take(TOLD_MAX)
 }
 
 /// The last event that can have had a part in a violation whose witness is made of calls. The checkers run

@@ -122,7 +122,9 @@ impl Invariant for PrimaryAbdication {
                     return leads_on(context, "leads on without the time", expected, unsynchronized_for);
                 }
                 let retired_for = self.retired[id.index()].map_or(0, |since| now - since);
-                if retired_for > 0 && !cluster_view.configuration(me).has(id) {
+                // It may have been added again unobserved, and lead until its second removal is committed.
+                let current = cluster_view.configuration(me);
+                if retired_for > 0 && !current.has(id) && me.commit >= current.op {
                     let expected = format!("{id} steps down at once when it is no longer a member");
                     return leads_on(context, "leads on without membership", expected, retired_for);
                 }

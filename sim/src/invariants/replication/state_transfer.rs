@@ -13,7 +13,7 @@
 //!    may need its vote to elect a primary. No state is owed if a message from before has the missing entries. Whether that state is recent enough is checked by `liveness`.
 //! 7. A replica asks for a state only if it needs one: another's log begins after what this one has committed, or no longer fits
 //!    into its own, or its log has not grown for `sync_timeout`. Owed if the replica is
-//!    sound, and says that it asks by this rule. Not owed beside a liar, whose claims may show another log.
+//!    sound, and says that it asks by this rule. Not owed after twins, since nobody observes the log of the second one.
 //!
 //! Source: "Viewstamped Replication Revisited", sections 5.1 and 5.2, and its known defect: a replica that truncates
 //! its log to its commit number before it asks for a state, and votes in a view change before it has the state, loses
@@ -72,6 +72,8 @@ pub(in crate::invariants) struct StateTransfer {
     /// The latest beginning and end that any log has had. A message about that log may arrive after it was lost.
     dropped_max: u64,
     op_max: u64,
+    /// Whether a liar has run twice.
+    pub has_twins: bool,
     sync_timeout: Time,
     log_slots: u64,
     bound: Time,
@@ -90,6 +92,7 @@ impl Invariant for StateTransfer {
         self.replicas = [Known::default(); REPLICAS_MAX];
         self.dropped_max = 0;
         self.op_max = 0;
+        self.has_twins = false;
         self.bound = bound(config);
         self.sync_timeout = config.cluster.sync_timeout;
         self.log_slots = config.cluster.log_slots.into();
@@ -194,9 +197,14 @@ impl StateTransfer {
     /// Rule 7. The clock may run up to 1 % too fast.
     fn needless(&self, context: &Context<'_>) -> Option<Box<Violation>> {
         let (me, lagging) = (context.me, context.seen.at - self.replicas[context.id.index()].grew);
-        let is_behind = self.dropped_max > me.commit || self.op_max > me.checkpoint + self.log_slots;
+        let is_beyond = |dropped, op| dropped > me.commit || op > me.checkpoint + self.log_slots;
+        // The observations of a liar do not come here.
+        let mut liars =
+            context.cluster_view.liars.iter().filter_map(|id| context.cluster_view.replicas.get(id.index()));
+        let is_behind =
+            is_beyond(self.dropped_max, self.op_max) || liars.any(|liar| is_beyond(liar.dropped, liar.op()));
         let needed = lagging + lagging / 50 >= self.sync_timeout || is_behind;
-        if needed || !me.sound || !context.cluster_view.liars.is_empty() {
+        if needed || !me.sound || self.has_twins {
             return None;
         }
         context.violation(
@@ -365,6 +373,16 @@ mod tests {
         script.ok(0, O::Loading);
         script.ok(0, installed(4, 9, 4));
         script.ok(0, O::Recovered { view: 0, last_normal: 0, op: 4 });
+    }
+
+    #[test]
+    fn twins_excuse_a_needless_state_and_a_liar_does_not() {
+        use crate::protocol::observation::{Fault, Who};
+        let mut script = Script::with_liar(0);
+        let asks = O::StateTransferStarted { at_least: 2 };
+        script.caught(2, asks, NAME, "a state is asked for without need");
+        script.see(Who::World, O::Injected { fault: Fault::Twins });
+        script.ok(2, asks);
     }
 
     #[test]

@@ -486,8 +486,11 @@ impl ClusterView {
     /// second instance did. The next request would bring this to light, but at the end of a run there is none.
     pub fn can_tell_of_last_commit(&self, primary: ReplicaId) -> bool {
         let op = self.committed.len() as u64;
-        let held = self.replicas[primary.index()].entry(op).map(|held| held.entry);
-        self.correct(primary) || held == self.committed_at(op).map(|last| last.entry)
+        let own = &self.replicas[primary.index()];
+        let holds_it = own.entry(op).map(|held| held.entry) == self.committed_at(op).map(|last| last.entry);
+        // The second instance may have committed an entry, and told only the client.
+        let is_ahead = |other: &ReplicaView| other.entry(own.op() + 1).is_some_and(|next| next.view == own.view);
+        self.correct(primary) || holds_it && !self.correct_replicas().any(|(_, other)| is_ahead(other))
     }
 
     /// Whether a correct replica is the primary of a view.

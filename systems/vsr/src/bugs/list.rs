@@ -20,7 +20,7 @@ macro_rules! bugs {
             origin: $origin,
             target: $target,
             scenarios: &$scenarios,
-        },)* OUTSIDER_NEVER_FOLLOWS, COMMIT_NEVER_PROVEN, UNKNOWN_SESSION_IGNORED];
+        },)* OUTSIDER_NEVER_FOLLOWS, COMMIT_NEVER_PROVEN, UNKNOWN_SESSION_IGNORED, OWN_CHECKPOINT_AWAITED];
 
         #[cfg(test)]
         pub const VARIANTS: &[&str] = &[$(stringify!($variant)),*];
@@ -33,6 +33,7 @@ pub(crate) enum LaterBug {
     OutsiderNeverFollows = PlantedBug::ConfigurationInHeaderOnly as isize + 1,
     CommitNeverProven,
     UnknownSessionIgnored,
+    OwnCheckpointAwaited,
 }
 
 const OUTSIDER_NEVER_FOLLOWS: Bug = Bug {
@@ -56,6 +57,15 @@ const COMMIT_NEVER_PROVEN: Bug = Bug {
 const UNKNOWN_SESSION_IGNORED: Bug = Bug {
     name: "unknown-session-ignored",
     breaks: "a backup from which a lying primary has hidden a session sees no stall when that session's request waits",
+    caught_by: &["liveness"],
+    origin: "found here by standing rules",
+    target: "swarm",
+    scenarios: &[],
+};
+
+const OWN_CHECKPOINT_AWAITED: Bug = Bug {
+    name: "own-checkpoint-awaited",
+    breaks: "a replica without room for a view's log waits for a checkpoint of its own that is not due",
     caught_by: &["liveness"],
     origin: "found here by standing rules",
     target: "swarm",

@@ -12,7 +12,7 @@ use std::rc::Rc;
 
 use sim::{Env, Observation, RejectReason, ReplicaId, Status, Time, TimerId};
 
-use crate::bugs::{Bugs, PlantedBug};
+use crate::bugs::{Bugs, LaterBug, PlantedBug};
 use crate::log::{Base, Log, Tail};
 use crate::messages::message::{Body, StateChunk};
 use crate::parts::Parts;
@@ -92,7 +92,12 @@ impl<P: Parts> Vsr<P> {
     /// Requests a state from `peer`, since `tail` cannot extend this replica's log.
     pub(crate) fn ask_for_state_before(&mut self, env: &mut Env<'_, Self>, peer: ReplicaId, tail: Tail<'_>) {
         let slots = self.journal.layout().slots;
-        self.ask_for_state(env, peer, tail.base.op.max(tail.last_op().saturating_sub(slots)));
+        let mut at_least = tail.base.op.max(tail.last_op().saturating_sub(slots));
+        // Its own checkpoint makes room only if that is due already, since it executes nothing without the new log.
+        if at_least <= self.executed && !self.bugs.has(LaterBug::OwnCheckpointAwaited) {
+            at_least = at_least.next_multiple_of(self.cluster.checkpoint_interval.max(1).into());
+        }
+        self.ask_for_state(env, peer, at_least);
     }
 
     /// Entries are missing. If that has been so for too long, requests a state instead. Returns true if it does, or if

@@ -75,6 +75,7 @@ pub const HIDDEN: &[Hidden] = &[
     planted("vsr", "outsider-never-follows", false),
     planted("vsr", "commit-never-proven", false),
     planted("vsr", "unknown-session-ignored", false),
+    planted("vsr", "own-checkpoint-awaited", false),
 ];
 
 #[cfg(test)]
