@@ -20,7 +20,8 @@ macro_rules! bugs {
             origin: $origin,
             target: $target,
             scenarios: &$scenarios,
-        },)* OUTSIDER_NEVER_FOLLOWS, COMMIT_NEVER_PROVEN, UNKNOWN_SESSION_IGNORED, OWN_CHECKPOINT_AWAITED];
+        },)* OUTSIDER_NEVER_FOLLOWS, COMMIT_NEVER_PROVEN, UNKNOWN_SESSION_IGNORED, OWN_CHECKPOINT_AWAITED,
+        LEFTOVER_COMES_BACK];
 
         #[cfg(test)]
         pub const VARIANTS: &[&str] = &[$(stringify!($variant)),*];
@@ -34,6 +35,7 @@ pub(crate) enum LaterBug {
     CommitNeverProven,
     UnknownSessionIgnored,
     OwnCheckpointAwaited,
+    LeftoverComesBack,
 }
 
 const OUTSIDER_NEVER_FOLLOWS: Bug = Bug {
@@ -67,6 +69,15 @@ const OWN_CHECKPOINT_AWAITED: Bug = Bug {
     name: "own-checkpoint-awaited",
     breaks: "a replica without room for a view's log waits for a checkpoint of its own that is not due",
     caught_by: &["liveness"],
+    origin: "found here by standing rules",
+    target: "swarm",
+    scenarios: &[],
+};
+
+const LEFTOVER_COMES_BACK: Bug = Bug {
+    name: "leftover-comes-back",
+    breaks: "after a lost write, a restart believes the other entry that a lying primary had sent for that op",
+    caught_by: &["corruption_detection"],
     origin: "found here by standing rules",
     target: "swarm",
     scenarios: &[],

@@ -33,6 +33,7 @@ use sim::{EntryHash, Env, IoId, IoResult, Observation, System, Time, TimerId};
 
 use crate::bugs::{Bugs, PlantedBug};
 use crate::log::Log;
+use crate::log::entry::Entry;
 use crate::messages::disks::Disks;
 use crate::state::checkpoint::{Checkpoint, Name, Pipeline};
 use crate::storage::layout::{CHECKPOINT_RECORD, Layout, Record, SUPERBLOCK_BYTES, SUPERBLOCK_COPIES, Superblock};
@@ -129,6 +130,8 @@ pub struct Journal {
     /// Copies of the superblock whose content at the start was not the expected one, and that have not been written
     /// since. The scrubber has them rewritten whatever it reads, since damage may look intact by chance.
     distrusted: Vec<u64>,
+    /// Where replicas may lie: the entries that a crash has left on the disk behind the end of the log.
+    pub(crate) leftovers: Vec<Entry>,
     /// Whether a sync has failed and the retry is still to come.
     failed: bool,
     /// The checkpoints that are being written.
@@ -161,6 +164,7 @@ impl Journal {
             in_flight: None,
             damaged: Vec::new(),
             distrusted: Vec::new(),
+            leftovers: Vec::new(),
             failed: false,
             checkpoints: Pipeline::new(bugs),
             named: None,
@@ -293,6 +297,7 @@ impl Journal {
         if self.in_flight.is_some() || self.failed {
             return false;
         }
+        self.overrule_leftovers(log);
         let written = self.write_checkpoint(env);
         let (next, log_may_be_written) = self.next_superblock(log);
         let entries = self.entries.write(if log_may_be_written { log.last_op() } else { 0 });
@@ -319,6 +324,20 @@ impl Journal {
             self.in_flight = Some(InFlight { io: env.sync(), trusted_at, entries, headers, superblock: next, repairs });
         }
         false
+    }
+
+    /// A lying primary may send another entry of the same view for the place of a leftover. After a lost write, a restart
+    /// could not tell which of the two was acknowledged, so the superblock has to name it.
+    fn overrule_leftovers(&mut self, log: &Log) {
+        while let Some(index) = self.leftovers.iter().position(|old| old.op <= log.last_op()) {
+            let old = self.leftovers.remove(index);
+            if let Some(new) = log.get(old.op).filter(|new| new.view == old.view && new.hash != old.hash)
+                && new.op > self.wanted.start_op
+            {
+                self.replaced(new.op, true);
+                (self.wanted.start_op, self.wanted.start_hash) = (new.op, new.hash);
+            }
+        }
     }
 
     /// The superblock that has to be written next, if it differs from the durable one, and whether the log may be

@@ -38,7 +38,7 @@ const fn finding(system: &'static str, name: &'static str, rule: &'static str, i
 }
 
 /// The needles of `textbook-raft`, the planted bugs of `vsr` without a scenario, and findings that take more than a hundred runs.
-/// Every third is held out, except `crash-loop-wipes-disk`: the coverage map has a counter that was written for that bug.
+/// Those that are held out have no part in the tuning of the search.
 pub const HIDDEN: &[Hidden] = &[
     planted("textbook-raft", "changes-before-commit", false),
     planted("textbook-raft", "commits-earlier-terms", false),
@@ -76,6 +76,7 @@ pub const HIDDEN: &[Hidden] = &[
     planted("vsr", "commit-never-proven", false),
     planted("vsr", "unknown-session-ignored", false),
     planted("vsr", "own-checkpoint-awaited", false),
+    planted("vsr", "leftover-comes-back", false),
 ];
 
 #[cfg(test)]

@@ -20,7 +20,7 @@ use std::rc::Rc;
 use sim::config::membership::Configuration;
 use sim::{Env, IoId, IoResult, Observation, Status, System};
 
-use crate::bugs::{Bugs, PlantedBug};
+use crate::bugs::{Bugs, LaterBug, PlantedBug};
 use crate::log::entry::Entry;
 use crate::log::{Base, Log};
 use crate::parts::{ClientTable, Parts};
@@ -56,6 +56,8 @@ pub struct Loader {
     unlike: Vec<u64>,
     /// The ops whose entry is missing although its header has all of it, as that of a configuration has.
     only_header: Vec<u64>,
+    /// The entries behind the end of the log, as far as they were read with it.
+    leftovers: Vec<Entry>,
     /// The encoded headers of the chunk.
     headers: Vec<u8>,
     /// The first op of the chunk.
@@ -100,6 +102,7 @@ impl Loader {
             missing: Vec::new(),
             unlike: Vec::new(),
             only_header: Vec::new(),
+            leftovers: Vec::new(),
             headers: Vec::new(),
             first: 1,
             log: Log::default(),
@@ -217,8 +220,14 @@ impl<P: Parts> Vsr<P> {
                             }
                             loader.log.push(Rc::new(entry));
                         }
-                        Found::End => return self.finish_loading(env, false),
-                        Found::Lost => return self.finish_loading(env, true),
+                        end @ (Found::End | Found::Lost) => {
+                            if self.cluster.byzantine > 0 && !self.bugs.has(LaterBug::LeftoverComesBack) {
+                                let rest = &bytes[((op - loader.first) * layout.entry_place) as usize..];
+                                let entries = rest.chunks_exact(layout.entry_place as usize).filter_map(Entry::decode);
+                                loader.leftovers.extend(entries.filter(|entry| entry.op >= op));
+                            }
+                            return self.finish_loading(env, matches!(end, Found::Lost));
+                        }
                     }
                 }
                 loader.first = loader.log.last_op() + 1;
@@ -275,6 +284,7 @@ impl<P: Parts> Vsr<P> {
             self.journal.repair(Record::Superblock(copy));
         }
         self.journal.distrust(loader.unlike);
+        self.journal.leftovers = loader.leftovers;
         self.log = loader.log;
         self.last_normal = last_normal;
         self.start_op = start_op;
