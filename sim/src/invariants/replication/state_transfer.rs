@@ -256,8 +256,10 @@ impl StateTransfer {
             );
         }
         let follows = me.entry(op).is_some_and(|held| held.entry == entry);
+        let was_lost_before = me.lost && me.op() <= last;
         if let Some((_, acknowledged, _)) = me.acknowledged
             && !me.loading
+            && !was_lost_before
             && follows
             && acknowledged > last.max(op)
         {

@@ -21,7 +21,8 @@ macro_rules! bugs {
             target: $target,
             scenarios: &$scenarios,
         },)* OUTSIDER_NEVER_FOLLOWS, COMMIT_NEVER_PROVEN, UNKNOWN_SESSION_IGNORED, OWN_CHECKPOINT_AWAITED,
-        LEFTOVER_COMES_BACK];
+        LEFTOVER_COMES_BACK,
+        MISLED_LOG_CUT_TOO_FAR];
 
         #[cfg(test)]
         pub const VARIANTS: &[&str] = &[$(stringify!($variant)),*];
@@ -36,6 +37,7 @@ pub(crate) enum LaterBug {
     UnknownSessionIgnored,
     OwnCheckpointAwaited,
     LeftoverComesBack,
+    MisledLogCutTooFar,
 }
 
 const OUTSIDER_NEVER_FOLLOWS: Bug = Bug {
@@ -78,6 +80,15 @@ const LEFTOVER_COMES_BACK: Bug = Bug {
     name: "leftover-comes-back",
     breaks: "after a lost write, a restart believes the other entry that a lying primary had sent for that op",
     caught_by: &["corruption_detection"],
+    origin: "found here by standing rules",
+    target: "swarm",
+    scenarios: &[],
+};
+
+const MISLED_LOG_CUT_TOO_FAR: Bug = Bug {
+    name: "misled-log-cut-too-far",
+    breaks: "a backup that a liar has misled cuts its log back to before the beginning of the log that replaces it",
+    caught_by: &["vsr_prefix_property"],
     origin: "found here by standing rules",
     target: "swarm",
     scenarios: &[],

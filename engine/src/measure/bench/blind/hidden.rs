@@ -77,6 +77,7 @@ pub const HIDDEN: &[Hidden] = &[
     planted("vsr", "unknown-session-ignored", false),
     planted("vsr", "own-checkpoint-awaited", false),
     planted("vsr", "leftover-comes-back", false),
+    planted("vsr", "misled-log-cut-too-far", false),
 ];
 
 #[cfg(test)]

@@ -591,7 +591,9 @@ impl<P: Parts> Vsr<P> {
         }
         self.forget_view(env);
         if misled {
-            self.truncate(env, self.commit);
+            // The message lacks the entries up to its base, and `can_take` has seen that this replica has the right ones.
+            let base = if self.bugs.has(LaterBug::MisledLogCutTooFar) { 0 } else { body.base.op };
+            self.truncate(env, self.commit.max(base));
         }
         self.start_view(env, body.view, body.tail(), body.start_op, commit);
         self.keep_certificate(&body.commit);
