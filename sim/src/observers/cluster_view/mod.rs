@@ -488,9 +488,10 @@ impl ClusterView {
         let op = self.committed.len() as u64;
         let own = &self.replicas[primary.index()];
         let holds_it = own.entry(op).map(|held| held.entry) == self.committed_at(op).map(|last| last.entry);
-        // The second instance may have committed an entry, and told only the client.
-        let is_ahead = |other: &ReplicaView| other.entry(own.op() + 1).is_some_and(|next| next.view == own.view);
-        self.correct(primary) || holds_it && !self.correct_replicas().any(|(_, other)| is_ahead(other))
+        // The second instance may have committed an entry with a majority, and told only the client.
+        let acknowledged = self.correct_replicas().filter_map(|(_, other)| other.acknowledged);
+        let ahead = acknowledged.filter(|(view, op, _)| *view == own.view && *op > own.op()).count();
+        self.correct(primary) || holds_it && 2 * (ahead + self.liars.len() as usize) <= self.replicas.len()
     }
 
     /// Whether a correct replica is the primary of a view.

@@ -38,7 +38,7 @@ const fn finding(system: &'static str, name: &'static str, rule: &'static str, i
 }
 
 /// The needles of `textbook-raft`, the planted bugs of `vsr` without a scenario, and findings that take more than a hundred runs.
-/// Those that are held out have no part in the tuning of the search.
+/// Every third is held out, except `crash-loop-wipes-disk`, on which the search was tuned.
 pub const HIDDEN: &[Hidden] = &[
     planted("textbook-raft", "changes-before-commit", false),
     planted("textbook-raft", "commits-earlier-terms", false),
@@ -74,10 +74,10 @@ pub const HIDDEN: &[Hidden] = &[
     finding("raft", "raft-10", "liveness: a replica is not normal", true),
     planted("vsr", "outsider-never-follows", false),
     planted("vsr", "commit-never-proven", false),
-    planted("vsr", "unknown-session-ignored", false),
+    planted("vsr", "unknown-session-ignored", true),
     planted("vsr", "own-checkpoint-awaited", false),
     planted("vsr", "leftover-comes-back", false),
-    planted("vsr", "misled-log-cut-too-far", false),
+    planted("vsr", "misled-log-cut-too-far", true),
 ];
 
 #[cfg(test)]
