@@ -20,19 +20,16 @@ use std::rc::Rc;
 use scenarios::__private::{drawn_settings, last_heal};
 use scenarios::{Choice, Draw, Scenario, swarm};
 use serde::{Deserialize, Serialize};
-use sim::__private::{AtSite, Every, STEPS_BYTES_MAX, split_input};
-use sim::base::time::MILLISECOND;
+use sim::__private::{STEPS_BYTES_MAX, split_input};
 use sim::observers::coverage::Moment;
-use sim::plan::detail::TIME_UNIT;
 use sim::plan::{RECORD_BYTES, codec};
-use sim::{Action, ActionKind, Plan, Time, When};
+use sim::{Action, ActionKind, Plan};
 
 use crate::campaigns::pairs::Ledger;
-use crate::cases::action_changes::{retarget, shift, step};
 use crate::systems::Engine;
 
 use focus::Focus;
-use frontier::{Frontier, Place};
+use frontier::Frontier;
 use pairs::Pairs;
 pub(crate) use pairs::drop_waiting;
 use population::Population;
@@ -43,6 +40,7 @@ use ways::Ways;
 
 mod aimed;
 mod bare_majority;
+mod changed;
 mod deployment;
 pub(crate) mod focus;
 mod fresh;
@@ -51,6 +49,7 @@ mod lying;
 mod pairs;
 mod population;
 mod races;
+mod resumed;
 mod rules;
 mod stage;
 mod stalls;
@@ -129,49 +128,17 @@ changes! {
     Header = "header",
 }
 
-/// The changes of a plan, with their weights.
-const CHANGES: [(Change, u64); 10] = [
-    (Change::Add, 6),
-    (Change::Drop, 4),
-    (Change::Duplicate, 2),
-    (Change::Move, 5),
-    (Change::Retarget, 2),
-    (Change::Tweak, 5),
-    (Change::Replace, 3),
-    (Change::Seed, 4),
-    (Change::Scenario, 1),
-    (Change::Header, 1),
-];
-
-/// The percentages of fresh plans, of plans that go on from a rare state, and of added actions whose faults are aimed.
+/// The percentage of fresh plans whose faults are aimed.
 const AIMED_FRESH: u64 = 50;
-const AIMED_CONTINUED: u64 = 80;
-const AIMED_ADDED: u64 = 70;
-/// The percentage of plans that go on from a rare state for only 25 to 800 ms. Most of what follows from it shows by then.
-const HEALED: u64 = 70;
-/// The percentage of a library's resumed plans that add no fault, and only have other orders of messages and timers.
-const REORDERED: u64 = 30;
-/// The percentage of the others that add a standing rule.
-const RULED: u64 = 50;
 /// The percentage of changes that start from the population, and the percentage of those that cross two plans.
 const BRED: u64 = 85;
 const CROSSED: u64 = 70;
 /// After so many plans, the search starts from other runs. Otherwise, the descendants of a few early ones get most of
 /// its time.
 const ERA: u64 = 6_000;
-/// An upper bound on the random actions behind a rare state (exclusive).
-const FURTHER_MAX: u64 = 4;
-/// The percentage of resumed plans that repeat the actions which led up to the rare state.
-const AGAIN: u64 = 25;
-/// The first time after a rare state, in which half of the new actions with a fixed time happen.
-const SOON: Time = 100 * MILLISECOND;
 /// The most actions of a plan that tries a fault at a site, or resumes a run of servers. Otherwise, plans would grow until the
 /// cluster does no work.
 const BRANCHED_MAX: usize = 16;
-/// The percentage of changed plans that also get another seed.
-const RESEEDED: u64 = 50;
-/// The percentage of changes that are immediately followed by another change.
-const FOLLOWED: u64 = 40;
 /// The room that steps leave to a plan.
 const PLAN_BYTES_MIN: usize = 1024;
 
@@ -471,158 +438,6 @@ impl Mutator {
     fn any_scenario(&self, draw: &mut Draw) -> u8 {
         self.choice.byte(draw.below(self.choice.scenarios().len() as u64) as usize)
     }
-
-    /// The plan of an input, with other actions and other random decisions from some moment on.
-    fn continued(&self, place: &Place, actions_max: usize, draw: &mut Draw) -> Plan {
-        let mut plan = open_ended(&place.input);
-        let scenario = &Stage::of(self.choice.pick(plan.scenario), &plan);
-        // Encoded times are rounded down. A state of the heal phase cannot be gone on from: there, nothing happens any more.
-        let heal_at = scenario.config.heal_at;
-        let Moment { at, replica, .. } = place.moment;
-        // Without its early heal phase, the run is only the same until that began.
-        let at = codec::decode(&place.input).actions.iter().fold(at, |at, action| match *action {
-            Action { when: When::At(healed), what: ActionKind::Heal } => at.min(healed),
-            _ => at,
-        });
-        let begin = if at + TIME_UNIT < heal_at { at + TIME_UNIT } else { draw.below(heal_at) };
-        // The new branch would wait for a later one, and miss the state.
-        let is_later = |action: &Action| is_branch(action) && matches!(action.when, When::At(at) if at > begin);
-        if let Some(later) = plan.actions.iter().position(is_later) {
-            plan.actions.truncate(later);
-        }
-        let draws = draw.between(1, u16::MAX.into()) as u16;
-        let mut further = vec![Action { when: When::At(begin), what: ActionKind::Branch { draws } }];
-        further.extend(if !scenario.has_layout() && draw.chance(REORDERED) {
-            Vec::new()
-        } else if !scenario.has_layout() && draw.chance(RULED) {
-            rules::any(scenario, draw)
-        } else if self.makes(Change::Aim) && draw.chance(AIMED_CONTINUED) {
-            aimed::from(begin, replica, scenario, draw)
-        } else {
-            scattered(begin, scenario, draw)
-        });
-        // What has led to the state may lead on from it.
-        if draw.chance(AGAIN) {
-            further.extend(last_part(&plan.actions, begin));
-        }
-        further.truncate(self.search.further_max.saturating_add(1));
-        if self.makes(Change::Heal) && draw.chance(HEALED) {
-            further
-                .push(Action { when: When::At(begin + draw.magnitude(25 * MILLISECOND, 5)), what: ActionKind::Heal });
-        }
-        // The scenario would wrap these times around.
-        further.retain(|action| !matches!(action.when, When::At(at) if at >= heal_at));
-        further.truncate(actions_max);
-        plan.actions.truncate(actions_max - further.len());
-        plan.actions.extend(further);
-        plan
-    }
-
-    /// A plan after one or more changes.
-    fn changed(&self, mut plan: Plan, actions_max: usize, draw: &mut Draw) -> Plan {
-        loop {
-            self.change(&mut plan, draw);
-            if !draw.chance(FOLLOWED) {
-                break;
-            }
-        }
-        if self.makes(Change::Reseed) && draw.chance(RESEEDED) {
-            plan.seed = self.reseeded(&plan, draw);
-        }
-        plan.actions.truncate(actions_max);
-        plan
-    }
-
-    fn change(&self, plan: &mut Plan, draw: &mut Draw) {
-        let scenario = &Stage::of(self.choice.pick(plan.scenario), plan);
-        let replicas = u64::from(scenario.config.cluster.replicas);
-        let at = draw.below(plan.actions.len().max(1) as u64) as usize;
-        let random = |draw: &mut Draw| scenario.action(draw);
-        match self.pick(plan.actions.is_empty(), draw) {
-            Change::Add if has_rules(plan) && draw.chance(70) => plan.actions.extend(rules::any(scenario, draw)),
-            Change::Add if self.makes(Change::Aim) && draw.chance(AIMED_ADDED) => {
-                let at = draw.below(plan.actions.len() as u64 + 1) as usize;
-                plan.actions.splice(at..at, aimed::reaction(None, scenario, draw));
-            }
-            Change::Add => {
-                if let Some(action) = random(draw) {
-                    plan.actions.insert(draw.below(plan.actions.len() as u64 + 1) as usize, action);
-                }
-            }
-            Change::Drop => drop(plan.actions.remove(at)),
-            Change::Duplicate => {
-                let mut twin = plan.actions[at];
-                match &twin.what {
-                    ActionKind::Lie(lie) if let Some(same) = scenario.palette.same_lie_elsewhere(lie, draw) => {
-                        twin.what = ActionKind::Lie(same);
-                    }
-                    _ => shift(&mut twin.when, draw),
-                }
-                plan.actions.insert(at + 1, twin);
-            }
-            Change::Move => match random(draw) {
-                Some(other) if Every::of(&plan.actions[at].when).is_none() && draw.chance(30) => {
-                    plan.actions[at].when = other.when;
-                }
-                _ => shift(&mut plan.actions[at].when, draw),
-            },
-            Change::Retarget => retarget(&mut plan.actions[at], replicas, draw),
-            Change::Tweak => tweak(scenario, &mut plan.actions[at], draw),
-            Change::Replace => {
-                if let Some(other) = random(draw) {
-                    plan.actions[at].what = other.what;
-                }
-            }
-            Change::Scenario if scenario.is_swarm => plan.seed = any_seed(draw),
-            Change::Header if scenario.is_swarm => plan.actions.insert(0, drawn_settings(draw)),
-            Change::Scenario => plan.scenario = self.any_scenario(draw),
-            Change::Header if draw.chance(50) => plan.bare = !plan.bare,
-            Change::Header => plan.liar = draw.below(replicas) as u8,
-            // Of the other variants, only `Seed` is a change of a plan.
-            _ => plan.seed = self.reseeded(plan, draw),
-        }
-    }
-
-    /// A random change of a plan. If the plan is empty, a change that needs no action.
-    fn pick(&self, empty: bool, draw: &mut Draw) -> Change {
-        let needs_none = [Change::Add, Change::Seed, Change::Scenario, Change::Header];
-        let possible =
-            CHANGES.iter().filter(|(change, _)| self.makes(*change) && (!empty || needs_none.contains(change)));
-        by_weight(possible.copied(), draw).unwrap_or(Change::Seed)
-    }
-}
-
-/// A few random actions between the time `begin` and the heal phase.
-fn scattered(begin: Time, scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
-    let (count, left) = (draw.below(FURTHER_MAX), scenario.config.heal_at - begin);
-    let action = |_| {
-        let mut action = scenario.action(draw)?;
-        if let When::At(at) = &mut action.when {
-            // Half of them soon: what is rare may not last.
-            let within = if draw.chance(50) { left.min(SOON) } else { left };
-            *at = draw.between(begin, begin + within);
-        }
-        Some(action)
-    };
-    (0..count).filter_map(action).collect()
-}
-
-/// The actions behind the last branch of a plan, or all if it has none, for a branch at time `begin`.
-fn last_part(actions: &[Action], begin: Time) -> Vec<Action> {
-    let last = actions.iter().rposition(is_branch);
-    let (before, part) = match last {
-        Some(last) => (actions[last].when, &actions[last + 1..]),
-        None => (When::At(0), actions),
-    };
-    let again = |action: &Action| match (before, action.when) {
-        (When::At(before), When::At(at)) => Action { when: When::At(begin + at.saturating_sub(before)), ..*action },
-        _ => *action,
-    };
-    part.iter().map(again).collect()
-}
-
-fn has_rules(plan: &Plan) -> bool {
-    plan.actions.iter().any(|action| Every::of(&action.when).is_some())
 }
 
 fn is_branch(action: &Action) -> bool {
@@ -669,39 +484,6 @@ impl Request<'_> {
 
 fn any_seed(draw: &mut Draw) -> u32 {
     draw.below(1 << 32) as u32
-}
-
-/// Changes one of the meaningful numbers of a record by a small step, after the scenario has replaced the action if
-/// necessary.
-fn tweak(scenario: &Scenario, action: &mut Action, draw: &mut Draw) {
-    let Some(what) = scenario.allow(action) else { return };
-    action.what = what;
-    // A record does not have the name of a site.
-    if AtSite::of(&action.when).is_some() {
-        return shift(&mut action.when, draw);
-    }
-    let record = codec::encode_action(action);
-    // A change to an unused number has no effect, so another number is tried.
-    for _ in 0..8 {
-        let mut changed = record;
-        match draw.below(10) {
-            wide @ 0..3 => {
-                let at = [8, 10, 12][wide as usize];
-                let number = u16::from_le_bytes([record[at], record[at + 1]]);
-                let number = number.wrapping_add_signed(step(draw, 2_048) as i16);
-                changed[at..at + 2].copy_from_slice(&number.to_le_bytes());
-            }
-            byte => {
-                let at = [2, 8, 9, 10, 11, 14, 15][byte as usize - 3];
-                changed[at] = changed[at].wrapping_add_signed(step(draw, 8) as i8);
-            }
-        }
-        let changed = codec::decode_action(&changed);
-        if changed != *action && scenario.palette.allows(&changed.what) {
-            *action = changed;
-            return;
-        }
-    }
 }
 
 #[cfg(test)]

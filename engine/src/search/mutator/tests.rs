@@ -2,9 +2,13 @@
 
 use scenarios::{FuzzTarget, ScenarioType};
 use sim::base::time::MILLISECOND;
+use sim::plan::detail::TIME_UNIT;
 use sim::{Lie, When};
 
+use super::changed::CHANGES;
+use super::frontier::Place;
 use super::*;
+use crate::cases::action_changes::shift;
 
 fn choice() -> Choice {
     choice_of(&[ScenarioType::ByzantineInflatedCommit, ScenarioType::CrashDuringCommit, ScenarioType::Baseline])
