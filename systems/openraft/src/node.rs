@@ -108,14 +108,15 @@ impl Node {
     /// Leader: gives the cluster these members.
     async fn change(&self, members: NodeSet) {
         let voters = self.storage.state().voters();
+        let view = self.storage.state().view();
         for added in members.without(voters).iter() {
             // New members receive the log first, as learners. One that is down, or has got yet another disk, may never have it.
             let receives = time::timeout(time::sleep(4 * self.interval), self.raft.add_learner(added, (), true)).await;
-            if !receives.is_ok_and(|answer| self.granted(answer).is_some()) {
+            // In a later view, the administrator may have been told that this change is refused.
+            if !receives.is_ok_and(|answer| self.granted(answer).is_some()) || self.storage.state().view() != view {
                 return;
             }
         }
-        let view = self.storage.state().view();
         let changed = self.granted(self.raft.change_membership(members.iter().collect::<BTreeSet<_>>(), false).await);
         // The administrator would ask again, and so end the joint membership for the crate. Only a new disk or a new leader starts
         // another change meanwhile.
@@ -324,8 +325,9 @@ impl Library for Node {
 
     async fn reconfigure(self, members: ReplicaSet) {
         if self.storage.state().wish(members) {
+            let view = self.storage.state().view();
             self.change(NodeSet::of(members, &self.port.disks())).await;
-            self.storage.state().wish_ended();
+            self.storage.state().wish_ended(view);
         }
     }
 

@@ -417,7 +417,8 @@ impl State {
     }
 
     /// The change is complete, or has failed. The administrator asks again until it is complete.
-    pub fn wish_ended(&mut self) {
-        self.wanted = None;
+    /// A change of an earlier view may end while that of this view is under way.
+    pub fn wish_ended(&mut self, view: u64) {
+        self.wanted.take_if(|(of, _)| *of == view);
     }
 }
