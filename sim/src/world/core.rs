@@ -52,6 +52,7 @@ use crate::protocol::property::Properties;
 use crate::protocol::step::{Handling, Stall, Step};
 use crate::protocol::terms::stored_name;
 use crate::world::applicable;
+use crate::world::backlog::Backlog;
 use crate::world::case::Case;
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway, Split, TWIN};
@@ -194,6 +195,7 @@ pub struct Core<S: System> {
     /// When the last reply arrived or the last action was carried out.
     pub(crate) activity: Time,
     pub(crate) settling: bool,
+    pub(crate) backlog: Option<Backlog>,
     /// The records that the current read returned with other content than was written.
     wrong: Vec<(usize, u32)>,
     /// The replica whose code is running, and whether an observer is running: determines whose panic it is.
@@ -310,6 +312,7 @@ impl<S: System> Core<S> {
             progress: false,
             activity: 0,
             settling: false,
+            backlog: None,
             wrong: Vec::new(),
             running: None,
             observing: false,
@@ -342,7 +345,7 @@ impl<S: System> Core<S> {
         self.held.clear();
         self.clients.reset(&self.config);
         self.callers = clients.map(|clients| Box::new(Callers::new(clients, &self.config, &self.keys)));
-        (self.witness, self.undecided) = (None, None);
+        (self.witness, self.undecided, self.backlog) = (None, None, None);
         self.damage_budget.reset(&self.config);
         self.faults.reset(replicas);
         self.conditions = [(ReplicaSet::first(replicas), true, 0); REPLICAS_MAX];

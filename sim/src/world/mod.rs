@@ -22,6 +22,7 @@ mod admin;
 mod applicable;
 pub(crate) mod at_sites;
 mod audit;
+mod backlog;
 pub mod branch;
 mod byzantine;
 mod call;
@@ -70,6 +71,7 @@ use crate::protocol::observation::{Observation, Who};
 use crate::protocol::profile::Feature;
 use crate::protocol::property::Met;
 use crate::protocol::step::Handling;
+use crate::world::backlog::Backlog;
 use crate::world::branch::Snapshots;
 use crate::world::case::{Case, Outcome, Verdict};
 use crate::world::core::ALL_EFFECTS;
@@ -334,11 +336,11 @@ impl<S: System> World<S> {
             self.core.event += 1;
             (self.core.running, self.core.step) = (None, None);
             let Some(event) = self.core.queue.peek(slot) else { break };
-            if matches!(event, Event::End) && !self.core.has_more_time() {
+            let (check, concerns_twin) = (matches!(event, Event::Check), self.core.concerns_twin(event));
+            if matches!(event, Event::End) && !self.core.has_more_time() && !self.waits_for_backlog() {
                 break;
             }
-            let check = matches!(event, Event::Check);
-            if self.core.concerns_twin(event) {
+            if concerns_twin {
                 self.as_twin(|world| world.dispatch(slot));
             } else {
                 self.dispatch(slot);
@@ -379,6 +381,13 @@ impl<S: System> World<S> {
             }
         }
         Ending::Healed
+    }
+
+    #[cold]
+    fn waits_for_backlog(&mut self) -> bool {
+        let core = &mut self.core;
+        let end = core.backlog.and_then(|backlog| backlog.later_end(&core.cluster_view, core.now));
+        end.map(|end| core.queue.push(end, Event::End)).is_some()
     }
 
     fn pause(&mut self, pause: fn()) {
@@ -450,9 +459,17 @@ impl<S: System> World<S> {
                 }
             }
             Event::Heal => self.heal(),
-            Event::Stop => self.core.stop_clients(),
+            Event::Stop => {
+                self.core.backlog = Backlog::of(&self.core.cluster_view, &self.core.config, self.core.now);
+                self.core.stop_clients();
+            }
             Event::FinalReads => self.core.begin_final_reads(),
-            Event::Check => self.core.queue.push(self.core.now + CHECK_INTERVAL, Event::Check),
+            Event::Check => {
+                if let Some(backlog) = &mut self.core.backlog {
+                    backlog.watch(&self.core.cluster_view, self.core.now);
+                }
+                self.core.queue.push(self.core.now + CHECK_INTERVAL, Event::Check);
+            }
             Event::End => {}
         }
     }
