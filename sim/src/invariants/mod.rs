@@ -500,6 +500,7 @@ impl Checkers {
                     Observation::SessionEvicted { .. } => self.history.client_gave_up(client),
                     _ => self.history.sessions.asks_no_more(client),
                 }
+                self.each.availability.answered();
                 violation
             }
             Observation::Weighed { height, weights } => {

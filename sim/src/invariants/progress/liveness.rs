@@ -14,7 +14,7 @@
 //! time, requests are executed). Owed only if enough replicas are intact (`invariants/guarantees.rs`).
 //! Not checked: how fast; the time during the faults; the state of liars, except for the primary, which may be a liar; the
 //! logs and recoveries, if such a primary cannot tell others of the last committed entry
-//! (`ClusterView::can_tell_of_last_commit`).
+//! (`ClusterView::can_tell_of_last_commit`); uncommitted entries that such a primary does not hold itself.
 
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::time::Time;
@@ -105,7 +105,10 @@ pub(in crate::invariants) fn missing(
             return Some(Missing::View(id, view));
         }
         let is_behind = if settles {
-            logs && state.op() != committed || [state.commit, state.executed] != [committed; 2]
+            // Only the next request would show a lying primary what its second instance has prepared.
+            let is_of_twin =
+                by_a_liar && state.op() > committed && cluster_view.replicas[primary.index()].op() == committed;
+            logs && state.op() != committed && !is_of_twin || [state.commit, state.executed] != [committed; 2]
         } else {
             logs && state.entry(committed).map(|held| held.entry) != last_committed
         };

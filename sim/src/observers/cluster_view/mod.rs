@@ -485,13 +485,16 @@ impl ClusterView {
     /// Whether this primary can tell the others of the last committed entry. A liar that ran twice knows nothing of what its
     /// second instance did. The next request would bring this to light, but at the end of a run there is none.
     pub fn can_tell_of_last_commit(&self, primary: ReplicaId) -> bool {
+        if self.correct(primary) {
+            return true;
+        }
         let op = self.committed.len() as u64;
         let own = &self.replicas[primary.index()];
         let holds_it = own.entry(op).map(|held| held.entry) == self.committed_at(op).map(|last| last.entry);
         // The second instance may have committed an entry with a majority, and told only the client.
         let acknowledged = self.correct_replicas().filter_map(|(_, other)| other.acknowledged);
         let ahead = acknowledged.filter(|(view, op, _)| *view == own.view && *op > own.op()).count();
-        self.correct(primary) || holds_it && 2 * (ahead + self.liars.len() as usize) <= self.replicas.len()
+        holds_it && 2 * (ahead + self.liars.len() as usize) <= self.replicas.len()
     }
 
     /// Whether a correct replica is the primary of a view.

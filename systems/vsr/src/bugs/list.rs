@@ -20,9 +20,15 @@ macro_rules! bugs {
             origin: $origin,
             target: $target,
             scenarios: &$scenarios,
-        },)* OUTSIDER_NEVER_FOLLOWS, COMMIT_NEVER_PROVEN, UNKNOWN_SESSION_IGNORED, OWN_CHECKPOINT_AWAITED,
-        LEFTOVER_COMES_BACK,
-        MISLED_LOG_CUT_TOO_FAR];
+        },)*
+            OUTSIDER_NEVER_FOLLOWS,
+            COMMIT_NEVER_PROVEN,
+            UNKNOWN_SESSION_IGNORED,
+            OWN_CHECKPOINT_AWAITED,
+            LEFTOVER_COMES_BACK,
+            MISLED_LOG_CUT_TOO_FAR,
+            EQUIVOCATION_NEVER_COMPARED,
+        ];
 
         #[cfg(test)]
         pub const VARIANTS: &[&str] = &[$(stringify!($variant)),*];
@@ -38,6 +44,7 @@ pub(crate) enum LaterBug {
     OwnCheckpointAwaited,
     LeftoverComesBack,
     MisledLogCutTooFar,
+    EquivocationNeverCompared,
 }
 
 const OUTSIDER_NEVER_FOLLOWS: Bug = Bug {
@@ -89,6 +96,15 @@ const MISLED_LOG_CUT_TOO_FAR: Bug = Bug {
     name: "misled-log-cut-too-far",
     breaks: "a backup that a liar has misled cuts its log back to before the beginning of the log that replaces it",
     caught_by: &["vsr_prefix_property"],
+    origin: "found here by standing rules",
+    target: "swarm",
+    scenarios: &[],
+};
+
+const EQUIVOCATION_NEVER_COMPARED: Bug = Bug {
+    name: "equivocation-never-compared",
+    breaks: "a backup that holds a liar's other entry ignores the log of the view, which would prove the lie",
+    caught_by: &["liveness"],
     origin: "found here by standing rules",
     target: "swarm",
     scenarios: &[],

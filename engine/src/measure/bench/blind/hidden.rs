@@ -78,6 +78,7 @@ pub const HIDDEN: &[Hidden] = &[
     planted("vsr", "own-checkpoint-awaited", false),
     planted("vsr", "leftover-comes-back", false),
     planted("vsr", "misled-log-cut-too-far", true),
+    planted("vsr", "equivocation-never-compared", false),
 ];
 
 #[cfg(test)]

@@ -6,9 +6,9 @@
 
 use std::rc::Rc;
 
-use sim::{Env, RejectReason, Status};
+use sim::{Env, RejectReason, ReplicaId, Status};
 
-use crate::bugs::PlantedBug;
+use crate::bugs::{LaterBug, PlantedBug};
 use crate::log::Tail;
 use crate::log::entry::Entry;
 use crate::messages::message::{Body, StartView};
@@ -35,6 +35,19 @@ impl<P: Parts> Vsr<P> {
         let Some(other) = log.entries.iter().find(differs) else { return Ok(()) };
         self.compare(env, other);
         Err(RejectReason::BadHash)
+    }
+
+    /// Backup: compares its log with that in a further StartView of its view. No Prepare may repeat the entry at which they
+    /// part. If the primary has dropped that entry, the lie cannot be proven any more, and a state replaces the log.
+    pub(crate) fn compare_again(&mut self, env: &mut Env<'_, Self>, from: ReplicaId, body: &StartView) {
+        if !self.distrusts() || self.bugs.has(LaterBug::EquivocationNeverCompared) {
+            return;
+        }
+        let parts_at_base = self.log.get(body.base.op).is_some_and(|own| own.hash != body.base.hash);
+        if self.compare_log(env, body.view, body.tail()).is_ok() && parts_at_base && self.check_start_view(body).is_ok()
+        {
+            self.ask_for_state_before(env, from, body.tail());
+        }
     }
 
     /// Backup: if what the primary of its view sends does not continue this replica's log, asks for the log of the view.

@@ -572,6 +572,7 @@ impl<P: Parts> Vsr<P> {
         let again = body.view == self.view && self.status == Status::Normal;
         let misled = self.is_misled(body);
         if again && !misled && !self.bugs.on(PlantedBug::StartViewRace) {
+            self.compare_again(env, from, body);
             return Err(RejectReason::Duplicate);
         }
         if !self.is_current(body) && !self.bugs.on(PlantedBug::OldStartViewAfterLoss) {
