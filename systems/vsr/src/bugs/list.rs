@@ -28,6 +28,7 @@ macro_rules! bugs {
             LEFTOVER_COMES_BACK,
             MISLED_LOG_CUT_TOO_FAR,
             EQUIVOCATION_NEVER_COMPARED,
+            SECOND_START_NOT_RECORDED,
         ];
 
         #[cfg(test)]
@@ -45,6 +46,7 @@ pub(crate) enum LaterBug {
     LeftoverComesBack,
     MisledLogCutTooFar,
     EquivocationNeverCompared,
+    SecondStartNotRecorded,
 }
 
 const OUTSIDER_NEVER_FOLLOWS: Bug = Bug {
@@ -105,6 +107,15 @@ const EQUIVOCATION_NEVER_COMPARED: Bug = Bug {
     name: "equivocation-never-compared",
     breaks: "a backup that holds a liar's other entry ignores the log of the view, which would prove the lie",
     caught_by: &["liveness"],
+    origin: "found here by standing rules",
+    target: "swarm",
+    scenarios: &[],
+};
+
+const SECOND_START_NOT_RECORDED: Bug = Bug {
+    name: "second-start-not-recorded",
+    breaks: "a restarted backup takes a liar's longer start of the same view, and its superblock keeps the first",
+    caught_by: &["vsr_recovery_safety"],
     origin: "found here by standing rules",
     target: "swarm",
     scenarios: &[],

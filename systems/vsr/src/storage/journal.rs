@@ -346,7 +346,9 @@ impl Journal {
         let (wanted, on_disk) = (&self.wanted, &self.on_disk);
         let same_view = wanted.view == on_disk.view && wanted.last_normal <= on_disk.last_normal;
         let same = same_view && on_disk.amnesia == wanted.amnesia && on_disk.disks == wanted.disks;
-        if same && on_disk.sequence > 0 && self.checkpoints.is_idle() && self.conflict_from == 0 {
+        // A new log may arrive before the loss of the checkpoint is on record.
+        let names_lost = !wanted.amnesia && wanted.checkpoint.last.op < on_disk.checkpoint.last.op;
+        if same && !names_lost && on_disk.sequence > 0 && self.checkpoints.is_idle() && self.conflict_from == 0 {
             return (None, true);
         }
         // The record of a loss remains until the disk holds the log that the replica was given since.
@@ -356,7 +358,7 @@ impl Journal {
         let mut log_may_be_written = true;
         // Entries of the same view are replaced, too, if a liar has started it twice (`view_change/equivocation.rs`).
         let started = self.wanted.last_normal > self.on_disk.last_normal;
-        if started || self.on_disk.amnesia && !self.wanted.amnesia || self.conflict_from != 0 {
+        if started || names_lost || self.on_disk.amnesia && !self.wanted.amnesia || self.conflict_from != 0 {
             let above_start = self.conflict_from > self.on_disk.start_op;
             let overwrites = self.conflict_from != 0 && !(above_start && self.bugs.on(PlantedBug::OverwrittenUnwarned));
             let warned = self.on_disk.installing != 0 && self.on_disk.installing <= self.conflict_from;

@@ -79,6 +79,7 @@ pub const HIDDEN: &[Hidden] = &[
     planted("vsr", "leftover-comes-back", false),
     planted("vsr", "misled-log-cut-too-far", true),
     planted("vsr", "equivocation-never-compared", false),
+    planted("vsr", "second-start-not-recorded", false),
 ];
 
 #[cfg(test)]

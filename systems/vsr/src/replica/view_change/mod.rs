@@ -430,6 +430,10 @@ impl<P: Parts> Vsr<P> {
         if self.is_primary() && self.bugs.on(PlantedBug::PositionRegression) {
             self.executed = self.executed.saturating_sub(1);
         }
+        if again && start_op > self.start_op && self.distrusts() && !self.bugs.has(LaterBug::SecondStartNotRecorded) {
+            // A liar has started the view twice. A restart keeps entries of earlier views only if the superblock names them.
+            self.journal.replaced(self.log.last_op() + 1, true);
+        }
         self.start_op = start_op;
         self.acknowledged = 0;
         self.primary_timeouts.begin(env.monotonic());
