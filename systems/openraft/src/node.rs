@@ -12,8 +12,8 @@ use vopr::host::NodeSet;
 use vopr::host::machine::{Said, command};
 use vopr::properties::unreachable as neglected;
 use vopr::{
-    Cluster, CustomKind, DerivedLies, Feature, Mark, MessageKind, Observation, Options, Phase, Profile, ReplicaId,
-    ReplicaSet, Request, Terms,
+    Case, Cluster, CustomKind, DerivedLies, Feature, Mark, MessageKind, Observation, Options, Phase, Profile,
+    ReplicaId, ReplicaSet, Request, Terms,
 };
 
 use crate::network::{Message, Network};
@@ -199,12 +199,17 @@ impl Node {
     }
 
     /// Looks now and then whether a member has an empty disk. The leader then replaces its node.
+    /// It also ends an abandoned change.
     async fn replace_nodes(self) {
         loop {
             let before = self.raft.metrics().borrow().clone();
             time::sleep(self.interval).await;
             self.check_members();
             self.check_log(&before, &self.raft.metrics().borrow());
+            let abandoned = self.storage.state().abandoned();
+            if let Some(members) = abandoned {
+                spawn(self.clone().reconfigure(members));
+            }
             let members = self.storage.state().replaced();
             if let Some(members) = members {
                 let _ = time::timeout(time::sleep(4 * self.interval), self.change(members)).await;
@@ -229,6 +234,14 @@ impl Library for Node {
         .with(&[Feature::Transfer, Feature::NewDisks, Feature::SettledLogs, Feature::KeepsUp])
         .with(&[Feature::Options, Feature::PartialPartitions, Feature::SureTransfers, Feature::LoyalVoters])
         .in_terms(Terms::RAFT.view("round"));
+
+    fn not_applicable(case: &Case) -> Option<&'static str> {
+        // `swarm` draws only clusters that apply to `combined`. A scenario file may be about slow links, and allow more time.
+        if case.scenario == "combined" && 2 * case.config.network.delay_max > case.config.cluster.heartbeat {
+            return Some("a round trip may outlast the heartbeat interval, after which the crate gives up a call");
+        }
+        vopr::host::not_applicable(Self::OFFERS, case)
+    }
 
     fn shows(mark: Mark) -> Option<Mark> {
         match mark {

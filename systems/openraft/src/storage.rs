@@ -78,6 +78,13 @@ impl Storage {
         Some((round, self.in_progress().truncations))
     }
 
+    /// A leader that has removed itself steps down without another vote.
+    fn is_removed(&self) -> bool {
+        let state = self.state();
+        let leader = state.content.vote.and_then(|vote| vote.leader_id().voted_for());
+        leader.is_some_and(|leader| state.voters().iter().all(|voter| voter != leader))
+    }
+
     /// Whether the state machine has yet to install a snapshot that the crate has received, and that reaches `last`.
     fn awaits_snapshot(&self, last: LogId) -> bool {
         self.state().applied < Some(last) && self.in_progress().snapshots.iter().any(|end| *end >= Some(last))
@@ -130,7 +137,7 @@ impl RaftLogReader<Types> for Storage {
         let fit = fit.count().max(1);
         entries.truncate(fit);
         if let (Some(first), Some((before, now))) = (entries.first(), self.reads_for.zip(self.reign()))
-            && before.0 != now.0
+            && (before.0 != now.0 || self.is_removed())
             && (before.1 != now.1 || first.log_id.index != start)
         {
             // Finding 3 in docs/findings/openraft.md.

@@ -39,6 +39,8 @@ pub(crate) struct State {
     members: Members,
     /// Leader: the members that the administrator wants, and the view in which it asked.
     wanted: Option<(u64, ReplicaSet)>,
+    /// Leader: the looks in a row that found a committed joint membership, without a wish to end it.
+    joint_looks: u32,
     /// The view that was last reported, whether the replica was normal in it, and whether it leads it.
     view: u64,
     normal: bool,
@@ -78,6 +80,7 @@ impl State {
             membership: StoredMembership::default(),
             members: Members::new(id, cluster.initial()),
             wanted: None,
+            joint_looks: 0,
             view: 0,
             normal: false,
             leads: false,
@@ -388,6 +391,15 @@ impl State {
         (self.leads() && !changing && nodes != voters).then_some(nodes)
     }
 
+    /// Leader: the new members of a joint membership for which nobody asks any more. The crate ends one only on request, and
+    /// a leader that lacked its entry may have refused the administrator.
+    pub fn abandoned(&mut self) -> Option<ReplicaSet> {
+        let members = self.members.last();
+        let is_idle = self.leads() && members.is_joint() && members.op <= self.commit && self.asked().is_none();
+        self.joint_looks = if is_idle { self.joint_looks + 1 } else { 0 };
+        (self.joint_looks > 4).then_some(members.new)
+    }
+
     /// The members that the administrator wants, as it told this leader.
     fn asked(&self) -> Option<ReplicaSet> {
         self.wanted.filter(|(view, _)| *view == self.view).map(|(_, members)| members)
@@ -411,7 +423,7 @@ impl State {
             self.port.observe(Observation::ReconfigurationRefused { members, why });
             return false;
         }
-        self.wanted = Some((self.view, members));
+        (self.wanted, self.joint_looks) = (Some((self.view, members)), 0);
         self.port.observe(Observation::ReconfigurationStarted { members });
         true
     }

@@ -192,6 +192,7 @@ impl Evidence {
                 self.members.asks(from);
             }
             MessageKind::State => self.stalls.sends_snapshot(from, cluster_view),
+            MessageKind::Commit => self.stalls.sends_heartbeat(to, cluster_view),
             _ => {}
         }
         self.confirm(from, event, cluster_view);

@@ -25,6 +25,8 @@ pub(super) struct Stalls {
     restored: ReplicaSet,
     /// The last view in which a snapshot was sent, and in how many views of the heal phase one was since the last one arrived.
     snapshots: (u64, u32),
+    /// The replicas to which a leader has sent a heartbeat after the faults.
+    led: ReplicaSet,
 }
 
 impl Stalls {
@@ -44,6 +46,12 @@ impl Stalls {
         let view = cluster_view.replicas[from.index()].view;
         if cluster_view.healed && view > self.snapshots.0 {
             self.snapshots = (view, self.snapshots.1 + 1);
+        }
+    }
+
+    pub fn sends_heartbeat(&mut self, to: ReplicaId, cluster_view: &ClusterView) {
+        if cluster_view.healed {
+            self.led.insert(to);
         }
     }
 
@@ -94,6 +102,10 @@ impl Stalls {
         };
         let leaders = up.iter().filter(|id| state(*id).primary && is_followed(*id));
         let Some(leader) = leaders.max_by_key(|id| state(*id).view) else {
+            let is_ahead = |id: ReplicaId| inside.iter().all(|member| rank(state(id)) > rank(state(member)));
+            if !inside.is_empty() && !can_elect(up.without(self.replaced)) && up.without(inside).iter().any(is_ahead) {
+                return Some(NEEDS_REMOVED);
+            }
             if can_elect(up) && !can_elect(inside.without(self.replaced)) {
                 return Some("the candidates need the vote of a replica that is no member by its own log");
             }
@@ -114,6 +126,7 @@ impl Stalls {
             state(id).view > state(leader).view && (known.is_empty() || !inside.has(id))
         };
         let is_settled = || current.members().iter().all(|id| state(id).commit == state(leader).op());
+        let joining = cluster_view.asked.first().copied().unwrap_or_default();
         if is_committed && !current.has(leader) {
             Some("a leader that has committed its removal stays in office")
         } else if is_committed && current.is_joint() {
@@ -122,9 +135,14 @@ impl Stalls {
             Some(ESTRANGED)
         } else if current.members() == set([leader]) && state(leader).commit < state(leader).op() {
             Some("a leader that is the only member does not commit")
-        } else if is_committed && !cluster_view.asked.is_empty() && self.restored.has(leader) && is_settled() {
+        } else if is_committed
+            && !cluster_view.asked.is_empty()
+            && self.restored.has(leader)
+            && is_settled()
+            && !joining.and(self.led).iter().any(is_estranged)
+        {
             Some("a leader that has installed a snapshot does not begin a change of the members")
-        } else if cluster_view.asked.first().is_some_and(|joining| joining.iter().any(is_estranged)) {
+        } else if joining.iter().any(is_estranged) {
             // The change waits for a learner that ignores the leader.
             Some(ESTRANGED)
         } else {

@@ -30,6 +30,14 @@ static REFUSED_AGREEMENT: WrongStep = WrongStep {
     of_liars: false,
 };
 
+/// Finding 23, too. An agreement ages from the start of its window, so one that follows refusals expires early.
+static LATE_AGREEMENT: WrongStep = WrongStep {
+    diagnosis: REFUSED_AGREEMENT.diagnosis,
+    symptoms: &["clock_offset_detection: the time was lost among good clocks"],
+    spreads: false,
+    of_liars: false,
+};
+
 /// The crate's clock in one replica.
 #[derive(Clone, Debug)]
 #[allow(clippy::struct_field_names, reason = "it wraps the crate's type of the same name")]
@@ -43,6 +51,8 @@ pub struct Clock {
     rate: u64,
     /// The samples of each replica since the module last agreed on a time.
     sampled: BTreeMap<ReplicaId, Samples>,
+    /// Whether it has refused these samples for the width of their interval.
+    has_refused: bool,
 }
 
 /// What the diagnoses need to know of one replica's samples.
@@ -91,7 +101,7 @@ impl Agreement for Clock {
         hermetic::set_clocks(clocks.monotonic * rate, EPOCH + clocks.wall * rate);
         let (clock, byzantine) =
             (with_quorum(clock_quorum(cluster.size().into(), cluster.byzantine)), cluster.byzantine);
-        Clock { clock, earlier: None, id, byzantine, rate, sampled: BTreeMap::new() }
+        Clock { clock, earlier: None, id, byzantine, rate, sampled: BTreeMap::new(), has_refused: false }
     }
 
     fn learn(&mut self, clocks: Clocks, from: ReplicaId, asked: Time, wall: Time) -> bool {
@@ -118,11 +128,13 @@ impl Agreement for Clock {
         let result = self.clock.synchronize();
         if matches!(result, Err(ClockError::ToleranceExceeded { .. })) {
             REFUSED_AGREEMENT.mark(self.id.0, true);
+            self.has_refused = true;
         }
         if !matches!(result, Ok(true)) {
             return None;
         }
         REFUSED_AGREEMENT.mark(self.id.0, false);
+        LATE_AGREEMENT.mark(self.id.0, std::mem::take(&mut self.has_refused));
         self.diagnose_agreement(clocks, quorum);
         self.earlier = None;
         let interval = self.clock.synchronized_interval()?;

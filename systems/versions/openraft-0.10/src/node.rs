@@ -85,9 +85,14 @@ impl Node {
     }
 
     /// Looks now and then whether a member has an empty disk. The leader then replaces its node.
+    /// It also ends an abandoned change.
     async fn replace_nodes(self) {
         loop {
             time::sleep(self.interval).await;
+            let abandoned = self.storage.state().abandoned();
+            if let Some(members) = abandoned {
+                spawn(self.clone().reconfigure(members));
+            }
             let members = self.storage.state().replaced();
             if let Some(members) = members {
                 let _ = time::timeout(time::sleep(4 * self.interval), self.change(members)).await;
