@@ -617,7 +617,7 @@ impl Checkers {
     /// Only correct replicas and the requests sent so far count. The world calls this after the clients have stopped
     /// sending new requests. The check is cheap.
     pub fn converged(&self, cluster_view: &ClusterView) -> bool {
-        liveness::missing(&self.history, cluster_view, self.missed).is_none()
+        liveness::missing(&self.history, cluster_view, self.missed, false).is_none()
             // A liar may be the first to decide, and to reply.
             && self.bft.as_ref().is_none_or(|bft| bft.behind(cluster_view).is_none() && self.each.durability.is_backed(cluster_view))
     }
@@ -638,7 +638,7 @@ impl Checkers {
         }
         // Which of the replicas hold the log is then up to the library.
         if cluster_view.has_stranded() {
-            let missing = liveness::missing(&self.history, cluster_view, self.missed)?;
+            let missing = liveness::missing(&self.history, cluster_view, self.missed, false)?;
             return Some(Box::new(liveness::violation(&missing, at, event, &self.history, cluster_view)));
         }
         let behind = self.ignored.unless_known(self.each.state_transfer.finish(at, event, cluster_view));
@@ -646,7 +646,8 @@ impl Checkers {
             return behind;
         }
         // A replica that is still behind may lack entries, so durability is only checked after convergence.
-        if let Some(missing) = liveness::missing(&self.history, cluster_view, self.missed) {
+        let has_twins = self.each.state_transfer.has_twins;
+        if let Some(missing) = liveness::missing(&self.history, cluster_view, self.missed, has_twins) {
             return Some(Box::new(liveness::violation(&missing, at, event, &self.history, cluster_view)));
         }
         let durability = self.ignored.unless_known(self.each.durability.finish(at, event, cluster_view));

@@ -14,7 +14,7 @@
 //! time, requests are executed). Owed only if enough replicas are intact (`invariants/guarantees.rs`).
 //! Not checked: how fast; the time during the faults; the state of liars, except for the primary, which may be a liar; the
 //! logs and recoveries, if such a primary cannot tell others of the last committed entry
-//! (`ClusterView::can_tell_of_last_commit`); uncommitted entries that such a primary does not hold itself.
+//! (`ClusterView::can_tell_of_last_commit`). If such a primary has run twice, a member just has to hold the committed log.
 
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::time::Time;
@@ -68,6 +68,7 @@ pub(in crate::invariants) fn missing(
     history: &History,
     cluster_view: &ClusterView,
     missed: Features,
+    excuses_twins: bool,
 ) -> Option<Missing> {
     if history.outstanding > 0 {
         return Some(Missing::Answers);
@@ -104,11 +105,10 @@ pub(in crate::invariants) fn missing(
         if elects && state.view != view {
             return Some(Missing::View(id, view));
         }
-        let is_behind = if settles {
-            // Only the next request would show a lying primary what its second instance has prepared.
-            let is_of_twin =
-                by_a_liar && state.op() > committed && cluster_view.replicas[primary.index()].op() == committed;
-            logs && state.op() != committed && !is_of_twin || [state.commit, state.executed] != [committed; 2]
+        // Only the next request would make up for what the primary's second instance has prepared, or has not committed.
+        let is_excused = excuses_twins && by_a_liar && cluster_view.replicas[primary.index()].op() == committed;
+        let is_behind = if settles && !is_excused {
+            logs && state.op() != committed || [state.commit, state.executed] != [committed; 2]
         } else {
             logs && state.entry(committed).map(|held| held.entry) != last_committed
         };
@@ -296,7 +296,7 @@ mod tests {
         script.ok(1, Script::appended(4, 1));
         script.ok(2, O::StatusChanged { status: Status::ViewChange, view: 1, primary: false });
         let missing = |script: &Script, profile: Profile| {
-            missing(&script.checkers.history, &script.cluster_view, profile.missed())
+            missing(&script.checkers.history, &script.cluster_view, profile.missed(), false)
         };
         assert_eq!(missing(&script, Profile::RAFT), None);
         assert_eq!(missing(&script, Profile::RAFT.with(&[Feature::SettledLogs])), Some(Missing::Behind(ReplicaId(1))));

@@ -242,9 +242,12 @@ impl ReplicaView {
         if let Some((view, acknowledged, _)) = self.acknowledged
             && (acknowledged <= op || !follows)
         {
-            // A state that only a start has found is no new promise: the crash may have cut off its further copies.
-            let earlier = self.entry(acknowledged).filter(|_| self.loading && acknowledged < op);
-            self.acknowledged = Some(earlier.map_or((view, op, entry), |held| (view, acknowledged, held.entry)));
+            // A state that only a start has found is no new promise: the crash may have cut off its further copies. The
+            // next start may then find the old log, so only what both have in common is owed.
+            let parting = || self.before.iter().zip(&self.log).position(|(old, new)| old.entry != new.entry);
+            let owed = if self.loading { parting().map_or(op, |same| same as u64).min(acknowledged) } else { op };
+            let held = if owed == op { Some(entry) } else { self.entry(owed).map(|held| held.entry) };
+            self.acknowledged = held.map(|held| (view, owed, held));
         }
     }
 
