@@ -5,6 +5,7 @@ use crate::Handling;
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::invariants::disks::redundancy;
 use crate::invariants::process::message_authentication;
+use crate::protocol::observation::Status;
 use crate::world::World;
 use crate::world::core::Core;
 use crate::world::system::System;
@@ -61,6 +62,7 @@ impl<S: System> World<S> {
                 && cluster_view.is_member(id)
                 && disk.pending() == 0
                 && me.executed == me.op()
+                && !(me.lost && me.status == Status::Recovering)
                 && checkers.knows_its_disk(id, settled)
             {
                 replica.needs_on_disk(&mut |copies| {

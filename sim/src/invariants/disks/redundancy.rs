@@ -3,7 +3,7 @@
 //! A start reads all that the replica needs ([`crate::System::needs_on_disk`]). So at the end of a run, unless its disk was damaged
 //! after its last start, none of that is damaged, and all copies are equal. Not owed while writes are pending, within
 //! `view_change_timeout` of a failure of the disk, after such a failure if the replica's clocks have been frozen, or by a replica that
-//! may lack the content: one that has not executed its log, or is no member.
+//! may lack the content: one that has not executed its log, still recovers from a loss, or is no member.
 
 use std::ops::Range;
 
