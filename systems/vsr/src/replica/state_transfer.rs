@@ -263,6 +263,8 @@ impl<P: Parts> Vsr<P> {
         if !self.bugs.on(PlantedBug::TransferForgetsCommit) {
             self.commit = self.commit.max(checkpoint.last.op);
         }
+        // A primary finds the signatures for an op by its distance from the commit number.
+        self.shares.drain(..self.shares.len().min((self.commit - committed) as usize));
         if self.log.hash_at(checkpoint.last.op) == checkpoint.last.hash {
             self.log.drop_front(checkpoint.last.op);
         } else {
