@@ -37,8 +37,8 @@ impl<P: Parts> Vsr<P> {
         Err(RejectReason::BadHash)
     }
 
-    /// Backup: compares its log with that in a further StartView of its view. No Prepare may repeat the entry at which they
-    /// part. If the primary has dropped that entry, the lie cannot be proven any more, and a state replaces the log.
+    /// Backup: compares its log with that in a further StartView of its view. The primary might never resend the first
+    /// entry that differs. If it has dropped that entry, the lie cannot be proven any more, and a state replaces the log.
     pub(crate) fn compare_again(&mut self, env: &mut Env<'_, Self>, from: ReplicaId, body: &StartView) {
         if !self.distrusts() || self.bugs.has(LaterBug::EquivocationNeverCompared) {
             return;
