@@ -144,7 +144,7 @@ fn fixed_faults_stay_fixed() {
 #[test]
 fn false_alarms_stay_silent() {
     let packed = Packed::read(&corpus().join("../tests/stored/false-alarms.corpus")).expect("a packed file");
-    assert!(packed.inputs.len() >= 15, "the false alarms are there");
+    assert!(packed.inputs.len() >= 16, "the false alarms are there");
     for (name, bytes) in packed.inputs {
         let case = Kmb::decode(&bytes).expect("a failure file").case;
         let verdict = Engine::for_case(&case).expect("a known system").run(&case, false).verdict;

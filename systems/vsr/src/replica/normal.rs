@@ -398,6 +398,11 @@ impl<P: Parts> Vsr<P> {
         if entry.op > self.log.last_op() + self.reach() {
             return Err(RejectReason::Busy);
         }
+        // Otherwise, a lying primary would decide how much memory the waiting entries take.
+        let payload = entry.request.as_ref().map_or(0, |request| request.payload.len());
+        if self.distrusts() && payload > usize::from(self.cluster.request_bytes_max) {
+            return Err(RejectReason::Oversized);
+        }
         match self.pending.binary_search_by_key(&entry.op, |kept| kept.op) {
             Ok(index) => self.pending[index] = entry.clone(),
             Err(index) => self.pending.insert(index, entry.clone()),
