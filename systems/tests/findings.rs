@@ -3,7 +3,7 @@
 //! of kimberlite.)
 //!
 //! `histories/` has a run for each planted bug of textbook-raft that has no scenario and is no needle. `passes/` has runs that
-//! showed a mistake of an adapter.
+//! showed a mistake of an adapter. `stalls/` has rare symptoms of known bugs.
 
 use std::path::Path;
 
@@ -223,6 +223,23 @@ fn bugs_of_the_textbook_without_a_scenario_are_shown_by_runs_that_pass_without_t
         assert!(matches!(&shown, Verdict::Violated(violation) if expected.matches(violation)), "{name}: {shown:?}");
         let verdict = world.run(&Case { bugs: Vec::new(), ..kmb.case.clone() }, false).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
+    }
+}
+
+#[test]
+fn rare_stalls_have_the_diagnosis_of_their_known_bug() {
+    for (name, kmb) in files_in(Path::new("stalls")) {
+        let (verdict, known) = match kmb.case.system.as_str() {
+            "raftbare" => (run::<Raftbare>(&kmb), include_str!("../raftbare/known.toml")),
+            "kimberlite+parts" => (
+                kimberlite::parts_world().run(&kmb.case, false).verdict,
+                include_str!("../kimberlite/known-parts.toml"),
+            ),
+            other => panic!("{name}: {other}"),
+        };
+        let Verdict::Violated(violation) = verdict else { panic!("{name}: {verdict:?}") };
+        let (_, diagnosis) = violation.rule.split_once("; ").expect(&name);
+        assert!(known.contains(&format!("rule = \"{diagnosis}\"")), "{name}: {diagnosis}");
     }
 }
 

@@ -185,6 +185,9 @@ impl Evidence {
         (at, event): (Time, u64),
         cluster_view: &ClusterView,
     ) {
+        if matches!(kind, MessageKind::Prepare | MessageKind::Commit) {
+            self.stalls.sends_as_leader(from, cluster_view);
+        }
         match kind {
             MessageKind::Request => self.requests.forwarded(from),
             MessageKind::StartViewChange => {

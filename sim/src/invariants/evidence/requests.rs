@@ -10,7 +10,7 @@ use crate::base::words::time;
 use crate::config::spec::Config;
 use crate::invariants::progress::liveness::NAME;
 use crate::invariants::support::{Context, Violation};
-use crate::observers::cluster_view::ClusterView;
+use crate::observers::cluster_view::{ClusterView, ReplicaView};
 use crate::protocol::observation::Observation;
 use crate::protocol::profile::{Feature, Profile};
 
@@ -47,11 +47,16 @@ impl Requests {
 
     /// A request that is not executed yet reaches a replica.
     pub fn asked(&mut self, id: ReplicaId, at: Time, cluster_view: &ClusterView) {
+        let primary = cluster_view.primary.map(|primary| &cluster_view.replicas[primary.index()]);
+        // The request may be committed already. A backup that executes it sooner answers it by itself.
+        if primary.is_some_and(|primary| primary.executed < primary.commit) {
+            return;
+        }
         if let (Some(bound), Some(silence)) = (self.bound, &mut self.silences[id.index()])
             && at - silence.heard <= bound / 4
         {
             silence.requests += 1;
-            let last = cluster_view.primary.map_or(0, |primary| cluster_view.replicas[primary.index()].op());
+            let last = primary.map_or(0, ReplicaView::op);
             silence.since = silence.since.or((silence.requests >= KEPT_MAX).then_some((at, last)));
         }
     }

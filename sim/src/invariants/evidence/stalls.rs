@@ -27,6 +27,8 @@ pub(super) struct Stalls {
     snapshots: (u64, u32),
     /// The replicas to which a leader has sent a heartbeat after the faults.
     led: ReplicaSet,
+    /// The replicas that have sent entries or a heartbeat after the faults, and since their last commit.
+    leading: ReplicaSet,
 }
 
 impl Stalls {
@@ -38,6 +40,7 @@ impl Stalls {
                 self.snapshots.1 = 0;
             }
             Observation::Loading => self.restored = self.restored.without(set([context.id])),
+            Observation::Committed { .. } => self.leading = self.leading.without(set([context.id])),
             _ => {}
         }
     }
@@ -52,6 +55,12 @@ impl Stalls {
     pub fn sends_heartbeat(&mut self, to: ReplicaId, cluster_view: &ClusterView) {
         if cluster_view.healed {
             self.led.insert(to);
+        }
+    }
+
+    pub fn sends_as_leader(&mut self, from: ReplicaId, cluster_view: &ClusterView) {
+        if cluster_view.healed {
+            self.leading.insert(from);
         }
     }
 
@@ -100,7 +109,9 @@ impl Stalls {
             let left = members(leader).members().iter().filter(|id| state(*id).view > state(leader).view);
             2 * left.count() <= members(leader).members().len() as usize
         };
-        let leaders = up.iter().filter(|id| state(*id).primary && is_followed(*id));
+        // Not every library reports that a removed leader has stepped down.
+        let has_left = |id| !inside.has(id) && members(id).op <= state(id).commit && !self.leading.has(id);
+        let leaders = up.iter().filter(|id| state(*id).primary && is_followed(*id) && !has_left(*id));
         let Some(leader) = leaders.max_by_key(|id| state(*id).view) else {
             let is_ahead = |id: ReplicaId| inside.iter().all(|member| rank(state(id)) > rank(state(member)));
             if !inside.is_empty() && !can_elect(up.without(self.replaced)) && up.without(inside).iter().any(is_ahead) {

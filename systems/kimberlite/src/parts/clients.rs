@@ -42,6 +42,15 @@ impl Clients {
         let next = OpNumber::new(u64::MAX);
         self.sessions.clone().record_uncommitted(session(request), request.number.into(), next).is_err()
     }
+
+    /// Whether the module has refused the last executed request of a session. The state of another replica may have it.
+    fn lacks_a_request(&self) -> bool {
+        self.unrecorded.iter().any(|&(client, session, number)| {
+            let is_later = |it: &Request| (it.client, it.session) == (client, session) && it.number >= number;
+            !self.executed.iter().any(|(it, ..)| is_later(it))
+                && self.evicted.get(&(client, session)).is_none_or(|last| *last < number)
+        })
+    }
 }
 
 impl ClientTable for Clients {
@@ -59,6 +68,10 @@ impl ClientTable for Clients {
     }
 
     fn encode(&self, into: &mut Vec<u8>, _: bool) {
+        if self.lacks_a_request() {
+            // Finding 10.
+            properties::suspect("a checkpoint lacks an executed request that its session has not recorded");
+        }
         into.extend((self.executed.len() as u32).to_le_bytes());
         for (request, op, answer) in &self.executed {
             for word in [request.client.0.into(), request.session, request.number] {

@@ -128,6 +128,23 @@ fn a_stall_is_diagnosed_by_the_logs_and_the_members() {
 }
 
 #[test]
+fn a_removed_leader_is_in_office_only_while_it_sends_heartbeats() {
+    let diagnosis = |sends: bool| {
+        let mut script = joint(0b010);
+        commit(&mut script, 1);
+        (0..2).for_each(|replica| configured(&mut script, replica, 2, 0b010, 0b010));
+        commit(&mut script, 2);
+        script.cluster_view.healed = true;
+        if sends {
+            script.message(0, 1, MessageKind::Commit);
+        }
+        diagnosis_of(&mut script)
+    };
+    assert_eq!(diagnosis(true), Some("a leader that has committed its removal stays in office"));
+    assert_eq!(diagnosis(false), None);
+}
+
+#[test]
 fn a_replica_with_a_new_disk_has_no_vote_among_the_old_members() {
     let diagnosis = |is_replaced: bool| {
         // The leader has removed itself, and is deposed before the others hear of that.

@@ -361,18 +361,21 @@ fn a_backup_learns_of_commits_with_later_entries() {
 
 #[test]
 fn a_replica_takes_its_snapshots() {
+    let commit = |script: &mut Script, op| {
+        for replica in [0, 1] {
+            append(script, replica, op, 1);
+            script.ok(replica, acknowledged(1, op));
+        }
+        script.message(1, 0, MessageKind::PrepareOk);
+        script.ok(0, committed(op));
+    };
     let later = |steps: &[O]| {
         let mut config = Config::default();
         config.cluster.checkpoint_interval = 1;
         let mut script = Script::with_profile(&Profile::RAFT.with(&[Feature::Snapshots]), &config);
         elect(&mut script, 1);
         for op in [1, 2] {
-            for replica in [0, 1] {
-                append(&mut script, replica, op, 1);
-                script.ok(replica, acknowledged(1, op));
-            }
-            script.message(1, 0, MessageKind::PrepareOk);
-            script.ok(0, committed(op));
+            commit(&mut script, op);
         }
         script.cluster_view.replicas[0].executed = 2;
         script.ok(0, acknowledged(1, 2));
@@ -386,6 +389,15 @@ fn a_replica_takes_its_snapshots() {
     later(&[O::Checkpointed { op: 2, state: 7 }]).ok(0, acknowledged(1, 2));
     let pause = O::Injected { fault: Fault::Pause };
     later(&[O::Paused, pause]).ok(0, pause);
+
+    let mut script = later(&[O::Checkpointed { op: 2, state: 7 }]);
+    for op in [3, 4] {
+        commit(&mut script, op);
+    }
+    script.cluster_view.replicas[0].executed = 4;
+    script.ok(0, acknowledged(1, 4));
+    script.wait(5 * Config::default().cluster.view_change_timeout);
+    script.caught(0, acknowledged(1, 4), "state_transfer", "takes no snapshot");
 }
 
 #[test]
