@@ -230,9 +230,10 @@ fn bugs_of_the_textbook_without_a_scenario_are_shown_by_runs_that_pass_without_t
 fn rare_stalls_have_the_diagnosis_of_their_known_bug() {
     for (name, kmb) in files_in(Path::new("stalls")) {
         let (verdict, known) = match kmb.case.system.as_str() {
+            "raft" => (run::<Raft>(&kmb), include_str!("../raft/known.toml")),
             "raftbare" => (run::<Raftbare>(&kmb), include_str!("../raftbare/known.toml")),
             "kimberlite+parts" => (
-                kimberlite::parts_world().run(&kmb.case, false).verdict,
+                kimberlite::parts_world().run(&kmb.case, None, false).verdict,
                 include_str!("../kimberlite/known-parts.toml"),
             ),
             other => panic!("{name}: {other}"),

@@ -16,6 +16,7 @@ const INTERRUPTIONS: u32 = 4;
 
 const NEEDS_REMOVED: &str = "the members need the vote of a removed replica that has a newer log";
 const ESTRANGED: &str = "a member in a later term than the leader asks none of the present members for a vote";
+const OUTRUNS: &str = "a member with an older log stays ahead of the terms of a candidate that it does not know";
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Stalls {
@@ -62,6 +63,16 @@ impl Stalls {
         if cluster_view.healed {
             self.leading.insert(from);
         }
+    }
+
+    /// Whether a member has used up the term of a better candidate, and sends it no request that would tell it so.
+    fn outruns(&self, member: ReplicaId, candidate: ReplicaId, cluster_view: &ClusterView) -> bool {
+        let [its, theirs] = [member, candidate].map(|id| &cluster_view.replicas[id.index()]);
+        let is_unknown = !cluster_view.configuration(its).members().without(self.replaced).has(candidate);
+        is_unknown
+            && cluster_view.configuration(theirs).has(member)
+            && its.view >= theirs.view
+            && rank(its) < rank(theirs)
     }
 
     pub fn diagnose(&self, cluster: &Cluster, cluster_view: &ClusterView) -> Option<&'static str> {
@@ -129,7 +140,13 @@ impl Stalls {
                     && is_refused
                     && votes.and(joint.old).len() < quorum(cluster, joint.old, cluster.view_change_quorum)
             };
-            return (!inside.is_empty() && inside.iter().all(needs_removed)).then_some(NEEDS_REMOVED);
+            if !inside.is_empty() && inside.iter().all(needs_removed) {
+                return Some(NEEDS_REMOVED);
+            }
+            let voters = up.without(self.replaced);
+            let is_needed = |id: &ReplicaId| can_elect(up) && !can_elect(voters.without(set([*id])));
+            let outruns = |id| inside.iter().any(|candidate| self.outruns(id, candidate, cluster_view));
+            return inside.iter().filter(is_needed).any(outruns).then_some(OUTRUNS);
         };
         let (current, is_committed) = (members(leader), members(leader).op <= state(leader).commit);
         let is_estranged = |id: ReplicaId| {
