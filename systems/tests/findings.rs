@@ -3,7 +3,7 @@
 //! of kimberlite.)
 //!
 //! `histories/` has a run for each planted bug of textbook-raft that has no scenario and is no needle. `passes/` has runs that
-//! showed a mistake of an adapter. `stalls/` has rare symptoms of known bugs.
+//! showed a mistake of an adapter. `symptoms/` has rare symptoms of known bugs.
 
 use std::path::Path;
 
@@ -227,10 +227,11 @@ fn bugs_of_the_textbook_without_a_scenario_are_shown_by_runs_that_pass_without_t
 }
 
 #[test]
-fn rare_stalls_have_the_diagnosis_of_their_known_bug() {
-    for (name, kmb) in files_in(Path::new("stalls")) {
+fn rare_symptoms_have_the_diagnosis_of_their_known_bug() {
+    for (name, kmb) in files_in(Path::new("symptoms")) {
         let (verdict, known) = match kmb.case.system.as_str() {
             "raft" => (run::<Raft>(&kmb), include_str!("../raft/known.toml")),
+            "malachite" => (run::<Malachite>(&kmb), include_str!("../malachite/known.toml")),
             "raftbare" => (run::<Raftbare>(&kmb), include_str!("../raftbare/known.toml")),
             "kimberlite+parts" => (
                 kimberlite::parts_world().run(&kmb.case, None, false).verdict,
@@ -240,7 +241,11 @@ fn rare_stalls_have_the_diagnosis_of_their_known_bug() {
         };
         let Verdict::Violated(violation) = verdict else { panic!("{name}: {verdict:?}") };
         let (_, diagnosis) = violation.rule.split_once("; ").expect(&name);
-        assert!(known.contains(&format!("rule = \"{diagnosis}\"")), "{name}: {diagnosis}");
+        let whole = format!("{}: {}", violation.invariant, violation.rule);
+        assert!(
+            [diagnosis, &whole].iter().any(|rule| known.contains(&format!("rule = \"{rule}\""))),
+            "{name}: {whole}"
+        );
     }
 }
 

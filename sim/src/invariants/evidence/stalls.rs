@@ -75,6 +75,13 @@ impl Stalls {
             && rank(its) < rank(theirs)
     }
 
+    /// Whether a replica ignores the leader for its term, and asks none of the leader's members for a vote.
+    fn is_estranged(&self, id: ReplicaId, leader: ReplicaId, inside: ReplicaSet, cluster_view: &ClusterView) -> bool {
+        let [its, leaders] = [id, leader].map(|id| &cluster_view.replicas[id.index()]);
+        let shared = cluster_view.configuration(its).members().and(cluster_view.configuration(leaders).members());
+        its.view > leaders.view && (shared.without(self.replaced).without(set([id])).is_empty() || !inside.has(id))
+    }
+
     pub fn diagnose(&self, cluster: &Cluster, cluster_view: &ClusterView) -> Option<&'static str> {
         let state = |id: ReplicaId| &cluster_view.replicas[id.index()];
         let members = |id| cluster_view.configuration(state(id));
@@ -123,6 +130,7 @@ impl Stalls {
         // Not every library reports that a removed leader has stepped down.
         let has_left = |id| !inside.has(id) && members(id).op <= state(id).commit && !self.leading.has(id);
         let leaders = up.iter().filter(|id| state(*id).primary && is_followed(*id) && !has_left(*id));
+        let joining = cluster_view.asked.first().copied().unwrap_or_default();
         let Some(leader) = leaders.max_by_key(|id| state(*id).view) else {
             let is_ahead = |id: ReplicaId| inside.iter().all(|member| rank(state(id)) > rank(state(member)));
             if !inside.is_empty() && !can_elect(up.without(self.replaced)) && up.without(inside).iter().any(is_ahead) {
@@ -146,15 +154,17 @@ impl Stalls {
             let voters = up.without(self.replaced);
             let is_needed = |id: &ReplicaId| can_elect(up) && !can_elect(voters.without(set([*id])));
             let outruns = |id| inside.iter().any(|candidate| self.outruns(id, candidate, cluster_view));
-            return inside.iter().filter(is_needed).any(outruns).then_some(OUTRUNS);
+            if inside.iter().filter(is_needed).any(outruns) {
+                return Some(OUTRUNS);
+            }
+            // The run may end between two terms of a leader that waits for a learner.
+            let last = inside.and(self.leading).iter().max_by_key(|id| rank(state(*id)))?;
+            let is_estranged = |id| self.is_estranged(id, last, inside, cluster_view);
+            return joining.and(self.led).iter().any(is_estranged).then_some(ESTRANGED);
         };
         let (current, is_committed) = (members(leader), members(leader).op <= state(leader).commit);
-        let is_estranged = |id: ReplicaId| {
-            let known = members(id).members().and(current.members()).without(self.replaced).without(set([id]));
-            state(id).view > state(leader).view && (known.is_empty() || !inside.has(id))
-        };
+        let is_estranged = |id| self.is_estranged(id, leader, inside, cluster_view);
         let is_settled = || current.members().iter().all(|id| state(id).commit == state(leader).op());
-        let joining = cluster_view.asked.first().copied().unwrap_or_default();
         if is_committed && !current.has(leader) {
             Some("a leader that has committed its removal stays in office")
         } else if is_committed && current.is_joint() {

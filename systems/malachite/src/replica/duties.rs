@@ -118,9 +118,10 @@ impl Duties {
     }
 
     /// Whether the core has left a round of this height without deciding, although it has the certificate of a peer's decision there.
+    /// A decision in a later round changes nothing, since a crash may lose it.
     pub fn has_passed_a_decision(&self) -> bool {
         let mut left = self.rounds.range((self.height, 0)..(self.height, self.round));
-        !self.is_decided && left.any(|(_, round)| round.has_decision)
+        left.any(|(_, round)| round.has_decision)
     }
 
     /// The core gets an input.
