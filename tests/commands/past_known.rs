@@ -157,3 +157,11 @@ fn a_huge_commit_number_that_becomes_an_op_number_does_not_hang_the_gate() {
     let text = stdout(&mut vopr(here.path(), repro), 0);
     assert!(text.contains("events") && !text.contains("died"), "{text}");
 }
+
+/// With debug assertions, the crate panics before the adapter sees the result of the step.
+#[test]
+fn a_false_commit_number_in_a_recovery_is_a_known_bug_in_every_build() {
+    let here = directory();
+    let file = root().join("systems/kimberlite/tests/recovery-with-a-false-commit-number.kmb");
+    vopr(here.path(), "repro --known built-in").arg(file).assert().code(0).stdout(contains("finding 22:"));
+}

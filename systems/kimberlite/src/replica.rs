@@ -202,6 +202,7 @@ impl Kimberlite {
         let before = Numbers::of(&boxed);
         if let Some(received) = received {
             self.duties.before_message(&boxed, received.message);
+            self.wrong_steps.before(self.id, before, received);
         }
         let output;
         (*boxed, output) = work(*boxed);

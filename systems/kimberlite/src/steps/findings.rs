@@ -7,7 +7,7 @@ use kimberlite_vsr::{MessagePayload as Payload, OpNumber, ReplicaStatus};
 use properties::__private::WrongStep;
 
 use super::duties::Duties;
-use super::evidence::{Numbers, Step};
+use super::evidence::{Numbers, Received, Step};
 use super::rules::{self, Rule};
 
 const FINDING_1: &str = "a view starts at a replica that lacks committed entries";
@@ -206,6 +206,10 @@ static FINDINGS: &[Finding] = &[
     .spreading(),
 ];
 
+/// With debug assertions, the crate panics within this wrong step, so [`Marks::before`] marks it in advance. A recovery
+/// may adopt an answer when a later one completes its quorum.
+static FALSE_ANSWER: Finding = finding(FINDING_22, Lasts::View, &["merge: commit="], |_| false);
+
 fn starts_view(facts: &Facts<'_>) -> bool {
     gets!(facts, DoViewChange | StartView) && (facts.step.enters_view() || facts.step.changes_log())
 }
@@ -277,16 +281,28 @@ fn is_unanswered_in_its_view(Facts { step, .. }: &Facts<'_>) -> bool {
 pub struct Marks(Vec<(&'static Finding, bool)>);
 
 impl Marks {
+    /// Marks a wrong step that the crate may not finish.
+    pub fn before(&mut self, id: sim::ReplicaId, before: Numbers, received: Received<'_>) {
+        let Payload::RecoveryResponse(answer) = &received.message.payload else { return };
+        if before.status == ReplicaStatus::Recovering && answer.commit_number.as_op_number() > answer.op_number {
+            self.set(id, &FALSE_ANSWER, false);
+        }
+    }
+
     /// Marks what is wrong in a step, before the step is reported.
     pub fn begin(&mut self, facts: &Facts<'_>) {
         if facts.step.received.is_none() && !facts.step.changes_log() {
             return;
         }
         for finding in FINDINGS.iter().filter(|finding| (finding.is_taken)(facts)) {
-            finding.wrong_step.mark(facts.step.id().0, true);
-            self.0.retain(|(other, _)| !std::ptr::eq(*other, finding));
-            self.0.extend((finding.lasts != Lasts::Run).then_some((finding, true)));
+            self.set(facts.step.id(), finding, true);
         }
+    }
+
+    fn set(&mut self, id: sim::ReplicaId, finding: &'static Finding, is_new: bool) {
+        finding.wrong_step.mark(id.0, true);
+        self.0.retain(|(other, _)| !std::ptr::eq(*other, finding));
+        self.0.extend((finding.lasts != Lasts::Run).then_some((finding, is_new)));
     }
 
     /// Takes back the marks that end with a step, after the step has been reported.
