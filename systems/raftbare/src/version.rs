@@ -1,6 +1,7 @@
 //! What is particular to `raftbare`. Its successor `noraft` has a module with the same items, and shares all others.
 
-use raftbare::{LogPosition, Message, Node, Term};
+use properties::__private::WrongStep;
+use raftbare::{LogEntries, LogEntry, LogPosition, Message, Node, Term};
 use sim::Bug;
 
 pub use raftbare as library;
@@ -13,6 +14,31 @@ pub const BUGS: &[Bug] = &[crate::bugs::READS_AS_DOCUMENTED];
 
 /// A voter that ignores so many candidates, and hears no leader meanwhile, blocks the elections.
 const IGNORED: u32 = 10;
+
+/// Finding 1 in docs/findings/raftbare.md.
+static VOTES_AGAIN: WrongStep = WrongStep {
+    diagnosis: "a node votes for a candidate in a term of which it has entries",
+    symptoms: &["voted for two candidates in one view", "two primaries in one view"],
+    spreads: false,
+    of_liars: false,
+};
+
+/// Finding 9 there. With debug assertions, the library panics within the step.
+static SKIPS_ENTRIES: WrongStep = WrongStep {
+    diagnosis: "a follower skips entries that it does not have",
+    symptoms: &["log_consistency: ", "no_panic: "],
+    spreads: false,
+    of_liars: false,
+};
+
+/// Whether the first entry that a log lacks is a command or a configuration behind which another term begins, and the
+/// log has diverged.
+fn differs_within_a_term(log: &LogEntries, sent: &LogEntries) -> bool {
+    let mut lacking = sent.iter_with_positions().filter(|(position, _)| !log.contains(*position));
+    log.contains(sent.prev_position())
+        && !sent.contains(log.last_position())
+        && lacking.position(|(_, entry)| matches!(entry, LogEntry::Term(_))) > Some(0)
+}
 
 /// Passes a message to the library.
 pub fn handle(node: &mut Node, numbers: &mut Numbers, message: Message) {
@@ -40,7 +66,24 @@ pub fn handle(node: &mut Node, numbers: &mut Numbers, message: Message) {
         Message::AppendEntriesCall { .. } | Message::AppendEntriesReply { .. } => numbers.ignored = 0,
         _ => {}
     }
+    handle_and_mark(node, message);
+}
+
+fn handle_and_mark(node: &mut Node, message: Message) {
+    let (replica, last, vote) = (host::replica(node.id().get()).0.0, node.log().last_position(), node.voted_for());
+    let is_rival = matches!(message, Message::RequestVoteCall { .. }) && message.term() == last.term;
+    let skips = matches!(&message, Message::AppendEntriesCall { entries, .. }
+        if differs_within_a_term(node.log().entries(), entries));
+    if skips {
+        SKIPS_ENTRIES.mark(replica, true);
+    }
     node.handle_message(message);
+    if skips && node.log().last_position() == last {
+        SKIPS_ENTRIES.mark(replica, false);
+    }
+    if is_rival && node.voted_for() != vote {
+        VOTES_AGAIN.mark(replica, true);
+    }
 }
 
 /// Whether the user may drop this request for a vote. Never: the library does that itself.

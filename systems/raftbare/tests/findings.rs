@@ -134,3 +134,18 @@ fn the_steps_for_consistent_reads_can_miss_what_is_committed() {
     node.handle_message(Message::AppendEntriesReply { header: header(2, 2, number), last_position: at(1, 2) });
     assert_eq!(node.commit_index().get(), 0, "step 4 reads the state after op 0");
 }
+
+#[test]
+#[cfg_attr(debug_assertions, should_panic = "local_entries.contains(last_common_position)")]
+fn a_follower_commits_its_own_entry_below_that_of_the_leader() {
+    let mut node = restarted(2, None, &[1, 2, 3], &[], &[1, 2]);
+    // The leader has a command of term 1 at index 2.
+    let entries = LogEntries::from_iter(at(1, 1), [LogEntry::Command, LogEntry::Term(Term::new(3))]);
+    node.handle_message(Message::AppendEntriesCall {
+        header: header(1, 3, 1),
+        commit_index: LogIndex::new(3),
+        entries,
+    });
+    assert_eq!((node.commit_index().get(), node.log().last_position()), (3, at(3, 3)));
+    assert!(node.log().entries().contains(at(2, 2)));
+}
