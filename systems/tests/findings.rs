@@ -231,6 +231,8 @@ fn rare_symptoms_have_the_diagnosis_of_their_known_bug() {
     for (name, kmb) in files_in(Path::new("symptoms")) {
         let (verdict, known) = match kmb.case.system.as_str() {
             "raft" => (run::<Raft>(&kmb), include_str!("../raft/known.toml")),
+            "noraft" => (run::<Noraft>(&kmb), include_str!("../noraft/known.toml")),
+            "openraft" => (run::<OpenRaft>(&kmb), include_str!("../openraft/known.toml")),
             "malachite" => (run::<Malachite>(&kmb), include_str!("../malachite/known.toml")),
             "raftbare" => (run::<Raftbare>(&kmb), include_str!("../raftbare/known.toml")),
             "kimberlite+parts" => (
@@ -258,6 +260,7 @@ fn mistakes_of_adapters_stay_corrected() {
             "omnipaxos" => run::<OmniPaxos>(&kmb),
             "openraft" => run::<OpenRaft>(&kmb),
             "raft" => run::<Raft>(&kmb),
+            "raftbare" => run::<Raftbare>(&kmb),
             "textbook-raft" => run::<TextbookRaft>(&kmb),
             other => panic!("{name}: {other}"),
         };

@@ -1,7 +1,8 @@
 //! A longer heal phase for a cluster that still works off a backlog.
 //!
 //! A system that appends each retry of a request can fall behind its clients on slow links. It catches up once they stop,
-//! and liveness does not say how fast.
+//! and liveness does not say how fast. Requested changes of the members pile up during faults too, and each may need an
+//! election.
 
 use crate::base::time::Time;
 use crate::config::spec::Config;
@@ -10,17 +11,20 @@ use crate::observers::cluster_view::ClusterView;
 /// The longest heal phase, in multiples of `heal_max`. A system that never answers also commits retries for ever.
 const HEAL_PHASES_MAX: u64 = 4;
 
-/// What is known of a cluster whose primary had more uncommitted entries than clients when these stopped.
+/// What is known of a cluster whose primary had more uncommitted entries than clients when these stopped, or
+/// in which several changes of the members were waiting then.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Backlog {
     view: u64,
     /// The sum of the replicas' commit numbers, and the time at which it last grew.
     commits: u64,
     grown: Time,
+    /// The number of waiting changes, and the time until which the cluster may settle after the last finished one.
+    changes: usize,
+    settled: Time,
     /// The time at which the heal phase ends in any case.
     deadline: Time,
-    /// The longest time without a commit.
-    patience: Time,
+    heal_max: Time,
 }
 
 fn commits(view: &ClusterView) -> u64 {
@@ -34,12 +38,14 @@ impl Backlog {
             let waiting = state.op().saturating_sub(state.commit);
             state.primary && state.view == view.view_max && waiting > u64::from(config.workload.clients)
         });
-        is_overloaded.then(|| Backlog {
+        (is_overloaded || view.asked.len() > 1).then(|| Backlog {
             view: view.view_max,
             commits: commits(view),
             grown: now,
+            changes: view.asked.len(),
+            settled: now,
             deadline: now + HEAL_PHASES_MAX * config.heal_max - config.heal_max / 2,
-            patience: config.heal_max / 16,
+            heal_max: config.heal_max,
         })
     }
 
@@ -48,12 +54,16 @@ impl Backlog {
         if commits > self.commits {
             (self.commits, self.grown) = (commits, now);
         }
+        if view.asked.len() < self.changes {
+            (self.changes, self.settled) = (view.asked.len(), now + self.heal_max / 2);
+        }
     }
 
-    /// A later end of the run, if the same primary still makes progress.
+    /// A later end of the run, if the same primary still makes progress, or a change has just been finished.
     pub(super) fn later_end(&self, view: &ClusterView, now: Time) -> Option<Time> {
-        let end = self.deadline.min(self.grown + self.patience);
-        (self.view == view.view_max && now < end).then_some(end)
+        let of_commits = if self.view == view.view_max { self.grown + self.heal_max / 16 } else { 0 };
+        let end = self.deadline.min(self.settled.max(of_commits));
+        (now < end).then_some(end)
     }
 }
 
@@ -85,5 +95,20 @@ mod tests {
         assert_eq!(end_after(18, 2, 1), None, "another primary");
         assert_eq!(end_after(63, 3, 0), Some(64 * SECOND));
         assert_eq!(end_after(64, 4, 0), None, "four heal phases");
+    }
+
+    #[test]
+    fn a_queue_of_changes_gets_more_time_while_it_shrinks() {
+        let (view, config) = (&mut ClusterView::default(), Config { heal_max: 16 * SECOND, ..Config::default() });
+        view.reset(&config, ReplicaSet::default());
+        view.asked.push(ReplicaSet(1));
+        assert!(Backlog::of(view, &config, 8 * SECOND).is_none());
+        view.asked.push(ReplicaSet(2));
+        let mut backlog = Backlog::of(view, &config, 8 * SECOND).expect("two changes");
+        assert_eq!(backlog.later_end(view, 16 * SECOND), None);
+        view.asked.pop();
+        view.view_max += 1;
+        backlog.watch(view, 15 * SECOND);
+        assert_eq!([16, 23].map(|now| backlog.later_end(view, now * SECOND)), [Some(23 * SECOND), None]);
     }
 }

@@ -29,6 +29,10 @@ const VARIANTS: [(&str, Storing); 4] = [
 /// The place of the variant for which other options are drawn.
 const OPTIONS: usize = 1;
 
+/// A leader with so many uncommitted entries drops the retries of their requests. Each follower forwards each retry,
+/// which is more than small limits on messages let a leader replicate.
+const BACKLOG: u64 = 64;
+
 /// A node of this version. `VARIANT`: the place in [`VARIANTS`].
 pub struct Current<const VARIANT: usize = 0> {
     node: RawNode<Store>,
@@ -57,6 +61,14 @@ impl<const VARIANT: usize> Current<VARIANT> {
     fn numbered(&mut self, context: &[u8]) -> Vec<u8> {
         self.reads += 1;
         [context, &self.reads.to_le_bytes()].concat()
+    }
+
+    /// Whether the node leads, and this command waits in its [`BACKLOG`].
+    fn is_in_backlog(&self, command: &[u8]) -> bool {
+        let log = &self.node.raft.raft_log;
+        self.node.raft.state == StateRole::Leader
+            && log.last_index().saturating_sub(log.committed) >= BACKLOG
+            && log.store.after(log.committed).any(|entry| entry.data == command)
     }
 }
 
@@ -215,6 +227,11 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
         {
             entry.data = self.numbered(&entry.data).into();
         }
+        if message.get_msg_type() == eraftpb::MessageType::MsgPropose
+            && matches!(message.entries.as_slice(), [entry] if self.is_in_backlog(&entry.data))
+        {
+            return;
+        }
         let arrival = Arrival::of(&self.node.raft, &message);
         // The protocol rejects messages that are late or from unknown nodes.
         if self.node.step(message).is_ok() {
@@ -229,6 +246,9 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
     }
 
     fn propose(&mut self, data: Vec<u8>) {
+        if self.is_in_backlog(&data) {
+            return;
+        }
         let proposal = (data.len(), self.node.raft.raft_log.last_index());
         // It is rejected without a leader. The client sends it again.
         let _ = self.node.propose(Vec::new(), data);

@@ -39,6 +39,11 @@ impl Store {
         store
     }
 
+    /// The entries after an index, the last one first.
+    pub(crate) fn after(&self, index: u64) -> impl Iterator<Item = &Entry> {
+        self.entries.iter().rev().take_while(move |entry| entry.index > index)
+    }
+
     /// Replaces log and membership by a snapshot.
     pub fn install(&mut self, snapshot: Snapshot) {
         let metadata = snapshot.get_metadata();

@@ -118,7 +118,7 @@ impl Commits {
         let has_told = |other, op| other == id || knowledge.told(id, other).acknowledged >= (view, op);
         let arrived = |op| holders(op).and(those(cluster, |other| has_told(other, op)));
         let known_to_hold = |op| if me.primary { arrived(op) } else { holders(op) };
-        if !lacks(known_to_hold(needed)) {
+        if !lacks(known_to_hold(needed)) || commit_quorum::is_deciders_quorum(context, cluster, holders(needed)) {
             return None;
         }
         if lacks(holders(needed)) || !lacks(known_to_hold(op)) {

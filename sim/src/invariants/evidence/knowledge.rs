@@ -51,6 +51,8 @@ pub(super) struct Knowledge {
     /// By receiver and sender: when the newest message was sent that found its receiver in no later view.
     accepted: [[u64; REPLICAS_MAX]; REPLICAS_MAX],
     acknowledged: [(u64, u64); REPLICAS_MAX],
+    /// The highest acknowledgement of each replica on its earlier disks. An old message may still tell of it.
+    forgotten: [(u64, u64); REPLICAS_MAX],
     confirmed: [u64; REPLICAS_MAX],
 }
 
@@ -74,7 +76,10 @@ impl Knowledge {
         let highest = &mut self.acknowledged[context.id.index()];
         match context.seen.what {
             Observation::Acknowledged { view, op, .. } => *highest = (view, op).max(*highest),
-            Observation::DiskReplaced => *highest = (0, 0),
+            Observation::DiskReplaced => {
+                let forgotten = &mut self.forgotten[context.id.index()];
+                *forgotten = std::mem::take(highest).max(*forgotten);
+            }
             _ => {}
         }
     }
@@ -89,7 +94,11 @@ impl Knowledge {
 
     pub fn delivered(&mut self, from: ReplicaId, to: ReplicaId, number: u32, event: u64, by: &ClusterView) -> Sender {
         let kept = number.checked_sub(self.first).and_then(|place| self.stamps.get(place as usize)).copied();
-        let stamp = kept.unwrap_or_else(|| Stamp { view: u64::MAX, ..self.stamp(from, to, event, by) });
+        let stamp = kept.unwrap_or_else(|| {
+            let mut stamp = Stamp { view: u64::MAX, ..self.stamp(from, to, event, by) };
+            stamp.told.acknowledged = stamp.told.acknowledged.max(self.forgotten[from.index()]);
+            stamp
+        });
         let (told, view) = (&mut self.told[to.index()][from.index()], by.replicas[to.index()].view);
         *told = Told {
             sent: told.sent.max(stamp.told.sent),

@@ -17,6 +17,7 @@
 //!
 //! A Raft or a Paxos owes it without those timeouts, until a disk is replaced. Its elections are random, so the bound has
 //! [`ELECTIONS`] of them. The other replicas have to be down or cut off, unless it promises more (`Feature::PartialPartitions`).
+//! A quorum with empty logs needs the first member, which may be the one that founds the cluster.
 
 use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
@@ -155,6 +156,7 @@ impl Availability {
         if self.group.is_empty()
             || cluster_view.healed
             || full
+            || self.lacks_founder(cluster_view)
             || !nearness.exceeds(Waypoint::Availability, now - waiting, bound)
         {
             return None;
@@ -172,6 +174,11 @@ impl Availability {
             ),
             seen: format!("clients have repeated their requests for {} without a reply", time(now - waiting)),
         }))
+    }
+
+    fn lacks_founder(&self, cluster_view: &ClusterView) -> bool {
+        let is_unaware = |id: ReplicaId| id != ReplicaId(0) && cluster_view.replicas[id.index()].op() == 0;
+        self.library.is_some() && self.group.iter().all(is_unaware)
     }
 
     /// A largest set of replicas that are able to serve the clients; empty if there is no such quorum.

@@ -12,7 +12,7 @@
 //! Not checked: whether the acknowledgements have reached the replica; systems that report none.
 
 use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
-use crate::config::membership::lacking;
+use crate::config::membership::{Configuration, lacking};
 use crate::config::spec::{Cluster, Config};
 use crate::invariants::support::{ByView, Context, Invariant, Violation, kinds};
 use crate::protocol::observation::{EntryHash, Observation};
@@ -69,6 +69,14 @@ impl Invariant for CommitQuorum {
     }
 }
 
+/// Whether these replicas may have been a quorum for the primary whose commit a backup reports first. That primary had
+/// the last committed configuration, or had not applied that one yet.
+pub(in crate::invariants) fn is_deciders_quorum(context: &Context<'_>, cluster: &Cluster, holders: ReplicaSet) -> bool {
+    let view = context.cluster_view;
+    let suffices = |it: &Configuration| lacking(cluster, it, holders, cluster.replication_quorum).is_none();
+    context.may_differ_from_decider() && view.configurations.iter().rev().chain([&view.initial]).take(2).any(suffices)
+}
+
 impl CommitQuorum {
     fn committed(&self, context: &Context<'_>, op: u64, entry: EntryHash) -> Option<Box<Violation>> {
         let configuration = context.cluster_view.configuration(context.me);
@@ -88,6 +96,9 @@ impl CommitQuorum {
             lacking(&self.cluster, &configuration, holders(acknowledged), self.cluster.replication_quorum).is_none()
         };
         if !self.liars.is_empty() && self.acknowledged.up_to(view).any(enough) {
+            return None;
+        }
+        if is_deciders_quorum(context, &self.cluster, now) {
             return None;
         }
         context.violation(
@@ -143,6 +154,21 @@ mod tests {
         script.ok(0, O::ViewChangeStarted { view: 3 });
         script.ok(0, acknowledged(3, 1));
         script.caught(0, committed(1), NAME, RULE);
+    }
+
+    #[test]
+    fn a_backup_may_learn_of_a_commit_under_the_configuration_before_its_applied_one() {
+        let rule = |committer: u8, holders: &[u8]| {
+            let mut script = Script::new();
+            script.cluster_view.replicas[0].primary = true;
+            (0..3).for_each(|id| script.append(id, 1..=2));
+            (0..3).for_each(|id| script.ok(id, acknowledged(0, 1)));
+            script.ok(committer, committed(1));
+            script.ok(committer, O::ConfigurationAppended { op: 1, old: ReplicaSet(0b111), new: ReplicaSet(0b100) });
+            holders.iter().for_each(|id| script.ok(*id, acknowledged(0, 2)));
+            script.say(committer, committed(2)).map(|violation| violation.rule)
+        };
+        assert_eq!([rule(1, &[0, 1]), rule(1, &[1]), rule(0, &[0, 1])], [None, Some(RULE), Some(RULE)]);
     }
 
     #[test]

@@ -17,6 +17,7 @@
 //! configuration in force at a replica is the last one in its log, committed or not; or, if the protocol reports
 //! configurations when it applies them, the last one that it applied. Then a primary may also commit under the one before the
 //! last committed one: it has not applied that yet, and each quorum of the one shares a replica with those of the other.
+//! There, rule 1 applies only to a primary, since the others may have applied more or less than it had.
 //!
 //! Checked if the membership can change: if some replicas are not initial members, and otherwise from the first
 //! configuration in a log on. Not checked: whose messages made a replica decide; what it does not report.
@@ -155,7 +156,7 @@ fn committed(context: &Context<'_>, cluster: &Cluster, op: u64) -> Option<Box<Vi
     let configuration = context.cluster_view.configuration(context.me);
     let next = |one: &Configuration, other: &Configuration| one.follows(other) || at_once(cluster, one, other);
     let late = context.cluster_view.when_applied && next(&decided, &configuration);
-    if configuration == decided || next(&configuration, &decided) || late {
+    if configuration == decided || next(&configuration, &decided) || late || context.may_differ_from_decider() {
         return None;
     }
     context.violation(

@@ -179,3 +179,39 @@ fn a_replica_in_a_later_term_explains_a_stall_only_if_it_is_asked_to_join() {
     let estranged = "a member in a later term than the leader asks none of the present members for a vote";
     assert_eq!([diagnosis(0b001), diagnosis(0b111)], [None, Some(estranged)]);
 }
+
+#[test]
+fn a_member_ahead_in_its_term_explains_a_stall_only_if_it_does_not_know_the_candidate() {
+    let diagnosis = |knows: u8, view: u64| {
+        let mut script = joint(0b011);
+        append(&mut script, 0, 2, 1);
+        script.ok(2, O::Crashed);
+        for (replica, members, view) in [(0, 0b011, 3), (1, knows, view)] {
+            script.ok(replica, O::ViewChangeStarted { view });
+            let last = &mut script.cluster_view.replicas[usize::from(replica)].configurations[0];
+            (last.old, last.new) = (ReplicaSet(members), ReplicaSet(members));
+        }
+        diagnosis_of(&mut script)
+    };
+    let outruns = "a member with an older log stays ahead of the terms of a candidate that it does not know";
+    assert_eq!([diagnosis(0b110, 4), diagnosis(0b111, 4), diagnosis(0b110, 2)], [Some(outruns), None, None]);
+}
+
+#[test]
+fn a_learner_explains_a_stall_between_two_terms_only_if_it_has_ignored_a_leader() {
+    let diagnosis = |led: u8, view: u64| {
+        let mut script = joint(0b011);
+        commit(&mut script, 1);
+        (0..3).for_each(|replica| configured(&mut script, replica, 2, 0b011, 0b011));
+        commit(&mut script, 2);
+        let asked = O::ReconfigurationAsked { members: ReplicaSet(0b111) };
+        assert_eq!(script.see(crate::protocol::observation::Who::World, asked), None);
+        script.cluster_view.healed = true;
+        script.message(0, led, MessageKind::Commit);
+        script.ok(0, O::ViewChangeStarted { view: 2 });
+        script.ok(2, O::ViewChangeStarted { view });
+        diagnosis_of(&mut script)
+    };
+    let estranged = "a member in a later term than the leader asks none of the present members for a vote";
+    assert_eq!([diagnosis(2, 3), diagnosis(1, 3), diagnosis(2, 2)], [Some(estranged), None, None]);
+}
