@@ -162,9 +162,11 @@ impl Stall<'_> {
         let is_committed = current.op <= state.commit;
         let is_estranged = |id| self.is_estranged(id, leader);
         let is_settled = || current.members().iter().all(|id| self.state(id).commit == state.op());
+        // The entry that ends a joint configuration may be among those that wait.
+        let is_held_up = state.commit < state.op() && current.members().iter().any(is_estranged);
         if is_committed && !current.has(leader) {
             Some("a leader that has committed its removal stays in office")
-        } else if is_committed && current.is_joint() {
+        } else if is_committed && current.is_joint() && !is_held_up {
             Some("the leader does not end a committed joint configuration")
         } else if current.members().iter().any(is_estranged) {
             Some(ESTRANGED)
