@@ -70,11 +70,13 @@ impl Invariant for CommitQuorum {
 }
 
 /// Whether these replicas may have been a quorum for the primary whose commit a backup reports first. That primary had
-/// the last committed configuration, or had not applied that one yet.
+/// the last committed configuration, or had not applied that one yet. A crash can cut off its own reports.
 pub(in crate::invariants) fn is_deciders_quorum(context: &Context<'_>, cluster: &Cluster, holders: ReplicaSet) -> bool {
     let view = context.cluster_view;
     let suffices = |it: &Configuration| lacking(cluster, it, holders, cluster.replication_quorum).is_none();
-    context.may_differ_from_decider() && view.configurations.iter().rev().chain([&view.initial]).take(2).any(suffices)
+    view.when_applied
+        && !context.me.primary
+        && view.configurations.iter().rev().chain([&view.initial]).take(2).any(suffices)
 }
 
 impl CommitQuorum {
@@ -165,7 +167,9 @@ mod tests {
             (0..3).for_each(|id| script.ok(id, acknowledged(0, 1)));
             script.ok(committer, committed(1));
             script.ok(committer, O::ConfigurationAppended { op: 1, old: ReplicaSet(0b111), new: ReplicaSet(0b100) });
-            holders.iter().for_each(|id| script.ok(*id, acknowledged(0, 2)));
+            for id in holders {
+                script.ok(*id, acknowledged(0, 2));
+            }
             script.say(committer, committed(2)).map(|violation| violation.rule)
         };
         assert_eq!([rule(1, &[0, 1]), rule(1, &[1]), rule(0, &[0, 1])], [None, Some(RULE), Some(RULE)]);

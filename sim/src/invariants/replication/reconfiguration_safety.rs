@@ -17,7 +17,7 @@
 //! configuration in force at a replica is the last one in its log, committed or not; or, if the protocol reports
 //! configurations when it applies them, the last one that it applied. Then a primary may also commit under the one before the
 //! last committed one: it has not applied that yet, and each quorum of the one shares a replica with those of the other.
-//! There, rule 1 applies only to a primary, since the others may have applied more or less than it had.
+//! A backup may have applied even less, if a quorum of one of those two configurations holds the op.
 //!
 //! Checked if the membership can change: if some replicas are not initial members, and otherwise from the first
 //! configuration in a log on. Not checked: whose messages made a replica decide; what it does not report.
@@ -25,6 +25,7 @@
 use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::config::membership::{Configuration, quorum};
 use crate::config::spec::{Cluster, Config};
+use crate::invariants::replication::commit_quorum::is_deciders_quorum;
 use crate::invariants::support::{Context, Invariant, Violation, kinds};
 use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::{Observation, Status};
@@ -156,7 +157,16 @@ fn committed(context: &Context<'_>, cluster: &Cluster, op: u64) -> Option<Box<Vi
     let configuration = context.cluster_view.configuration(context.me);
     let next = |one: &Configuration, other: &Configuration| one.follows(other) || at_once(cluster, one, other);
     let late = context.cluster_view.when_applied && next(&decided, &configuration);
-    if configuration == decided || next(&configuration, &decided) || late || context.may_differ_from_decider() {
+    if configuration == decided || next(&configuration, &decided) || late {
+        return None;
+    }
+    let mut holders = ReplicaSet::default();
+    for (other, state) in context.cluster_view.correct_replicas() {
+        if state.op() >= op || state.acknowledged.is_some_and(|acknowledged| acknowledged.1 >= op) {
+            holders.insert(other);
+        }
+    }
+    if is_deciders_quorum(context, cluster, holders) {
         return None;
     }
     context.violation(

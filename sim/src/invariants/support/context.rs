@@ -25,12 +25,6 @@ pub struct Context<'a> {
 }
 
 impl Context<'_> {
-    /// Whether the replica's configuration may differ from the one that has decided its commit. A crash can cut off the
-    /// primary's reports, so that a backup, or the primary after its restart, is the first to report that commit.
-    pub(in crate::invariants) fn may_differ_from_decider(&self) -> bool {
-        self.cluster_view.when_applied && !self.me.primary
-    }
-
     /// A violation by this replica: the rule as a short fixed phrase, what it requires, and what happened instead.
     #[cold]
     pub fn violation(
