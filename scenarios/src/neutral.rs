@@ -2,11 +2,11 @@
 //!
 //! Their times suit a cluster that replaces its leader within [`FAILOVER`]. The clocks of a slower cluster of servers run faster.
 
-use sim::__private::ServerSettings;
+use sim::__private::{RunInput, ServerSettings};
 use sim::config::spec::Workload;
 use sim::plan::Target;
 use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, Case, ClientId, Config, Mark, MessageKind, ReplicaId, ReplicaSet, Time, Trigger};
+use sim::{Action, ActionKind, ClientId, Config, Mark, MessageKind, ReplicaId, ReplicaSet, Time, Trigger};
 
 use crate::script::{after, at, ms};
 use crate::{Draw, Entry, Palette, Scenario, Setup};
@@ -207,9 +207,9 @@ impl Scenario {
     }
 }
 
-/// The settings of servers in a case.
-pub fn server_settings(case: &Case) -> ServerSettings {
-    ServerSettings::stated_in(&case.config).unwrap_or_else(|| unstated_settings(&case.scenario))
+/// The settings of servers in a run.
+pub fn server_settings(input: &RunInput) -> ServerSettings {
+    input.servers.stated.unwrap_or_else(|| unstated_settings(&input.plain.scenario))
 }
 
 /// Those of a case or a file that states none. Earlier releases stored only the scenario's name.

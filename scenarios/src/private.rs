@@ -18,9 +18,6 @@ pub const EXCUSED_BY: &str = ", excused by ";
 /// In the diagnosis of a server's ending, the name of a function follows these words.
 pub const CRASH_IN: &str = "a crash in `";
 
-/// With this among the ignored entries of a case, each power failure is only a kill, at the same time and of the same length.
-pub const KILLS_ONLY: &str = "kills-only";
-
 /// A `reachable` property whose message begins like this says that a bug would have struck. No search is told of it.
 pub const CANARY: &str = "canary ";
 

@@ -4,7 +4,7 @@
 //! a range (`{ between = ["60ms", "250ms"] }`), and any value can be a choice (`{ pick = ["Primary", "Subject"] }`).
 
 use serde::Deserialize;
-use sim::__private::{AtSite, Named};
+use sim::__private::{Named, View};
 use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
 use sim::{Action, ActionKind, Target, Time, When};
 use toml::{Table, Value};
@@ -80,10 +80,7 @@ impl Rule {
     pub(crate) fn earliest(&self) -> Time {
         let choices = count_choices(&self.when).max(1) as u64;
         let actions = (0..choices).filter_map(|choice| self.action(&mut |choices| choice.min(choices - 1)).ok());
-        let begin = |Action { when: when @ (When::At(at) | When::After { delay: at, .. }), .. }| {
-            AtSite::of(&when).map_or(at, |site| site.delay)
-        };
-        actions.map(begin).min().unwrap_or(0)
+        actions.map(|action| action.when.view().delay()).min().unwrap_or(0)
     }
 
     /// The action of the rule in one run, if it is carried out.

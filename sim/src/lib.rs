@@ -65,8 +65,9 @@ pub use world::system::{AdminCommand, Bug, BugSet, ClusterSpec, Env, System};
 pub mod __private {
     pub use crate::base::checking::listen_to_checks;
     pub use crate::base::steps::{InputStep, STEP_BYTES, STEP_LINE, STEPS_MAX, StepFeed};
-    pub use crate::config::servers::{ServerSettings, add_phases, has_phases};
+    pub use crate::config::servers::{ServerInput, ServerSettings};
     pub use crate::history::proof::PROVEN;
+    pub use crate::invariants::check_filter::{CheckFilter, FilterEntry};
     pub use crate::observers::exercised::Exercised;
     pub use crate::observers::journal::{JournalEntry, NodeStep};
     pub use crate::observers::notes::{PacketLabel, SentPacket};
@@ -79,11 +80,12 @@ pub mod __private {
     pub use crate::plan::every::Every;
     pub use crate::plan::label::Label;
     pub use crate::plan::named::{Bounds, Named};
-    pub use crate::plan::view::View;
+    pub use crate::plan::view::{View, WhenView};
     pub use crate::world::at_sites::{awaited, concurrency, is_in_last_part, stops, visit};
+    pub use crate::world::input::encoding::check_steps;
+    pub use crate::world::input::{RunInput, steps_of, store_steps, stored_steps};
     pub use crate::world::plan_clock::{begin_plan, end_faults, extend_heal_phase, faults_so_far, pause_plan};
     pub use crate::world::stepping::{steered_steps, take_step, time_to_step};
-    pub use crate::world::stored_steps::{check_steps, is_steps, steps_of, store_steps, stored_steps};
     pub use crate::world::traffic::{give_up_preempted, label_packet, time_to_recover, timing};
 }
 

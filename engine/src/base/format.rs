@@ -1,7 +1,7 @@
 //! Formats the parts of a case as text: actions, observations, marks, violations. Text from files is made safe for
 //! terminals.
 
-use sim::__private::AtSite;
+use sim::__private::{AtSite, CheckFilter, FilterEntry, View, WhenView};
 use sim::config::settings::Setting;
 use sim::config::spec::Workload;
 use sim::observers::trace::Note;
@@ -48,11 +48,9 @@ pub fn bug_options(bugs: &[String]) -> String {
 
 /// The options that ignore these violations, each with a space before it.
 pub fn ignore_options(entries: &[String]) -> String {
-    let option = |entry: &String| match entry.strip_prefix(sim::invariants::ignored::ONLY) {
-        Some(checked) => format!(" --only {}", quoted(checked)),
-        None => format!(" --ignore {}", quoted(entry)),
-    };
-    entries.iter().filter(|entry| !sim::__private::is_steps(entry)).map(option).collect()
+    let option =
+        |entry: &FilterEntry| format!(" --{} {}", if entry.is_only { "only" } else { "ignore" }, quoted(&entry.name));
+    CheckFilter::decode(entries).entries.iter().map(option).collect()
 }
 
 /// Formats an action: when, and what.
@@ -61,18 +59,19 @@ pub fn action(action: &Action) -> String {
 }
 
 pub(crate) fn when(when: When, clock: Clock) -> String {
-    match when {
-        When::At(at) => format!("at {}", clock.time(at)),
-        _ if let Some(site) = AtSite::of(&when) => {
+    match when.view() {
+        WhenView::At(at) => format!("at {}", clock.time(at)),
+        WhenView::Site(site) => {
             let who = site.replica.map_or("any replica".to_string(), |id| id.to_string());
             format!("{} (visit {} of {who})", at_site(site, clock), site.count)
         }
-        When::After { watch, replica, count, delay } => {
+        WhenView::After { watch, replica, count, delay } => {
             let watch = format!("{watch:?}").replace('(', " ").replace(')', "");
             let who = replica.map_or("any replica".to_string(), |ReplicaId(id)| format!("replica {id}"));
             let delay = if delay == 0 { "just".to_string() } else { clock.time(delay) };
             format!("{delay} after {who}'s {watch} number {count}")
         }
+        _ => "repeatedly".to_string(),
     }
 }
 

@@ -1,7 +1,7 @@
 //! Whether a case from an untrusted file stays within bounds: `Case::check` looks at the configuration and at the numbers
 //! of things, this module at the names and at the numbers inside the actions.
 
-use sim::__private::{AtSite, Named};
+use sim::__private::{CheckFilter, Named, View};
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::SECOND;
 use sim::plan::Detail;
@@ -32,6 +32,7 @@ pub fn check(case: &Case) -> Result<(), String> {
 ///
 /// # Errors
 /// One line that says what is wrong.
+#[inline]
 pub fn check_stored(case: &Case) -> Result<(), String> {
     case.check_bounds()?;
     check_name("system", &case.system)?;
@@ -44,7 +45,7 @@ pub fn check_stored(case: &Case) -> Result<(), String> {
         return Err(format!("{} ignored violations; at most {IGNORED_MAX} are allowed", case.ignored.len()));
     }
     sim::__private::check_steps(case)?;
-    case.ignored.iter().filter(|entry| !sim::__private::is_steps(entry)).try_for_each(|entry| check_ignored(entry))?;
+    CheckFilter::decode(&case.ignored).entries.iter().try_for_each(|entry| check_ignored(&entry.to_string()))?;
     let replicas = case.config.cluster.replicas;
     if let Some(liar) = case.liars.iter().find(|liar| liar.0 >= replicas) {
         return Err(format!("the liar is {liar}; there are {replicas} replicas"));
@@ -56,6 +57,7 @@ pub fn check_stored(case: &Case) -> Result<(), String> {
 }
 
 /// Whether an ignored violation is an invariant, or an invariant and a rule.
+#[inline]
 pub fn check_ignored(entry: &str) -> Result<(), String> {
     let entry = entry.strip_prefix(sim::invariants::ignored::ONLY).unwrap_or(entry);
     let (invariant, rule) = entry.split_once(": ").unwrap_or((entry, ""));
@@ -82,13 +84,11 @@ pub fn check_sentence(what: &str, sentence: &str) -> Result<(), String> {
     Ok(())
 }
 
+#[inline]
 fn check_action(action: &Action) -> Result<(), String> {
-    match action.when {
-        When::At(at) => check_span(at)?,
-        When::After { replica, delay, .. } => {
-            check_span(AtSite::of(&action.when).map_or(delay, |site| site.delay))?;
-            replica.map_or(Ok(()), check_replica)?;
-        }
+    check_span(action.when.view().delay())?;
+    if let When::After { replica: Some(replica), .. } = action.when {
+        check_replica(replica)?;
     }
     let (mut what, mut checked) = (action.what, Named::check(&action.what));
     what.details(|detail| {
@@ -99,6 +99,7 @@ fn check_action(action: &Action) -> Result<(), String> {
     checked
 }
 
+#[inline]
 fn check_detail(detail: &Detail<'_>) -> Result<(), String> {
     match detail {
         Detail::Target(Target::Replica(replica))

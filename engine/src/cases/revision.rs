@@ -8,8 +8,9 @@
 //!
 //! Raise the revision once between two releases. `scripts/released-failures` checks these lists against the files of each release.
 
+use sim::__private::RunInput;
+use sim::Outcome;
 use sim::invariants::ignored;
-use sim::{Case, Outcome};
 
 /// The revision of the behaviour of the simulator and its adapters. It grows whenever a case gets another trace; `just renew` then
 /// brings the kept files up to date.
@@ -80,19 +81,21 @@ fn covers_in(renamed: Renamed, entry: &str, invariant: &str, rule: &str) -> bool
 }
 
 /// Runs a case so that a rule which it ignores under an old name is ignored, and reported, under that name still.
-pub(crate) fn run_with_old_names(case: &Case, run: impl FnOnce(&Case) -> Outcome) -> Outcome {
-    run_with(RENAMED, case, run)
+pub(crate) fn run_with_old_names(input: &RunInput, run: impl FnOnce(&RunInput) -> Outcome) -> Outcome {
+    run_with(RENAMED, input, run)
 }
 
-fn run_with(renamed: Renamed, case: &Case, run: impl FnOnce(&Case) -> Outcome) -> Outcome {
+fn run_with(renamed: Renamed, input: &RunInput, run: impl FnOnce(&RunInput) -> Outcome) -> Outcome {
     let names = |entry: &String| successors_in(renamed, entry).iter().map(ToString::to_string);
-    let added: Vec<String> = case.ignored.iter().flat_map(names).collect();
+    let added: Vec<String> = input.checks.ignored().flat_map(names).collect();
     if added.is_empty() {
-        return run(case);
+        return run(input);
     }
-    let outcome = run(&Case { ignored: [&case.ignored[..], &added].concat(), ..case.clone() });
+    let mut wider = input.clone();
+    wider.checks.ignore(added);
+    let outcome = run(&wider);
     let is_seen = |entry: &&String| names(entry).chain([(*entry).clone()]).any(|name| outcome.ignored.contains(&name));
-    Outcome { ignored: case.ignored.iter().filter(is_seen).cloned().collect(), ..outcome }
+    Outcome { ignored: input.checks.ignored().filter(is_seen).cloned().collect(), ..outcome }
 }
 
 /// Why a planted bug that a stored case names is gone, if it is.
@@ -127,7 +130,7 @@ mod tests {
         let mut case = scenario.random_case("vsr", &["dvc-inflated-commit".to_string()], 1);
         case.ignored = vec!["liveness: old".to_string()];
         let mut engine = Engine::without_coverage(&SYSTEMS[0]);
-        let mut run = |renamed| run_with(renamed, &case, |case| engine.run(case, false));
+        let mut run = |renamed| run_with(renamed, &RunInput::from(&case), |input| engine.run(&input.to_case(), false));
         let (plain, renamed) = (run(&[]), run(&[("liveness: old", &[TODAY])]));
         assert!(plain.ignored.is_empty() && plain.verdict != renamed.verdict, "{plain:?}");
         assert_eq!(renamed.ignored, case.ignored);

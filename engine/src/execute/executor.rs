@@ -1,6 +1,7 @@
 //! Runs a case, and returns all that the run has shown as one value.
 
-use sim::{Branch, Case, Verdict, Violation};
+use sim::__private::RunInput;
+use sim::{Branch, Verdict, Violation};
 
 use crate::cases::cause::{Cause, Stepped};
 use crate::execute::needed::{self, Examined};
@@ -20,11 +21,11 @@ pub(crate) struct Executor {
 
 /// A case and what it has shown.
 pub(crate) struct Run<'a> {
-    pub case: Case,
+    pub input: RunInput,
     pub origin: Origin,
     pub outcome: Stepped,
     pub result: RunResult,
-    /// Whether the violation follows a known cause. `case` is then one that shows it without the list.
+    /// Whether the violation follows a known cause. `input` is then one that shows it without the list.
     pub is_behind_known: bool,
     /// Whether its cause has the needs of a familiar bug, without a run that confirms them.
     pub is_presumed: bool,
@@ -42,19 +43,19 @@ impl Executor {
     }
 
     /// Runs a case with all checks.
-    pub fn run(&mut self, case: (Case, Origin)) -> Run<'_> {
-        self.run_once(case, None).past_known()
+    pub fn run(&mut self, input: (RunInput, Origin)) -> Run<'_> {
+        self.run_once(input, None).past_known()
     }
 
     /// Runs a case, or a branch of it, up to its first violation.
-    pub fn run_once(&mut self, (mut case, origin): (Case, Origin), branch: Option<Branch>) -> Run<'_> {
-        let outcome = self.engine.run_branch_with_step(&case, branch, false);
+    pub fn run_once(&mut self, (mut input, origin): (RunInput, Origin), branch: Option<Branch>) -> Run<'_> {
+        let outcome = self.engine.run_input(&input, branch, false);
         // Variants of a failure have other seeds, and have to keep its steps.
         if let Some(steps) = self.engine.step_feed().steps().filter(|_| !self.engine.has_passed()) {
-            sim::__private::store_steps(&mut case, Some(steps));
+            input.steps = Some(steps.to_vec());
         }
         Run {
-            case,
+            input,
             origin,
             result: RunResult::of(&outcome, self.engine.cut_off(), &self.known),
             outcome,
@@ -77,7 +78,7 @@ impl Run<'_> {
             RunResult::Violated(cause) if needed::applies(system, cause) => cause.clone(),
             _ => return self,
         };
-        let actual = needed::as_run(&self.case, self.engine);
+        let actual = needed::as_run(&self.input.to_case(), self.engine);
         let earlier = examined.needs.entry(cause.clone()).or_default();
         let familiar: Vec<_> = self.known.needs_of(&cause).chain(earlier.iter().copied()).collect();
         let kinds = needed::kinds_in(system, &actual);
@@ -106,11 +107,11 @@ impl Run<'_> {
     pub fn past_known(mut self) -> Self {
         let RunResult::Known(cause, _) = &self.result else { return self };
         let system = self.engine.system();
-        let Some(past) = past_known::case_past(system, &self.case, cause, self.known) else { return self };
+        let Some(past) = past_known::input_past(system, &self.input, cause, self.known) else { return self };
         let engine = self.engine_past_known.get_or_insert_with(|| Engine::without_coverage(system));
-        if let Some((case, outcome)) = past_known::violation_in(engine, &self.case, past, self.known) {
+        if let Some((input, outcome)) = past_known::violation_in(engine, &self.input, past, self.known) {
             self.result = RunResult::of(&outcome, engine.cut_off(), self.known);
-            self.case = case;
+            self.input = input;
             self.outcome = outcome;
             self.is_behind_known = true;
         }
@@ -135,7 +136,7 @@ impl Run<'_> {
 
     pub fn kmb(&self) -> KmbFile {
         let file =
-            KmbFile::new(self.case.clone(), self.engine.system().version, self.origin.clone(), Some(&self.outcome));
+            KmbFile::new(self.input.to_case(), self.engine.system().version, self.origin.clone(), Some(&self.outcome));
         KmbFile { step: self.result.cause().and_then(|cause| cause.step.clone()), ..file }
     }
 }

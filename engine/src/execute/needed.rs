@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use scenarios::__private::{CRASH_IN, KILLS_ONLY};
-use sim::__private::Named;
+use scenarios::__private::CRASH_IN;
+use sim::__private::{Named, RunInput};
 use sim::observers::outcomes::ActionOutcome;
 use sim::{Action, Case};
 
@@ -68,13 +68,12 @@ pub(crate) fn with_kills(case: &Case, kinds: Needs, replaced: &[Needs]) -> Case 
 fn variants(case: &Case, kinds: Needs) -> Vec<Case> {
     let mut all = vec![reduced(case, kinds), with_kills(case, kinds, &[Needs::SHUTDOWN, Needs::FAILED_CALL])];
     all.dedup();
-    for case in &mut all {
-        let has_crash = case.actions.iter().any(|action| Needs::of(&action.what) == Needs::POWER);
-        if has_crash && !kinds.has(Needs::POWER) && !case.ignored.iter().any(|entry| entry == KILLS_ONLY) {
-            case.ignored.push(KILLS_ONLY.into());
-        }
-    }
-    all
+    let with_only_kills = |mut input: RunInput| {
+        let has_crash = input.plain.actions.iter().any(|action| Needs::of(&action.what) == Needs::POWER);
+        input.servers.only_kills |= has_crash && !kinds.has(Needs::POWER);
+        Case::from(input)
+    };
+    all.into_iter().map(RunInput::from).map(with_only_kills).collect()
 }
 
 /// What the failure of a case needs. `fails` runs a case, and says whether it shows that failure. `familiar` has the needs of

@@ -4,8 +4,9 @@
 //! [local rules](sim::System::LOCAL_RULES) are the exception. So a case that ends at a known cause is run a second time: that run
 //! checks only the local rules that are not known, and goes on after every other violation.
 
+use sim::__private::{CheckFilter, RunInput};
 use sim::Case;
-use sim::invariants::ignored::{BRIEF, ONLY, covers};
+use sim::invariants::ignored::covers;
 use sim::invariants::{diagnosis, liveness};
 
 use crate::cases::cause::{Cause, Stepped};
@@ -23,52 +24,63 @@ pub(crate) fn is_worth_it(input: &[u8], is_new: bool) -> bool {
 /// that shows this violation without the list of known causes.
 pub fn violation_behind(engine: &mut Engine, case: &Case, outcome: &Stepped, known: &Known) -> Option<(Case, Stepped)> {
     known.ends(outcome)?;
-    violation_in(engine, case, case_past(engine.system(), case, &Cause::of(outcome)?, known)?, known)
+    let input = case.into();
+    let past = input_past(engine.system(), &input, &Cause::of(outcome)?, known)?;
+    violation_in(engine, &input, past, known).map(|(showing, outcome)| (showing.into(), outcome))
 }
 
-/// The same with the [case that goes on](case_past).
-pub(super) fn violation_in(engine: &mut Engine, case: &Case, mut past: Case, known: &Known) -> Option<(Case, Stepped)> {
+/// The same with the [input that goes on](input_past).
+pub(super) fn violation_in(
+    engine: &mut Engine,
+    input: &RunInput,
+    mut past: RunInput,
+    known: &Known,
+) -> Option<(RunInput, Stepped)> {
     let behind = loop {
-        let found = Cause::of(&engine.run_with_step(&past, false))?;
+        let found = Cause::of(&engine.run_input(&past, None, false))?;
         // An entry that names a cause by its id is recognized only now.
         match found.to_string() {
             _ if !known.covers(&found) => break found,
-            entry if past.ignored.contains(&entry) => return None,
-            entry => past.ignored.push(entry),
+            entry if past.checks.ignored().any(|name| *name == entry) => return None,
+            entry => past.checks.ignore([entry]),
         }
     };
-    let mut showing = case_showing(case, &behind, known);
-    let outcome = engine.run_with_step(&showing, false);
+    let mut showing = input_showing(input.clone(), &behind, known);
+    let outcome = engine.run_input(&showing, None, false);
     // Reports print the entries as options, so those without an effect are left out.
-    showing.ignored.retain(|it| it.starts_with(ONLY) || case.ignored.contains(it) || outcome.ignored.contains(it));
+    showing
+        .checks
+        .entries
+        .retain(|it| it.is_only || input.checks.entries.contains(it) || outcome.ignored.contains(&it.name));
     Some((showing, outcome))
 }
 
-/// The case that goes on after `ended_at` and checks the local rules that are not known. `None` if that would check nothing more.
-pub(crate) fn case_past(system: &SystemEntry, case: &Case, ended_at: &Cause, known: &Known) -> Option<Case> {
+/// The input that goes on after `ended_at` and checks the local rules that are not known. `None` if that would check nothing more.
+pub(crate) fn input_past(system: &SystemEntry, input: &RunInput, ended_at: &Cause, known: &Known) -> Option<RunInput> {
     // Liveness is checked when the run is over.
-    if ended_at.invariant == liveness::NAME || is_selective(case) {
+    if ended_at.invariant == liveness::NAME || input.checks.is_selective() {
         return None;
     }
-    let mut past = brief(case.clone());
+    let mut past = input.clone();
+    past.checks.is_brief = true;
     for local in system.local_rules() {
         let (invariant, rule) = local.split_once(": ").unwrap_or((&local, ""));
         let entries = known.entries().iter().filter(|entry| covers(&entry.rule, invariant, rule));
         // `None` if the rule is known at every step.
         let known_steps: Option<Vec<&String>> = entries.map(|entry| entry.step.as_ref()).collect();
         if let Some(steps) = known_steps {
-            past.ignored.extend(steps.into_iter().map(|step| format!("{local}, on {step}")));
-            past.ignored.push(format!("{ONLY}{local}"));
+            past.checks.ignore(steps.into_iter().map(|step| format!("{local}, on {step}")));
+            past.checks.select(local);
         }
     }
-    past.ignored.extend(diagnoses(known));
-    is_selective(&past).then_some(past)
+    past.checks.ignore(diagnoses(known));
+    past.checks.is_selective().then_some(past)
 }
 
-/// The case that ends at this cause, and not at a known bug that breaks the same rule earlier.
-pub(crate) fn case_showing(case: &Case, behind: &Cause, known: &Known) -> Case {
-    let mut showing = checking_only(case, &behind.to_string());
-    showing.ignored.extend(diagnoses(known).filter(|entry| !named::names(entry, behind)));
+/// The input that ends at this cause, and not at a known bug that breaks the same rule earlier.
+pub(crate) fn input_showing(input: RunInput, behind: &Cause, known: &Known) -> RunInput {
+    let mut showing = with_only(input, behind.to_string());
+    showing.checks.ignore(diagnoses(known).filter(|entry| !named::names(entry, behind)));
     showing
 }
 
@@ -80,19 +92,24 @@ fn diagnoses(known: &Known) -> impl Iterator<Item = String> {
 
 /// The case that checks only this rule or cause.
 pub fn checking_only(case: &Case, checked: &str) -> Case {
-    let mut case = case.clone();
-    case.ignored.retain(|entry| !entry.starts_with(ONLY) && entry != BRIEF);
-    case.ignored.push(format!("{ONLY}{checked}"));
-    case
+    with_only(case.into(), checked.to_string()).into()
+}
+
+fn with_only(mut input: RunInput, checked: String) -> RunInput {
+    input.checks.entries.retain(|entry| !entry.is_only);
+    input.checks.is_brief = false;
+    input.checks.select(checked);
+    input
 }
 
 /// The same case, ended soon after its faults. Up to then, its run is the same.
-pub(crate) fn brief(mut case: Case) -> Case {
-    case.ignored.push(BRIEF.to_string());
-    case
+pub(crate) fn brief(case: Case) -> Case {
+    let mut input = RunInput::from(case);
+    input.checks.is_brief = true;
+    input.into()
 }
 
 /// Whether the case checks only some rules.
 pub fn is_selective(case: &Case) -> bool {
-    case.ignored.iter().any(|entry| entry.starts_with(ONLY))
+    CheckFilter::decode(&case.ignored).is_selective()
 }

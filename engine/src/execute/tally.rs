@@ -180,7 +180,7 @@ impl Tally {
         self.add_checks(&run.engine.checks());
         counts::add_properties(&mut self.properties, run.engine.properties());
         if let Some(scenario) = scenario.filter(|scenario| scenario.file.is_some()) {
-            self.fates.add(scenario, &run.case, run.engine);
+            self.fates.add(scenario, &run.input.plain, run.engine);
         }
         if run.result == RunResult::Held {
             self.unchecked.evidence.add(run.engine);

@@ -83,7 +83,7 @@ pub struct Judged {
 impl Judged {
     /// Runs a case, or a branch of it, in this process. The coverage is left out.
     pub(crate) fn of(executor: &mut Executor, case: &Case, branch: Option<Branch>) -> Self {
-        Judged::of_run(&executor.run_once((case.clone(), no_origin(case)), branch))
+        Judged::of_run(&executor.run_once((case.into(), no_origin(case)), branch))
     }
 
     fn of_run(run: &Run<'_>) -> Self {
@@ -234,7 +234,7 @@ fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Resul
         None if kind == COVERAGE => new(Engine::for_case(&case)?),
         None => new(Engine::for_variants(Engine::for_case(&case)?.system())),
     });
-    let run = executor.run_once((case, origin), branch);
+    let run = executor.run_once((case.into(), origin), branch);
     let mut judged = Judged::of_run(&run);
     // A system that spins, or does what is not simulated, has not passed. Numbers would make each such run another failure.
     if let Some(cut_off) = run.result.failing_cut_off() {
@@ -247,9 +247,9 @@ fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Resul
         judged.is_clean = run.holds_without_marks() && run.outcome.beyond_the_promise.is_none();
         let mut tally = Tally::default();
         tally.add_run(0, &run, None);
-        (tally, Fate::of_actions(&run.case, run.engine))
+        (tally, Fate::of_actions(&run.input.plain, run.engine))
     });
-    let cluster = is_first.then(|| Identity::of(run.engine.system(), &run.case)).flatten();
+    let cluster = is_first.then(|| Identity::of(run.engine.system(), &run.input.to_case())).flatten();
     // A system without a log reports no commits.
     Ok(Answer { judged, committed: Some(run.outcome.committed.max(run.outcome.service.answered)), counted, cluster })
 }

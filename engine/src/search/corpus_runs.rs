@@ -61,7 +61,7 @@ impl CorpusRuns {
         }
         for (reason, example) in runs.tally.unchecked.cut_off() {
             let (case, origin) = target.decoded(bugs, bytes[example.seed as usize]);
-            let mut file = KmbFile::new(case, target.system.version, origin, None);
+            let mut file = KmbFile::new(case.into(), target.system.version, origin, None);
             file.kmb.digest = Some(example.digest);
             // The report names the file only if it is there.
             let _ = reason.save(&file, data);

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use scenarios::Scenario;
 use serde::{Deserialize, Serialize};
+use sim::__private::RunInput;
 use sim::Case;
 
 use crate::cases::fault_classes::{FaultClass, restrict};
@@ -71,8 +72,8 @@ impl Exploration {
     }
 
     /// The case of the run with this number.
-    pub(crate) fn numbered(&self, scenario: &Scenario, number: u64) -> (Case, Origin) {
+    pub(crate) fn numbered(&self, scenario: &Scenario, number: u64) -> (RunInput, Origin) {
         let seed = seeds::of_iteration(self.seed, scenario.name, number);
-        (self.case(scenario, seed), Origin::Run { seed, scenario: scenario.name.to_string() })
+        (self.case(scenario, seed).into(), Origin::Run { seed, scenario: scenario.name.to_string() })
     }
 }

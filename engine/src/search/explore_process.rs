@@ -75,7 +75,7 @@ impl Exploration {
         }
         let Some(Fatal { number, how }) = fatal else { return Ok(Ok(Explored { tally, elapsed })) };
         let deadly = number.map(|number| self.numbered(scenario, number));
-        let kmb = deadly.map(|(case, origin)| Box::new(Kmb::new(case, system.version, origin, None)));
+        let kmb = deadly.map(|(case, origin)| Box::new(Kmb::new(case.into(), system.version, origin, None)));
         Ok(Err(Death { how, kmb, runs: number.unwrap_or(tally.runs), elapsed }))
     }
 }

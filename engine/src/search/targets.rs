@@ -5,7 +5,7 @@ use std::path::Path;
 use scenarios::{
     Choice, FileError, FuzzTarget, PHASE_MAX, Release, Scenario, ScenarioFile, ScenarioType, TARGETS, swarm,
 };
-use sim::__private::{join_input, split_input, store_steps};
+use sim::__private::{RunInput, join_input, split_input};
 use sim::observers::coverage::{Goal, WAYPOINTS};
 use sim::{Case, Plan, plan::codec};
 
@@ -215,16 +215,15 @@ impl Target {
 
     /// Decodes an input to a case.
     pub fn case(&self, bugs: &[String], input: &[u8]) -> Case {
-        let plan = codec::decode(input);
-        let case = self.choice.pick(plan.scenario).planned_case(self.system.name, bugs, &plan);
-        let mut case = Case { ignored: self.ignored.clone(), ..case };
-        store_steps(&mut case, split_input(input).1.as_deref());
-        case
+        self.decoded(bugs, input).0.into()
     }
 
-    /// The same, with its origin.
-    pub(crate) fn decoded(&self, bugs: &[String], input: &[u8]) -> (Case, Origin) {
-        (self.case(bugs, input), Origin::Fuzz { target: self.name.clone(), input: input.to_vec() })
+    /// The same as the executor takes it, with its origin.
+    pub(crate) fn decoded(&self, bugs: &[String], input: &[u8]) -> (RunInput, Origin) {
+        let plan = codec::decode(input);
+        let case = self.choice.pick(plan.scenario).planned_case(self.system.name, bugs, &plan);
+        let decoded = RunInput { steps: split_input(input).1, ..Case { ignored: self.ignored.clone(), ..case }.into() };
+        (decoded, Origin::Fuzz { target: self.name.clone(), input: input.to_vec() })
     }
 
     /// Its only scenario, if that was read from a file.

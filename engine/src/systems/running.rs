@@ -5,7 +5,7 @@ use std::sync::mpsc::{Receiver, channel};
 
 use scenarios::__private::Entered;
 use scenarios::described::Inspection;
-use sim::__private::{Exercised, Named, SentPacket, SiteTally, SiteVisit, Timing};
+use sim::__private::{Exercised, Named, RunInput, SentPacket, SiteTally, SiteVisit, Timing};
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::cut_off::CutOff;
 use sim::observers::outcomes::{ActionOutcome, Outcomes, Passage};
@@ -144,16 +144,17 @@ impl Engine {
 
     /// The same, with what it takes to know the [cause](crate::cases::cause::Cause) of a violation.
     pub fn run_with_step(&mut self, case: &Case, record: bool) -> Stepped {
-        self.run_branch_with_step(case, None, record)
-    }
-
-    /// The same for a branch of the case.
-    pub(crate) fn run_branch_with_step(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Stepped {
-        Stepped { outcome: self.run_branch(case, branch, record), step: self.runner.trace().wrong_step() }
+        self.run_input(&case.into(), None, record)
     }
 
     /// Runs a case that becomes another run at some event; with `record`, every observation is kept.
     pub fn run_branch(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
+        self.run_input(&case.into(), branch, record).outcome
+    }
+
+    /// The same with the decoded case, and with the step of a violation.
+    pub(crate) fn run_input(&mut self, input: &RunInput, branch: Option<Branch>, record: bool) -> Stepped {
+        let case = &input.plain;
         debug_assert_eq!(case.system, self.system.name, "an engine runs the cases of its own system");
         if record && printed::is_recorded() {
             self.runner.record_output(printed::take);
@@ -165,7 +166,7 @@ impl Engine {
         if is_lengthy {
             checking::mark(true);
         }
-        let outcome = revision::run_with_old_names(case, |case| self.runner.run(case, branch, record));
+        let outcome = revision::run_with_old_names(input, |input| self.runner.run_input(input, branch, record));
         if is_lengthy {
             checking::mark(false);
         }
@@ -179,7 +180,7 @@ impl Engine {
             done.filter(|(action, fate)| is_fault(action) && matches!(fate, ActionOutcome::Done { .. })).count() as u64;
         self.has_passed = !matches!(outcome.verdict, Verdict::Violated(_)) && self.cut_off().is_none();
         ENDED.fetch_add(1, Ordering::Relaxed);
-        outcome
+        Stepped { outcome, step: self.runner.trace().wrong_step() }
     }
 
     /// Whether the last run reached the situation that its scenario tests.

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use scenarios::__private::server_settings;
 use scenarios::described::Inspection;
-use sim::__private::{Named, has_phases};
+use sim::__private::{CheckFilter, Named, RunInput};
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
@@ -64,6 +64,8 @@ pub(super) struct Run {
     pub speed: Time,
     /// Whether some crashes only kill the processes.
     has_kills: bool,
+    /// Whether all do.
+    pub only_kills: bool,
     /// The longest way of a request on a sound network, in the world's time.
     pub delay_max: Time,
     pub period: Period,
@@ -101,7 +103,7 @@ pub(super) struct Run {
     pub client_trouble: String,
     pub last_words: LastWords,
     /// The violations that the case ignores, or checks alone.
-    pub ignored: Vec<String>,
+    pub filter: CheckFilter,
 
     /// How many assertions and final commands have passed.
     pub checks: u64,
@@ -174,9 +176,9 @@ impl Site {
         Ok(ready)
     }
 
-    fn plan_phases(&self, case: &Case, run: &mut Run) -> Result<(), String> {
-        let cluster = self.cluster;
-        run.has_phases = has_phases(&case.config) && !cluster.keys.has_clients() || cluster.keys.templates.is_some();
+    fn plan_phases(&self, input: &RunInput, run: &mut Run) -> Result<(), String> {
+        let (cluster, case) = (self.cluster, &input.plain);
+        run.has_phases = input.servers.has_phases && !cluster.keys.has_clients() || cluster.keys.templates.is_some();
         self.shared.setup_end.set(None);
         if run.has_phases || cluster.keys.is_test {
             let rehearsal = rehearsal::of(cluster, run.has_phases)?;
@@ -232,17 +234,21 @@ impl Site {
 
 impl Deployment for Site {
     fn begin(&self, case: &Case, config: &mut Config) -> Clients {
-        let (cluster, machines) = (self.cluster, config.cluster.replicas);
+        self.begin_input(&case.into(), config)
+    }
+
+    fn begin_input(&self, input: &RunInput, config: &mut Config) -> Clients {
+        let (cluster, case, machines) = (self.cluster, &input.plain, config.cluster.replicas);
         let nodes = cluster.nodes_among(machines);
-        let has_kills = server_settings(case).kills;
-        let speed = Time::from(pace::speed_of(cluster, case));
-        let mut run = Run { seed: case.seed, machines, speed, has_kills, ..Run::default() };
+        let (has_kills, only_kills) = (server_settings(input).kills, input.servers.only_kills);
+        let speed = Time::from(pace::speed_of(cluster, input));
+        let mut run = Run { seed: case.seed, machines, speed, has_kills, only_kills, ..Run::default() };
         run.nodes = nodes.clone().unwrap_or(1);
-        self.ready.replace(nodes.and(self.plan_phases(case, &mut run)).err().map(Err));
+        self.ready.replace(nodes.and(self.plan_phases(input, &mut run)).err().map(Err));
         let (nodes, test) = (run.nodes, run.test);
         (run.operator.insists, run.delay_max) = (self.is_trial, config.network.delay_max);
         run.order_first_holds(case, &self.shared);
-        run.ignored.clone_from(&case.ignored);
+        run.filter.clone_from(&input.checks);
         *self.run() = run;
 
         config.workload.timeout = (cluster.reply_timeout() / speed).max(TIMEOUT_MIN);

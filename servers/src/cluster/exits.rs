@@ -83,7 +83,7 @@ impl Servers {
     /// As a diagnosis, the function leaves the rule as stored failures and lists of known causes have it.
     fn report_ending(&self, env: &mut World<'_>, (mut rule, seen): (&'static str, String), function: Option<String>) {
         let has_diagnosis = diagnosis::split(rule).1.is_some();
-        let is_ignored = self.site.run().ignored.iter().any(|entry| ignored::covers(entry, no_panic::NAME, rule));
+        let is_ignored = self.site.run().filter.ignored().any(|entry| ignored::covers(entry, no_panic::NAME, rule));
         if let Some(function) = function.filter(|_| !is_ignored) {
             let separator = if has_diagnosis { "; ".into() } else { format!("; {}: ", diagnosis::NAME) };
             let start = format!("{rule}{separator}{CRASH_IN}");

@@ -18,7 +18,7 @@ pub(super) fn of(cluster: &'static Cluster, case: &Case, broken: Option<(&str, &
         let _ = trial::try_out(cluster);
     }
     let (invariant, rule) = broken.unwrap_or_default();
-    let (named, speed) = (cluster.named_files(), broken.map_or(0, |_| pace::speed_of(cluster, case)));
+    let (named, speed) = (cluster.named_files(), broken.map_or(0, |_| pace::speed_of(cluster, &case.into())));
     let used = cluster.used();
     let mut facts =
         Facts { named, read: used.files.clone(), has_held: used.assertions.contains(rule), speed, ..Facts::default() };

@@ -98,11 +98,11 @@ pub(super) fn words_of_exit(
 /// Whether the case names this ending with the letters of its ids, as earlier releases did.
 fn is_listed(env: &Env<'_, impl System>, invariant: &str, words: &str) -> bool {
     let former = no_panic::message(words);
-    let names = |entry: &String| {
-        let covers = |rule| ignored::covers(entry.trim_start_matches(ignored::ONLY), invariant, rule);
+    let names = |entry: &str| {
+        let covers = |rule| ignored::covers(entry, invariant, rule);
         covers(&former) && !covers(rule_of(words))
     };
-    env.deployment::<Site>().is_some_and(|site| site.run().ignored.iter().any(names))
+    env.deployment::<Site>().is_some_and(|site| site.run().filter.entries.iter().any(|entry| names(&entry.name)))
 }
 
 pub(super) fn report_spin(env: &mut Env<'_, impl System>, seen: String) {

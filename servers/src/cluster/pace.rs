@@ -4,9 +4,9 @@
 use scenarios::__private::server_settings;
 use scenarios::FAILOVER;
 use serde_json::Value;
-use sim::__private::has_phases;
+use sim::__private::RunInput;
+use sim::Time;
 use sim::base::time::SECOND;
-use sim::{Case, Time};
 
 use super::file::{Cluster, Rehearsal};
 use super::rehearsal;
@@ -26,11 +26,11 @@ const FAULTS: Time = 3 * SECOND;
 const TEST_SPEED_MAX: Time = 8;
 
 /// How many times as fast as the time of a case the machines' clocks run.
-pub(super) fn speed_of(cluster: &'static Cluster, case: &Case) -> u8 {
+pub(super) fn speed_of(cluster: &'static Cluster, input: &RunInput) -> u8 {
     cluster
         .keys
         .speed
-        .or_else(|| server_settings(case).paced.then(|| speed(cluster, has_phases(&case.config))))
+        .or_else(|| server_settings(input).paced.then(|| speed(cluster, input.servers.has_phases)))
         .unwrap_or(1)
 }
 

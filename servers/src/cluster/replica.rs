@@ -182,7 +182,7 @@ impl System for Servers {
             self.id,
             &format!("crash-{count}-before"),
         );
-        *is_kill |= run.ignored.iter().any(|entry| entry == scenarios::__private::KILLS_ONLY);
+        *is_kill |= run.only_kills;
         let of = self.site.cluster.keys.power_loss;
         Some(self.node.crash(!std::mem::take(is_kill) && run.damage.cuts_power(self.id, run.nodes, of)))
     }

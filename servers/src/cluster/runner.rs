@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use properties::simulation::Report;
 use properties::{Kind, Property};
+use sim::__private::RunInput;
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Trace;
@@ -42,10 +43,13 @@ fn entry(property: &'static Property, reached: bool) -> Met {
 
 impl Runner for ClusterRunner {
     fn run(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
+        self.run_input(&case.into(), branch, record)
+    }
+    fn run_input(&mut self, input: &RunInput, branch: Option<Branch>, record: bool) -> Outcome {
         let _pinned = Pinned::anywhere();
         self.site.shared.survey.iter().for_each(|survey| survey.begin_run());
         self.site.is_recorded.set(record);
-        let mut outcome = self.world.run_branch(case, branch, record);
+        let mut outcome = self.world.run_input(input, branch, record);
         if let Verdict::Violated(violation) = &mut outcome.verdict {
             hang::explain(violation, self.site.cluster, &self.site.run().waits);
         }

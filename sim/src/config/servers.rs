@@ -1,7 +1,7 @@
 //! The settings of a case that only servers have.
 //!
-//! [`Config`] is a released struct, so it gets no further field. In memory, these settings travel in the high bits of
-//! `cluster.batching`, which servers do not read. Files and reports have their names.
+//! [`Config`] is a released struct, so it gets no further field. A case encodes these settings in the high bits of
+//! `cluster.batching` (`world/input/encoding.rs`). Files and reports have their names.
 
 use crate::config::spec::{BATCHING_BITS, Config};
 
@@ -27,28 +27,36 @@ impl ServerSettings {
     pub const NEUTRAL: Self = ServerSettings { paced: true, kills: false };
     /// Those of all others.
     pub const USUAL: Self = ServerSettings { paced: false, kills: true };
-
-    /// Those that a configuration states.
-    pub fn stated_in(config: &Config) -> Option<Self> {
-        let has = |bit: u8| config.cluster.batching & bit != 0;
-        has(STATED).then(|| ServerSettings { paced: has(PACED), kills: has(KILLS) })
-    }
-
-    /// Lets a configuration state them.
-    pub fn state_in(self, config: &mut Config) {
-        state(config, PACED, self.paced);
-        state(config, KILLS, self.kills);
-    }
 }
 
-/// Whether the phases of a run follow its test, driver or program. The cases of earlier releases keep their fixed times.
-pub fn has_phases(config: &Config) -> bool {
-    config.cluster.batching & PHASES != 0
+/// The part of a run's input that only servers read.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ServerInput {
+    /// With `None`, they follow from the name of the scenario, as in earlier releases.
+    pub stated: Option<ServerSettings>,
+    /// Whether the phases of a run follow its test, driver or program. Cases of earlier releases have fixed times.
+    pub has_phases: bool,
+    /// Whether each power failure is only a kill, at the same time and of the same length.
+    pub only_kills: bool,
 }
 
-/// Lets a configuration [have phases](has_phases).
-pub fn add_phases(config: &mut Config) {
-    config.cluster.batching |= PHASES;
+impl ServerInput {
+    /// Takes the settings out of a configuration that encodes them.
+    pub(crate) fn take_from(config: &mut Config) -> Self {
+        let bits = config.cluster.batching;
+        config.cluster.batching &= BATCHING_BITS;
+        let has = |bit: u8| bits & bit != 0;
+        let stated = has(STATED).then(|| ServerSettings { paced: has(PACED), kills: has(KILLS) });
+        ServerInput { stated, has_phases: has(PHASES), ..ServerInput::default() }
+    }
+
+    pub(crate) fn put_into(self, config: &mut Config) {
+        if let Some(ServerSettings { paced, kills }) = self.stated {
+            state(config, PACED, paced);
+            state(config, KILLS, kills);
+        }
+        config.cluster.batching |= if self.has_phases { PHASES } else { 0 };
+    }
 }
 
 fn state(config: &mut Config, bit: u8, is_on: bool) {
@@ -63,14 +71,14 @@ pub(super) fn settings(config: &Config) -> impl Iterator<Item = (&'static str, u
         .into_iter()
         .filter(move |_| bits & STATED != 0)
         .map(setting)
-        .chain(has_phases(config).then_some((PHASES_NAME, 1)))
+        .chain((bits & PHASES != 0).then_some((PHASES_NAME, 1)))
 }
 
 /// Changes one of these settings or their carrier, and returns whether the value fits. `None` for any other name.
 pub(super) fn set(config: &mut Config, name: &str, value: u64) -> Option<bool> {
     match NAMES.iter().find(|it| it.0 == name) {
         Some((_, bit)) if value <= 1 => state(config, *bit, value == 1),
-        None if (name, value) == (PHASES_NAME, 1) => add_phases(config),
+        None if (name, value) == (PHASES_NAME, 1) => config.cluster.batching |= PHASES,
         None if name != CARRIER => return None,
         None if value <= BATCHING_BITS.into() => {
             config.cluster.batching = config.cluster.batching & !BATCHING_BITS | value as u8;

@@ -7,6 +7,7 @@
 //! A panic ends the run, since its call cannot be resumed; the verdict then depends on what was observed until then. A run
 //! that checks only some rules goes on without the replica instead.
 
+use crate::invariants::check_filter::CheckFilter;
 use crate::invariants::diagnosis;
 use crate::invariants::process::no_panic;
 use crate::invariants::support::Violation;
@@ -25,19 +26,15 @@ pub(crate) struct Ignored {
     entries: Vec<(String, bool)>,
     /// The entries with the prefix [`ONLY`], without that prefix.
     only: Vec<String>,
+    is_brief: bool,
 }
 
 impl Ignored {
     /// Begins a new run.
-    pub(crate) fn reset(&mut self, entries: &[String]) {
-        self.entries.clear();
-        self.only.clear();
-        for entry in entries {
-            match entry.strip_prefix(ONLY) {
-                Some(checked) => self.only.push(without_diagnosis(checked)),
-                None => self.entries.push((entry.clone(), false)),
-            }
-        }
+    pub(crate) fn reset(&mut self, filter: &CheckFilter) {
+        self.entries = filter.ignored().map(|name| (name.clone(), false)).collect();
+        self.only = filter.only().map(|name| without_diagnosis(name)).collect();
+        self.is_brief = filter.is_brief;
     }
 
     /// Whether the run checks only some rules.
@@ -47,7 +44,7 @@ impl Ignored {
 
     /// Whether the run has the entry [`BRIEF`].
     pub(crate) fn is_brief(&self) -> bool {
-        self.entries.iter().any(|(entry, _)| entry == BRIEF)
+        self.is_brief
     }
 
     /// Whether the violation is ignored at every step; notes that it was seen.
@@ -156,7 +153,7 @@ mod tests {
         };
         let is_ignored = |entries: &[&str], rule, handling| {
             let mut ignored = Ignored::default();
-            ignored.reset(&entries.iter().map(ToString::to_string).collect::<Vec<_>>());
+            ignored.reset(&CheckFilter::decode(&entries.iter().map(ToString::to_string).collect::<Vec<_>>()));
             ignored.covers_at(&violation(rule), Some(Step { handling, status: Status::Normal }))
         };
         let at_start = ["durability: lost, on a start"];
@@ -173,7 +170,10 @@ mod tests {
     fn a_known_violation_hides_no_other() {
         let broken = |ignored: &[&str]| {
             let mut script = Script::new();
-            script.checkers.ignored.reset(&ignored.iter().map(ToString::to_string).collect::<Vec<_>>());
+            script
+                .checkers
+                .ignored
+                .reset(&CheckFilter::decode(&ignored.iter().map(ToString::to_string).collect::<Vec<_>>()));
             script.committed(&[0], 1..=1);
             let violation = script.say(1, Observation::Committed { op: 1, entry: 7 });
             (violation.map(|violation| violation.invariant), script.checkers.ignored.seen())

@@ -6,6 +6,7 @@
 //! is reported. So a more specific invariant precedes a more general one.
 
 pub mod bft;
+pub(crate) mod check_filter;
 pub mod clients;
 pub mod clocks;
 pub mod diagnosis;

@@ -1,7 +1,7 @@
 //! The trigger that waits for a site: a step of a server whose name is the same in every run (`observers/sites`).
 //!
 //! [`When`] is a released enum, so it gets no further variant. In memory, this trigger travels in a `When::After` whose delay is a
-//! tag. Code that reads or changes a delay asks [`AtSite::of`] first. Files and reports have `Site`.
+//! tag. Code that reads or changes a delay matches on `when.view()`. Files and reports have `Site`.
 
 use serde::{Deserialize, Serialize};
 

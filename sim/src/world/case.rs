@@ -31,7 +31,7 @@ pub struct Case {
     /// The marks that the run has to show; otherwise it is vacuous.
     pub marks: Vec<Mark>,
     /// Known violations that the run ignores: invariants, or single rules as `invariant: rule`. A `.kmb` file has them at
-    /// its end. An entry that begins with `#steps` has the steps of the case instead.
+    /// its end. Entries that name no invariant, such as `#steps`, encode further settings of the run.
     #[serde(skip)]
     pub ignored: Vec<String>,
 }

@@ -53,9 +53,9 @@ use crate::protocol::step::{Handling, Stall, Step};
 use crate::protocol::terms::stored_name;
 use crate::world::applicable;
 use crate::world::backlog::Backlog;
-use crate::world::case::Case;
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway, Split, TWIN};
+use crate::world::input::RunInput;
 use crate::world::system::{BugSet, System};
 
 /// A time after the end of every run.
@@ -324,11 +324,12 @@ impl<S: System> Core<S> {
     }
 
     /// Resets everything for a run of this case; keeps the allocations.
-    pub(crate) fn reset(&mut self, case: &Case, record: bool) {
+    pub(crate) fn reset(&mut self, input: &RunInput, record: bool) {
+        let case = &input.plain;
         let replicas = case.config.cluster.replicas;
         (self.now, self.event, self.activity) = (0, 0, 0);
         self.config.clone_from(&case.config);
-        let clients = self.deployment.as_ref().map(|it| it.begin(case, &mut self.config)).or_else(S::clients);
+        let clients = self.deployment.as_ref().map(|it| it.begin_input(input, &mut self.config)).or_else(S::clients);
         self.keys = Keys::new(case.seed);
         self.queue.clear();
         self.zones = S::zones(&self.config.cluster);
@@ -352,7 +353,7 @@ impl<S: System> Core<S> {
         self.liars = case.liars;
         self.cluster_view.reset(&self.config, case.liars);
         self.checkers.reset(&self.config, case.liars, S::EXEMPT);
-        self.checkers.ignored.reset(&case.ignored);
+        self.checkers.ignored.reset(&input.checks);
         self.checkers.leave_outputs_to_a_workload(self.callers.is_some());
         let settings = self.callers.as_ref().map(|callers| &callers.settings);
         let marks =
@@ -362,7 +363,7 @@ impl<S: System> Core<S> {
         self.properties.reset();
         self.coverage.reset(&self.config, case.liars);
         self.trace.reset(record);
-        self.trace.feed = super::stored_steps::feed(case);
+        self.trace.feed = input.feed();
         self.outcomes.reset(record, case.actions.len());
         (self.actions_done, self.actions_skipped, self.triggered) = (0, 0, 0);
         (self.deceivers, self.equivocated) = (ReplicaSet::default(), false);

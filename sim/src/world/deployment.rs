@@ -9,6 +9,7 @@ use crate::history::Clients;
 use crate::plan::ActionKind;
 use crate::protocol::observation::{Fault, SkipReason};
 use crate::world::case::Case;
+use crate::world::input::RunInput;
 
 /// The timer with which the world wakes the replicas when their deployment has work for them.
 pub const WAKE: TimerId = TimerId(0);
@@ -40,6 +41,11 @@ pub enum Visit {
 pub trait Deployment: Any {
     /// A run begins. The deployment may adjust the timeouts of the configuration. Returns its clients.
     fn begin(&self, case: &Case, config: &mut Config) -> Clients;
+    /// The same with the decoded case. The world calls this.
+    #[doc(hidden)]
+    fn begin_input(&self, input: &RunInput, config: &mut Config) -> Clients {
+        self.begin(&input.to_case(), config)
+    }
     /// Whether the plan of the run waits until a replica begins it.
     #[doc(hidden)]
     fn delays_plan(&self) -> bool {

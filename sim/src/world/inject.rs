@@ -16,7 +16,8 @@ use crate::observers::sites::Sites;
 use crate::plan::at_site::AtSite;
 use crate::plan::clock::PlanClock;
 use crate::plan::named::Named;
-use crate::plan::{ActionKind, Target, When};
+use crate::plan::view::{View, WhenView};
+use crate::plan::{ActionKind, Target};
 use crate::protocol::lie::How;
 use crate::protocol::observation::{Observation, SkipReason, Status, Who};
 use crate::protocol::options::Options;
@@ -83,18 +84,16 @@ impl<S: System> Core<S> {
     pub(crate) fn next_part(&mut self) -> Vec<(Time, u16)> {
         let mut timed = Vec::new();
         for (index, action) in (0_u16..).zip(&self.actions).skip(self.begun) {
-            match action.when {
-                When::At(at) if self.plan_clock.due(at) < self.config.heal_at => {
+            let wrap = |id: ReplicaId| ReplicaId(id.0 % self.config.cluster.replicas);
+            match action.when.view() {
+                WhenView::At(at) if self.plan_clock.due(at) < self.config.heal_at => {
                     timed.push((self.plan_clock.due(at), index));
                 }
-                When::At(_) => {}
-                When::After { watch, replica, count, delay } => {
-                    let replica = replica.map(|id| ReplicaId(id.0 % self.config.cluster.replicas));
-                    match AtSite::of(&action.when) {
-                        Some(site) => self.sites.arm(index, AtSite { replica, ..site }),
-                        None => self.triggers.arm(index, watch, replica, count, delay),
-                    }
+                WhenView::At(_) | WhenView::Every(_) => {}
+                WhenView::After { watch, replica, count, delay } => {
+                    self.triggers.arm(index, watch, replica.map(wrap), count, delay);
                 }
+                WhenView::Site(site) => self.sites.arm(index, AtSite { replica: site.replica.map(wrap), ..site }),
             }
             self.begun += 1;
             if matches!(action.what, ActionKind::Branch { .. }) {

@@ -34,12 +34,12 @@ mod deployed;
 pub mod deployment;
 mod event;
 mod inject;
+pub(crate) mod input;
 mod ntp;
 pub(crate) mod plan_clock;
 mod proof;
 mod requests;
 pub(crate) mod stepping;
-pub(crate) mod stored_steps;
 pub mod system;
 pub(crate) mod traffic;
 mod transcribe;
@@ -78,6 +78,7 @@ use crate::world::core::ALL_EFFECTS;
 use crate::world::deployment::{Deployment, Period, Visit};
 use crate::world::event::Event;
 use crate::world::inject::Effect;
+use crate::world::input::RunInput;
 use crate::world::system::{Bug, ClusterSpec, Env, System};
 use crate::world::twins::Twin;
 
@@ -146,8 +147,12 @@ impl<S: System> World<S> {
 
     /// Like [`World::run`], but the run changes after the event of `branch`.
     pub fn run_branch(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
-        if !self.resume(case, branch, record) {
-            self.reset(case, record);
+        self.run_decoded(&case.into(), branch, record)
+    }
+
+    pub(crate) fn run_decoded(&mut self, input: &RunInput, branch: Option<Branch>, record: bool) -> Outcome {
+        if !self.resume(input, branch, record) {
+            self.reset(input, record);
             self.begin();
         }
         #[cfg(vopr_edges)]
@@ -186,7 +191,7 @@ impl<S: System> World<S> {
         self.visit(Visit::End);
         let outcome = self.outcome();
         debug_assert!(
-            self.is_whole((case, whole_branch), &outcome),
+            self.is_whole((input, whole_branch), &outcome),
             "a copy of a replica goes on differently: see `System::copy`"
         );
         outcome
@@ -284,8 +289,9 @@ impl<S: System> World<S> {
         &self.core.checkers
     }
 
-    fn reset(&mut self, case: &Case, record: bool) {
-        self.core.reset(case, record);
+    fn reset(&mut self, input: &RunInput, record: bool) {
+        self.core.reset(input, record);
+        let case = &input.plain;
         let replicas = usize::from(case.config.cluster.replicas);
         self.replicas.clear();
         self.replicas.resize_with(replicas, || None);

@@ -1,7 +1,7 @@
 //! Reductions of a case: actions with smaller parameters, smaller configurations, and similar cases with fewer actions.
 
 use scenarios::Draw;
-use sim::__private::{AtSite, Named};
+use sim::__private::{AtSite, Named, View, WhenView};
 use sim::base::time::MILLISECOND;
 use sim::plan::Detail;
 use sim::{Action, ActionKind, Case, Lie, Seen, Target, Time, Trigger, When};
@@ -78,7 +78,7 @@ pub fn simpler(action: &Action) -> Vec<Action> {
         let mut push = |count, delay| {
             all.push(Action { when: When::After { watch, replica, count, delay }, what: action.what });
         };
-        let has_delay = delay > 0 && AtSite::of(&action.when).is_none();
+        let has_delay = matches!(action.when.view(), WhenView::After { delay: 1.., .. });
         if has_delay {
             push(count, 0);
         }

@@ -297,7 +297,7 @@ impl Settings {
     /// Saves a violation, unless it is saved already, and says how to replay it.
     fn report(&self, target: &str, run: &Run<'_>, broken: &Cause) -> String {
         let Settings { system, bugs, directory, .. } = self;
-        let file = if let Some(file) = self.equivalent(&run.case, broken) {
+        let file = if let Some(file) = self.equivalent(&run.input.plain, broken) {
             format!(", as in {}", format::path(&file))
         } else {
             match run.kmb().write_new(directory) {

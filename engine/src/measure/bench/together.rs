@@ -137,7 +137,7 @@ impl Together {
             if run.violation().is_none() {
                 continue;
             }
-            let with = |bugs| (Case { bugs, ..run.case.clone() }, run.origin.clone());
+            let with = |bugs| (Case { bugs, ..run.input.to_case() }.into(), run.origin.clone());
             let correct = judge.run_once(with(Vec::new()), None);
             if let Some(violation) = correct.violation() {
                 if trial.unplanted.insert(format!("{}: {}", violation.invariant, violation.rule)) {

@@ -8,7 +8,7 @@ use cpu_time::ProcessTime;
 use scenarios::__private::CANARY;
 use scenarios::Draw;
 use serde::{Deserialize, Serialize};
-use sim::Case;
+use sim::__private::RunInput;
 use sim::plan::RECORD_BYTES;
 
 use crate::base::error::Error;
@@ -191,7 +191,7 @@ pub(super) fn run_without(
             let picked = Draw::new(seed, "scenario").below(scenarios.len() as u64) as usize;
             let case = scenarios[picked].random_case(options.system.name, &trial.wanted.bugs, seed);
             let origin = Origin::Run { seed, scenario: case.scenario.clone() };
-            trial.run((case, origin))
+            trial.run((case.into(), origin))
         } else {
             trial.run_input(&random_input(seed))
         };
@@ -225,8 +225,8 @@ impl Wanted {
         let found = broken(run).filter(|_| !self.met_another).map(|(invariant, _)| invariant);
         if found.is_some() && wanted.is_none() {
             // A case that also fails without the planted bug shows a fault of the system itself, or a false alarm.
-            let mut correct = run.case.clone();
-            correct.bugs.retain(|bug| !self.bugs.contains(bug));
+            let mut correct = run.input.clone();
+            correct.plain.bugs.retain(|bug| !self.bugs.contains(bug));
             let mut executor = Executor::new(Engine::new(system), Known::default());
             let control = executor.run((correct, run.origin.clone()));
             let Some(ending) = broken(&control) else { return Ok(found) };
@@ -274,8 +274,8 @@ impl Trial {
         self.run(self.target.decoded(&self.wanted.bugs, input))
     }
 
-    fn run(&mut self, case: (Case, Origin)) -> Next {
-        let run = self.executor.run(case);
+    fn run(&mut self, input: (RunInput, Origin)) -> Next {
+        let run = self.executor.run(input);
         self.runs += 1;
         for slot in run.engine.reached() {
             self.slots.insert(*slot);
@@ -359,8 +359,8 @@ mod tests {
         let mut trial = Trial::new(&options).expect("a trial");
         assert!((0..200).any(|seed| {
             let ignored = listed.iter().map(ToString::to_string).collect();
-            let case = Case { ignored, ..scenario.random_case("vsr", &options.bugs, seed) };
-            !matches!(trial.run((case, Origin::Run { seed, scenario: scenario.name.into() })), Next::Continue)
+            let case = sim::Case { ignored, ..scenario.random_case("vsr", &options.bugs, seed) };
+            !matches!(trial.run((case.into(), Origin::Run { seed, scenario: scenario.name.into() })), Next::Continue)
         }));
     }
 
@@ -372,9 +372,9 @@ mod tests {
         // Another bug stands for a fault of the system itself.
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../corpus/needles/view-led-twice.kmb");
         let faulty = KmbFile::read(path.as_ref()).expect("a failure").kmb.case;
-        let case = Case { bugs: [options.bugs, faulty.bugs.clone()].concat(), ..faulty.clone() };
+        let case = sim::Case { bugs: [options.bugs, faulty.bugs.clone()].concat(), ..faulty.clone() };
         for _ in 0..2 {
-            let next = trial.run((case.clone(), Origin::Run { seed: 0, scenario: case.scenario.clone() }));
+            let next = trial.run((case.clone().into(), Origin::Run { seed: 0, scenario: case.scenario.clone() }));
             assert!(matches!(next, Next::Continue));
         }
         let files = failures.path().read_dir().expect("a folder").flatten();

@@ -5,6 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use scenarios::Scenario;
 use serde::{Deserialize, Serialize};
+use sim::__private::RunInput;
 use sim::Case;
 
 use crate::base::error::Error;
@@ -89,14 +90,16 @@ impl Child {
         let system = exploration.system;
         let fitted = || Ok(system.scenario(order.scenario()?));
         let mut tally = Tally::of(system);
-        let mut add = |number, case: (Case, Origin), scenario| {
-            let seed = case.0.seed;
+        let mut add = |number, input: (RunInput, Origin), scenario| {
+            let seed = input.0.plain.seed;
             // The simulator catches the panics of replicas. A panic that arrives here is a bug of vopr itself.
             let done = catch_unwind(AssertUnwindSafe(|| {
-                let run = executor.run_once(case, None);
+                let run = executor.run_once(input, None);
                 // Uses another engine, so that state which leaks from one run into the next is detected as well.
-                if exploration.check_determinism && Engine::new(system).run_with_step(&run.case, false) != run.outcome {
-                    tally.unstable.push((seed, difference(system, &run.case)));
+                if exploration.check_determinism
+                    && Engine::new(system).run_input(&run.input, None, false) != run.outcome
+                {
+                    tally.unstable.push((seed, difference(system, &run.input.to_case())));
                 }
                 if exploration.coverage {
                     run.engine.reached().iter().for_each(|slot| _ = tally.slots.insert(*slot));
@@ -116,7 +119,7 @@ impl Child {
             }
             Batch::Settings(seeds) => {
                 let scenario = made_once(scenario, fitted)?;
-                let cases: Vec<_> = (0..seeds).map(|number| exploration.numbered(scenario, number).0).collect();
+                let cases: Vec<_> = (0..seeds).map(|number| exploration.numbered(scenario, number).0.into()).collect();
                 tally.ignored_settings = idle::ignored_settings(scenario, &cases, &mut executor.engine);
             }
         }

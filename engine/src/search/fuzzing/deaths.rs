@@ -88,6 +88,6 @@ impl Running<'_> {
     /// The failure file of the input at which a worker died. This does not run the case, because that would kill the parent.
     fn rebuild(&self, target: &Target, input: &[u8]) -> Option<KmbFile> {
         let (case, origin) = std::panic::catch_unwind(|| target.decoded(&self.campaign.bugs, input)).ok()?;
-        Some(KmbFile::new(case, self.campaign.system.version, origin, None))
+        Some(KmbFile::new(case.into(), self.campaign.system.version, origin, None))
     }
 }

@@ -53,10 +53,10 @@ impl Findings {
             }
         }
         let scenarios = self.seen.entry(cause.clone()).or_default();
-        if scenarios.len() >= SAVED_OF_A_RULE || scenarios.contains(&run.case.scenario) {
+        if scenarios.len() >= SAVED_OF_A_RULE || scenarios.contains(&run.input.plain.scenario) {
             return Ok(None);
         }
-        scenarios.push(run.case.scenario.clone());
+        scenarios.push(run.input.plain.scenario.clone());
         Ok(Some(Report::Found(cause.clone(), self.save(run, rule, number)?)))
     }
 
@@ -76,26 +76,26 @@ impl Findings {
 
     /// Writes a violation to the disk, and tests whether it is reproducible.
     fn save(&self, run: &Run<'_>, rule: BrokenRule, number: u64) -> io::Result<Finding> {
-        let system = run.engine.system();
+        let (system, whole) = (run.engine.system(), run.kmb());
         // Uses a new engine, so that state which the worker's engine keeps between runs has no effect.
         let is_same = |case| {
             let again = Engine::new(system).run(case, false);
             again.digest == run.outcome.digest && again.verdict == run.outcome.verdict
         };
         // Most faults of a batch never become due, and would only bury the others.
-        let mut short = run.kmb();
+        let mut short = whole.clone();
         if system.is_described() {
             drop_waiting(&mut short.kmb.case.actions, &run.engine.tally().hits, Time::MAX);
         }
-        let is_shortened = short.case != run.case && is_same(&short.case);
-        let kmb = if is_shortened { &short } else { &run.kmb() };
+        let is_shortened = short.case != whole.case && is_same(&short.case);
+        let kmb = if is_shortened { &short } else { &whole };
         Ok(Finding {
             file: kmb.write_new(&self.directory)?,
             name: kmb.name(),
             target: self.target.clone(),
-            scenario: run.case.scenario.clone(),
+            scenario: run.input.plain.scenario.clone(),
             rule,
-            reproduced: is_shortened || is_same(&run.case),
+            reproduced: is_shortened || is_same(&whole.case),
             runs: number,
             minimized: None,
             shape: None,

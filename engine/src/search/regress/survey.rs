@@ -11,7 +11,7 @@ use super::signs::{Signs, gets_further, wrong_at};
 use super::{Builds, Regress, Side};
 use crate::base::error::Error;
 use crate::cases::{crash, seeds};
-use crate::execute::past_known::{case_past, case_showing};
+use crate::execute::past_known::{input_past, input_showing};
 use crate::execute::tally::Tally;
 use crate::process::judge::{Answer, COUNTED, COVERAGE, Ended, Judged, PLAIN};
 use crate::search::explore::Exploration;
@@ -110,7 +110,8 @@ impl Survey {
             progress(scenario.name);
             let mut tally = Tally::default();
             for iteration in 0..regress.iterations {
-                let (case, origin) = exploration.numbered(scenario, iteration);
+                let (input, origin) = exploration.numbered(scenario, iteration);
+                let case = Case::from(input);
                 let Some([before, now]) = survey.add(builds, &case, origin, COUNTED)? else { continue };
                 if let Some((run, fates)) = now.counted {
                     tally.merge(run);
@@ -162,7 +163,8 @@ impl Survey {
         input: &[u8],
         mutator: Option<&mut Mutator>,
     ) -> Result<(), Error> {
-        let (case, origin) = target.decoded(&[], input);
+        let (decoded, origin) = target.decoded(&[], input);
+        let case = Case::from(decoded);
         let answers = self.add(builds, &case, origin, if mutator.is_some() { COVERAGE } else { PLAIN })?;
         let Some((answers, mutator)) = answers.zip(mutator) else { return Ok(()) };
         let [before, now] = answers.map(|answer| answer.judged);
@@ -229,7 +231,7 @@ impl Survey {
         first: &[Judged; 2],
     ) -> Result<(), Error> {
         let Ended::Violated(ended_at) = &first[1].ended else { return Ok(()) };
-        let past = case_past(builds.system, case, ended_at, &self.older);
+        let past = input_past(builds.system, &case.into(), ended_at, &self.older).map(Case::from);
         let Some(past) = past.filter(|_| self.older.covers(ended_at) && !self.counts.stops_at_known) else {
             return Ok(());
         };
@@ -244,7 +246,7 @@ impl Survey {
         self.note_death(now);
         let older = self.older.clone();
         let showing = |run: &Judged| match &run.ended {
-            Ended::Violated(behind) => case_showing(case, behind, &older),
+            Ended::Violated(behind) => input_showing(case.into(), behind, &older).into(),
             _ => past.clone(),
         };
         if before.failed() && !self.hidden.contains_key(&before.ended) {

@@ -13,7 +13,7 @@ use std::ops::{Deref, DerefMut};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use sim::__private::{ActionView, AtSite, Label, View, is_steps};
+use sim::__private::{ActionView, AtSite, Label, View, stored_steps};
 use sim::plan::ACTIONS_MAX;
 use sim::{Action, Case, Outcome, Verdict};
 
@@ -216,6 +216,7 @@ impl Kmb {
     }
 
     /// What the bytes of a file mean, without its notes.
+    #[inline]
     pub fn decode(bytes: &[u8]) -> Result<Self, KmbError> {
         KmbFile::decode(bytes).map(|file| file.kmb)
     }
@@ -277,7 +278,7 @@ impl KmbFile {
             body.extend(bincode::serde::encode_to_vec(&self.case.ignored, CODEC).map_err(malformed)?);
             version = VERSION_WITHOUT_NOTES;
         }
-        let has_steps = self.case.ignored.iter().any(|entry| is_steps(entry));
+        let has_steps = stored_steps(&self.case).is_some();
         if !notes.is_empty() || has_steps {
             body.extend(bincode::serde::encode_to_vec(&notes, CODEC).map_err(malformed)?);
             version = if has_steps { FORMAT_VERSION } else { VERSION_WITHOUT_STEPS };
@@ -296,11 +297,13 @@ impl KmbFile {
     }
 
     /// What the bytes of a file mean.
+    #[inline]
     pub fn decode(bytes: &[u8]) -> Result<Self, KmbError> {
         KmbFile::decode_with_notes(bytes).map(|(kmb, _)| kmb)
     }
 
     /// The same, with the notes for which this type has no field.
+    #[inline]
     pub(crate) fn decode_with_notes(bytes: &[u8]) -> Result<(Self, Notes), KmbError> {
         if bytes.len() > FILE_BYTES_MAX {
             return Err(KmbError::TooLarge);
@@ -332,6 +335,7 @@ impl KmbFile {
 
     /// Reads a body. From version 3 on, the violations that the run ignores follow; from version 4 on, the notes. Also returns
     /// the hash of the case as it stands there ([`KmbFile::case_bytes`]).
+    #[inline]
     fn read_body(body: &[u8], version: u16) -> Result<(Self, Notes, Option<blake3::Hash>), KmbError> {
         let malformed =
             |error: bincode::error::DecodeError| KmbError::Malformed(error.to_string().escape_debug().to_string());
@@ -380,6 +384,7 @@ impl KmbFile {
     }
 
     /// Whether all names and numbers are in bounds.
+    #[inline]
     fn check(&self) -> Result<(), KmbError> {
         let check = || {
             limits::check_stored(&self.case)?;

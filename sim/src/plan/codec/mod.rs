@@ -56,6 +56,7 @@ use crate::plan::every::Every;
 use crate::plan::label::Label;
 use crate::plan::named::{Named, Parts};
 use crate::plan::slots::{frozen, number, pick, slot};
+use crate::plan::view::View;
 use crate::plan::{ACTIONS_MAX, Action, ActionKind, Plan, RECORD_BYTES, Trigger, When};
 
 /// The unit of a trigger's delay.
@@ -210,14 +211,13 @@ pub fn encode_action(action: &Action) -> [u8; RECORD_BYTES] {
             put_bytes(&mut record, RULE_BYTES.into_iter().zip(every.encode()).chain(RULE_MARK));
         }
         When::At(at) => put(&mut record, 5, units(at, TIME_UNIT)),
-        When::After { watch, replica, count, delay } => {
+        When::After { watch, replica, count, .. } => {
             record[0] = 1;
             let numbered = Trigger::OF_FILES.into_iter().find(|pair| pair.1 == watch).map_or(watch, |pair| pair.0);
             record[2] = number(&Trigger::ALL, &numbered);
             record[3] = encode_replica(replica);
             record[4] = count.saturating_sub(1);
-            let delay = AtSite::of(&action.when).map_or(delay, |site| site.delay);
-            put(&mut record, 5, units(delay, DELAY_UNIT));
+            put(&mut record, 5, units(action.when.view().delay(), DELAY_UNIT));
         }
     }
     record[1] = action.what.slot();

@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicBool;
 
 use clap::Args;
 use serde_json::json;
-use sim::__private::{is_steps, stored_steps};
+use sim::__private::{CheckFilter, stored_steps};
 use sim::{Action, ActionKind};
 
 use crate::arguments::limits::LimitArguments;
@@ -124,7 +124,7 @@ fn human(kmb: &KmbFile, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_
     if !case.bugs.is_empty() {
         line("bugs", case.bugs.join(", "));
     }
-    let ignored: Vec<&str> = case.ignored.iter().map(String::as_str).filter(|entry| !is_steps(entry)).collect();
+    let ignored: Vec<String> = CheckFilter::decode(&case.ignored).entries.iter().map(ToString::to_string).collect();
     if !ignored.is_empty() {
         line("ignores", format::printable(&ignored.join(", ")));
     }

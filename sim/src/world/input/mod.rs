@@ -1,0 +1,53 @@
+//! All that a run depends on, in plain fields. The executor and the world take this type.
+//!
+//! [`Case`] is a released struct, so it gets no further field. A new setting goes here, and into `encoding.rs`.
+
+pub(crate) mod encoding;
+
+use crate::base::random::{below, prf};
+use crate::base::steps::{InputStep, Recipe, STEPS_MAX, StepFeed};
+use crate::config::servers::ServerInput;
+use crate::invariants::check_filter::CheckFilter;
+use crate::world::case::Case;
+
+/// The input of a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RunInput {
+    /// The cluster, the seed and the actions. Unlike [`RunInput::to_case`], it encodes none of the other fields.
+    pub plain: Case,
+    /// The steps; with `None`, they follow from the seed.
+    pub steps: Option<Vec<InputStep>>,
+    /// What the run checks.
+    pub checks: CheckFilter,
+    /// The settings that only servers have.
+    pub servers: ServerInput,
+}
+
+impl RunInput {
+    pub(super) fn feed(&self) -> StepFeed {
+        let Case { seed, ref config, .. } = self.plain;
+        let (count, spares) = if self.servers.has_phases {
+            let least = 16 << below(prf(seed, 0, 0, 6), 4);
+            ((least + below(prf(seed, 1, 0, 6), least)) as usize, 0)
+        } else {
+            let requests = STEPS_MAX.min(config.workload.requests as usize);
+            (requests, 3 * requests)
+        };
+        StepFeed::new(Recipe { seed, count, spares, heal_at: config.heal_at }, self.steps.clone())
+    }
+}
+
+/// The steps that a case stores, if any.
+pub fn stored_steps(case: &Case) -> Option<Vec<InputStep>> {
+    RunInput::from(case).steps
+}
+
+/// The steps that a run of the case gets: those that it stores, or else those of its seed.
+pub fn steps_of(case: &Case) -> Vec<InputStep> {
+    RunInput::from(case).feed().ask().to_vec()
+}
+
+/// Replaces the steps that a case stores.
+pub fn store_steps(case: &mut Case, steps: Option<&[InputStep]>) {
+    *case = RunInput { steps: steps.map(<[_]>::to_vec), ..RunInput::from(&*case) }.into();
+}
