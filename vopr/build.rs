@@ -17,8 +17,11 @@ fn of_package() -> Option<String> {
     record.split_once("\"sha1\"")?.1.split('"').nth(1).map(String::from)
 }
 
-fn main() {
-    println!("cargo::rerun-if-changed=build.rs");
+/// The commit of the checkout. A debug build states none, so that a commit rebuilds nothing.
+fn of_checkout() -> Option<String> {
+    if std::env::var("PROFILE").is_ok_and(|profile| profile == "debug") {
+        return None;
+    }
     let branch = git(&["symbolic-ref", "HEAD"]);
     for name in ["HEAD", "logs/HEAD"].into_iter().chain(branch.as_deref()) {
         // For a missing file, Cargo would run this script in every build.
@@ -26,7 +29,12 @@ fn main() {
             println!("cargo::rerun-if-changed={file}");
         }
     }
-    if let Some(commit) = of_package().or_else(|| git(&["rev-parse", "HEAD"])) {
+    git(&["rev-parse", "HEAD"])
+}
+
+fn main() {
+    println!("cargo::rerun-if-changed=build.rs");
+    if let Some(commit) = of_package().or_else(of_checkout) {
         println!("cargo::rustc-env=VOPR_COMMIT={commit}");
     }
 }

@@ -15,9 +15,6 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
-        with:
-          # The number of commits chooses the long checks.
-          fetch-depth: 0
       - uses: ./.github/actions/setup
       # Some servers come from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
@@ -25,7 +22,7 @@ jobs:
   long:
     uses: ./.github/workflows/long.yml
     with:
-      which: changed
+      which: changed packaging
   advisories:
     runs-on: ubuntu-latest
     steps:

@@ -4,7 +4,7 @@ on:
   workflow_call:
     inputs:
       which:
-        description: "`all`, or `changed`"
+        description: "The arguments of .ci/long that list the checks"
         type: string
         required: true
 permissions:
@@ -41,5 +41,4 @@ jobs:
       - uses: ./.github/actions/setup
       # Some servers come from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/long build
       - run: .ci/long ${{ matrix.check }}

@@ -18,7 +18,7 @@ jobs:
   long:
     uses: ./.github/workflows/long.yml
     with:
-      which: all
+      which: tier night
   oss-fuzz:
     runs-on: ubuntu-latest
     container:

@@ -50,6 +50,7 @@ pub const DEPENDENCIES: &[(&str, &[&str])] = &[
     ("vopr-openraft", &["vopr-api"]),
     ("vopr-malachite", &["vopr-api"]),
     ("systems-tests", &[]),
+    ("shared-features", &[]),
     ("vopr-scenarios", &["vopr-sim"]),
     (
         "vopr-engine",

@@ -21,6 +21,8 @@ fn the_program_states_the_version_of_the_changelog_and_its_commit() {
     let git = Command::new("git").env("GIT_DIR", root().join(".git")).args(["rev-parse", "HEAD"]).output();
     let commit =
         git.ok().filter(|it| it.status.success()).map(|it| format!(" ({:.8})", String::from_utf8_lossy(&it.stdout)));
+    // `.ci/long release` checks the commit of a release build.
+    let commit = commit.filter(|_| !cfg!(debug_assertions));
     let stated = stdout(&mut vopr(directory().path(), "--version"), 0);
     assert_eq!(stated, format!("vopr {VERSION}{}\n", commit.unwrap_or_default()));
 }

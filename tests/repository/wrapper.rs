@@ -47,7 +47,7 @@ fn a_test_learns_where_a_program_with_a_hyphen_is() {
 fn cargo_fuzz_instruments_the_system_and_not_the_simulator() {
     let asked = format!("{PASS} {COUNTERS} {COMPARES} {SANITIZER}");
     assert_eq!(passed("raft", &asked), format!("{PASS} {COUNTERS} {SANITIZER}"));
-    assert_eq!(passed("vopr-engine", &asked), format!("{PASS} {COUNTERS}"));
+    assert_eq!(passed("vopr-engine", &asked), format!("{COUNTERS} -Copt-level=0"));
     assert_eq!(passed("vopr-sim", &asked), COUNTERS, "without the pass, this has no effect");
     assert_eq!(passed("vopr-sim", &format!("{asked} --vopr-edges=sim")), asked);
     assert_eq!(passed("vopr-sim", &format!("{COUNTERS} -Zsanitizer=memory")), format!("{COUNTERS} -Zsanitizer=memory"));

@@ -1,4 +1,6 @@
 //! The fuzz targets without a cluster: readers of untrusted bytes.
+//!
+//! cargo-fuzz does not instrument the engine. Its readers are `#[inline]`, so their targets compile and instrument them.
 
 use sim::Config;
 use sim::plan::codec;
@@ -41,6 +43,7 @@ pub fn reader(target: &str) -> Option<Reader> {
 ///
 /// # Panics
 /// If one of these conditions does not hold.
+#[inline]
 pub fn read_kmb(input: &[u8]) {
     if let Ok(kmb) = KmbFile::decode(input) {
         let again = kmb.encode().and_then(|bytes| KmbFile::decode(&bytes));
@@ -53,6 +56,7 @@ pub fn read_kmb(input: &[u8]) {
 ///
 /// # Panics
 /// If one of these conditions does not hold.
+#[inline]
 pub fn read_packed(input: &[u8]) {
     let length = (input.len() as u32).to_le_bytes();
     let (magic, version, checksum) = (packed::MAGIC, packed::FORMAT_VERSION, crc32fast::hash(input).to_le_bytes());

@@ -99,6 +99,7 @@ const ORDER: &str = "is not in the order of the names";
 /// Whether a name is valid for an input: 1 to [`NAME_BYTES_MAX`] ASCII letters, digits, `-`, `_` and `.`, and the first
 /// is a letter or digit. Such a name is a file in the folder into which it is unpacked, and it is neither hidden nor a
 /// command-line option.
+#[inline]
 pub fn is_plain_name(name: &str) -> bool {
     name.len() <= NAME_BYTES_MAX
         && name.starts_with(|first: char| first.is_ascii_alphanumeric())
@@ -142,6 +143,7 @@ impl Packed {
     }
 
     /// Decodes a file.
+    #[inline]
     pub fn decode(bytes: &[u8]) -> Result<Self, PackedError> {
         let mut body = checked_body(bytes)?;
         let mut inputs = BTreeMap::new();
@@ -177,6 +179,7 @@ impl Packed {
 }
 
 /// The body after the header, once the header has been checked against it.
+#[inline]
 fn checked_body(bytes: &[u8]) -> Result<&[u8], PackedError> {
     if bytes.len() > FILE_BYTES_MAX {
         return Err(PackedError::TooLarge);
@@ -202,6 +205,7 @@ fn checked_body(bytes: &[u8]) -> Result<&[u8], PackedError> {
 }
 
 /// Removes the next input with its name from the front of `body`, or returns what is wrong with it.
+#[inline]
 fn take_input<'a>(body: &mut &'a [u8]) -> Result<(&'a str, &'a [u8]), &'static str> {
     let length = take(body, 1)?[0];
     let name = str::from_utf8(take(body, length.into())?).ok().filter(|name| is_plain_name(name)).ok_or(NAME)?;
@@ -213,6 +217,7 @@ fn take_input<'a>(body: &mut &'a [u8]) -> Result<(&'a str, &'a [u8]), &'static s
     Ok((name, take(body, length)?))
 }
 
+#[inline]
 fn take<'a>(body: &mut &'a [u8], length: usize) -> Result<&'a [u8], &'static str> {
     let (taken, rest) = body.split_at_checked(length).ok_or(CUT_OFF)?;
     *body = rest;
