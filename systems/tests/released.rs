@@ -1,7 +1,7 @@
 //! Every public path of each release in the crates of the systems, but for those in docs/reference/stability.md. This file compiles only
 //! while they exist.
 
-/// Whole programs against the releases since 0.4.0. They are compiled, and never run.
+/// What the releases since 0.4.0 added to the API. These programs are compiled, and never run.
 #[allow(dead_code, unused_imports, unused_must_use, clippy::all, clippy::pedantic)]
 #[path = "../../tests/released/api"]
 mod programs {
@@ -9,6 +9,8 @@ mod programs {
     mod macros;
     #[path = "3ea5280a.rs"]
     mod release_3ea5280a;
+    #[path = "8eb6b042.rs"]
+    mod release_8eb6b042;
     #[path = "ed1ae5b9.rs"]
     mod release_ed1ae5b9;
 }
