@@ -26,6 +26,7 @@ mod derived;
 pub mod described;
 mod draw;
 mod earlier;
+mod ending;
 mod entry;
 mod file;
 mod functions;
@@ -243,6 +244,7 @@ pub struct ScenarioFile {
 
 /// The faults of the scenario itself.
 #[derive(Clone, Debug)]
+#[allow(clippy::struct_excessive_bools, reason = "independent facts about a scenario")]
 struct Own {
     /// The built-in scenario whose script it has.
     script: Option<&'static Entry>,
@@ -256,6 +258,8 @@ struct Own {
     is_earlier: bool,
     /// Whether the seed draws the cluster, see `swarm.rs`.
     is_swarm: bool,
+    /// Whether a scenario file states `heal_max`.
+    has_deadline: bool,
 }
 
 impl ScenarioType {
@@ -309,6 +313,7 @@ impl Scenario {
                 bare: false,
                 is_earlier: false,
                 is_swarm: false,
+                has_deadline: false,
             },
             lacks: |_| None,
             refuses: |_| None,

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+pub use crate::ending::ending_of;
 pub use crate::file::first_leader::check_first_leader;
 pub use crate::functions::{Entered, Functions};
 pub use crate::log_lines::{error_in, without_ids};

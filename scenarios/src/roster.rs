@@ -32,6 +32,14 @@ pub struct Roster {
     pub has_connections: bool,
     /// Whether each run carries out a whole test, which may take seconds.
     pub has_test: bool,
+    /// Whether its file says that it survives the loss of a node.
+    pub has_failover: bool,
+    /// Whether it has several nodes of one role, so that it might.
+    pub has_replicas: bool,
+    /// Whether a node may return at a new address.
+    pub has_new_addresses: bool,
+    /// Whether the length of its faults has no limit, so that a connection may stay silent for good.
+    pub has_endless_faults: bool,
     /// How far a campaign may go with the traffic and the time.
     pub bounds: Bounds,
     /// The names of the machines that have a role, or that run the driver.
@@ -107,7 +115,13 @@ pub fn admits(scenario: &Scenario, what: &ActionKind) -> bool {
     let faults = scenario.palette.faults;
     let only_kills = layout.only_kills.is_some() || scenario.own.script.is_some_and(|script| script.name == KILL);
     match Named::of(what) {
-        Some(Named::Restart { .. } | Named::Terminate { .. }) if faults.contains(&Fault::Stranding) => true,
+        Some(Named::NewAddress { .. }) if !roster.has_new_addresses => false,
+        Some(Named::SilenceConnection { .. }) if !(roster.has_connections && roster.has_endless_faults) => false,
+        Some(Named::Restart { .. } | Named::Terminate { .. } | Named::NewAddress { .. })
+            if faults.contains(&Fault::Stranding) =>
+        {
+            true
+        }
         Some(Named::ResetConnection { .. }) if !roster.has_connections => false,
         Some(named) if is_ruled_out(named.within(&roster.bounds)) => false,
         None if only_kills && what.fault() == Fault::Crash => false,
@@ -167,8 +181,11 @@ impl Scenario {
         // Faults at the same time are meant for different nodes, such as all of them.
         let times: Vec<_> = actions.iter().filter(|it| it.what.target().is_some()).map(|it| it.when).collect();
         actions.extend(last_heal(self));
+        let freezes_machines = Draw::new(seed, "pauses").chance(50);
         for action in actions {
-            action.what = self.as_written(action.what);
+            if !(freezes_machines && matches!(action.what, ActionKind::Pause { .. })) {
+                action.what = self.as_written(action.what);
+            }
             if let Some(target) = action.what.target_mut()
                 && times.iter().filter(|when| **when == action.when).count() == 1
             {
@@ -178,11 +195,14 @@ impl Scenario {
     }
 
     /// What an action of a scenario file or of a random run means for the deployment. In a stored plan, a full disk fails only
-    /// syncs.
+    /// syncs, and a pause freezes the whole machine.
     pub(crate) fn as_written(&self, what: ActionKind) -> ActionKind {
         match what {
             ActionKind::DiskFull { target, duration } if self.roster.is_some() => {
                 Named::FillDisk { target, duration }.into()
+            }
+            ActionKind::Pause { target, duration } if self.roster.is_some() => {
+                Named::Suspend { target, duration }.into()
             }
             what => what,
         }

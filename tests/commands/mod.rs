@@ -15,6 +15,8 @@ mod corpus;
 mod drivers;
 mod errors;
 mod evidence;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod failover;
 mod failures;
 mod fuzzing;
 mod histories;

@@ -1,11 +1,13 @@
 //! What the runs that passed have examined. A green summary prints these totals.
 
 use serde::{Deserialize, Serialize};
+use sim::base::time::MILLISECOND;
+use sim::base::words::time;
 
 use crate::base::format;
 use crate::base::terminal::count;
 use crate::campaigns::counts::{self, Counts};
-use crate::systems::Engine;
+use crate::systems::{Engine, SystemEntry};
 
 /// The totals over the runs that passed.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -15,11 +17,36 @@ pub struct Evidence {
     faults: u64,
     /// How many things of each kind were checked, such as commits or reads.
     examined: Counts,
+    #[serde(default)]
+    failovers: Failovers,
+    /// The runs that recovered only after their deadline.
+    #[serde(default)]
+    slow: u64,
+}
+
+/// The runs in which a core served without the other replicas, and how long that took.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+struct Failovers {
+    runs: u64,
+    total_milliseconds: u64,
+    longest_milliseconds: u64,
+}
+
+impl Failovers {
+    fn merge(&mut self, other: Failovers) {
+        self.runs += other.runs;
+        self.total_milliseconds += other.total_milliseconds;
+        self.longest_milliseconds = self.longest_milliseconds.max(other.longest_milliseconds);
+    }
 }
 
 impl Evidence {
     /// Adds the last run of an engine, which has passed.
-    pub(crate) fn add(&mut self, engine: &Engine) {
+    pub(crate) fn add(&mut self, engine: &Engine, is_slow: bool) {
+        self.slow += u64::from(is_slow);
+        if let Some(waited) = engine.exercised().failover.map(|waited| waited.div_ceil(MILLISECOND)) {
+            self.failovers.merge(Failovers { runs: 1, total_milliseconds: waited, longest_milliseconds: waited });
+        }
         self.runs += 1;
         self.faults += engine.faults();
         for (number, things) in &engine.exercised().examined {
@@ -30,12 +57,38 @@ impl Evidence {
     pub(crate) fn merge(&mut self, other: &Evidence) {
         self.runs += other.runs;
         self.faults += other.faults;
+        self.slow += other.slow;
+        self.failovers.merge(other.failovers);
         counts::add(&mut self.examined, &other.examined);
     }
 
     /// Whether no run passed.
     pub fn is_empty(&self) -> bool {
         self.runs == 0
+    }
+
+    /// A line on failovers, unless the system has no replicas, and one on slow runs, if there were any.
+    pub fn recoveries(&self, system: &str) -> String {
+        let roster = SystemEntry::find(system).ok().and_then(|system| system.description()?.roster());
+        let runs = |runs: u64| count(runs as usize, "run", "runs");
+        let failovers = match (self.failovers, roster) {
+            (Failovers { runs: tested @ 1.., total_milliseconds, longest_milliseconds }, _) => Some(format!(
+                "failover: in {}, nodes stayed away, and the others served after {} on average and {} at most",
+                runs(tested),
+                time(total_milliseconds / tested * MILLISECOND),
+                time(longest_milliseconds * MILLISECOND)
+            )),
+            (_, Some(roster)) if !roster.has_replicas => None,
+            (_, Some(roster)) if !roster.has_failover => {
+                Some("failover was not tested: if the cluster survives the loss of a node, write `survives = 1` beside `nodes`".into())
+            }
+            _ => Some("failover was not tested: no passing run had a failover phase".into()),
+        };
+        let slow = (self.slow > 0).then(|| {
+            let key = if roster.is_some() { "`recovery` in the cluster file" } else { "`heal_max` in a scenario file" };
+            format!("slow: {} recovered only after the usual deadline; to fail such runs, set {key}", runs(self.slow))
+        });
+        failovers.into_iter().chain(slow).map(|line| line + "\n").collect()
     }
 
     /// The totals in one line.
@@ -73,7 +126,8 @@ mod tests {
             ("replies", 1, "1 reply"),
             ("replies", 1_000, "1,000 replies"),
         ] {
-            let evidence = Evidence { runs: 1, faults: 0, examined: [(things.into(), number)].into() };
+            let evidence =
+                Evidence { runs: 1, faults: 0, examined: [(things.into(), number)].into(), ..Evidence::default() };
             assert_eq!(evidence.words(), format!("checked: {words} in 1 passing run with 0 injected faults"));
         }
     }

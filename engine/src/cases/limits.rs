@@ -41,11 +41,12 @@ pub fn check_stored(case: &Case) -> Result<(), String> {
         return Err(format!("{} planted bugs; at most {} are allowed", case.bugs.len(), BugSet::MAX));
     }
     case.bugs.iter().try_for_each(|bug| check_name("bug", bug))?;
-    if case.ignored.len() > IGNORED_MAX {
-        return Err(format!("{} ignored violations; at most {IGNORED_MAX} are allowed", case.ignored.len()));
+    let entries = CheckFilter::decode(&case.ignored).entries;
+    if entries.len() > IGNORED_MAX {
+        return Err(format!("{} ignored violations; at most {IGNORED_MAX} are allowed", entries.len()));
     }
     sim::__private::check_steps(case)?;
-    CheckFilter::decode(&case.ignored).entries.iter().try_for_each(|entry| check_ignored(&entry.to_string()))?;
+    entries.iter().try_for_each(|entry| check_ignored(&entry.to_string()))?;
     let replicas = case.config.cluster.replicas;
     if let Some(liar) = case.liars.iter().find(|liar| liar.0 >= replicas) {
         return Err(format!("the liar is {liar}; there are {replicas} replicas"));

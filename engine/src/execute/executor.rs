@@ -1,6 +1,9 @@
 //! Runs a case, and returns all that the run has shown as one value.
 
+use std::collections::BTreeMap;
+
 use sim::__private::RunInput;
+use sim::invariants::liveness;
 use sim::{Branch, Verdict, Violation};
 
 use crate::cases::cause::{Cause, Stepped};
@@ -11,12 +14,17 @@ use crate::stored::kmb::{KmbFile, Origin};
 use crate::stored::known::Known;
 use crate::systems::Engine;
 
+/// A stall that has persisted so often in a library is believed from then on. For servers, once is enough.
+const CONFIRMATIONS: u8 = 3;
+
 /// Runs the cases of one system, under its list of known causes.
 pub(crate) struct Executor {
     pub engine: Engine,
     pub known: Known,
     /// Runs cases past known causes or with fewer faults, so that the states of those runs do not steer a search.
     pub engine_past_known: Option<Engine>,
+    /// How often each stall has persisted in a longer run.
+    confirmed: BTreeMap<Cause, u8>,
 }
 
 /// A case and what it has shown.
@@ -39,7 +47,7 @@ pub(crate) struct Run<'a> {
 
 impl Executor {
     pub fn new(engine: Engine, known: Known) -> Self {
-        Executor { engine, known, engine_past_known: None }
+        Executor { engine, known, engine_past_known: None, confirmed: BTreeMap::new() }
     }
 
     /// Runs a case with all checks.
@@ -49,7 +57,10 @@ impl Executor {
 
     /// Runs a case, or a branch of it, up to its first violation.
     pub fn run_once(&mut self, (mut input, origin): (RunInput, Origin), branch: Option<Branch>) -> Run<'_> {
-        let outcome = self.engine.run_input(&input, branch, false);
+        let mut outcome = self.engine.run_input(&input, branch, false);
+        if let Some(slow) = self.recovery(&input, &outcome, branch) {
+            (input, outcome) = slow;
+        }
         // Variants of a failure have other seeds, and have to keep its steps.
         if let Some(steps) = self.engine.step_feed().steps().filter(|_| !self.engine.has_passed()) {
             input.steps = Some(steps.to_vec());
@@ -66,6 +77,28 @@ impl Executor {
             known: &self.known,
             engine_past_known: &mut self.engine_past_known,
         }
+    }
+
+    /// If a run has ended in a new stall, repeats it with more time. Returns that run if the system recovers in it.
+    fn recovery(&mut self, input: &RunInput, outcome: &Stepped, branch: Option<Branch>) -> Option<(RunInput, Stepped)> {
+        let is_stall = matches!(&outcome.verdict, Verdict::Violated(it) if it.invariant == liveness::NAME);
+        if !is_stall || !input.ending.confirms_stall || self.known.ends(outcome).is_some() {
+            return None;
+        }
+        let confirmed = self.confirmed.entry(Cause::of(outcome)?).or_default();
+        if *confirmed >= if self.engine.system().is_described() { 1 } else { CONFIRMATIONS } {
+            return None;
+        }
+        let mut longer = input.clone();
+        longer.ending.waits_longer = true;
+        let later = self.engine.run_input(&longer, branch, false);
+        if self.engine.has_passed() {
+            return Some((longer, later));
+        }
+        *confirmed += 1;
+        // Callers read the run of the failure from the engine.
+        self.engine.run_input(input, branch, false);
+        None
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use scenarios::__private::CRASH_IN;
-use sim::__private::{Named, RunInput};
+use sim::__private::{Named, RunInput, without_failover};
 use sim::observers::outcomes::ActionOutcome;
 use sim::{Action, Case};
 
@@ -26,7 +26,9 @@ pub(crate) fn applies(system: &SystemEntry, cause: &Cause) -> bool {
 /// The kinds of faults that a case has.
 pub(crate) fn kinds_in(system: &SystemEntry, case: &Case) -> Needs {
     let network = &case.config.network;
-    let steady = if network.loss > 0 || network.duplication > 0 { Needs::NETWORK } else { Needs::NONE };
+    // The failover phase cuts nodes off.
+    let has_failover = RunInput::from(case).ending.tests_failover;
+    let steady = if has_failover || network.loss > 0 || network.duplication > 0 { Needs::NETWORK } else { Needs::NONE };
     let all = case.actions.iter().map(|action| Needs::of(&action.what)).fold(steady, Needs::with).completed();
     if system.description().is_some_and(|it| it.layout().only_kills.is_some()) {
         all.without(Needs::POWER)
@@ -49,6 +51,7 @@ pub(crate) fn reduced(case: &Case, kinds: Needs) -> Case {
     case.actions.retain(|action| kinds.keeps(&action.what));
     if !kinds.has(Needs::NETWORK) {
         (case.config.network.loss, case.config.network.duplication) = (0, 0);
+        case = without_failover(&case);
     }
     case
 }

@@ -175,7 +175,12 @@ impl Tally {
             // An endless search would overflow these counts, and does not report them.
             self.service.merge(&run.outcome.service);
         }
+        let (is_slow, first_passed) = (run.input.ending.waits_longer, self.first_passed);
         self.add_result(number, seed, &run.outcome, &run.result);
+        if is_slow {
+            // Its file would replay as a stall.
+            self.first_passed = first_passed;
+        }
         self.reached_situation += u64::from(run.reached_situation);
         self.add_checks(&run.engine.checks());
         counts::add_properties(&mut self.properties, run.engine.properties());
@@ -183,7 +188,7 @@ impl Tally {
             self.fates.add(scenario, &run.input.plain, run.engine);
         }
         if run.result == RunResult::Held {
-            self.unchecked.evidence.add(run.engine);
+            self.unchecked.evidence.add(run.engine, is_slow);
         }
         self.unchecked.add(run.engine, Example { seed, digest: run.outcome.digest })
     }

@@ -126,6 +126,9 @@ pub(crate) struct Answer {
     pub counted: Option<(Tally, Vec<Fate>)>,
     /// The cluster that has run it, in the first answer of a process.
     pub cluster: Option<Identity>,
+    /// Whether the build knows the failover phase.
+    #[serde(default)]
+    pub has_failover: bool,
 }
 
 /// A program that runs cases.
@@ -251,7 +254,13 @@ fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Resul
     });
     let cluster = is_first.then(|| Identity::of(run.engine.system(), &run.input.to_case())).flatten();
     // A system without a log reports no commits.
-    Ok(Answer { judged, committed: Some(run.outcome.committed.max(run.outcome.service.answered)), counted, cluster })
+    Ok(Answer {
+        judged,
+        committed: Some(run.outcome.committed.max(run.outcome.service.answered)),
+        counted,
+        cluster,
+        has_failover: true,
+    })
 }
 
 /// The failure file in a frame, the frame's last byte, and its branch.

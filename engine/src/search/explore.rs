@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use scenarios::__private::ending_of;
 use scenarios::Scenario;
 use serde::{Deserialize, Serialize};
 use sim::__private::RunInput;
@@ -63,17 +64,21 @@ impl Exploration {
 
     /// Generates the case of a seed.
     pub fn case(&self, scenario: &Scenario, seed: u64) -> Case {
+        self.input(scenario, seed).into()
+    }
+
+    fn input(&self, scenario: &Scenario, seed: u64) -> RunInput {
         let mut case = scenario.random_case(self.system.name, &self.bugs, seed);
         if let Some(classes) = &self.faults {
             restrict(&mut case, classes);
         }
         case.ignored.clone_from(&self.ignored);
-        case
+        RunInput { ending: ending_of(scenario, seed), ..case.into() }
     }
 
     /// The case of the run with this number.
     pub(crate) fn numbered(&self, scenario: &Scenario, number: u64) -> (RunInput, Origin) {
         let seed = seeds::of_iteration(self.seed, scenario.name, number);
-        (self.case(scenario, seed).into(), Origin::Run { seed, scenario: scenario.name.to_string() })
+        (self.input(scenario, seed), Origin::Run { seed, scenario: scenario.name.to_string() })
     }
 }

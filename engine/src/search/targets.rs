@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use scenarios::__private::ending_of;
 use scenarios::{
     Choice, FileError, FuzzTarget, PHASE_MAX, Release, Scenario, ScenarioFile, ScenarioType, TARGETS, swarm,
 };
@@ -221,8 +222,10 @@ impl Target {
     /// The same as the executor takes it, with its origin.
     pub(crate) fn decoded(&self, bugs: &[String], input: &[u8]) -> (RunInput, Origin) {
         let plan = codec::decode(input);
-        let case = self.choice.pick(plan.scenario).planned_case(self.system.name, bugs, &plan);
-        let decoded = RunInput { steps: split_input(input).1, ..Case { ignored: self.ignored.clone(), ..case }.into() };
+        let scenario = self.choice.pick(plan.scenario);
+        let case = scenario.planned_case(self.system.name, bugs, &plan);
+        let (steps, ending) = (split_input(input).1, ending_of(scenario, case.seed));
+        let decoded = RunInput { steps, ending, ..Case { ignored: self.ignored.clone(), ..case }.into() };
         (decoded, Origin::Fuzz { target: self.name.clone(), input: input.to_vec() })
     }
 

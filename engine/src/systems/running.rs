@@ -162,7 +162,7 @@ impl Engine {
         #[cfg(vopr_edges)]
         let _turn = edges::turn();
         // The time limit is for an ordinary run, and must not blame the system for the length that a plan has asked for.
-        let is_lengthy = case.actions.iter().any(|action| Named::is_lengthy(&action.what));
+        let is_lengthy = input.ending.waits_longer || case.actions.iter().any(|action| Named::is_lengthy(&action.what));
         if is_lengthy {
             checking::mark(true);
         }

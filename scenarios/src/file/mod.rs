@@ -204,6 +204,7 @@ impl Scenario {
                 bare: false,
                 is_earlier: earlier.is_some(),
                 is_swarm: false,
+                has_deadline: file.heal_max.is_some(),
             },
             lacks: |_| None,
             refuses: |_| None,

@@ -37,6 +37,7 @@ pub(super) struct Steps {
 }
 
 #[derive(Clone, Debug, Default)]
+#[allow(clippy::struct_excessive_bools, reason = "independent facts about a run")]
 pub(super) struct Proof {
     pub steps: Steps,
     /// Whether the run has to go on.
@@ -50,6 +51,13 @@ pub(super) struct Proof {
     pub driver_started: Option<Time>,
     /// The error with which it last ended, and how long it had run.
     pub driver_error: Option<(String, Time)>,
+    /// How many packets it had sent a while after the faults.
+    pub driver_sent: u64,
+    /// Whether vopr has replaced a driver that should have recovered by itself.
+    pub has_helped_driver: bool,
+    /// Whether checks count for the core of the failover phase, and whether a test has run against that core.
+    pub has_asked_core: bool,
+    pub has_tested_core: bool,
 }
 
 impl Proof {

@@ -10,7 +10,7 @@ use crate::model::files::Files;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Damage {
     /// The nodes that have lost data, and those of them whose files are damaged.
-    hit: ReplicaSet,
+    pub hit: ReplicaSet,
     damaged: ReplicaSet,
     /// The nodes that have lost power.
     unpowered: ReplicaSet,

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use scenarios::__private::server_settings;
 use scenarios::described::Inspection;
-use sim::__private::{CheckFilter, Named, RunInput};
+use sim::__private::{CheckFilter, Named, RunEnding, RunInput};
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
@@ -69,6 +69,7 @@ pub(super) struct Run {
     /// The longest way of a request on a sound network, in the world's time.
     pub delay_max: Time,
     pub period: Period,
+    pub ending: RunEnding,
     /// Whether any fault was injected.
     pub has_faults: bool,
 
@@ -206,6 +207,7 @@ impl Site {
             | Named::DelayMessage { .. }
             | Named::Clients { .. }
             | Named::Load { .. }
+            | Named::StallDisk { .. }
             | Named::Linger { .. } => return Ok(None),
             // The world directs the clients, and the machine lets their requests pile up.
             Named::Rush { .. } => {
@@ -220,7 +222,11 @@ impl Site {
                 let node = if let Target::Replica(own) = target { own.0 % run.nodes } else { id.0 };
                 run.operator.plan((self.cluster, run.nodes), named.into(), (node, None))?;
             }
-            Named::ResetConnection { .. } if !self.cluster.roster.has_connections => {
+            Named::Suspend { .. } if is_up => return Ok(None),
+            Named::NewAddress { .. } if !self.cluster.keys.new_addresses || run.lasting.moved.has(id) => {
+                return Err(SkipReason::NotAllowed);
+            }
+            Named::ResetConnection { .. } | Named::SilenceConnection { .. } if !self.cluster.roster.has_connections => {
                 return Err(SkipReason::NotAllowed);
             }
             _ if is_up || matches!(named, Named::FillDisk { .. } | Named::FailLookups { .. }) => {
@@ -242,7 +248,8 @@ impl Deployment for Site {
         let nodes = cluster.nodes_among(machines);
         let (has_kills, only_kills) = (server_settings(input).kills, input.servers.only_kills);
         let speed = Time::from(pace::speed_of(cluster, input));
-        let mut run = Run { seed: case.seed, machines, speed, has_kills, only_kills, ..Run::default() };
+        let mut run =
+            Run { seed: case.seed, machines, speed, has_kills, only_kills, ending: input.ending, ..Run::default() };
         run.nodes = nodes.clone().unwrap_or(1);
         self.ready.replace(nodes.and(self.plan_phases(input, &mut run)).err().map(Err));
         let (nodes, test) = (run.nodes, run.test);
@@ -275,6 +282,11 @@ impl Deployment for Site {
         if id.0 >= run.nodes {
             return Err(SkipReason::NoTarget);
         }
+        // The rest of the cluster is all that the file promises to need.
+        if run.lasting.has_stranded && (fault.damages() || matches!(fault, Fault::Wipe | Fault::Reconfiguration)) {
+            return Err(SkipReason::TooMuchDamage);
+        }
+        run.lasting.has_stranded |= matches!(what, ActionKind::Strand { .. }) && self.cluster.roster.has_failover;
         run.has_faults = true;
         let leader = run.leader.node();
         match what {
@@ -307,6 +319,7 @@ impl Deployment for Site {
         (run.period, run.value_bytes) = (period, 0);
         if period == Period::Healed {
             run.proof.is_open = run.has_phases;
+            run.lasting.silencing = ReplicaSet::default();
             run.operator.heal((self.cluster, run.nodes), run.leader.node());
         }
     }
@@ -340,6 +353,17 @@ impl Deployment for Site {
     fn owes_service(&self) -> bool {
         let run = self.run();
         run.damage.leaves_a_majority(run.nodes)
+    }
+
+    fn may_lose(&self, away: ReplicaSet) -> bool {
+        let run = self.run();
+        let can_judge = run.has_phases || self.cluster.keys.has_clients();
+        let is_whole = run.operator.is_idle() && run.damage.hit.without(away).is_empty();
+        can_judge && is_whole && run.damage.leaves_a_majority(run.nodes) && self.cluster.survives(away, run.nodes)
+    }
+
+    fn has_deadline(&self) -> bool {
+        self.cluster.keys.recovery.is_some()
     }
 
     fn circumstances(&self) -> &'static str {

@@ -48,6 +48,32 @@ impl Servers {
         }
     }
 
+    /// Starts a new driver if the old one has stated no check in half of its time. That tells a stuck client from a
+    /// stuck server. Only a driver that may fail, or that waits on a connection without a timeout, passes then.
+    pub(super) fn replace_stuck_driver(&mut self, env: &mut World<'_>, waited: Time, limit: Time) {
+        let now = self.now(env);
+        if waited < limit / 8 {
+            self.site.run().proof.driver_sent = self.node.sent;
+        }
+        if waited <= limit / 2 || self.site.run().proof.driver_started.is_none_or(|at| at > now - waited) {
+            return;
+        }
+        let is_connected = self.node.waiting().iter().flat_map(|it| &it.connections).any(|link| link.is_outgoing);
+        // Runtimes such as Go's always have some timer, so silence counts, too.
+        let is_silent = self.site.run().proof.driver_sent == self.node.sent;
+        if is_connected && (is_silent || self.node.machine.last_timeout(limit) == 0) {
+            self.remark("vopr replaced a driver that waited on a lost connection without a timeout");
+        } else if self.site.cluster.keys.driver_may_fail {
+            self.remark("vopr replaced a driver that did not recover, as `driver_may_fail` allows");
+        } else if self.site.run().ending.waits_longer {
+            return;
+        } else {
+            self.site.run().proof.has_helped_driver = true;
+        }
+        self.stop_driver(env);
+        self.schedule(env, Chore::Drive, 0);
+    }
+
     pub(super) fn driver_ended(&mut self, env: &mut World<'_>, ended: &Ended) {
         let now = self.now(env);
         if ended.has_succeeded()

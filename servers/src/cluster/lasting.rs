@@ -1,5 +1,7 @@
 //! What the orders of a run have begun, and a crash of a machine does not forget.
 
+use std::collections::BTreeSet;
+
 use sim::base::ids::REPLICAS_MAX;
 use sim::{ReplicaSet, Time};
 
@@ -10,6 +12,13 @@ pub(super) struct Lasting {
     pub nameless_until: [Time; REPLICAS_MAX],
     /// The machines whose servers are in their grace period. The run waits for them.
     pub terminating: ReplicaSet,
+    /// The machines whose next data silences its connection, and the connections that are silent.
+    pub silencing: ReplicaSet,
+    pub silent: BTreeSet<u64>,
+    /// The machines that have their second address.
+    pub moved: ReplicaSet,
+    /// Whether a node may be cut off for good.
+    pub has_stranded: bool,
     /// The functions in which threads are held.
     pub holds: crate::kernel::Orders,
     /// For each machine, how many of the two first lines of a report of Go's race detector it has just printed.

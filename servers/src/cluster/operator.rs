@@ -114,6 +114,11 @@ impl Operator {
         }
     }
 
+    /// Whether all nodes are members, and no step is left.
+    pub fn is_idle(&self) -> bool {
+        self.outside.is_none() && self.step().is_none()
+    }
+
     /// The step that is due.
     pub fn step(&self) -> Option<Step> {
         self.steps.front().copied()

@@ -22,6 +22,8 @@ impl Servers {
         let exact = match order {
             Named::Restart { .. } => return self.kill(env),
             Named::Terminate { .. } => return self.terminate(env),
+            Named::NewAddress { .. } => return self.change_address(env),
+            Named::SilenceConnection { .. } => return self.site.run().lasting.silencing.insert(self.id),
             Named::FillDisk { duration, .. } | Named::FailLookups { duration, .. } => {
                 let until = self.now(env) + duration * speed;
                 let Lasting { full_until, nameless_until, .. } = &mut self.site.run().lasting;
@@ -72,6 +74,7 @@ impl Servers {
         self.agenda.remove(&Chore::Remount);
         self.print(env, "vopr: the disk is mounted again, and is writable");
         if self.site.cluster.crashes() && !self.node.servers().is_empty() {
+            self.remark("vopr restarted servers after their disk was read-only");
             self.node.kill_servers();
             self.report_down(env, true);
             self.schedule(env, Chore::Restart, 0);
@@ -95,7 +98,7 @@ impl Servers {
         }
     }
 
-    fn kill(&mut self, env: &mut World<'_>) {
+    pub(super) fn kill(&mut self, env: &mut World<'_>) {
         if self.node.server(0).is_none() {
             return;
         }
@@ -165,6 +168,7 @@ impl Servers {
         }
         if !self.node.machine.processes_of(&commands).is_empty() {
             self.print(env, "vopr: the servers have not ended in time, and are killed");
+            self.remark("vopr killed servers that had not ended after SIGTERM");
         }
         self.node.kill_commands(&commands);
         self.restart_later(env);

@@ -1,7 +1,7 @@
 //! The recovery and the proof of a cluster without a workload. After the faults, the run goes on until its checks have
 //! held again. What held before a fault says nothing about the state after it.
 
-use sim::__private::{extend_heal_phase, faults_so_far, timing};
+use sim::__private::{absent, extend_heal_phase, faults_so_far, timing};
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::base::words::time;
 use sim::invariants::liveness;
@@ -23,6 +23,8 @@ const PATIENCE: Time = 5 * SECOND;
 const TIMER_MAX: u32 = 600;
 /// A recovery that takes this much of the world's time is mostly over only after the faults.
 const SLOW: Time = 2 * SECOND;
+
+const NEEDS_RESTART: &str = "the driver works again only after a restart";
 
 /// What a run still has to show.
 enum Debt {
@@ -75,6 +77,10 @@ impl Servers {
                 self.site.run().proof.begin_again();
                 true
             }
+            () if absent(env).1 => {
+                self.prove_failover(env, waited);
+                true
+            }
             () if keys.is_test => self.prove_test(env),
             () if keys.templates.is_some() => !self.site.run().composer.is_done(),
             () => self.prove_checks(env, waited),
@@ -101,20 +107,36 @@ impl Servers {
 
     /// Returns whether the run has to go on.
     fn prove_checks(&mut self, env: &mut World<'_>, waited: Time) -> bool {
-        let (cluster, now) = (self.site.cluster, self.now(env));
-        let Some(debt) = self.debt(env, waited).filter(|_| self.site.owes_service()) else { return false };
-        let limit = cluster.recovery() + self.longest_timer(env);
+        let Some(verdict) = self.judge_checks(env, waited) else { return true };
+        if let Err((rule, seen)) = verdict {
+            self.note_waits();
+            env.violate((liveness::NAME, rule), "checks that hold again within the time `recovery`".into(), seen);
+        }
+        false
+    }
+
+    /// Whether the checks have held again, or else the broken rule and what was seen. `None` while there is time.
+    pub(super) fn judge_checks(
+        &mut self,
+        env: &mut World<'_>,
+        waited: Time,
+    ) -> Option<Result<(), (&'static str, String)>> {
+        let cluster = self.site.cluster;
+        let Some(debt) = self.debt(env, waited).filter(|_| self.site.owes_service()) else {
+            let has_helped = std::mem::take(&mut self.site.run().proof.has_helped_driver);
+            let seen = || {
+                format!("the driver had not resumed its checks, but a new one did, {} after the faults", time(waited))
+            };
+            return Some(if has_helped && self.site.owes_service() { Err((NEEDS_RESTART, seen())) } else { Ok(()) });
+        };
+        let patience = if self.site.has_deadline() { 1 } else { self.site.run().ending.patience() };
+        let limit = (cluster.recovery() + self.longest_timer(env)) * patience;
         // The limit is for one step.
         let since_step = env.monotonic().saturating_sub(self.site.run().proof.steps.last_step);
         let waited = waited.min(since_step * self.site.run().speed);
         if waited < limit {
-            // A driver need not have timeouts, so one that may wait for a lost connection is replaced.
-            let is_stale = self.site.run().proof.driver_started.is_some_and(|at| at <= now - waited);
-            if is_stale && waited > limit / 2 {
-                self.stop_driver(env);
-                self.schedule(env, Chore::Drive, 0);
-            }
-            return true;
+            self.replace_stuck_driver(env, waited, limit);
+            return None;
         }
         let (name, waited) = (|id| cluster.roster.name(id), time(waited));
         let (rule, seen) = match debt {
@@ -125,7 +147,7 @@ impl Servers {
                 ("a process stops before its last step", format!("{} had not asked for the next step", name(id)))
             }
             // Without a fault, the run is only vacuous.
-            Debt::FirstCheck if faults_so_far(env) == 0 => return false,
+            Debt::FirstCheck if faults_so_far(env) == 0 => return Some(Ok(())),
             Debt::FirstCheck => ("no check held after the faults", "no process had stated a check".into()),
             Debt::CheckAfterRestart(id) => {
                 ("no check held after the last restart", format!("{} had stated no check since its restart", name(id)))
@@ -139,15 +161,14 @@ impl Servers {
             ),
         };
         let ending = self.site.run().last_ending.clone().map(|it| format!("; {it}")).unwrap_or_default();
-        self.note_waits();
-        let expected = "checks that hold again within the time `recovery`".into();
-        env.violate((liveness::NAME, rule), expected, format!("{waited} after the faults, {seen}{ending}"));
-        false
+        Some(Err((rule, format!("{waited} after the faults, {seen}{ending}"))))
     }
 
     fn debt(&self, env: &World<'_>, waited: Time) -> Option<Debt> {
         let (cluster, now) = (self.site.cluster, self.now(env));
+        let (absent, _) = absent(env);
         let (run, keys) = (self.site.run(), &cluster.keys);
+        let owes = |id: ReplicaId| !run.damage.is_damaged(id) && !absent.has(id);
         let machine = |id: u8| &run.proof.machines[usize::from(id)];
         // Only a machine that would still be checking without any fault owes further checks.
         let is_endless = |id: u8| {
@@ -161,7 +182,7 @@ impl Servers {
         }
         let Steps { unfinished, is_done, .. } = run.proof.steps;
         if is_done || !unfinished.is_empty() {
-            return unfinished.iter().find(|id| !run.damage.is_damaged(*id)).map(|id| Debt::Steps(id.0));
+            return unfinished.iter().find(|id| owes(*id)).map(|id| Debt::Steps(id.0));
         }
         if keys.driver.is_some() && machine(run.nodes).is_unprompted.is_some() {
             let Checks { recurring, has_held_again, has_recurred, .. } = machine(run.nodes);
@@ -175,7 +196,7 @@ impl Servers {
         if is_driven && keys.final_check.is_some() {
             return None;
         }
-        (0..run.nodes).filter(|id| !run.damage.is_damaged(ReplicaId(*id))).find_map(|id| {
+        (0..run.nodes).filter(|id| owes(ReplicaId(*id))).find_map(|id| {
             let checks = machine(id);
             if checks.is_unprompted? && checks.is_silent && !is_driven {
                 return Some(Debt::CheckAfterRestart(id));

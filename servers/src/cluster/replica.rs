@@ -78,6 +78,9 @@ pub struct Servers {
     /// What it has to do later, with the time on its monotonic clock.
     pub(super) agenda: BTreeMap<Chore, Time>,
     pub(super) syncs: Vec<(IoId, Sync)>,
+    /// Those that return unless the disk stalls, each with whether it succeeds.
+    pub(super) finished_syncs: Vec<(IoId, bool)>,
+    pub(super) is_suspended: bool,
     /// Whether the disk has failed a call since its servers started.
     pub(super) has_failed_call: bool,
     /// The servers that have got `SIGTERM`, until all their processes have ended.
@@ -161,6 +164,8 @@ impl System for Servers {
             received,
             edges_due,
             steps_taken: 0,
+            finished_syncs: Vec::new(),
+            is_suspended: false,
             terminating: Vec::new(),
             deferred: Vec::new(),
         };
@@ -194,6 +199,7 @@ impl System for Servers {
             node: self.node.copy().ok()?,
             agenda: self.agenda.clone(),
             syncs: self.syncs.clone(),
+            finished_syncs: self.finished_syncs.clone(),
             received: self.received.clone(),
             terminating: self.terminating.clone(),
             deferred: self.deferred.clone(),
@@ -262,17 +268,8 @@ impl System for Servers {
     }
 
     fn disk_done(&mut self, env: &mut World<'_>, io: IoId, result: IoResult<'_>) {
-        let succeeds = matches!(result, IoResult::Synced);
-        self.has_failed_call |= !succeeds;
-        if succeeds {
-            env.observe(Observation::Synced);
-        }
-        self.handle(env, |this, _| {
-            for (_, sync) in this.syncs.extract_if(.., |(own, _)| *own == io) {
-                this.node.machine.synced(sync, succeeds);
-            }
-            Ok(())
-        });
+        self.finished_syncs.push((io, matches!(result, IoResult::Synced)));
+        self.handle(env, |_, _| Ok(()));
     }
 }
 
@@ -329,6 +326,7 @@ impl Servers {
     /// Lets an event happen, and the machine do all that follows from it.
     fn handle(&mut self, env: &mut World<'_>, event: impl FnOnce(&mut Self, &mut World<'_>) -> Result<(), String>) {
         self.set_clocks(env);
+        self.apply_outages(env);
         if self.site.is_recorded.get() {
             self.site.cluster.used().time_recorded = env.monotonic();
         }
@@ -409,7 +407,7 @@ impl Servers {
 
     fn carry_out(&mut self, env: &mut World<'_>, event: Event) {
         match event {
-            Event::Send(target, message) => env.send(ReplicaId(target), message),
+            Event::Send(target, message) => self.send(env, target, message),
             Event::Kernel(effect) => self.affect(env, &effect),
             Event::Log(line) => self.log(env, &line),
             Event::Remark(line) => self.print(env, &line),

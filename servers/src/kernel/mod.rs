@@ -503,6 +503,15 @@ impl Machine {
         }
     }
 
+    /// Says which machines have their second address.
+    pub(crate) fn set_moved(&mut self, moved: sim::ReplicaSet) {
+        self.network.moved = moved;
+    }
+
+    pub(crate) fn address(&self) -> std::net::Ipv4Addr {
+        self.network.address(self.number)
+    }
+
     /// The next time of the monotonic clock at which it has to be run.
     pub fn deadline(&self) -> Option<Time> {
         self.threads

@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::{Ipv4Addr, SocketAddrV4};
 
 use rustix::io::Errno;
-use sim::Time;
 use sim::base::random::prf;
+use sim::{ReplicaId, ReplicaSet, Time};
 
 use super::Table;
 use super::addresses::{ANY_OF_BOTH, LOOPBACK_V6, covers, is_broadcast, is_ipv6, is_wildcard};
@@ -112,6 +112,8 @@ impl Port {
 pub(crate) struct Network {
     machine: u8,
     machines: u8,
+    /// The machines that have their second address.
+    pub moved: ReplicaSet,
     /// Differs with each start, so that no old segment is taken for one of a new connection.
     seed: u64,
     ports: BTreeMap<PortId, Port>,
@@ -132,23 +134,52 @@ pub(crate) fn address_of(machine: u8) -> Ipv4Addr {
     Ipv4Addr::new(10, 0, 0, machine + 1)
 }
 
+/// Its text is longer than that of the first, so a resolver that compares the size of `/etc/hosts` sees the change.
+fn second_address_of(machine: u8) -> Ipv4Addr {
+    address_of(machine + 100)
+}
+
 fn overlap(one: SocketAddrV4, other: SocketAddrV4) -> bool {
     one.port() == other.port() && (covers(*one.ip(), *other.ip()) || covers(*other.ip(), *one.ip()))
 }
 
 impl Network {
     pub fn new(machine: u8, machines: u8, seed: u64) -> Self {
-        let (ports, connections, timed, out) = Default::default();
-        Network { machine, machines, seed, ports, bindings: 0, connections, timed, last_port: 0, out, now: 0, ahead: 0 }
+        let (ports, connections, timed, out, moved) = Default::default();
+        Network {
+            machine,
+            machines,
+            moved,
+            seed,
+            ports,
+            bindings: 0,
+            connections,
+            timed,
+            last_port: 0,
+            out,
+            now: 0,
+            ahead: 0,
+        }
+    }
+
+    /// The present address of a machine.
+    pub fn address(&self, machine: u8) -> Ipv4Addr {
+        if self.moved.has(ReplicaId(machine)) { second_address_of(machine) } else { address_of(machine) }
+    }
+
+    /// Whether this machine has left the address. Packets for it get no answer.
+    fn is_former(&self, address: Ipv4Addr) -> bool {
+        self.moved.has(ReplicaId(self.machine)) && address == address_of(self.machine)
     }
 
     fn route(&self, address: Ipv4Addr) -> Result<u8, Errno> {
-        let other = || (0..self.machines).find(|machine| address_of(*machine) == address).ok_or(Errno::NETUNREACH);
+        let has_it = |machine: &u8| [address_of(*machine), self.address(*machine)].contains(&address);
+        let other = || (0..self.machines).find(has_it).ok_or(Errno::NETUNREACH);
         if address.is_loopback() || address.is_unspecified() || is_ipv6(address) { Ok(self.machine) } else { other() }
     }
 
     pub fn is_own(&self, address: Ipv4Addr) -> bool {
-        self.route(address) == Ok(self.machine)
+        self.route(address) == Ok(self.machine) && !self.is_former(address)
     }
 
     pub fn port(&self, id: PortId) -> &Port {
@@ -240,7 +271,7 @@ impl Network {
         } else if is_ipv6(*target.ip()) {
             source.set_ip(LOOPBACK_V6);
         } else if is_wildcard(*source.ip()) {
-            source.set_ip(if target.ip().is_loopback() { Ipv4Addr::LOCALHOST } else { address_of(self.machine) });
+            source.set_ip(if target.ip().is_loopback() { Ipv4Addr::LOCALHOST } else { self.address(self.machine) });
         }
         if source.ip().is_loopback() && machine != self.machine { Err(Errno::INVAL) } else { Ok([source, target]) }
     }
@@ -318,6 +349,7 @@ impl Network {
     pub fn receive(&mut self, Packet { source, target, body }: Packet) {
         let answer = |body| Packet { source: target, target: source, body };
         match body {
+            _ if self.is_former(*target.ip()) => {}
             Body::Datagram(bytes, header) => {
                 let mut datagram = Datagram { source, target: *target.ip(), header, bytes, arrived_at: self.now };
                 if is_broadcast(datagram.target) {

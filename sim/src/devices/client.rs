@@ -34,6 +34,8 @@ const STREAMS: u64 = 4;
 /// In the numbers of values, a client's life is stored from this bit on; request numbers stay below it
 /// (`Config::check`).
 const LIFE_SHIFT: u32 = 20;
+/// So many clients probe a core. More would only make the run longer.
+const PROBING_CLIENTS: usize = 2;
 
 /// A request that a client waits for.
 #[derive(Clone, Debug)]
@@ -43,6 +45,7 @@ struct Waiting {
     deadline: Time,
     /// How many times the request was sent to a replica; numbers the messages.
     sent: u64,
+    is_probe: bool,
 }
 
 /// One client.
@@ -57,6 +60,8 @@ struct Client {
     unasked: u32,
     /// How many of the next requests are sent without a pause, except before the client registers again.
     burst: u32,
+    /// How many new requests a core still has to answer: a write, and then a read.
+    probes: u8,
     waiting: Option<Waiting>,
     /// When the client sends its next request.
     wake_at: Option<Time>,
@@ -142,6 +147,7 @@ impl Clients {
                 number: 0,
                 unasked,
                 burst: 0,
+                probes: 0,
                 waiting: None,
                 wake_at: None,
                 timer_queued: false,
@@ -198,13 +204,13 @@ impl Clients {
         client.wake_at = None;
         let deadline = now + self.workload.timeout;
         if client.session == 0 {
-            client.waiting = Some(Waiting { payload: Rc::from([]), deadline, sent: 0 });
+            client.waiting = Some(Waiting { payload: Rc::from([]), deadline, sent: 0, is_probe: false });
             return Some((self.waiting(id)?, None));
         }
         client.unasked -= 1;
         client.burst = client.burst.saturating_sub(1);
         client.number += 1;
-        let (life, session, number) = (client.life, client.session, client.number);
+        let (life, session, number, is_probe) = (client.life, client.session, client.number, client.probes > 0);
         let operation = self.operation(keys, id, life, number);
         let mut payload: Rc<[u8]> = std::iter::repeat_n(0, self.workload.request_bytes.into()).collect();
         let bytes = Rc::make_mut(&mut payload);
@@ -214,7 +220,7 @@ impl Clients {
         }
         operation.encode(bytes);
         let request = Request { client: id, session, number, payload: payload.clone() };
-        self.all[id.index()].waiting = Some(Waiting { payload, deadline, sent: 0 });
+        self.all[id.index()].waiting = Some(Waiting { payload, deadline, sent: 0, is_probe });
         Some((request, Some(operation)))
     }
 
@@ -278,7 +284,7 @@ impl Clients {
         if client.waiting.is_none() || (client.session, client.asked()) != (reply.session, reply.number) {
             return Accepted::Nothing;
         }
-        client.waiting = None;
+        client.probes -= u8::from(client.waiting.take().is_some_and(|waiting| waiting.is_probe));
         client.primary = primary_of(reply.view, self.replicas);
         self.position_max = self.position_max.max(reply.answer.position);
         if client.session == 0 {
@@ -328,6 +334,19 @@ impl Clients {
         self.waiting(request.client)
     }
 
+    /// The next requests of some clients are a write and a read, even if their shares are used up.
+    pub(crate) fn probe(&mut self) {
+        for client in self.all.iter_mut().take(PROBING_CLIENTS) {
+            self.unfinished += 2_u32.saturating_sub(client.unasked);
+            (client.probes, client.unasked, client.burst) = (2, client.unasked.max(2), client.burst.max(2));
+        }
+    }
+
+    /// Whether those requests are answered.
+    pub(crate) fn has_probed(&self) -> bool {
+        self.all.iter().take(PROBING_CLIENTS).all(|client| client.probes == 0)
+    }
+
     /// Stops new requests; the clients still wait for the replies to earlier ones.
     pub fn stop(&mut self) {
         for client in &mut self.all {
@@ -348,7 +367,11 @@ impl Clients {
         }
         let value = value(tenant, id, life << LIFE_SHIFT | number);
         let (key, stream) = (below(draw(0), KEYS) as u16, below(draw(1), STREAMS) as u16);
-        let reads = below(draw(2), MILLION.into()) < self.workload.reads.into();
+        let reads = match self.all[id.index()].probes {
+            0 => below(draw(2), MILLION.into()) < self.workload.reads.into(),
+            1 => self.workload.reads > 0,
+            _ => self.workload.reads == MILLION,
+        };
         let kind = match (reads, below(draw(3), 8)) {
             (false, 0..4) => OperationKind::Put { key, value },
             (false, _) => OperationKind::Append { stream, value },

@@ -11,6 +11,8 @@ use crate::base::random::MILLION;
 use crate::base::time::Time;
 use crate::faults::cuts::{self, cut};
 use crate::plan::ActionKind;
+use crate::plan::named::Named;
+use crate::protocol::observation::Fault;
 
 /// The combined effects of all active faults.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -103,6 +105,15 @@ impl Faults {
         self.active.iter().any(|active| matches!(active.what, ActionKind::Starve { .. }))
     }
 
+    /// The named faults of a machine, which carries them out itself.
+    pub(crate) fn named(&self, id: ReplicaId) -> impl Iterator<Item = Named> {
+        self.active.iter().filter(move |active| active.target == id).filter_map(|active| Named::of(&active.what))
+    }
+
+    pub(crate) fn suspends(&self, id: ReplicaId) -> bool {
+        self.named(id).any(|named| matches!(named, Named::Suspend { .. }))
+    }
+
     /// Whether no fault is active.
     pub fn is_empty(&self) -> bool {
         self.active.is_empty()
@@ -130,7 +141,7 @@ impl Faults {
 
     /// Ends all pauses of `replica`.
     pub fn end_pauses(&mut self, replica: ReplicaId) {
-        self.active.retain(|active| active.target != replica || !matches!(active.what, ActionKind::Pause { .. }));
+        self.active.retain(|active| active.target != replica || active.what.fault() != Fault::Pause);
         self.add_up();
     }
 
@@ -138,7 +149,7 @@ impl Faults {
         let mut effects = Effects::default();
         let all = ReplicaSet::first(self.replicas);
         let per_million = |per_mille: u16| (u32::from(per_mille) * 1000).min(MILLION);
-        for Active { what, target, .. } in &self.active {
+        for Active { what, target, .. } in self.active.iter().filter(|active| Named::of(&active.what).is_none()) {
             let at = target.index();
             let others = ReplicaSet(all.0 & !(1 << at));
             effects.impaired.0 |= match what {

@@ -54,6 +54,11 @@ impl DamageBudget {
         self.memberships.iter().all(within)
     }
 
+    /// The replicas that may have lost data.
+    pub(crate) fn hit(&self) -> ReplicaSet {
+        self.damaged
+    }
+
     /// Records damage. The budget must allow it.
     pub fn damaged(&mut self, replica: ReplicaId, zone: usize) {
         self.enter(replica, zone);

@@ -655,6 +655,11 @@ impl Checkers {
         durability.or_else(|| self.each.scrub_completeness.finish(at, event, cluster_view))
     }
 
+    /// Says whether only the first replica can found the cluster.
+    pub(crate) fn set_founded(&mut self, is_founded: bool) {
+        self.each.availability.is_founded = is_founded;
+    }
+
     /// Whether the checker of a workload judges what clients get, instead of the model of the store.
     pub(crate) fn leave_outputs_to_a_workload(&mut self, leaves: bool) {
         self.each.linearizability.leaves_outputs = leaves;

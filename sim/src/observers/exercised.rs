@@ -1,5 +1,6 @@
 //! What a run has exercised: the evidence behind its verdict.
 
+use crate::base::time::Time;
 use crate::protocol::derived_lie::Path;
 
 /// What a run has exercised.
@@ -9,4 +10,6 @@ pub struct Exercised {
     pub examined: Vec<(u64, &'static str)>,
     /// The fields, as its actions name them, that a liar has falsified.
     pub falsified: Vec<Path>,
+    /// How long a core took to serve without the other replicas, on their clocks.
+    pub failover: Option<Time>,
 }

@@ -81,6 +81,14 @@ macro_rules! with_named_actions {
                 => Starvation, "hold threads in `{name}`, each time for up to {}", time(duration);
             /// From now on, tells a campaign which functions the threads run. It holds none.
             24 WatchThreads {} => Starvation, "watch which functions the threads run";
+            /// Stops the servers of the target, as `SIGSTOP` does. Its kernel still accepts connections and data.
+            25 Suspend { target: Target, duration: Time } => Pause, "pause the servers of {target} for {}", time(duration);
+            /// No sync of the target returns until this is over.
+            26 StallDisk { target: Target, duration: Time } => DiskSlow, "stall the syncs of {target} for {}", time(duration);
+            /// Loses all packets of the TCP connection on which the target sends next, for good. New connections work.
+            27 SilenceConnection { target: Target } => Cut, "silence the connection on which {target} sends next, for good";
+            /// Kills the processes of the target, and starts them at a new address, under the same host names.
+            28 NewAddress { target: Target } => Crash, "restart {target} at a new address";
         }
     };
 }
@@ -267,7 +275,7 @@ mod tests {
     fn the_slots_are_fixed() {
         let names: Vec<_> = Named::TABLE.iter().map(|row| row.0).collect();
         expect_test::expect![
-            "Restart HoldThreads Admin Upgrade Terminate NoSpace IoError ShortWrite FillDisk HoldThread DropMessage DelayMessage ResetConnection Preempt Rush Clients Load LargeValues Linger ReadError OpenError ReadOnlyDisk FailLookups HoldIn WatchThreads"
+            "Restart HoldThreads Admin Upgrade Terminate NoSpace IoError ShortWrite FillDisk HoldThread DropMessage DelayMessage ResetConnection Preempt Rush Clients Load LargeValues Linger ReadError OpenError ReadOnlyDisk FailLookups HoldIn WatchThreads Suspend StallDisk SilenceConnection NewAddress"
         ]
         .assert_eq(&names.join(" "));
         assert!(all().map(|named| format!("{named:?}")).zip(&names).all(|(named, name)| named.starts_with(name)));

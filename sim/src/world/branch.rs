@@ -135,7 +135,7 @@ impl<S: System> Snapshot<S> {
             (None, Some(Branch { after, .. })) => return self.core.event < after && *self.case == *input,
             _ => return false,
         };
-        let (RunInput { plain, steps, checks, servers }, case) = (&*self.case, &input.plain);
+        let (RunInput { plain, steps, checks, servers, ending }, case) = (&*self.case, &input.plain);
         let Case { system, scenario: _, config, seed, liars, actions, bugs, marks, ignored: _ } = plain;
         *seed == case.seed
             && case.actions.starts_with(&actions[..shared])
@@ -144,7 +144,7 @@ impl<S: System> Snapshot<S> {
             })
             && (config, liars) == (&case.config, &case.liars)
             && (system, bugs, marks) == (&case.system, &case.bugs, &case.marks)
-            && (steps, checks, servers) == (&input.steps, &input.checks, &input.servers)
+            && (steps, checks, servers, ending) == (&input.steps, &input.checks, &input.servers, &input.ending)
             && replays(plain) == replays(case)
     }
 }

@@ -98,7 +98,7 @@ impl<S: System> Core<S> {
             |id: &ReplicaId| self.nodes[id.index()].killed || self.cluster_view.replicas[id.index()].stranded;
         let lasting =
             ReplicaSet(ReplicaSet::first(self.replicas()).iter().filter(is_lasting).map(|id| 1 << id.0).sum());
-        lasting.or(self.deployment().map(Deployment::stopped).unwrap_or_default())
+        lasting.or(self.failover.away).or(self.deployment().map(Deployment::stopped).unwrap_or_default())
     }
 
     /// A replica ends a call.
@@ -180,7 +180,7 @@ impl<S: System> Core<S> {
     /// The clients have finished a phase, and the cluster has converged. Returns whether the run is over.
     #[cold]
     pub(super) fn phase_ends(&mut self) -> bool {
-        let undisturbed = self.delayed_until().max(self.now);
+        let (undisturbed, time_to_serve) = (self.delayed_until().max(self.now), self.time_to_serve());
         let Some(callers) = &mut self.callers else { return true };
         if callers.phase == Phase::Healed {
             // A correct node could give a stale final read.
@@ -190,13 +190,13 @@ impl<S: System> Core<S> {
             let end = undisturbed.saturating_add(callers.settings.calm);
             (callers.phase, callers.calm) = (Phase::Calm, Some((self.now, end)));
             self.queue.push(end, Event::FinalReads);
-            self.queue.push(end.saturating_add(self.config.heal_max), Event::End);
+            self.queue.push(end.saturating_add(time_to_serve), Event::End);
         }
         callers.phase == Phase::FinalReads
     }
 
     /// A delayed sync or message outlasts its fault, and the system cannot converge until this time.
-    fn delayed_until(&self) -> Time {
+    pub(super) fn delayed_until(&self) -> Time {
         self.nodes.iter().map(|node| node.device.slow_until()).fold(self.network.delayed_until(), Time::max)
     }
 
@@ -224,7 +224,7 @@ impl<S: System> Core<S> {
             return self.now < proof.deadline;
         }
         let calm = self.callers.as_ref().and_then(|callers| callers.calm);
-        calm.is_some_and(|(_, end)| self.now < end.saturating_add(self.config.heal_max))
+        calm.is_some_and(|(_, end)| self.now < end.saturating_add(self.time_to_serve()))
     }
 
     pub(super) fn begin_final_reads(&mut self) {

@@ -55,7 +55,8 @@ use crate::world::applicable;
 use crate::world::backlog::Backlog;
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway, Split, TWIN};
-use crate::world::input::RunInput;
+use crate::world::failover::Failover;
+use crate::world::input::{RunEnding, RunInput};
 use crate::world::system::{BugSet, System};
 
 /// A time after the end of every run.
@@ -188,6 +189,8 @@ pub struct Core<S: System> {
     pub(crate) wrong_step: Option<Step>,
     pub(crate) beyond: Option<Violation>,
     pub(crate) healed: bool,
+    pub(crate) ending: RunEnding,
+    pub(crate) failover: Failover,
     /// Whether the rest of the plan is left out (`world/branch.rs`).
     pub(crate) planless: bool,
     /// Whether the cluster may have converged since the last check.
@@ -308,6 +311,8 @@ impl<S: System> Core<S> {
             wrong_step: None,
             beyond: None,
             healed: false,
+            ending: RunEnding::default(),
+            failover: Failover::default(),
             planless: false,
             progress: false,
             activity: 0,
@@ -353,6 +358,7 @@ impl<S: System> Core<S> {
         self.liars = case.liars;
         self.cluster_view.reset(&self.config, case.liars);
         self.checkers.reset(&self.config, case.liars, S::EXEMPT);
+        self.checkers.set_founded(S::FOUNDED);
         self.checkers.ignored.reset(&input.checks);
         self.checkers.leave_outputs_to_a_workload(self.callers.is_some());
         let settings = self.callers.as_ref().map(|callers| &callers.settings);
@@ -364,6 +370,7 @@ impl<S: System> Core<S> {
         self.coverage.reset(&self.config, case.liars);
         self.trace.reset(record);
         self.trace.feed = input.feed();
+        (self.ending, self.failover, self.trace.exercised.failover) = (input.ending, Failover::default(), None);
         self.outcomes.reset(record, case.actions.len());
         (self.actions_done, self.actions_skipped, self.triggered) = (0, 0, 0);
         (self.deceivers, self.equivocated) = (ReplicaSet::default(), false);

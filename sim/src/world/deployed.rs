@@ -47,6 +47,12 @@ impl<S: System> Core<S> {
         }
     }
 
+    pub(super) fn wake_deployment(&mut self) {
+        if self.deployment().is_some() {
+            self.wake_all();
+        }
+    }
+
     fn wake_all(&mut self) {
         for id in ReplicaSet::first(self.replicas()).iter() {
             if self.nodes[id.index()].up {

@@ -66,6 +66,16 @@ pub trait Deployment: Any {
     fn stopped(&self) -> ReplicaSet;
     /// Whether the replicas have to serve after the faults.
     fn owes_service(&self) -> bool;
+    /// Whether the others have to serve while these replicas stay away.
+    #[doc(hidden)]
+    fn may_lose(&self, _away: ReplicaSet) -> bool {
+        false
+    }
+    /// Whether its user has said how long a recovery may take.
+    #[doc(hidden)]
+    fn has_deadline(&self) -> bool {
+        false
+    }
     /// Words to add to the report of a violation.
     fn circumstances(&self) -> &'static str;
     /// How many checks of its own have passed. They count like answered requests.

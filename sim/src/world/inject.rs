@@ -268,6 +268,12 @@ impl<S: System> Core<S> {
             Named::Rush { .. } | Named::Clients { .. } | Named::Load { .. } | Named::Linger { .. } => {
                 return self.change_traffic(named, id);
             }
+            // As active faults, these last longer if the plan lingers, and end with all others.
+            Named::Suspend { .. } | Named::StallDisk { .. } => {
+                self.begin(action, named.into(), id, Who::Replica(id));
+                self.wake_deployment();
+                return Ok(Effect::Done);
+            }
             Named::DropMessage { .. } => Mishap::Lost,
             Named::DelayMessage { duration, .. } => Mishap::Late(duration),
             _ => return not_allowed,
@@ -347,7 +353,9 @@ impl<S: System> Core<S> {
             }
             ActionKind::Reconfigure { members } if members.and(all).is_empty() => Err(SkipReason::NoTarget),
             ActionKind::Reconfigure { .. }
-                if self.config.cluster.byzantine > 0 || !self.config.cluster.reconfigures() =>
+                if self.config.cluster.byzantine > 0
+                    || !self.config.cluster.reconfigures()
+                    || self.cluster_view.has_stranded() =>
             {
                 Err(SkipReason::NotAllowed)
             }
@@ -374,6 +382,10 @@ impl<S: System> Core<S> {
         let others = ReplicaSet::first(cluster.replicas).without(ReplicaSet(1 << target.0));
         let keeps_links =
             matches!(*what, ActionKind::Strand { hears, reaches, .. } if !hears.or(reaches).and(others).is_empty());
+        let away = self.lasting_faults().or(ReplicaSet(1 << target.0));
+        if self.deployment().is_some() {
+            return !keeps_links && self.may_lose(away);
+        }
         let left = others.iter().filter(|id| !self.cluster_view.replicas[id.index()].stranded).count();
         let is_whole = self.nodes.iter().all(|node| node.disks_replaced == 0)
             && self.cluster_view.replicas.iter().all(|replica| !replica.damaged);
@@ -382,7 +394,7 @@ impl<S: System> Core<S> {
         S::PROFILE.family().is_some()
             && (!keeps_links || S::PROFILE.survives_partial_partitions(cluster))
             && left >= cluster.replication_quorum.max(cluster.view_change_quorum).into()
-            && !cluster.reconfigures()
+            && (!cluster.reconfigures() || self.ending.tests_failover && self.may_lose(away))
             && self.liars.is_empty()
             && is_whole
             && is_founded
@@ -396,7 +408,7 @@ impl<S: System> Core<S> {
     }
 
     /// Whether the system guarantees to survive `more` further crashes now, including that of the target.
-    fn survives(&self, more: u8, target: Option<ReplicaId>) -> bool {
+    pub(super) fn survives(&self, more: u8, target: Option<ReplicaId>) -> bool {
         let most = S::crashes_max(&self.config.cluster);
         let unwell = |id: &ReplicaId| {
             let replica = &self.cluster_view.replicas[id.index()];
@@ -481,8 +493,10 @@ impl<S: System> Core<S> {
 
     /// Ends the fault of an action.
     pub(crate) fn act_ends(&mut self, action: u16) {
-        if let Some((ActionKind::StaleRead { .. }, target)) = self.faults.end(action) {
-            self.damage_budget.reads_right(target);
+        match self.faults.end(action) {
+            Some((ActionKind::StaleRead { .. }, target)) => self.damage_budget.reads_right(target),
+            Some((what, _)) if Named::of(&what).is_some() => self.wake_deployment(),
+            _ => {}
         }
         self.faults_changed();
         if self.callers.is_some() {

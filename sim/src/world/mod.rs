@@ -7,6 +7,7 @@
 //!    unless the system is BFT and has to bear them;
 //!    waiting clients send their requests again to all replicas. Wrong clocks stay wrong,
 //!    unless too few are good (`world/ntp.rs`). `Kill` and `Strand` last, and the others have to serve without their targets.
+//!    Some runs first heal only a core, which has to serve alone (`world/failover.rs`).
 //! 3. In the second half of the heal phase clients send no new requests, so that every request has at least that long.
 //! 4. The run ends when the cluster has converged, when an invariant that is owed is broken, or when the heal phase is
 //!    over; only the last is a violation of liveness.
@@ -33,6 +34,8 @@ mod deployed;
 #[doc(hidden)]
 pub mod deployment;
 mod event;
+pub(crate) mod failover;
+mod healing;
 mod inject;
 pub(crate) mod input;
 mod ntp;
@@ -40,6 +43,7 @@ pub(crate) mod plan_clock;
 mod proof;
 mod requests;
 pub(crate) mod stepping;
+mod survivors;
 pub mod system;
 pub(crate) mod traffic;
 mod transcribe;
@@ -75,7 +79,7 @@ use crate::world::backlog::Backlog;
 use crate::world::branch::Snapshots;
 use crate::world::case::{Case, Outcome, Verdict};
 use crate::world::core::ALL_EFFECTS;
-use crate::world::deployment::{Deployment, Period, Visit};
+use crate::world::deployment::{Deployment, Visit};
 use crate::world::event::Event;
 use crate::world::inject::Effect;
 use crate::world::input::RunInput;
@@ -188,6 +192,7 @@ impl<S: System> World<S> {
             }
             break;
         }
+        self.core.report_failover();
         self.visit(Visit::End);
         let outcome = self.outcome();
         debug_assert!(
@@ -317,7 +322,7 @@ impl<S: System> World<S> {
 
     fn live(&mut self, branch: Option<Branch>) -> Ending {
         let more = self.core.deployment().map_or(0, |_| traffic::events_of(&self.core.actions));
-        let events_max = events_max(&self.core.config) + more;
+        let events_max = (events_max(&self.core.config) + more) * self.core.ending.length();
         // The next event at which something besides the event loop is due. One comparison per event covers all
         // reasons. A run has a branch or a pause, never both.
         let mut stop = events_max + 1;
@@ -378,8 +383,12 @@ impl<S: System> World<S> {
             if self.core.violation.is_some() || self.core.is_cut_off() {
                 return Ending::Broken;
             }
-            if (check || std::mem::take(&mut self.core.progress))
-                && self.core.clients_finished()
+            if !(check || std::mem::take(&mut self.core.progress)) {
+                continue;
+            }
+            if self.core.failover.is_running {
+                self.watch_failover(check);
+            } else if self.core.clients_finished()
                 && self.core.checkers.converged(&self.core.cluster_view)
                 && self.core.phase_ends()
             {
@@ -545,7 +554,7 @@ impl<S: System> World<S> {
 
     fn boot(&mut self, id: ReplicaId) {
         let node = &mut self.core.nodes[id.index()];
-        if node.up || node.killed {
+        if node.up || node.killed || self.core.failover.away.has(id) {
             return;
         }
         node.up = true;
@@ -621,40 +630,6 @@ impl<S: System> World<S> {
             queue.push(*now, event);
         }
         queue.push(back, Event::Boot(id));
-    }
-
-    /// The heal phase begins.
-    fn heal(&mut self) {
-        if self.core.healed {
-            return;
-        }
-        let core = &mut self.core;
-        core.healed = true;
-        self.twins.clear();
-        (core.midway, core.split) = (None, None);
-        core.triggers.clear();
-        core.sites.heal();
-        core.nodes.iter_mut().for_each(|node| node.next_message = None);
-        core.lies.heal();
-        if !core.bears(core.liars) {
-            core.falsifier.heal();
-        }
-        core.network.heal(core.now);
-        core.faults.end_all();
-        core.faults_changed();
-        core.nodes.iter_mut().for_each(|node| node.device.heal());
-        core.clocks_heal();
-        core.observe(Who::World, Observation::Healed);
-        for id in (0..core.replicas()).map(ReplicaId).filter(|id| !core.nodes[id.index()].up) {
-            core.queue.push(core.now, Event::Boot(id));
-        }
-        core.retry_now();
-        core.enter(Period::Healed);
-        core.queue.push(core.now, Event::Check);
-        // A cluster that owes no progress needs only the time for the lies to take effect.
-        let span = core.config.heal_max / if core.tests_hardening() { 16 } else { 1 };
-        core.queue.push(core.now + span / 2, Event::Stop);
-        core.queue.push(core.now + span, Event::End);
     }
 
     #[cold]

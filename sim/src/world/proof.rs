@@ -22,8 +22,8 @@ impl<S: System> Core<S> {
         if !(is_owed && is_due && self.clients_finished()) {
             return false;
         }
-        let lasting = self.lasting_faults();
-        self.callers.iter_mut().for_each(|callers| callers.begin_proof(self.config.heal_max, lasting));
+        let (lasting, time_to_serve) = (self.lasting_faults(), self.time_to_serve());
+        self.callers.iter_mut().for_each(|callers| callers.begin_proof(time_to_serve, lasting));
         self.prove()
     }
 

@@ -28,6 +28,12 @@ pub fn time_to_recover<'a, S: System>(env: &'a mut Env<'_, S>) -> &'a mut Time {
     &mut env.core.config.heal_max
 }
 
+/// Whether the servers of the machine are suspended, and whether its disk stalls.
+pub fn stalls<S: System>(env: &Env<'_, S>) -> (bool, bool) {
+    let faults = &env.core.faults;
+    (faults.suspends(env.id), faults.named(env.id).any(|it| matches!(it, Named::StallDisk { .. })))
+}
+
 /// Says what the machine's next message carries.
 pub fn label_packet<S: System>(env: &mut Env<'_, S>, label: PacketLabel) {
     if env.core.printed.is_some() {

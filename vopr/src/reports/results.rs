@@ -77,9 +77,14 @@ impl Results<'_> {
         }
     }
 
-    /// For a green result, a line that says what was checked; otherwise empty.
+    /// For a green result, lines that say what was checked; otherwise empty.
     pub fn evidence_text(&self) -> String {
-        if self.check.is_green() { format!("{}\n", self.unchecked.checked.words()) } else { String::new() }
+        let checked = &self.unchecked.checked;
+        if self.check.is_green() {
+            format!("{}{}\n", checked.recoveries(self.system.0), checked.words())
+        } else {
+            String::new()
+        }
     }
 
     /// The part of the summary line that says how many runs were cut off; empty if none was.

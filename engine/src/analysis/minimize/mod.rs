@@ -16,7 +16,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use scenarios::Draw;
-use sim::__private::steps_of;
+use sim::__private::{RunInput, steps_of, without_failover};
 use sim::invariants::is_absence;
 use sim::{Case, Outcome};
 
@@ -180,6 +180,9 @@ impl Minimizer<'_> {
         let strategy = self.strategy;
         let work = Work { minimizer: self, pool, best, runs: 2, events: 0, failed: None };
         let mut shrink = Shrink::new(case, strategy, work);
+        if RunInput::from(&shrink.best).ending.tests_failover {
+            shrink.keep(vec![without_failover(&shrink.best)]);
+        }
         if takes_steps {
             shrink.pin_steps()?;
         }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sim::__private::{ActionView, View};
+use sim::__private::{ActionView, View, staying_away};
 use sim::base::time::SECOND;
 use sim::history::{Described, Transcript};
 use sim::observers::outcomes::{ActionOutcome, Outcomes};
@@ -46,6 +46,8 @@ pub fn timeline(kmb: &Kmb, engine: &Engine, outcome: &Outcome) -> Timeline {
     for lane in &mut builder.lanes {
         lane.enter(end, State::Down, None);
     }
+    // The faults of the plan end when the failover phase begins.
+    let faults_end = recorded.iter().find(|seen| staying_away(seen).is_some()).map(|seen| seen.at).or(builder.healed);
     Timeline {
         name: kmb.name(),
         // `limits` guarantees that names from files are short and plain. The renderers escape them nevertheless.
@@ -54,7 +56,7 @@ pub fn timeline(kmb: &Kmb, engine: &Engine, outcome: &Outcome) -> Timeline {
         bugs: case.bugs.clone(),
         from: 0,
         to: end,
-        faults: faults(case, engine, builder.healed.unwrap_or(end), format::reports_a_status(recorded)),
+        faults: faults(case, engine, faults_end.unwrap_or(end), format::reports_a_status(recorded)),
         lanes: builder.lanes.into_iter().map(|lane| lane.lane).collect(),
         requests: match engine.calls() {
             Some(transcript) => requests(transcript, builder.requests),

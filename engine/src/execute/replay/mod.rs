@@ -364,7 +364,7 @@ impl<'a> Replayer<'a> {
     /// Runs the case again and again, each time past one more rule, until the run ends at the stored rule or at no rule.
     fn past_others(&self, engine: &mut Engine, mut replay: Replay, expected: Option<&Violation>) -> Replay {
         while let Verdict::Violated(violation) = &replay.outcome.verdict {
-            let is_full = replay.passed.len() == PASSED_MAX || replay.case.ignored.len() == IGNORED_MAX;
+            let is_full = replay.passed.len() == PASSED_MAX || replay.case.ignored.len() >= IGNORED_MAX;
             let mut rule = BrokenRule::from(violation);
             // Ignored by its diagnosis, a violation would still hide another one that the same observation shows.
             let symptom = diagnosis::split(violation.rule).0;

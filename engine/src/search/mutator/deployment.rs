@@ -9,7 +9,7 @@ use sim::Plan;
 
 use super::pairs::Pairs;
 use super::stage::Stage;
-use super::{Mutator, any_seed, bare_majority, fresh, open_ended, traffic};
+use super::{Mutator, any_seed, bare_majority, fresh, long_faults, open_ended, traffic};
 
 /// The percentage of batches in the scenario `idle`, besides its equal share, if the cluster has administrative commands.
 /// A later write hides much of what an interrupted command has lost.
@@ -78,6 +78,7 @@ impl Mutator {
             let mut draw = Draw::new(seed.into(), "classics");
             let mut plans: Vec<_> = Scenario::classics(&mut draw).into_iter().filter_map(plan).collect();
             plans.extend((0..2).filter_map(|_| bare_majority::plan(choice, &mut draw)));
+            plans.extend(long_faults::endless(choice, &mut draw));
             plans.into_iter().rev().collect()
         };
         self.classics.get_or_insert_with(all).pop()

@@ -45,6 +45,7 @@ mod deployment;
 pub(crate) mod focus;
 mod fresh;
 mod frontier;
+mod long_faults;
 mod lying;
 mod pairs;
 mod population;

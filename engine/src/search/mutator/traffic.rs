@@ -2,15 +2,14 @@
 //!
 //! The last three make a run many times as costly. So they share a part of the campaign's events, and grow with the campaign.
 
-use std::collections::BTreeSet;
-
 use scenarios::__private::{admits, roster_of};
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
 use sim::__private::{Named, Timing};
 use sim::base::time::MILLISECOND;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time, When};
 
-use super::pairs::menu::{long, short};
+use super::long_faults::{LongFaults, at};
+use super::pairs::menu::short;
 use super::pairs::{RECOVERY_AT, awaits_recovery};
 use super::races::is_of_races;
 
@@ -22,8 +21,6 @@ const EVENTS_OF_PREEMPTING: u64 = 2_000;
 const LOAD_MIN: u32 = 1_500;
 /// So many loads are plain. They are the first of each size.
 const GROWING: u32 = 3;
-/// The seconds of the first long fault. Leases and sessions of ten seconds are common.
-const SECONDS_MIN: u32 = 15;
 /// The most bytes that the values of a load have together.
 const LOAD_BYTES_MAX: u32 = 8 << 20;
 /// A request of a load takes at most about this long.
@@ -63,7 +60,7 @@ pub(super) struct Traffic {
     at_sites: u64,
     /// How many plans of each kind were made.
     made: [u32; KINDS.len()],
-    timers: BTreeSet<u32>,
+    long_faults: LongFaults,
     /// The seconds of the slowest recovery that has outlasted the faults, and the events of the plans that wait for it.
     slow_recovery: Option<u32>,
     in_recoveries: u64,
@@ -72,7 +69,7 @@ pub(super) struct Traffic {
 impl Traffic {
     /// Takes in a run that has simulated so many events.
     pub fn saw(&mut self, plan: &Plan, events: u64, timing: &Timing) {
-        self.timers.extend(&timing.timers);
+        self.long_faults.saw(plan, events, timing);
         self.slow_recovery = self.slow_recovery.max(timing.slow_recovery);
         match plan.actions.iter().find_map(Costly::of) {
             Some(Costly::Linger) if awaits_recovery(&plan.actions) => self.in_recoveries += events,
@@ -131,7 +128,7 @@ impl Traffic {
             let node = Target::Replica(ReplicaId(draw.below(nodes.into()) as u8));
             let target = if draw.chance(50) { Target::Primary } else { node };
             let actions = match kind {
-                Costly::Linger => long_fault(target, self.seconds(bounds.seconds, made, draw), made, draw),
+                Costly::Linger => self.long_faults.next(choice, self.others, draw),
                 Costly::Preempt => preemptions(target, draw),
                 Costly::Load => {
                     // A load repeats all that a smaller one does, so every other size is left out at first.
@@ -144,16 +141,6 @@ impl Traffic {
             Some(plan)
         })
     }
-
-    /// Often a little more than a timer that a server has set.
-    fn seconds(&self, most: u32, made: u32, draw: &mut Draw) -> u32 {
-        let timers: Vec<u32> = self.timers.range(..most.min(SECONDS_MIN << made.min(8))).copied().collect();
-        if made < 2 || timers.is_empty() || draw.chance(50) {
-            return grown((SECONDS_MIN, most), made, draw);
-        }
-        let timer = draw.pick(&timers);
-        timer + timer / 4 + 1
-    }
 }
 
 /// A size for the plan after so many of its kind. Sizes double until they reach `most`, and then small ones are drawn more often.
@@ -161,10 +148,6 @@ fn grown((least, most): (u32, u32), made: u32, draw: &mut Draw) -> u32 {
     let steps = most.div_ceil(least).next_power_of_two().ilog2() + 1;
     let step = if made < steps { made } else { draw.below(steps.into()).min(draw.below(steps.into())) as u32 };
     ((least << step) + draw.below(u64::from(least << step) / 2) as u32).min(most)
-}
-
-fn at(time: Time, what: impl Into<ActionKind>) -> Action {
-    Action { when: When::At(time), what: what.into() }
 }
 
 /// The plan in the scenario that admits the most of these actions, if that admits the costly one.
@@ -179,22 +162,6 @@ fn fitted(choice: &Choice, kind: Costly, mut actions: Vec<Action>, draw: &mut Dr
     let is_in_time = |action: &Action| matches!(action.when, When::At(at) if at < scenario.config.heal_at);
     actions.retain(|action| is_admitted(scenario, action) && is_in_time(action));
     Some(Plan { scenario: choice.byte(index), seed: super::any_seed(draw), bare: true, actions, ..Plan::default() })
-}
-
-/// A fault, or a calm period, that outlasts ordinary timeouts. Clients ask before its long part, and after it.
-fn long_fault(target: Target, seconds: u32, made: u32, draw: &mut Draw) -> Vec<Action> {
-    let (begin, duration) = (draw.between(FAILOVER / 2, 2 * FAILOVER), FAILOVER + long(draw));
-    let fault = match if made < 2 { made.into() } else { draw.below(6) } {
-        0 | 2 => Some(ActionKind::Pause { target, duration }),
-        1 => Some(ActionKind::Isolate { target, duration }),
-        3 => Some(ActionKind::Crash { target, down: duration }),
-        4 => Some(ActionKind::Cut { target, outgoing: draw.chance(50), duration }),
-        _ => None,
-    };
-    let mut actions = Vec::from_iter(fault.map(|fault| at(begin, fault)));
-    actions.push(at(begin + draw.between(1, FAILOVER), Named::Linger { seconds }));
-    actions.push(at(begin + duration + FAILOVER, ActionKind::Heal));
-    actions
 }
 
 /// Threads of one node are preempted while its requests overlap.

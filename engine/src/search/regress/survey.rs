@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
+use sim::__private::without_failover;
 use sim::Case;
 
 use super::progress::Setback;
@@ -192,7 +193,11 @@ impl Survey {
             counts.left_out += 1;
             return Ok(None);
         }
-        let answers = builds.ask(case, kind)?;
+        let (mut case, mut answers, plain) = (case, builds.ask(case, kind)?, without_failover(case));
+        // A build of an earlier release leaves that phase out, so an old bug in it would look like a regression.
+        if !answers[0].has_failover && plain != *case {
+            (case, answers) = (&plain, builds.ask(&plain, kind)?);
+        }
         let small = |it: &Answer| Judged { reached: Vec::new(), moments: Vec::new(), ..it.judged.clone() };
         let first = answers.each_ref().map(small);
         let [before, now] = &first;

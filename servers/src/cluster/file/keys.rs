@@ -40,6 +40,8 @@ pub(crate) struct Role {
     #[serde(skip)]
     pub name: String,
     pub nodes: Option<u8>,
+    /// How many of its nodes may be away while service goes on.
+    pub survives: u8,
     /// The folder or the archive with the files of its machines.
     pub root: Option<Spanned<String>>,
     /// The user of that root as whom its commands start.
@@ -70,6 +72,8 @@ pub(crate) struct Role {
 #[allow(clippy::struct_excessive_bools, reason = "independent keys")]
 pub(crate) struct Keys {
     nodes: Option<u8>,
+    /// With roles, this counts the nodes of all that faults may hit.
+    pub survives: u8,
     node: Option<Command>,
     sidecars: Commands,
     prepare: Commands,
@@ -115,6 +119,7 @@ pub(crate) struct Keys {
     pub disk_errors: Option<bool>,
     pub file_system: FileSystem,
     pub restarts: bool,
+    pub new_addresses: bool,
     pub checksums: bool,
     pub duplicates: Option<bool>,
 
@@ -209,6 +214,7 @@ impl Keys {
     fn take_roles(&mut self) -> Result<Vec<Role>, String> {
         let top = Role {
             nodes: self.nodes,
+            survives: self.survives,
             node: self.node.take(),
             sidecars: std::mem::take(&mut self.sidecars),
             prepare: std::mem::take(&mut self.prepare),
@@ -261,6 +267,12 @@ impl Keys {
             (!self.maelstrom || role.client.is_none(), "nodes that speak Maelstrom's protocol have no `client`"),
             (!self.has_driver() || role.client.is_none(), "a `driver` or a `test` takes the place of the `client`"),
             (role.nodes.is_none_or(|nodes| (1..=8).contains(&nodes)), "`nodes` must be between 1 and 8"),
+            (role.survives < role.nodes.unwrap_or(1), "`survives` needs `nodes`, and must be less than that"),
+            (role.survives == 0 || role.faults != Some(false), "`survives` has no effect with `faults = false`"),
+            (
+                role.survives.max(self.survives) == 0 || self.templates.is_none(),
+                "`survives` does not apply to `templates`, whose last commands expect all nodes",
+            ),
             (role.member.as_ref().is_none_or(|it| !names_members(it)), "`member` cannot contain {member} or {members}"),
             (
                 !role.environment.contains_key(ANTITHESIS_VARIABLE),
@@ -277,6 +289,11 @@ impl Keys {
         let has_workload = self.names_workload();
         let has_driver = self.has_driver();
         first_broken([
+            (
+                !self.new_addresses || !self.maelstrom && self.crashes != Some(false),
+                "`new_addresses` needs servers that have sockets and may crash",
+            ),
+            (usize::from(self.survives) < nodes, "`survives` must be less than the number of nodes"),
             (nodes <= REPLICAS_MAX, "the roles must have at most 8 nodes together"),
             (
                 !has_driver || nodes < REPLICAS_MAX,

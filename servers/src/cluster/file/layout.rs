@@ -95,9 +95,21 @@ impl Cluster {
             has_leader: keys.leader.is_some() || keys.observations.leads.is_some(),
             has_test: keys.has_test(),
             has_connections: !keys.maelstrom,
+            has_failover: keys.survives > 0 || self.roles.iter().any(|role| role.survives > 0),
+            has_replicas: of_roles(true).any(|nodes| nodes.len() > 1) && keys.templates.is_none(),
+            has_new_addresses: keys.new_addresses,
+            has_endless_faults: keys.fault_max.is_none() && !keys.has_test(),
             bounds: self.bounds(),
             names: self.names(),
         }
+    }
+
+    /// Whether the file promises service without these nodes.
+    pub(crate) fn survives(&self, away: ReplicaSet, nodes: u8) -> bool {
+        let lost = |role| away.iter().filter(|id| self.nodes_of(role, nodes).contains(&id.0)).count();
+        let by_roles = self.roles.iter().enumerate().all(|(number, role)| lost(number) <= role.survives.into());
+        let may_be_hit = ReplicaSet::first(nodes).without(self.roster.exempt);
+        away.without(may_be_hit).is_empty() && (by_roles || away.len() <= self.keys.survives.into())
     }
 
     /// The only node of a role has the name of the role, and several nodes add their `{index}`.
@@ -120,7 +132,7 @@ impl Cluster {
     fn bounds(&self) -> Bounds {
         let (keys, usual) = (&self.keys, Bounds::default());
         // A test has timeouts of its own, and the messages of Maelstrom's protocol have no field for a size.
-        let seconds = if keys.has_test() { 0 } else { usual.seconds };
+        let seconds = if keys.has_test() { 0 } else { Bounds::WIDEST.seconds };
         Bounds {
             clients: keys.clients_max.unwrap_or(usual.clients),
             requests: keys.requests_max.unwrap_or(usual.requests),

@@ -107,6 +107,12 @@ impl Cluster {
             "id" => id.to_string(),
             "number" => (id + 1).to_string(),
             "index" => (id - self.nodes_of(self.role_number(id, nodes), nodes).start).to_string(),
+            "address" | "addresses" if self.keys.new_addresses => {
+                return Err(
+                    "with `new_addresses`, an address does not last; use host names such as n{id}, also in `member`"
+                        .into(),
+                );
+            }
             "address" => address_of(id).to_string(),
             "member" => member(id)?,
             "addresses" => group.map(|id| address_of(id).to_string()).collect::<Vec<_>>().join(","),

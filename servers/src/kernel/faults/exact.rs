@@ -50,6 +50,8 @@ pub(crate) enum Hit {
 
 #[derive(Clone, Default)]
 pub(crate) struct ExactFaults {
+    /// The commands whose processes do not run.
+    pub suspended: Vec<Id>,
     pub waiting: Vec<Exact>,
     pub is_disk_full: bool,
     pub is_read_only: bool,

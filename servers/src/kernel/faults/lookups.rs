@@ -8,7 +8,6 @@
 
 use super::exact::Hit;
 use crate::kernel::{Kind, Machine};
-use crate::model::network::address_of;
 
 impl Machine {
     /// Whether the current thread looks up a name by opening this file.
@@ -30,7 +29,7 @@ impl Machine {
             && let Kind::Text(text) = &mut file
         {
             let others = (0..self.machines).filter(|machine| *machine != self.number);
-            let others: Vec<_> = others.map(|machine| format!("{} ", address_of(machine))).collect();
+            let others: Vec<_> = others.map(|machine| format!("{} ", self.network.address(machine))).collect();
             let is_local = |line: &&[u8]| !others.iter().any(|address| line.starts_with(address.as_bytes()));
             *text = text.split_inclusive(|byte| *byte == b'\n').filter(is_local).flatten().copied().collect();
             self.exact.hits.push(("the names of other machines cannot be looked up".into(), Hit::Lookup));

@@ -12,7 +12,7 @@ use crate::kernel::clocks::{CALL_TIME, TICK};
 use crate::kernel::identity::{MEMORY_BYTES, PROCESSORS, RESIDENT_BYTES};
 use crate::kernel::signal::signals::set_of;
 use crate::kernel::{Id, Kind, Machine, Task, Thread};
-use crate::model::network::{Protocol, address_of};
+use crate::model::network::Protocol;
 use crate::process::{Object, PAGE, preloaded_library};
 use crate::root::{Metadata, RootFile};
 
@@ -118,8 +118,11 @@ impl Machine {
                 return None;
             }
             ["etc", "hosts"] => {
-                let lines = (0..self.machines).map(|machine| format!("{} n{machine}\n", address_of(machine)));
-                let others = self.host_names.iter().map(|(machine, name)| format!("{} {name}\n", address_of(*machine)));
+                let lines = (0..self.machines).map(|machine| format!("{} n{machine}\n", self.network.address(machine)));
+                let others = self
+                    .host_names
+                    .iter()
+                    .map(|(machine, name)| format!("{} {name}\n", self.network.address(*machine)));
                 text(lines.chain(["127.0.0.1 localhost\n".into()]).chain(others).collect::<String>())
             }
             ["etc", "hostname"] | ["proc", "sys", "kernel", "hostname"] => text(format!("n{}\n", self.number)),

@@ -10,7 +10,6 @@ use crate::kernel::io::socket_data::{Options, Received, encode};
 use crate::kernel::operands::{Address, Fd, field};
 use crate::kernel::{Answer, Id, Kind, Machine, Stop};
 use crate::model::addresses::is_ipv6;
-use crate::model::network::address_of;
 
 /// The sizes of an `nlmsghdr`, of an `ifreq` and of the name in it.
 const HEADER: usize = 16;
@@ -33,7 +32,7 @@ pub(in crate::kernel) fn interface_of(address: Ipv4Addr) -> u32 {
     if address.is_loopback() || is_ipv6(address) { 1 } else { 2 }
 }
 
-fn interfaces(machine: u8) -> [Interface; 2] {
+fn interfaces(address: Ipv4Addr) -> [Interface; 2] {
     let up = IFF_UP | IFF_RUNNING | IFF_LOWER_UP;
     let loopback = Interface {
         index: 1,
@@ -50,8 +49,8 @@ fn interfaces(machine: u8) -> [Interface; 2] {
         name: "eth0",
         flags: up | IFF_BROADCAST,
         hardware_type: libc::ARPHRD_ETHER,
-        hardware_address: [2, 0, 10, 0, 0, machine + 1],
-        address: address_of(machine),
+        hardware_address: [2, 0, 10, 0, 0, address.octets()[3]],
+        address,
         prefix: 24,
         mtu: 1500,
     };
@@ -146,7 +145,7 @@ impl Netlink {
 impl Machine {
     /// The type and the body of the reply to a request that asks for no list.
     fn single_reply(&mut self, kind: u16, body: &[u8]) -> Answer<(u16, Vec<u8>)> {
-        let all = interfaces(self.number);
+        let all = interfaces(self.address());
         match kind {
             libc::RTM_GETLINK if body.len() >= 16 => {
                 let name = find_attribute(&body[16..], libc::IFLA_IFNAME).map(|it| it.strip_suffix(&[0]).unwrap_or(it));
@@ -174,7 +173,7 @@ impl Machine {
             return Err(Errno::INVAL.into());
         }
         let [kind, flags] = [4, 6].map(|at| u16::from_le_bytes(field(request, at)));
-        let (all, wants_ipv4) = (interfaces(self.number), [0, AF_INET].contains(&request[HEADER].into()));
+        let (all, wants_ipv4) = (interfaces(self.address()), [0, AF_INET].contains(&request[HEADER].into()));
         let is_list = i32::from(flags) & libc::NLM_F_DUMP != 0 && only_reads(kind);
         let status = |error: i32| (libc::NLMSG_ERROR as u16, [&(-error).to_le_bytes(), &request[..HEADER]].concat());
         let mut last = Some((libc::NLMSG_DONE as u16, vec![0; 4]));
@@ -214,7 +213,7 @@ impl Machine {
     }
 
     pub(in crate::kernel) fn interface_ioctl(&mut self, request: libc::Ioctl, argument: Address) -> Answer {
-        let (all, socket_address) = (interfaces(self.number), |ip| encode(SocketAddrV4::new(ip, 0)));
+        let (all, socket_address) = (interfaces(self.address()), |ip| encode(SocketAddrV4::new(ip, 0)));
         let padded = |mut bytes: Vec<u8>, length| {
             bytes.resize(length, 0);
             bytes

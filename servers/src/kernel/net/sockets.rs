@@ -11,7 +11,7 @@ use crate::kernel::io::transfer::Transfer;
 use crate::kernel::operands::{Address, Fd, Flags, Value, ValueOut};
 use crate::kernel::{Answer, Kind, Machine, Stop, Wait, refused};
 use crate::model::addresses::{is_broadcast, is_ipv6, is_wildcard, to_ipv6};
-use crate::model::network::{DATAGRAM_MAX, Datagram, End, Header, Port, PortId, Protocol, address_of};
+use crate::model::network::{DATAGRAM_MAX, Datagram, End, Header, Port, PortId, Protocol};
 use crate::model::ready::{self, DRAINED, ERROR, HUNG_UP, IN, OUT, PEER_DONE};
 use crate::model::tcp::{Connection, Phase};
 
@@ -345,7 +345,7 @@ impl Machine {
         if is_broadcast(*target.ip()) && self.options_of(fd)?.number((libc::SOL_SOCKET, libc::SO_BROADCAST)) == 0 {
             return Err(Errno::ACCESS.into());
         } else if is_broadcast(*target.ip()) {
-            let own = SocketAddrV4::new(address_of(self.number), 0);
+            let own = SocketAddrV4::new(self.address(), 0);
             return Ok([self.network.path(self.network.port(port).address, own)?[0], target]);
         } else if target.ip().is_multicast() {
             // As on any machine without a default route.

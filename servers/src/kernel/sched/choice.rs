@@ -59,7 +59,8 @@ impl Machine {
     }
 
     pub(in crate::kernel) fn is_stopped(&self, thread: &Thread) -> bool {
-        self.tasks[&thread.process].is_stopped
+        let task = &self.tasks[&thread.process];
+        task.is_stopped || self.exact.suspended.contains(&task.command)
     }
 
     fn can_run(&self, id: Id, thread: &Thread) -> bool {

@@ -7,6 +7,7 @@
 //!
 //! `client.rs` has the clients of Viewstamped Replication, which all other systems get.
 
+mod failover;
 mod pinned;
 mod proving;
 mod traffic;
@@ -107,6 +108,10 @@ pub(crate) struct Callers {
     /// The kinds of operations that have succeeded since the faults, and those that have only failed, with the last such call.
     served: BTreeSet<u64>,
     owed: BTreeMap<u64, usize>,
+    /// The kinds that have succeeded at any time, each with such a call.
+    worked: BTreeMap<u64, usize>,
+    /// In the failover phase, the nodes that are taken out of the settings.
+    avoided: Option<ReplicaSet>,
     reads: VecDeque<FinalRead>,
     /// The nodes that have answered since the faults, and the place of the last success before the calm period.
     serving: ReplicaSet,
@@ -149,6 +154,8 @@ impl Callers {
             is_stopped,
             served,
             owed,
+            worked: BTreeMap::new(),
+            avoided: None,
             reads,
             serving: ReplicaSet::default(),
             last_served: None,
@@ -181,7 +188,7 @@ impl Callers {
         }
         let spec::Workload { think_min, think_max, timeout, .. } = self.timing;
         let what = (id.0.into(), client.session.into(), client.number.into());
-        let hurries = client.burst > 0 || client.load > 0 || self.phase == Phase::FinalReads;
+        let hurries = client.burst > 0 || client.load > 0 || self.phase == Phase::FinalReads || self.is_probing();
         let pause = if hurries { 0 } else { keys.uniform(Domain::Think, what, think_min, think_max) };
         let at = now.max(self.silent_until) + pause + client.failures.min(8) * timeout.div_ceil(16);
         self.all[id.index()].wake_at = Some(at);
@@ -221,8 +228,9 @@ impl Callers {
 
     fn generate(&mut self, keys: &Keys, id: ClientId, (feed, now): (&mut StepFeed, Time)) -> Option<Chosen> {
         self.follow_steps(id, feed);
+        let is_probing = self.is_probing();
         let (client, recorder) = (&mut self.all[id.index()], self.settings.recorder.as_mut()?);
-        let (is_load, is_own_share) = (client.load > 0, client.unasked > 0);
+        let (is_load, is_own_share) = (client.load > 0, client.unasked > 0 && !is_probing);
         if !is_load && !is_own_share && self.owed.is_empty() {
             return None;
         }
@@ -332,9 +340,10 @@ impl Callers {
             proof.failed = Some(call);
         }
         if has_succeeded {
+            self.worked.insert(kind, call);
             self.succeed(keys, id, (call, node));
         } else {
-            self.start_over(id, read.is_none(), outcome == End::Unknown);
+            self.start_over(id, read.is_none() && !self.is_probing(), outcome == End::Unknown);
         }
         Some((call, outcome))
     }

@@ -17,7 +17,7 @@
 //!
 //! A Raft or a Paxos owes it without those timeouts, until a disk is replaced. Its elections are random, so the bound has
 //! [`ELECTIONS`] of them. The other replicas have to be down or cut off, unless it promises more (`Feature::PartialPartitions`).
-//! A quorum with empty logs needs the first member, which may be the one that founds the cluster.
+//! If one replica founds the cluster, a quorum with empty logs needs that replica.
 
 use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
@@ -51,6 +51,8 @@ pub(in crate::invariants) struct Availability {
     promised: bool,
     /// For a library: whether the replicas outside of the quorum may have some links to it.
     library: Option<bool>,
+    /// Whether only the first replica can found the cluster.
+    pub is_founded: bool,
     quorum: u32,
     /// The time for everything except view changes.
     notice: Time,
@@ -178,7 +180,7 @@ impl Availability {
 
     fn lacks_founder(&self, cluster_view: &ClusterView) -> bool {
         let is_unaware = |id: ReplicaId| id != ReplicaId(0) && cluster_view.replicas[id.index()].op() == 0;
-        self.library.is_some() && self.group.iter().all(is_unaware)
+        self.library.is_some() && self.is_founded && self.group.iter().all(is_unaware)
     }
 
     /// A largest set of replicas that are able to serve the clients; empty if there is no such quorum.

@@ -27,6 +27,7 @@ use crate::protocol::profile::{Feature, Features};
 
 /// The invariant's name.
 pub const NAME: &str = "liveness";
+pub(crate) const NO_FAILOVER: &str = "a quorum does not serve without the others";
 
 /// The invariant; it has no state.
 #[derive(Clone, Debug, Default)]
@@ -130,7 +131,7 @@ fn unanswered(cluster_view: &ClusterView) -> &'static str {
     if !cluster_view.has_stranded() {
         "requests are not answered"
     } else if stranded.all(|id| cluster_view.is_apart(id, all.without(set([id])))) {
-        "a quorum does not serve without the others"
+        NO_FAILOVER
     } else {
         "a quorum does not serve beside a replica with some links"
     }

@@ -4,11 +4,12 @@
 //! |---|---|
 //! | `checks` | entries of `ignored`: a name, a name after `only: `, and `brief-run` |
 //! | `servers` | the high bits of `cluster.batching`, and the entry `kills-only` |
+//! | `ending` | the entry `with-failover`. Earlier releases take it for an invariant, and run the case without it |
 //! | `steps` | the last entry of `ignored`: `#steps`, followed by hexadecimal digits |
 
 use std::fmt;
 
-use super::RunInput;
+use super::{RunEnding, RunInput};
 use crate::base::ids::{ClientId, ReplicaId};
 use crate::base::steps::{InputStep, Pin, STEPS_MAX};
 use crate::config::servers::ServerInput;
@@ -19,6 +20,7 @@ use crate::world::case::Case;
 // No invariant has such names.
 const PREFIX: &str = "#steps";
 const KILLS_ONLY: &str = "kills-only";
+const FAILOVER: &str = "with-failover";
 
 impl From<Case> for RunInput {
     fn from(mut plain: Case) -> Self {
@@ -28,6 +30,7 @@ impl From<Case> for RunInput {
             steps: entries.iter().find_map(|entry| parse(entry)),
             checks: CheckFilter::decode(&entries),
             servers: ServerInput { only_kills: has(KILLS_ONLY), ..ServerInput::take_from(&mut plain.config) },
+            ending: RunEnding { tests_failover: has(FAILOVER), ..RunEnding::default() },
             plain,
         }
     }
@@ -40,9 +43,9 @@ impl From<&Case> for RunInput {
 }
 
 impl From<RunInput> for Case {
-    fn from(RunInput { plain: mut case, steps, checks, servers }: RunInput) -> Self {
+    fn from(RunInput { plain: mut case, steps, checks, servers, ending }: RunInput) -> Self {
         servers.put_into(&mut case.config);
-        let flags = [(BRIEF, checks.is_brief), (KILLS_ONLY, servers.only_kills)];
+        let flags = [(BRIEF, checks.is_brief), (KILLS_ONLY, servers.only_kills), (FAILOVER, ending.tests_failover)];
         case.ignored.extend(checks.entries.iter().map(FilterEntry::to_string));
         case.ignored.extend(flags.into_iter().filter(|(_, is_set)| *is_set).map(|(flag, _)| flag.to_string()));
         case.ignored.extend(steps.as_deref().map(entry_of));
@@ -64,7 +67,7 @@ impl CheckFilter {
         for entry in entries.iter().filter(|entry| !is_steps(entry)) {
             match entry.as_str() {
                 BRIEF => filter.is_brief = true,
-                KILLS_ONLY => {}
+                KILLS_ONLY | FAILOVER => {}
                 _ if let Some(name) = entry.strip_prefix(ONLY) => filter.select(name.to_string()),
                 _ => filter.ignore([entry.clone()]),
             }
@@ -151,7 +154,7 @@ mod tests {
         };
         plain.config.cluster.batching = 1;
         let steps = format!("#steps {}", "00".repeat(InputStep::RECORD_BYTES));
-        let entries = ["liveness", "only: durability", "property", "brief-run", "kills-only", &steps];
+        let entries = ["liveness", "only: durability", "property", "brief-run", "kills-only", "with-failover", &steps];
         let mut case = Case { ignored: entries.map(String::from).into(), ..plain.clone() };
         for (name, value) in [("servers.paced", 1), ("servers.kills", 0), ("servers.phases", 1)] {
             case.config.set(name, value).unwrap();
@@ -160,7 +163,7 @@ mod tests {
         assert_eq!((&input.plain, input.steps.as_ref().map(Vec::len)), (&plain, Some(1)));
         assert!(input.checks.ignored().eq(["liveness", "property"]) && input.checks.only().eq(["durability"]));
         let servers = ServerInput { stated: Some(ServerSettings::NEUTRAL), has_phases: true, only_kills: true };
-        assert_eq!((input.servers, input.checks.is_brief), (servers, true));
+        assert_eq!((input.servers, input.checks.is_brief, input.ending.tests_failover), (servers, true, true));
         assert_eq!((input.to_case(), RunInput::from(&plain).to_case()), (case, plain));
     }
 

@@ -21,6 +21,31 @@ pub struct RunInput {
     pub checks: CheckFilter,
     /// The settings that only servers have.
     pub servers: ServerInput,
+    /// How the run is judged after its faults.
+    pub ending: RunEnding,
+}
+
+/// What follows the faults. The default is the ending of the cases that earlier releases stored.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct RunEnding {
+    /// Whether a core has to serve before all replicas are healed.
+    pub tests_failover: bool,
+    /// Whether the executor confirms a stall by a longer run. No case encodes this: a stored stall needs no such run.
+    pub confirms_stall: bool,
+    /// Whether this is that longer run.
+    pub waits_longer: bool,
+}
+
+impl RunEnding {
+    /// By how much the time for a recovery is multiplied.
+    pub fn patience(self) -> u64 {
+        if self.waits_longer { 9 } else { 1 }
+    }
+
+    /// The same for the events that the run may have.
+    pub(super) fn length(self) -> u64 {
+        self.patience() << u8::from(self.tests_failover)
+    }
 }
 
 impl RunInput {
@@ -50,4 +75,9 @@ pub fn steps_of(case: &Case) -> Vec<InputStep> {
 /// Replaces the steps that a case stores.
 pub fn store_steps(case: &mut Case, steps: Option<&[InputStep]>) {
     *case = RunInput { steps: steps.map(<[_]>::to_vec), ..RunInput::from(&*case) }.into();
+}
+
+/// The case without its failover phase.
+pub fn without_failover(case: &Case) -> Case {
+    RunInput { ending: RunEnding::default(), ..case.into() }.into()
 }

@@ -10,7 +10,7 @@ mod protocol;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use sim::__private::{ActionView, AtSite, View};
+use sim::__private::{ActionView, AtSite, View, staying_away};
 use sim::invariants::RequestId;
 use sim::observers::cluster_view::ClusterView;
 use sim::{
@@ -350,6 +350,12 @@ impl<'a> Facts<'a> {
                 let verb = format!("send[s] {to} what is damaged on the way, and taken for a sound {kind:?}");
                 self.describe_initial_state(seen);
                 self.record(seen, 84, Merge::Habit, verb);
+            }
+            _ if let Some(away) = staying_away(seen) => {
+                let names: Vec<String> = away.iter().map(|id| id.to_string()).collect();
+                let but = if names.is_empty() { "" } else { ", but the others have to serve without " };
+                self.add_sentence(seen, 90, format!("the faults end{but}{}", names.join(" and ")));
+                self.start_phase();
             }
             Observation::Healed if self.focus.has_witness && self.case.actions.is_empty() => {}
             Observation::Healed => {

@@ -112,6 +112,7 @@ pub(super) fn columns(scenarios: &[Scenario]) -> Vec<Column> {
         all.push(Column::new(&name, 2, Spot::After, Box::new(move |_, _| vec![named.into()])));
     }
     all.extend(of_environment());
+    all.extend(endless());
     let is_admitted = |what: &ActionKind| scenarios.iter().any(|scenario| admits(scenario, what));
     all.retain(|column| (column.make)(&mut Draw::new(0, "menu"), &scenarios[0]).iter().all(is_admitted));
     all
@@ -197,6 +198,15 @@ fn of_environment() -> [Column; 4] {
     ]
 }
 
+fn endless() -> [Column; 2] {
+    [
+        column("silent connection", 2, Spot::Before(&[Deed::Stream]), |_| {
+            Named::SilenceConnection { target: NODE }.into()
+        }),
+        column("new address", 1, Spot::After, |_| Named::NewAddress { target: NODE }.into()),
+    ]
+}
+
 fn of_nodes() -> [Column; 12] {
     let (after, of_follower) = (Spot::After, Spot::AfterFollower);
     // If no other node can notice, a long downtime only uses up the run.
@@ -217,7 +227,7 @@ fn of_nodes() -> [Column; 12] {
             outgoing: draw.chance(50),
             duration: long(draw),
         }),
-        column("pause", 2, after, |draw| ActionKind::Pause { target: NODE, duration: long(draw) }),
+        column("pause", 2, after, |draw| Named::Suspend { target: NODE, duration: long(draw) }.into()),
         column("slow disk", 1, after, |draw| ActionKind::DiskSlow {
             target: NODE,
             extra: draw.magnitude(30 * MILLISECOND, 5),

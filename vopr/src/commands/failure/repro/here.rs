@@ -4,6 +4,7 @@ use std::path::Path;
 
 use scenarios::Release;
 use scenarios::described::Inspection;
+use sim::__private::without_failover;
 use sim::{Case, Verdict};
 
 use super::report::Report;
@@ -72,7 +73,8 @@ pub(super) fn run(
 /// Whether the file has the whole case of a fuzzer's input, as `corpus export` writes it.
 fn is_plain_input(kmb: &KmbFile, system: &'static SystemEntry) -> bool {
     let (None, Origin::Fuzz { target, input }) = (kmb.digest, &kmb.origin) else { return false };
-    Target::find(system, target, None).is_ok_and(|target| target.case(&kmb.case.bugs, input) == kmb.case)
+    Target::find(system, target, None)
+        .is_ok_and(|target| without_failover(&target.case(&kmb.case.bugs, input)) == without_failover(&kmb.case))
 }
 
 /// A fuzzer also saves an input whose violation comes after a known cause. Returns the case that shows such a violation.

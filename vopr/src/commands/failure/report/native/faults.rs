@@ -73,6 +73,7 @@ fn translate(run: &Run<'_>, action: &Action, mut begins: Moment, target: Replica
     let mut keys = match roster.and_then(|roster| roster.named(&action.what, nodes)) {
         Some(Named::Restart { .. }) => on_target("kill"),
         Some(Named::Terminate { .. }) => on_target("terminate"),
+        Some(Named::Suspend { .. }) => on_target("pause"),
         Some(Named::FillDisk { .. }) => on_target("fill disk"),
         Some(Named::Admin { name, target: named }) => {
             let node = if let Target::Replica(node) = named { node.0 % nodes } else { target.0 };

@@ -143,6 +143,9 @@ fn plan(case: &Case, engine: &Engine, violation: &Violation) -> Result<Value, Ve
     if sim::__private::stored_steps(case).is_some() {
         gaps.push("the steps of the case".into());
     }
+    if engine.recorded().iter().any(|seen| sim::__private::staying_away(seen).is_some()) {
+        gaps.push("the failover phase".into());
+    }
     // The requests of a lock have tokens from earlier replies.
     if run.cluster["workload"] == "lock" {
         gaps.push("the workload `lock`".into());

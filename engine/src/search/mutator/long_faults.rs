@@ -1,0 +1,110 @@
+//! Faults of servers that outlast timeouts and leases, or that last for good.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use scenarios::__private::{admits, nodes_of, roster_of};
+use scenarios::{Choice, Draw, FAILOVER};
+use sim::__private::{Named, Timing};
+use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time, When};
+
+use super::pairs::menu::long;
+
+/// Lengths in seconds that are tried whatever the timers are, since a lease need not be a timer.
+const USUAL: [u32; 4] = [15, 60, 180, 3_600];
+
+/// What a campaign has learned about time, and what it has tried.
+#[derive(Default)]
+pub(super) struct LongFaults {
+    /// The seconds of the timers that the servers have set.
+    timers: BTreeSet<u32>,
+    /// How often each kind of fault was tried with each length.
+    tries: BTreeMap<(usize, u32), u32>,
+    /// The seconds and the events of the longest fault so far.
+    longest: (u32, u64),
+}
+
+impl LongFaults {
+    pub fn saw(&mut self, plan: &Plan, events: u64, timing: &Timing) {
+        self.timers.extend(&timing.timers);
+        for action in &plan.actions {
+            if let Some(Named::Linger { seconds }) = Named::of(&action.what) {
+                self.longest = self.longest.max((seconds, events));
+            }
+        }
+    }
+
+    /// The lengths that take at most about so many events, and the first usual one in any case.
+    fn lengths(&self, most: u32, events: u64) -> Vec<u32> {
+        let around = self.timers.iter().flat_map(|timer| [timer + timer / 4 + 1, timer * 3 / 4]);
+        let affordable = (events * u64::from(self.longest.0) / self.longest.1.max(1)).max(USUAL[0].into());
+        USUAL.into_iter().chain(around).map(|it| it.min(most)).filter(|it| u64::from(*it) <= affordable).collect()
+    }
+
+    /// The least tried fault and length. Clients ask before its long part, and after it.
+    pub fn next(&mut self, choice: &Choice, events: u64, draw: &mut Draw) -> Vec<Action> {
+        let (begin, duration) = (draw.between(FAILOVER / 2, 2 * FAILOVER), FAILOVER + long(draw));
+        let target = any_target(choice, draw);
+        let kinds = [
+            Some(Named::Suspend { target, duration }.into()),
+            Some(ActionKind::Isolate { target, duration }),
+            Some(Named::StallDisk { target, duration }.into()),
+            Some(ActionKind::Crash { target, down: duration }),
+            Some(ActionKind::Cut { target, outgoing: draw.chance(50), duration }),
+            Some(ActionKind::Pause { target, duration }),
+            None,
+        ];
+        let is_admitted = |what: ActionKind| choice.scenarios().iter().any(|scenario| admits(scenario, &what));
+        let admitted: Vec<usize> = (0..kinds.len()).filter(|kind| kinds[*kind].is_none_or(is_admitted)).collect();
+        let lengths = self.lengths(roster_of(&choice.scenarios()[0]).map_or(0, |it| it.bounds.seconds), events);
+        // The first kinds get their further lengths before the last kinds get any.
+        let pairs = admitted.iter().enumerate().flat_map(|(rank, kind)| {
+            lengths.iter().enumerate().map(move |(place, seconds)| (rank + 3 * place.min(3), (*kind, *seconds)))
+        });
+        let least = pairs.min_by_key(|(rank, pair)| (self.tries.get(pair).copied().unwrap_or(0), *rank));
+        let (_, (kind, seconds)) = least.expect("a calm period of the first length is always possible");
+        *self.tries.entry((kind, seconds)).or_default() += 1;
+        let mut actions = Vec::from_iter(kinds[kind].map(|fault| at(begin, fault)));
+        actions.push(at(begin + draw.between(1, FAILOVER), Named::Linger { seconds }));
+        actions.push(at(begin + duration + FAILOVER, ActionKind::Heal));
+        actions
+    }
+}
+
+/// Plans with one fault that lasts for good, for the start of a campaign.
+pub(super) fn endless(choice: &Choice, draw: &mut Draw) -> Vec<Plan> {
+    let target = any_target(choice, draw);
+    let plan = |what: Named| {
+        let index = choice.scenarios().iter().position(|it| it.file.is_none() && admits(it, &what.into()))?;
+        let actions = vec![at(draw.between(FAILOVER / 2, 2 * FAILOVER), what), at(4 * FAILOVER, ActionKind::Heal)];
+        Some(Plan { scenario: choice.byte(index), seed: super::any_seed(draw), bare: true, actions, ..Plan::default() })
+    };
+    [Named::SilenceConnection { target }, Named::NewAddress { target }].into_iter().filter_map(plan).collect()
+}
+
+pub(super) fn at(time: Time, what: impl Into<ActionKind>) -> Action {
+    Action { when: When::At(time), what: what.into() }
+}
+
+/// The leader, or any node that faults may hit.
+fn any_target(choice: &Choice, draw: &mut Draw) -> Target {
+    let first = &choice.scenarios()[0];
+    let exempt = roster_of(first).map(|roster| roster.exempt).unwrap_or_default();
+    let nodes: Vec<_> = (0..nodes_of(first)).map(ReplicaId).filter(|id| !exempt.has(*id)).collect();
+    let knows_leader = exempt.is_empty() || roster_of(first).is_some_and(|roster| roster.has_leader);
+    if knows_leader && draw.chance(50) { Target::Primary } else { Target::Replica(draw.pick(&nodes)) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lengths_lie_around_the_timers_and_reach_an_hour_only_if_waiting_is_cheap() {
+        let mut faults = LongFaults { timers: [8, 40].into(), ..LongFaults::default() };
+        assert_eq!(faults.lengths(3_600, 10_000), [15, 11, 6]);
+        faults.longest = (15, 1_500);
+        assert_eq!(faults.lengths(3_600, 10_000), [15, 60, 11, 6, 51, 30]);
+        assert!(faults.lengths(3_600, 400_000).contains(&3_600));
+        assert_eq!(faults.lengths(20, 400_000).iter().max(), Some(&20));
+    }
+}

@@ -1,0 +1,41 @@
+//! The failover phase of a cluster without a workload: its own checks have to hold again while nodes stay away.
+
+use sim::__private::end_failover;
+use sim::Time;
+
+use super::replica::{Servers, World};
+
+impl Servers {
+    /// Ends the phase once it has a verdict. The checks then have to hold once more, with all nodes.
+    pub(super) fn prove_failover(&mut self, env: &mut World<'_>, waited: Time) {
+        let mut run = self.site.run();
+        // A reply that was on its way says nothing about the core.
+        if !run.proof.has_asked_core {
+            run.proof.has_asked_core = waited > 2 * run.delay_max * run.speed;
+            run.proof.begin_again();
+            run.proof.restarts += 1;
+            return;
+        }
+        drop(run);
+        let verdict = if self.site.cluster.keys.is_test {
+            let is_running = self.prove_test(env);
+            let proof = &mut self.site.run().proof;
+            proof.has_tested_core |= is_running;
+            (!is_running).then_some(Ok(proof.has_tested_core))
+        } else {
+            let checked = self.judge_checks(env, waited);
+            let has_held = self.site.run().proof.machines.iter().any(|checks| checks.has_held_again);
+            checked.map(|checked| checked.map(|()| has_held).map_err(|(_, seen)| seen))
+        };
+        if let Some(verdict) = verdict {
+            if verdict.is_err() {
+                self.note_waits();
+            }
+            end_failover(env, verdict);
+            self.since[0] = Some(self.now(env));
+            let mut run = self.site.run();
+            run.healed_at = env.monotonic();
+            run.proof.begin_again();
+        }
+    }
+}

@@ -1,0 +1,65 @@
+//! The faults that a machine outlives: suspended servers, a stalled disk, a silent connection and a new address.
+
+use sim::__private::stalls;
+use sim::{IoId, Observation, ReplicaId, ReplicaSet};
+
+use super::node::Message;
+use super::replica::{Servers, World};
+use crate::model::network::Body;
+use crate::model::tcp::Segment;
+
+impl Servers {
+    /// Tells the machine which of these faults last. That has to come before it handles an event.
+    pub(super) fn apply_outages(&mut self, env: &mut World<'_>) {
+        let (is_suspended, is_disk_stalled) = stalls(env);
+        if std::mem::replace(&mut self.is_suspended, is_suspended) != is_suspended {
+            env.observe(if is_suspended { Observation::Paused } else { Observation::Resumed });
+        }
+        self.node.machine.exact_faults().suspended = if is_suspended { self.node.servers() } else { Vec::new() };
+        self.node.machine.set_moved(self.site.run().lasting.moved);
+        if !is_disk_stalled {
+            for (io, succeeds) in std::mem::take(&mut self.finished_syncs) {
+                self.end_sync(env, io, succeeds);
+            }
+        }
+    }
+
+    fn end_sync(&mut self, env: &mut World<'_>, io: IoId, succeeds: bool) {
+        self.has_failed_call |= !succeeds;
+        if succeeds {
+            env.observe(Observation::Synced);
+        }
+        for (_, sync) in self.syncs.extract_if(.., |(own, _)| *own == io) {
+            self.node.machine.synced(sync, succeeds);
+        }
+    }
+
+    /// Sends a message, unless its connection is silent.
+    pub(super) fn send(&self, env: &mut World<'_>, target: u8, message: Message) {
+        if let Message::Packet(packet) = &message
+            && let Body::Segment((connection, _), segment) = &packet.body
+        {
+            let has_data = matches!(segment, Segment::Data { bytes, .. } if !bytes.is_empty());
+            let silencing = self.site.run().lasting.silencing;
+            if has_data && silencing.has(self.id) && self.site.run().lasting.silent.insert(*connection) {
+                self.site.run().lasting.silencing = silencing.without(ReplicaSet(1 << self.id.0));
+                self.print(
+                    env,
+                    &format!("vopr: the connection from {} to {} goes silent", packet.source, packet.target),
+                );
+            }
+            if self.site.run().lasting.silent.contains(connection) {
+                return;
+            }
+        }
+        env.send(ReplicaId(target), message);
+    }
+
+    /// Gives the machine its second address. Its servers are restarted there.
+    pub(super) fn change_address(&mut self, env: &mut World<'_>) {
+        self.kill(env);
+        self.site.run().lasting.moved.insert(self.id);
+        self.apply_outages(env);
+        self.print(env, &format!("vopr: the machine gets the address {}", self.node.machine.address()));
+    }
+}

@@ -1,0 +1,180 @@
+//! The failover phase, between the faults and the heal phase: only a *core* is healed, and it has to serve alone.
+//!
+//! The others stay down, paused or cut off. If a library has no core when its faults end, all replicas are healed until
+//! it has one. A core that does not serve is reported only if the heal phase finds nothing, so a cluster that is stuck
+//! with all its replicas, too, keeps that simpler cause.
+
+use crate::base::ids::{ClientId, ReplicaSet};
+use crate::base::time::Time;
+use crate::base::words::time;
+use crate::invariants::{Violation, liveness};
+use crate::plan::{ActionKind, Target};
+use crate::protocol::custom::CustomKind;
+use crate::protocol::observation::{Observation, Seen, Who};
+use crate::protocol::profile::Feature;
+use crate::protocol::step::Step;
+use crate::world::World;
+use crate::world::core::Core;
+use crate::world::system::{Env, System};
+
+/// The faults have ended, except for the replicas in this set of bits.
+static STAY_AWAY: CustomKind<1> = CustomKind::new("replicas stay away", ["set"]);
+/// Without checkpoints, the new requests need this much room in the log.
+const LOG_ROOM: u32 = 16;
+
+/// The state of the phase.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Failover {
+    pub is_running: bool,
+    /// The replicas outside of the core; none while there is no core.
+    pub away: ReplicaSet,
+    since: Time,
+    deadline: Time,
+    /// Whether the core has served, by the word of a deployment without clients. An error says what is missing.
+    verdict: Option<Result<bool, String>>,
+    /// The violation that waits for the end of the run.
+    failure: Option<(Violation, Option<Step>)>,
+}
+
+/// If the phase begins with this observation, the replicas outside of its core.
+pub fn staying_away(seen: &Seen) -> Option<ReplicaSet> {
+    let Observation::Custom { what } = &seen.what else { return None };
+    STAY_AWAY.numbers(what).map(|[away]| ReplicaSet(away as u8))
+}
+
+/// The replicas that stay away for now or for good, and whether the failover phase is running.
+pub fn absent<S: System>(env: &Env<'_, S>) -> (ReplicaSet, bool) {
+    (env.core.lasting_faults(), env.core.failover.is_running)
+}
+
+/// Ends the phase after this event. `Ok(false)` means that nothing has asked the core for service.
+pub fn end_failover<S: System>(env: &mut Env<'_, S>, verdict: Result<bool, String>) {
+    (env.core.failover.verdict, env.core.progress) = (Some(verdict), true);
+}
+
+impl<S: System> Core<S> {
+    /// Decides at the end of the faults whether the run gets the phase, and chooses the core.
+    pub(super) fn plan_failover(&mut self) {
+        let cluster = &self.config.cluster;
+        let entries = self.cluster_view.committed.len() as u32 + self.config.workload.requests;
+        let has_room = cluster.checkpoint_interval > 0 || entries + LOG_ROOM < cluster.log_slots;
+        let elects = !S::PROFILE.misses(Feature::Elections) && !S::PROFILE.has(Feature::Bft);
+        let is_library = elects && has_room && self.callers.as_ref().is_none_or(|it| it.recorder().is_some());
+        // The phase's own crash and election must not count as the marks of the scenario.
+        if self.ending.tests_failover
+            && (is_library || self.deployment().is_some())
+            && self.owed.liveness
+            && !self.cluster_view.has_stranded()
+            && self.has_reached_its_situation()
+        {
+            let (away, deadline) = (self.choose_away(), self.now + self.config.heal_max / 8);
+            self.failover =
+                Failover { is_running: is_library || !away.is_empty(), away, deadline, ..Failover::default() };
+        }
+    }
+
+    /// Keeps the replicas outside of the core paused or cut off.
+    pub(super) fn keep_away(&mut self) {
+        for id in self.failover.away.iter() {
+            let (target, duration) = (Target::Replica(id), 0);
+            self.faults.begin(u16::MAX, ActionKind::Isolate { target, duration }, id);
+            if self.nodes[id.index()].paused {
+                self.faults.begin(u16::MAX, ActionKind::Pause { target, duration }, id);
+            }
+        }
+    }
+
+    /// Whether the core has served; `None` while that is open.
+    fn failover_verdict(&mut self) -> Option<Result<bool, String>> {
+        let has_served = match &self.callers {
+            Some(callers) if callers.recorder().is_none() => return self.failover.verdict.take(),
+            Some(callers) => callers.is_served_by_core(),
+            None => self.clients.has_probed(),
+        };
+        let missing = || {
+            let what = self.callers.as_ref().and_then(|callers| callers.unanswered());
+            let waited = time((self.now - self.failover.since) * self.trace.timing.speed);
+            format!("after {waited}, {}", what.as_deref().unwrap_or("new requests have no reply"))
+        };
+        if has_served { Some(Ok(true)) } else { (self.now >= self.failover.deadline).then(|| Err(missing())) }
+    }
+
+    fn hold_failure(&mut self, seen: String) {
+        let (at, event, away) = (self.now, self.event, self.failover.away);
+        let names: Vec<String> = away.iter().map(|id| id.to_string()).collect();
+        let expected = format!("service goes on without {}", names.join(" and "));
+        self.step = self.stall();
+        let rule = liveness::NO_FAILOVER;
+        self.broken(Violation { invariant: liveness::NAME, rule, at, event, replicas: away, expected, seen });
+        self.failover.failure = self.violation.take().map(|violation| (violation, self.wrong_step.take()));
+        self.step = None;
+    }
+
+    /// At the end of a run without another violation, reports a core that did not serve.
+    pub(super) fn report_failover(&mut self) {
+        if let Some((violation, step)) = self.failover.failure.take().filter(|_| self.violation.is_none()) {
+            (self.violation, self.wrong_step) = (Some(violation), step);
+        }
+    }
+}
+
+impl<S: System> World<S> {
+    /// The core is on its own from now on, and gets new requests.
+    pub(super) fn ask_core(&mut self, cut_off: ReplicaSet) {
+        let away = self.core.failover.away;
+        self.core.observe(Who::World, Observation::Custom { what: STAY_AWAY.with([away.0.into()]) });
+        if away.is_empty() {
+            return;
+        }
+        for id in away.without(cut_off).iter() {
+            // To other machines, one that is cut off is as silent as one without power, and it loses no data.
+            let (core, node) = (&self.core, &self.core.nodes[id.index()]);
+            if node.up && !node.paused && core.deployment().is_none() && core.survives(1, Some(id)) {
+                self.crash(id, self.core.now);
+            }
+        }
+        let core = &mut self.core;
+        core.failover.since = core.now;
+        core.failover.deadline = core.delayed_until().max(core.now).saturating_add(core.time_to_serve());
+        match &mut core.callers {
+            Some(callers) => callers.ask_core(away).into_iter().for_each(|client| core.give_up(client)),
+            None => core.clients.probe(),
+        }
+        (0..core.clients().0).for_each(|id| core.think(ClientId(id)));
+    }
+
+    /// Looks whether there is a core by now, or whether the phase is over.
+    #[cold]
+    pub(super) fn watch_failover(&mut self, is_check: bool) {
+        let core = &mut self.core;
+        if core.failover.away.is_empty() {
+            if !is_check {
+                return;
+            }
+            core.failover.away = core.choose_away();
+            if !core.failover.away.is_empty() {
+                core.keep_away();
+                core.faults_changed();
+                core.clocks_heal();
+                return self.ask_core(ReplicaSet::default());
+            } else if core.now < core.failover.deadline && !core.checkers.converged(&core.cluster_view) {
+                return;
+            }
+        } else {
+            let waited = (core.now - core.failover.since) * core.trace.timing.speed;
+            match core.failover_verdict() {
+                None => return,
+                Some(Ok(has_served)) => core.trace.exercised.failover = has_served.then_some(waited),
+                Some(Err(seen)) => core.hold_failure(seen),
+            }
+        }
+        (core.failover.is_running, core.failover.away) = (false, ReplicaSet::default());
+        core.callers.iter_mut().for_each(|callers| callers.ask_all_nodes());
+        core.faults.end_all();
+        core.faults_changed();
+        core.observe(Who::World, Observation::Healed);
+        core.bring_back();
+        core.wake_deployment();
+        core.limit_heal_phase();
+    }
+}

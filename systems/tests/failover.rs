@@ -1,0 +1,166 @@
+//! A core of a library has to serve before the other replicas are healed.
+
+use std::cell::Cell;
+
+use engine::search::explore::Exploration;
+use engine::systems::{Engine, SystemEntry};
+use host::{Act, Host, Library, Start};
+use scenarios::Scenario;
+use sim::__private::{RunInput, without_failover};
+use sim::base::time::SECOND;
+use sim::{Case, MessageKind, Observation, Profile, ReplicaId, ReplicaSet, Verdict};
+use textbook_raft::library::Replica;
+use textbook_raft::message::Message;
+
+thread_local! {
+    static BUG: Cell<&'static str> = const { Cell::new("") };
+}
+static FRAIL: SystemEntry = SystemEntry::of::<Host<Frail>>();
+const NO_FAILOVER: &str = "a quorum does not serve without the others";
+
+type Acts = Vec<Act<Message>>;
+
+/// The textbook's Raft with the bug that [`BUG`] names.
+#[derive(Clone)]
+struct Frail {
+    inner: Replica,
+    id: ReplicaId,
+    members: ReplicaSet,
+    has_changed: bool,
+    is_fresh: bool,
+    ticks: u64,
+    patience: u64,
+    heard: [u64; 8],
+}
+
+impl Frail {
+    fn watch(&mut self, acts: &Acts) {
+        for act in acts {
+            if let Act::Observe(Observation::Reconfigured { members, .. }) = act {
+                (self.members, self.has_changed) = (*members, true);
+            } else if let Act::Install(..) = act {
+                self.members = ReplicaSet::default();
+            }
+        }
+    }
+    /// The leader serves nobody while one member is silent.
+    fn refuses(&self) -> bool {
+        let is_on = BUG.get() == "needs-all-after-a-change" && self.has_changed
+            || BUG.get() == "mourns" && self.has_changed && self.ticks < 100 * self.patience;
+        let is_silent = |it: ReplicaId| it != self.id && self.ticks > self.heard[it.index()] + self.patience;
+        is_on && self.leads().is_some() && self.members.iter().any(is_silent)
+    }
+}
+
+impl Library for Frail {
+    type Message = Message;
+    const NAME: &'static str = "frail";
+    const VERSION: &'static str = "0.1.0";
+    const PROFILE: Profile = Replica::PROFILE;
+    fn open(start: &Start<'_>, records: &[Vec<u8>], acts: &mut Acts) -> Self {
+        let (inner, patience) = (Replica::open(start, records, acts), start.cluster.view_change_timeout / start.tick);
+        Frail {
+            inner,
+            id: start.id,
+            members: start.cluster.initial(),
+            has_changed: false,
+            is_fresh: records.is_empty(),
+            ticks: 0,
+            patience,
+            heard: [0; 8],
+        }
+    }
+    fn tick(&mut self) {
+        self.ticks += 1;
+        // The election timer starts only with the first message.
+        if !(BUG.get() == "waits-for-zero" && self.is_fresh && self.id.0 != 0) {
+            self.inner.tick();
+        }
+    }
+    fn receive(&mut self, message: Message) {
+        (self.heard[message.from.index()], self.is_fresh) = (self.ticks, false);
+        if Self::kind(&message) != MessageKind::Request || !self.refuses() {
+            self.inner.receive(message);
+        }
+    }
+    fn propose(&mut self, command: Vec<u8>) {
+        if !self.refuses() {
+            self.inner.propose(command);
+        }
+    }
+    fn read(&mut self, command: Vec<u8>) {
+        if !self.refuses() {
+            self.inner.read(command);
+        }
+    }
+    fn work(&mut self, acts: &mut Acts, random: &mut dyn FnMut() -> u64) -> Option<bool> {
+        self.inner.work(acts, random)
+    }
+    fn durable(&mut self, acts: &mut Acts) {
+        self.inner.durable(acts);
+        self.watch(acts);
+    }
+    fn snapshot(&mut self, op: u64, state: &[u8], acts: &mut Acts) {
+        self.inner.snapshot(op, state, acts);
+    }
+    fn reconfigure(&mut self, members: ReplicaSet, acts: &mut Acts) {
+        self.inner.reconfigure(members, acts);
+    }
+    fn copy(&self) -> Option<Self> {
+        Some(self.clone())
+    }
+    fn leads(&self) -> Option<u64> {
+        self.inner.leads()
+    }
+    fn size(message: &Message) -> u64 {
+        Replica::size(message)
+    }
+    fn kind(message: &Message) -> MessageKind {
+        Replica::kind(message)
+    }
+}
+
+fn case(file: &str) -> Case {
+    let text = std::fs::read_to_string(format!("{}/libraries/{file}.toml", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    Exploration::new(&FRAIL, 1).case(&FRAIL.scenario(Scenario::from_toml(&text).unwrap()), 1)
+}
+
+fn rule(verdict: Verdict) -> &'static str {
+    match verdict {
+        Verdict::Violated(violation) => sim::invariants::diagnosis::split(violation.rule).0,
+        Verdict::Passed => "passed",
+        Verdict::Vacuous(_) => "vacuous",
+    }
+}
+
+fn result(bug: &'static str, case: &Case) -> &'static str {
+    BUG.set(bug);
+    rule(Engine::new(&FRAIL).run(case, false).verdict)
+}
+
+#[test]
+fn a_cluster_survives_a_failure_after_its_members_have_changed() {
+    for case in ["long-outage", "after-change"].map(case) {
+        assert_eq!(result("", &case), "passed");
+        assert_eq!(result("needs-all-after-a-change", &case), NO_FAILOVER);
+        assert_eq!(result("needs-all-after-a-change", &without_failover(&case)), "passed", "as a stored case");
+    }
+}
+
+#[test]
+fn only_a_library_with_a_founder_may_wait_for_the_first_replica() {
+    assert_eq!(result("", &case("no-zero")), "passed");
+    assert_eq!(result("waits-for-zero", &case("no-zero")), "a quorum that could serve does not");
+}
+
+#[test]
+fn a_longer_wait_tells_a_slow_core_from_a_stalled_one() {
+    let mut case = case("long-outage");
+    case.config.heal_at = 3 * SECOND;
+    for (bug, later) in [("mourns", "passed"), ("needs-all-after-a-change", NO_FAILOVER)] {
+        assert_eq!(result(bug, &case), NO_FAILOVER);
+        let mut longer = RunInput::from(&case);
+        longer.ending.waits_longer = true;
+        assert_eq!(rule(sim::runner::<Host<Frail>>().run_input(&longer, None, false).verdict), later);
+    }
+}
