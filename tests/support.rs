@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use assert_cmd::Command;
 use serde_json::Value;
+use sim::{Plan, plan::codec};
 
 /// `vopr` with these arguments, without the user's environment variables, in its own directory.
 pub fn vopr(directory: &Path, arguments: &str) -> Command {
@@ -19,7 +20,7 @@ pub fn command(program: &Path, directory: &Path, arguments: &str) -> Command {
     for variable in variables.into_iter().chain(["GITHUB_STEP_SUMMARY", "VOPR_KNOWN", "VOPR_SERVERS", "VOPR_SYSTEM"]) {
         command.env_remove(variable);
     }
-    // Most tests are about what a search finds by itself.
+    // A campaign begins only with the inputs that its test gives it.
     command.env("VOPR_NO_SEEDS", "true");
     // These call Cargo for their lock files. Without a registry, it gives up at once.
     if matches!(arguments.split_whitespace().next(), Some("new" | "init")) {
@@ -39,6 +40,28 @@ pub fn example(name: &str) -> PathBuf {
 /// A directory that is removed after the test.
 pub fn directory() -> tempfile::TempDir {
     tempfile::tempdir().expect("a temporary directory")
+}
+
+/// Writes a fuzzer's input, and makes its folder.
+pub fn write_input(file: &Path, plan: &Plan) {
+    std::fs::create_dir_all(file.parent().expect("a folder")).expect("it is made");
+    std::fs::write(file, codec::encode(plan)).expect("a file");
+}
+
+/// Writes inputs that take the scenarios of a target in turn, each with its own faults and no others.
+pub fn write_inputs(folder: &Path, count: u8) {
+    for number in 1..=count {
+        let plan = Plan { scenario: number, seed: number.into(), ..Plan::default() };
+        // `corpus minimize` keeps every input whose name is no hash.
+        write_input(&folder.join(format!("{number:040x}")), &plan);
+    }
+}
+
+/// Makes the first `runs` runs of each worker of `vopr fuzz` in this directory independent of the search.
+///
+/// A worker with a corpus runs the empty input, then the corpus in any order, and only then asks the mutator.
+pub fn fix_runs(directory: &Path, target: &str, runs: u8) {
+    write_inputs(&directory.join("corpus").join(target), runs.max(2) - 1);
 }
 
 /// The standard output of a command that exits with `code`.
@@ -101,6 +124,15 @@ pub struct Failing {
     pub scenario: String,
     /// The failure files of the runs that found the bug.
     pub files: Vec<PathBuf>,
+}
+
+impl Failing {
+    /// A directory in which a campaign of the scenario meets the bug within ten runs, whatever the search does.
+    pub fn directory(&self) -> tempfile::TempDir {
+        let here = directory();
+        fix_runs(here.path(), &self.scenario, 10);
+        here
+    }
 }
 
 /// The first planted bug in the list that a few runs of a scenario of its fuzz target find. The search runs once.

@@ -11,7 +11,7 @@ use engine::systems::Engine;
 use scenarios::{Choice, FuzzTarget, TARGETS};
 use sim::{Case, Plan, Verdict, plan::codec};
 
-use crate::support::{Failing, directory, failing, json, json_either_way, stdout, vopr};
+use crate::support::{Failing, directory, failing, json, json_either_way, stdout, vopr, write_inputs};
 
 fn corpus() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../corpus")
@@ -263,6 +263,7 @@ fn minimizing_keeps_an_input_of_each_violation_even_if_nothing_fits() {
     let with_bug = |line: &str, code| {
         json(&mut vopr(here.path(), &format!("{line} --bug dvc-inflated-commit --format json")), code)
     };
+    write_inputs(&here.path().join("failures/corpus/byzantine_dvc"), 7);
     with_bug("fuzz byzantine_dvc --runs 8 --seed 1 --no-minimize", 1);
     let minimized = with_bug("corpus minimize byzantine_dvc --bytes-max 0", 0);
     let causes = minimized["causes"].as_array().expect("a list");

@@ -4,7 +4,7 @@ use std::fs;
 
 use predicates::str::contains;
 
-use crate::support::{command, directory, example, json, stdout, vopr};
+use crate::support::{command, directory, example, fix_runs, json, stdout, vopr};
 
 const SEARCHES: [&str; 2] = ["run --iterations 20", "fuzz --runs 20"];
 const LIAR: &str = "cluster = { replicas = 5, replication_quorum = 4, view_change_quorum = 4, byzantine = 1 }";
@@ -17,6 +17,7 @@ fn search(options: &str, settings: &str, actions: &[(&str, &str)], code: i32) ->
     let actions: String = actions.iter().map(action).collect();
     fs::write(here.path().join("mine.toml"), format!("name = 'mine'\ndescription = 'd'\n{settings}\n{actions}"))
         .unwrap();
+    fix_runs(here.path(), "mine", 20);
     SEARCHES
         .map(|it| stdout(&mut vopr(here.path(), &format!("{it} --scenario-file mine.toml --seed 1 {options}")), code))
 }
@@ -29,6 +30,7 @@ fn a_green_search_says_what_it_checked() {
     assert_eq!(value["checked"]["examined"]["commits"], value["scenarios"][0]["committed"], "{value}");
     assert!(value["checked"]["faults"].as_u64() >= Some(5), "{value}");
     vopr(here.path(), run).assert().code(0).stdout(contains(" commits in 5 passing runs with "));
+    fix_runs(here.path(), "baseline", 1);
     let fuzz = "fuzz baseline --runs 1 --seed 1";
     vopr(here.path(), fuzz).assert().code(0).stdout(contains(" commits in 1 passing run with "));
 }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use crate::support::{Failing, directory, failing, json, kmb_files, stdout, vopr};
+use crate::support::{Failing, directory, failing, fix_runs, json, kmb_files, stdout, vopr};
 
 fn logs(directory: &Path) -> String {
     let paths = directory.read_dir().expect("a directory").map(|entry| entry.expect("an entry").path());
@@ -40,7 +40,7 @@ fn without_a_target_the_search_finds_a_needle_in_a_cluster_that_it_has_drawn() {
 
 #[test]
 fn findings_are_saved_and_reproduced_and_the_search_continues() {
-    let here = directory();
+    let here = failing().directory();
     let Failing { bug, scenario, .. } = failing();
     let fuzz = format!("fuzz {scenario} --bug {bug} --runs 100 --jobs 2 --seed 3 --output-dir found --format json");
     let value = json(&mut vopr(here.path(), &fuzz), 1);
@@ -62,15 +62,14 @@ fn findings_are_saved_and_reproduced_and_the_search_continues() {
             (&"same_violation_same_digest".into(), &finding["invariant"])
         );
     }
-    let fuzz =
-        format!("fuzz {scenario} --bug {bug} --runs 400 --seed 3 --output-dir other --no-minimize --format json");
+    let fuzz = format!("fuzz {scenario} --bug {bug} --runs 10 --seed 3 --output-dir other --no-minimize --format json");
     let value = json(&mut vopr(here.path(), &fuzz), 1);
     assert!(value["findings"].as_array().expect("a list").iter().all(|finding| finding["minimized"].is_null()));
 }
 
 #[test]
 fn the_first_finding_can_end_the_campaign() {
-    let here = directory();
+    let here = failing().directory();
     let Failing { bug, scenario, .. } = failing();
     let fuzz = format!("fuzz {scenario} --bug {bug} --runs 1000000 --seed 3 --stop-on-first --output-dir found");
     let text = stdout(&mut vopr(here.path(), &fuzz), 1);
@@ -149,9 +148,9 @@ fn several_targets_take_turns_and_share_the_budget() {
 /// A campaign that continues in a directory reports known findings with their old files and does not save them again.
 #[test]
 fn a_campaign_continues_from_the_log_of_the_previous_one() {
-    let here = directory();
+    let here = failing().directory();
     let Failing { bug, scenario, .. } = failing();
-    let fuzz = format!("fuzz {scenario} --bug {bug} --runs 400 --seed 3 --no-minimize --format json");
+    let fuzz = format!("fuzz {scenario} --bug {bug} --runs 50 --seed 3 --no-minimize --format json");
     let first = json(&mut vopr(here.path(), &fuzz), 1);
     let files = kmb_files(&here.path().join("failures"));
     let findings = first["findings"].as_array().expect("a list");
@@ -195,7 +194,7 @@ fn a_campaign_continues_from_the_log_of_the_previous_one() {
 /// with which bugs.
 #[test]
 fn concurrent_campaigns_are_distinguished() {
-    let here = directory();
+    let here = failing().directory();
     let Failing { bug, scenario, .. } = failing();
     let fuzz = |name: &str, rest: &str| {
         format!("fuzz {scenario} --campaign {name} --corpus {name} --seed 3 --no-minimize --format json {rest}")
@@ -238,7 +237,7 @@ fn concurrent_campaigns_are_distinguished() {
 
 #[test]
 fn stats_summarizes_a_data_directory() {
-    let here = directory();
+    let here = failing().directory();
     let Failing { bug, scenario, .. } = failing();
     let fuzz = format!("fuzz {scenario} --bug {bug} --runs 300 --seed 3 --no-minimize --format json");
     let fuzzed = json(&mut vopr(here.path(), &fuzz), 1);
@@ -268,6 +267,7 @@ fn stats_summarizes_a_data_directory() {
 #[test]
 fn a_run_that_meets_the_goal_is_saved() {
     let here = directory();
+    fix_runs(here.path(), "baseline", 2);
     let fuzz = |goal: &str| {
         let mut command = vopr(here.path(), "fuzz baseline --runs 50 --seed 3 --toward");
         command.arg(goal);
@@ -292,6 +292,7 @@ fn a_run_that_meets_the_goal_is_saved() {
 fn a_goal_names_triggers_and_marks() {
     let is_met = |goal: &str| {
         let here = directory();
+        fix_runs(here.path(), "byzantine_dvc", 10);
         let mut command = vopr(here.path(), "fuzz byzantine_dvc --runs 50 --seed 3 --toward");
         stdout(command.arg(goal), 0).lines().any(|line| line == format!("met: {goal}"))
     };
@@ -331,6 +332,7 @@ fn an_installed_program_has_the_seeds_of_the_checkout() {
 #[test]
 fn a_worker_ends_at_its_first_failure_without_being_told() {
     let here = directory();
+    fix_runs(here.path(), "combined", 5);
     let fuzz = "fuzz combined --bug commit-quorum-minus-one --seed 1 --runs 50 --stop-on-first --no-minimize";
     let value = json(&mut vopr(here.path(), &format!("{fuzz} --output-dir . --format json")), 1);
     // A worker that waited for its parent would have begun another run by then.

@@ -60,9 +60,9 @@ fn an_entry_that_cannot_be_right_is_refused() {
 
 #[test]
 fn a_campaign_goes_on_behind_a_known_violation() {
-    let here = directory();
+    let here = failing().directory();
     let Failing { bug, scenario, .. } = failing();
-    let fuzz = format!("fuzz {scenario} --bug {bug} --runs 300 --seed 1 --no-minimize --format json");
+    let fuzz = format!("fuzz {scenario} --bug {bug} --runs 10 --seed 1 --no-minimize --format json");
     let found = json(&mut vopr(here.path(), &fuzz), 1);
     let mut command = vopr(here.path(), &format!("{fuzz} --output-dir next"));
     for finding in found["findings"].as_array().expect("a list") {

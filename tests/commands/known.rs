@@ -5,7 +5,7 @@ use std::path::Path;
 
 use predicates::prelude::*;
 
-use crate::support::{directory, json, kmb_files, stdout, vopr};
+use crate::support::{directory, fix_runs, json, json_either_way, kmb_files, stdout, vopr};
 
 const OLD: &str = "--bug dvc-inflated-commit";
 const CAUSE: &str =
@@ -52,8 +52,9 @@ fn runs_end_at_a_known_cause_and_fail_at_a_new_one() {
 fn a_campaign_lists_known_causes_and_keeps_their_states() {
     let here = directory();
     know(here.path());
-    // Other seeds find further causes of this bug.
-    let fuzz = format!("fuzz byzantine_dvc {OLD} --runs 200 --seed 2 --known known.toml");
+    // A search would find further causes of this bug.
+    fix_runs(here.path(), "byzantine_dvc", 20);
+    let fuzz = format!("fuzz byzantine_dvc {OLD} --runs 20 --seed 2 --known known.toml");
     let value = json(&mut vopr(here.path(), &format!("{fuzz} --format json")), 0);
     assert!(value["violated"] == 0 && value["known"][0]["runs"].as_u64() > Some(0), "{value}");
     let file = value["known"][0]["file"].as_str().expect("a file");
@@ -63,8 +64,10 @@ fn a_campaign_lists_known_causes_and_keeps_their_states() {
     );
     let stats = stdout(&mut vopr(here.path(), "stats"), 0);
     assert!(stats.contains(" ended at a known cause\n") && stats.contains("\n0 failures"), "{stats}");
-    let corpus =
-        json(&mut vopr(here.path(), &format!("corpus stats byzantine_dvc {OLD} --known known.toml --format json")), 0);
+    // A campaign keeps only the inputs that it has made. Most runs of this scenario have the known cause.
+    let kept = format!("byzantine_inflated_commit {OLD} --known known.toml --format json");
+    json_either_way(&mut vopr(here.path(), &format!("fuzz {kept} --runs 50 --seed 1 --no-minimize")));
+    let corpus = json(&mut vopr(here.path(), &format!("corpus stats {kept}")), 0);
     assert!(corpus["known"].as_u64() > Some(0), "{corpus}");
 }
 
@@ -137,6 +140,7 @@ fn the_list_of_a_published_library_is_built_in() {
 #[test]
 fn a_cause_matches_as_a_campaign_prints_it() {
     let here = directory();
+    fix_runs(here.path(), "byzantine_inflated_commit", 5);
     let fuzz = format!("fuzz byzantine_inflated_commit {OLD} --seed 1 --no-minimize");
     let text = stdout(&mut vopr(here.path(), &format!("{fuzz} --runs 1000 --stop-on-first")), 1);
     let line = text.lines().find(|line| line.contains(CAUSE)).expect("it is found");

@@ -6,7 +6,7 @@ use predicates::prelude::*;
 use predicates::str::contains;
 
 use crate::repository::tidy::root;
-use crate::support::{directory, json, stdout, vopr};
+use crate::support::{directory, fix_runs, json, stdout, vopr};
 
 const RUN: &str = "run --system kimberlite --scenario byzantine_invalid_metadata --seed 1";
 
@@ -64,6 +64,7 @@ fn the_list_of_an_earlier_release_keeps_the_gate_green() {
 #[test]
 fn a_campaign_that_hits_only_known_bugs_ends_with_a_summary_and_a_command_that_explains_one() {
     let here = directory();
+    fix_runs(here.path(), "swizzle_clogging", 20);
     let fuzz = "fuzz swizzle_clogging --system kimberlite --known built-in --runs 20 --seed 1";
     let text = stdout(&mut vopr(here.path(), fuzz), 0);
     let (_, summary) = text.rsplit_once("\n\n").expect("a summary");

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use predicates::str::contains;
 use serde_json::Value;
 
-use crate::support::{command, directory, json, kmb_files, stdout, vopr};
+use crate::support::{command, directory, fix_runs, json, kmb_files, stdout, vopr};
 
 /// Every run of this breaks `vsr_prefix_property`.
 const FAILING: &str = "run --scenario byzantine_inflated_commit --bug dvc-inflated-commit --iterations 3 --seed 1";
@@ -205,6 +205,7 @@ fn the_workflow_replays_fixed_failures_and_seeds_what_judges_a_change() {
 #[test]
 fn kimberlite_picks_the_part_of_a_scenario_and_a_missing_server_does_not_stop_their_justfile() {
     let here = directory();
+    fix_runs(here.path(), "corruption_silent_disk_failure", 2);
     let with = |line| vopr(here.path(), &format!("{line} --system kimberlite --known built-in --runs 2 --seed 1"));
     // The modules do not test this subject, which only `run` reports.
     for (line, code) in

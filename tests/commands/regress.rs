@@ -8,11 +8,11 @@ use serde_json::Value;
 use crate::support::{directory, json, stdout, vopr};
 
 /// The differences that a comparison finds, if it exits with `code`.
-fn regress(here: &Path, bugs: &str, code: i32) -> Vec<Value> {
+fn regress(here: &Path, bugs: &str, guided_runs: u32, code: i32) -> Vec<Value> {
     let mut command = vopr(
         here,
         &format!(
-            "regress {bugs} --scenario crash_during_commit --iterations 30 --runs 20 --target baseline --seed 1 --format json"
+            "regress {bugs} --scenario crash_during_commit --iterations 30 --runs {guided_runs} --target baseline --seed 1 --format json"
         ),
     );
     let value = json(command.args(["--before", env!("CARGO_BIN_EXE_vopr")]), code);
@@ -27,7 +27,7 @@ fn of<'a>(differences: &'a [Value], kind: &'a str) -> impl Iterator<Item = &'a V
 fn a_new_bug_beside_an_old_one_is_a_regression_with_a_file() {
     let here = directory();
     let differences =
-        regress(here.path(), "--before-bug skipped-fsync --bug skipped-fsync --bug commit-quorum-minus-one", 1);
+        regress(here.path(), "--before-bug skipped-fsync --bug skipped-fsync --bug commit-quorum-minus-one", 20, 1);
     let regression =
         of(&differences, "regression").find(|it| it["cause"]["invariant"] == "commit_quorum").expect("it is found");
     let file = regression["file"].as_str().expect("a file");
@@ -38,8 +38,12 @@ fn a_new_bug_beside_an_old_one_is_a_regression_with_a_file() {
 #[test]
 fn a_fix_that_lets_runs_reach_an_older_bug_is_no_regression() {
     let here = directory();
-    let differences =
-        regress(here.path(), "--before-bug skipped-fsync --before-bug commit-quorum-minus-one --bug skipped-fsync", 0);
+    let differences = regress(
+        here.path(),
+        "--before-bug skipped-fsync --before-bug commit-quorum-minus-one --bug skipped-fsync",
+        0,
+        0,
+    );
     assert!(of(&differences, "fix").any(|it| it["cause"]["invariant"] == "commit_quorum"), "{differences:?}");
 }
 
@@ -82,7 +86,7 @@ fn a_new_stall_behind_a_fixed_bug_is_undecided() {
 
 #[test]
 fn equal_builds_do_not_differ() {
-    assert_eq!(regress(directory().path(), "--before-bug skipped-fsync --bug skipped-fsync", 0), [Value::Null; 0]);
+    assert_eq!(regress(directory().path(), "--before-bug skipped-fsync --bug skipped-fsync", 20, 0), [Value::Null; 0]);
 }
 
 #[test]

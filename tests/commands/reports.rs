@@ -42,7 +42,7 @@ fn junit_has_one_case_for_each_scenario() {
 
 #[test]
 fn a_campaign_reports_its_findings_in_three_formats() {
-    let here = directory();
+    let here = failing().directory();
     let Failing { bug, scenario, .. } = failing();
     let fuzz = format!(
         "fuzz {scenario} --bug {bug} --runs 200 --seed 3 --stop-on-first --output-dir found --format json \

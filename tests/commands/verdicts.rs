@@ -5,8 +5,9 @@ use std::fs;
 use std::path::Path;
 
 use predicates::prelude::*;
+use sim::Plan;
 
-use crate::support::{directory, failing, json, json_either_way, kmb_files, stdout, vopr};
+use crate::support::{directory, failing, fix_runs, json, json_either_way, kmb_files, stdout, vopr, write_input};
 
 const HEAD: &str = "name = 'mine'\ndescription = 'd'\n";
 const RUN: &str = "run --scenario-file mine.toml --iterations 5 --seed 1";
@@ -104,6 +105,7 @@ fn printed_commands_replay_the_failure() {
 #[test]
 fn every_command_that_a_search_prints_fails_again_from_an_awkward_folder() {
     let here = directory();
+    fix_runs(here.path(), "byzantine_dvc", 5);
     for search in [
         "run --scenario byzantine_inflated_commit --iterations 3 --save-failures",
         "fuzz byzantine_dvc --runs 5",
@@ -124,6 +126,7 @@ fn every_command_that_a_search_prints_fails_again_from_an_awkward_folder() {
 #[test]
 fn a_file_that_shows_something_else_today_is_not_named_as_found_before() {
     let here = directory();
+    fix_runs(here.path(), "byzantine_dvc", 20);
     let fuzz = "fuzz byzantine_dvc --bug dvc-inflated-commit --runs 20 --seed 1 --no-minimize --format json";
     json(&mut vopr(here.path(), fuzz), 1);
     assert!(json(&mut vopr(here.path(), fuzz), 1)["again"][0].is_object());
@@ -139,6 +142,7 @@ fn a_file_that_shows_something_else_today_is_not_named_as_found_before() {
 #[test]
 fn a_failure_with_many_ignored_rules_replays() {
     let here = directory();
+    fix_runs(here.path(), "byzantine_dvc", 5);
     let rules = (0..101).fold(String::new(), |mut text, number| {
         let _ = writeln!(text, "[[ignore]]\nrule = 'liveness: r{number}'\nreason = 'x'");
         text
@@ -201,7 +205,11 @@ fn every_search_counts_the_runs_that_an_ignored_panic_cuts_off() {
     let (code, again) = paste(here.path(), cut_off["replay"].as_str().expect("a command"));
     assert!(code == Some(5) && again.contains("a replica panicked"), "{again}");
 
-    let fuzz = format!("fuzz {SCENARIO} {PANICS} --runs 60 --ignore no_panic --output-dir fuzzed");
+    // No replica lies in a bare plan, so only a few runs are cut off.
+    for seed in 1..60 {
+        write_input(&here.path().join(format!("inputs/{seed}")), &Plan { seed, bare: seed > 2, ..Plan::default() });
+    }
+    let fuzz = format!("fuzz {SCENARIO} {PANICS} --runs 60 --corpus inputs --ignore no_panic --output-dir fuzzed");
     // Each run that gets to the lie panics, so runs pass only without the marks of the scenario.
     assert!(stdout(&mut vopr(here.path(), &fuzz.replace("fuzzed", "alone")), 1).contains("VACUOUS"));
     let exported = stdout(&mut vopr(here.path(), &format!("scenarios --export {SCENARIO}")), 0);
@@ -211,10 +219,7 @@ fn every_search_counts_the_runs_that_an_ignored_panic_cuts_off() {
     assert!(!text.contains("nothing found") && text.contains("vopr repro fuzzed/cut-off/"), "{text}");
     assert!(stdout(&mut vopr(here.path(), "stats --data-dir fuzzed"), 0).contains(line));
     // The one run of this campaign is cut off.
-    let text = stdout(
-        &mut vopr(here.path(), &fuzz.replace("60", "1").replace("fuzzed", "once").replace("seed 1", "seed 3")),
-        1,
-    );
+    let text = stdout(&mut vopr(here.path(), &fuzz.replace("60", "1").replace("fuzzed", "once")), 1);
     assert!(text.contains("CUT OFF; 1 of 1 run"), "{text}");
 }
 

@@ -7,7 +7,7 @@ use sim::{Plan, plan::codec};
 
 use super::Truth::{Crashes, GivesUp, Known, NotSimulated, NothingRuns, Passes, Vacuous, Violates};
 use super::{Row, TABLE};
-use crate::support::{command, directory, example, json, kmb_files, stdout, vopr};
+use crate::support::{command, directory, example, json, kmb_files, stdout, vopr, write_inputs};
 
 /// The inputs in the folder `few`, and the runs of a scenario.
 const FEW: u64 = 5;
@@ -341,6 +341,7 @@ fn corpus_counts_the_same_violations_as_repro() {
         let line = format!("{line} --bug skipped-fsync --format json");
         json(&mut vopr(here.path(), &line), code)
     };
+    write_inputs(&here.path().join("failures/corpus/crash_recovery"), 14);
     json("fuzz crash_recovery --runs 15 --seed 1 --jobs 1 --no-minimize", 1);
     // Without a release, `repro` also runs a passing input as 0.1.0 has read it.
     let line = "repro failures/corpus/crash_recovery --bug skipped-fsync --written-by 0.2.0";
