@@ -11,8 +11,8 @@ use serde_json::Value;
 
 #[cfg(feature = "dashboard")]
 use crate::interfaces::dashboard::Dashboard;
-use crate::runs::deaths::dying;
-use crate::support::{Failing, directory, failing, json, kmb_files, stdout, vopr};
+use crate::runs::deaths::{dying, write_deadly};
+use crate::support::{Failing, directory, failing, fix_runs, json, kmb_files, stdout, vopr};
 
 fn files(folder: &Path) -> Vec<PathBuf> {
     folder.read_dir().expect("a folder").map(|entry| entry.expect("an entry").path()).collect()
@@ -34,6 +34,8 @@ fn inputs_reach_the_campaigns_of_the_same_system_bugs_and_target() {
     let before = states();
     vopr(here.path(), "corpus import combined a/corpus/combined --corpus b/corpus/combined").assert().code(0);
     assert_eq!(states(), before, "the second has every state of the first");
+    // A search might find the bug.
+    fix_runs(here.path(), "combined", 30);
     for other in ["clock", "combined --bug crash-loop-wipes-disk"] {
         fuzz(&format!("{other} --runs 30 --seed 1 --output-dir c"))
             .assert()
@@ -97,7 +99,7 @@ fn a_running_campaign_outlasts_the_store_and_then_gets_what_is_new_there() {
 
 #[test]
 fn a_cause_is_saved_once_and_a_machine_that_does_not_fuzz_sees_it() {
-    let here = directory();
+    let here = failing().directory();
     let Failing { bug, scenario, .. } = failing();
     let fuzz = |more: &str| {
         let fuzz = format!("fuzz {scenario} --bug {bug} --runs 400 --stop-on-first --no-minimize --format json {more}");
@@ -131,6 +133,7 @@ fn a_cause_is_saved_once_and_a_machine_that_does_not_fuzz_sees_it() {
 fn a_deadly_input_of_the_store_is_saved_and_the_search_goes_on() {
     let here = directory();
     let fuzz = "fuzz baseline --system dying --bug exit --share store --format json";
+    write_deadly(&here.path().join("a/corpus/baseline/deadly"));
     let first = json(&mut dying(here.path(), &format!("{fuzz} --seed 1 --runs 400 --stop-on-first --output-dir a")), 1);
     assert_eq!(files(&here.path().join("store/vopr-1/findings")).len(), 1, "a death is a finding");
     let deadly = first["deaths"][0]["input"].as_str().expect("a path");

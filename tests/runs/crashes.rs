@@ -1,13 +1,12 @@
 //! Crashes of the system under test: their causes, lists that know them, and commands that go on after them.
 #![cfg(all(target_os = "linux", target_env = "gnu"))]
 
-use std::fs;
 use std::path::Path;
 
 use serde_json::Value;
 
-use crate::runs::deaths::{deadly, dying};
-use crate::support::{directory, json, json_either_way, stdout};
+use crate::runs::deaths::{deadly, dying, write_deadly};
+use crate::support::{directory, fix_runs, json, json_either_way, stdout};
 
 fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_else(|| panic!("no text: {value}"))
@@ -48,6 +47,7 @@ fn every_command_goes_on_after_a_known_crash_and_fails_at_another() {
     assert_eq!(kept["result"], "died");
     assert_eq!(with(&format!("{run} --bug stack"), 1)["scenarios"][0]["verdict"], "died");
 
+    fix_runs(here, "baseline", 20);
     let fuzz = "fuzz baseline --runs 120 --seed 1";
     let value = with(&format!("{fuzz} --bug abort --stop-on-first"), 0);
     assert!(value["runs"].as_u64() >= Some(120) && value["known"][0]["runs"].as_u64() > Some(1), "{value}");
@@ -58,9 +58,7 @@ fn every_command_goes_on_after_a_known_crash_and_fails_at_another() {
         "{other}"
     );
 
-    let inputs = fs::read_dir(here.join("abort")).expect("a folder").map(|entry| entry.expect("an entry").path());
-    let input = inputs.into_iter().find(|path| path.extension().is_some_and(|it| it == "input")).expect("it is saved");
-    fs::copy(input, here.join("failures/corpus/baseline/deadly")).expect("a copy");
+    write_deadly(&here.join("failures/corpus/baseline/deadly"));
     assert!(with("corpus stats baseline --bug abort", 0)["known"].as_u64() >= Some(1));
     dying(here, "corpus minimize baseline --bug stack --known known.toml").assert().code(2);
 }

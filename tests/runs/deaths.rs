@@ -7,11 +7,15 @@ use std::process::{Child, Command, Stdio};
 #[cfg(unix)]
 use std::time::{Duration, Instant};
 
+use sim::Plan;
+
 #[cfg(all(unix, feature = "dashboard"))]
 use crate::interfaces::dashboard::Dashboard;
 #[cfg(unix)]
 use crate::interfaces::tui::Terminal;
-use crate::support::{Failing, command, directory, example, failing, json, json_either_way, kmb_files, vopr};
+use crate::support::{
+    Failing, command, directory, example, failing, json, json_either_way, kmb_files, vopr, write_input,
+};
 
 /// The program of `vopr/examples/dying.rs`: `vopr` with a system that dies.
 pub fn program() -> PathBuf {
@@ -27,12 +31,18 @@ fn limit(bug: &str) -> &'static str {
     if bug == "hang" { "--time-limit 1s" } else { "" }
 }
 
+/// Where every campaign of `baseline` finds an input to begin with.
+pub const FIRST_INPUT: &str = "corpus/baseline/deadly";
+
+/// Writes an input at which the system's bugs strike, as they do for one seed in four.
+pub fn write_deadly(file: &Path) {
+    write_input(file, &Plan { seed: 1, ..Plan::default() });
+}
+
 /// The failure file of an input at which the system with this bug hangs, or dies.
 pub fn deadly(here: &Path, bug: &str) -> String {
-    // A directory of its own, so that each campaign begins with nothing and finds the same input.
-    let fuzz = format!("fuzz baseline --system dying --bug exit --runs 400 --seed 1 --output-dir {bug} --format json");
-    let value = json(&mut dying(here, &format!("{fuzz} --stop-on-first")), 1);
-    let (input, limit) = (value["deaths"][0]["input"].as_str().expect("a path"), limit(bug));
+    let (input, limit) = ("deadly.input", limit(bug));
+    write_deadly(&here.join(input));
     let raw = format!("repro {input} --target baseline --system dying --bug {bug} {limit} --format json");
     json(&mut dying(here, &raw), 1)["file"].as_str().expect("a path").to_string()
 }
@@ -41,6 +51,7 @@ pub fn deadly(here: &Path, bug: &str) -> String {
 /// again in the way that `how` names.
 fn check(bug: &str, how: &str) {
     let here = directory();
+    write_deadly(&here.path().join(FIRST_INPUT));
     let system = format!("--system dying --bug {bug}");
     let fuzz = format!("fuzz baseline {system} --runs 400 --seed 1 --stop-on-first --output-dir found --format json");
     let value = json(&mut dying(here.path(), &format!("{fuzz} {}", limit(bug))), 1);
@@ -115,6 +126,7 @@ fn a_campaign_survives_any_number_of_deaths() {
     assert_eq!(kmb_files(&here.path().join("found")).len(), 1);
     let stats = json(&mut dying(here.path(), "stats --data-dir found --format json"), 0);
     assert_eq!(stats["campaigns"][0]["died"], deaths[0]["count"]);
+    write_deadly(&here.path().join(FIRST_INPUT));
     let value = json(&mut dying(here.path(), &format!("{fuzz} --runs 50")), 1);
     assert!((50..60).contains(&value["runs"].as_u64().expect("a number")), "{value}");
     let value = json_either_way(&mut dying(here.path(), &format!("{fuzz} --time 2s")));
@@ -164,11 +176,7 @@ fn the_output_of_the_system_is_no_result() {
 fn a_deadly_input_in_the_corpus_is_shut_out() {
     let here = directory();
     let system = "--system dying --bug abort --output-dir found --format json";
-    let value =
-        json(&mut dying(here.path(), &format!("fuzz baseline {system} --runs 400 --seed 1 --stop-on-first")), 1);
-    std::fs::create_dir(here.path().join("inputs")).expect("a folder");
-    let input = value["deaths"][0]["input"].as_str().expect("a path");
-    std::fs::copy(here.path().join(input), here.path().join("inputs/deadly")).expect("a copy");
+    write_deadly(&here.path().join("inputs/deadly"));
     let value = json(&mut dying(here.path(), &format!("fuzz baseline {system} --runs 30 --seed 2 --corpus inputs")), 1);
     assert!(value["runs"].as_u64() >= Some(30), "{value}");
 }
@@ -278,7 +286,7 @@ fn announced(here: &Path, jobs: &str) -> Announced {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_killed_campaign_loses_nothing_that_it_announced() {
-    let here = directory();
+    let here = failing().directory();
     let Announced { mut child, file, .. } = announced(here.path(), "2");
     let workers = children(child.id());
     assert!(!workers.is_empty(), "there are workers");
@@ -301,7 +309,7 @@ fn a_killed_campaign_loses_nothing_that_it_announced() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_killed_worker_is_replaced_and_what_it_announced_is_kept() {
-    let here = directory();
+    let here = failing().directory();
     let Announced { child, mut lines, file } = announced(here.path(), "1");
     let first = children(child.id());
     assert_eq!(first.len(), 1);
@@ -365,7 +373,7 @@ fn a_full_disk_is_an_error_before_the_campaign_begins() {
 #[cfg(unix)]
 #[test]
 fn a_disk_that_fills_up_ends_a_campaign_with_an_error() {
-    let here = directory();
+    let here = failing().directory();
     let Failing { bug, scenario, .. } = failing();
     let fuzz = ["fuzz", scenario, "--bug", bug, "--runs", "4000", "--seed", "3", "--output-dir", "found"];
     let (code, told) = on_a_disk_of(1, here.path(), &fuzz);

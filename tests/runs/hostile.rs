@@ -17,7 +17,7 @@ fn changed(change: impl FnOnce(&mut engine::cases::violation::Violation)) -> Vec
 
 #[test]
 fn names_in_a_failure_file_are_checked_and_stop_no_campaign() {
-    let here = directory();
+    let here = failing().directory();
     let found = here.path().join("found");
     std::fs::create_dir(&found).expect("a folder");
     let Failing { bug, scenario, .. } = failing();
@@ -92,7 +92,7 @@ fn leftovers_are_cleared_by_the_next_campaign() {
 fn any_name_of_a_directory_works() {
     let Failing { bug, scenario, .. } = failing();
     for name in ["-found", "-f\\xff'\\x1b x", "f\\xe2\\x80\\xae $(x)"] {
-        let here = directory();
+        let here = failing().directory();
         let options = format!(
             "{scenario} --bug {bug} --runs 200 --seed 3 --stop-on-first --output-dir=$'{}'",
             name.replace('\'', "\\'")

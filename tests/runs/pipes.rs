@@ -39,7 +39,7 @@ fn verdicts() -> [String; 4] {
 
 #[test]
 fn a_violation_is_told_whoever_reads_the_output() {
-    let here = directory();
+    let here = failing().directory();
     for command in verdicts() {
         for output in ["| true", "| head -c 1 > /dev/null", ">&-", "> /dev/full"] {
             exits(here.path(), &format!("{command} {output}; exit ${{PIPESTATUS[0]}}"), 1);

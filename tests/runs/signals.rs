@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use crate::runs::deaths::{children, program, signal};
+use crate::runs::deaths::{FIRST_INPUT, children, program, signal, write_deadly};
 use crate::runs::pipes::script;
 use crate::support::{directory, wait_until};
 
@@ -72,6 +72,7 @@ fn a_timeout_ends_a_campaign_with_its_reports() {
 #[test]
 fn a_worker_that_hangs_does_not_outlive_its_campaign() {
     let here = directory();
+    write_deadly(&here.path().join(FIRST_INPUT));
     let mut child = Command::new(program())
         .args(["fuzz", "baseline", "--system", "dying", "--bug", "hang", "--output-dir", "found", "--seed", "1"])
         .current_dir(&here)

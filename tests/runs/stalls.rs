@@ -1,8 +1,8 @@
 //! The time limit finds a system that hangs. It blames the system neither for a stalled host nor for a slow checker.
 #![cfg(target_os = "linux")]
 
-use crate::runs::deaths::{deadly, dying};
-use crate::support::{command, directory, example, json};
+use crate::runs::deaths::{FIRST_INPUT, deadly, dying, write_deadly};
+use crate::support::{command, directory, example, fix_runs, json};
 
 const SEARCHES: [&str; 2] = ["run --scenario baseline --iterations 30 --jobs 1", "fuzz baseline --runs 400"];
 
@@ -10,6 +10,7 @@ const SEARCHES: [&str; 2] = ["run --scenario baseline --iterations 30 --jobs 1",
 fn a_run_that_ends_when_it_is_tried_again_is_no_failure() {
     let here = directory();
     let file = deadly(here.path(), "hang");
+    write_deadly(&here.path().join(FIRST_INPUT));
     let searches = SEARCHES.map(|search| format!("{search} --seed 1 --bug hang"));
     for line in searches.into_iter().chain([format!("repro {file}")]) {
         let line = format!("{line} --time-limit 1s");
@@ -29,6 +30,7 @@ fn a_slow_checker_does_not_cost_the_verdict() {
         json(command.env("WORKLOAD", "slow-checker").env("SABOTAGE", "stores-nothing"), 1)
     };
     assert_eq!(slowly("run --scenario baseline --iterations 1 --seed 1")["verdict"], "violated");
+    fix_runs(here.path(), "baseline", 1);
     let found = slowly("fuzz baseline --runs 1 --seed 1 --no-minimize");
     let file = found["findings"][0]["file"].as_str().expect("a finding");
     assert_eq!(slowly(&format!("repro {file}"))["result"], "same_violation_same_digest");
