@@ -7,7 +7,8 @@ use engine::cases::cause::Cause;
 use engine::stored::kmb::KmbFile;
 use tempfile::TempDir;
 
-use crate::support::{directory, kmb_files, vopr};
+use super::servers_faults::scenario;
+use crate::support::{directory, fix_runs, kmb_files, vopr};
 
 /// A worker that repeats its job after any restart, and whose log is never synced.
 pub const ROLES: &str = r#"driver = "sleep 9999"
@@ -150,6 +151,7 @@ fn a_story_says_where_it_leaves_lines_out() {
 #[test]
 fn one_bug_has_one_cause_whichever_ids_it_names() {
     let here = exiting("echo Error: lost '['$(od -An -tx8 -N8 /dev/urandom | tr -d ' ')]");
+    fix_runs(here.path(), "kill", 8);
     says(
         here.path(),
         "fuzz kill --seed 1 --jobs 1 --runs 8 --no-minimize",
@@ -187,7 +189,10 @@ fn the_story_of_a_retry_has_both_requests_and_the_fix_passes() {
     let folder = directory();
     vopr(folder.path(), "new shop --kind service").assert().success();
     let here = &folder.path().join("shop");
-    says(here, "fuzz --seed 1 --jobs 1 --runs 200 --stop-on-first --no-minimize", 1, &["pay-# was booked # times"]);
+    // The database has booked the payment, and its answer comes too late.
+    let booked = "Site = { name = 'after the sync of `shop.db`' }";
+    scenario(here, &[(booked, "Pause = { target = 'Subject', duration = '1200ms' }")]);
+    says(here, &format!("{RUN} --scenario-file mine.toml -n 1"), 1, &["pay-# was booked # times"]);
     let (file, insert) = (failure(here), "api \u{2192} db (port 5000): `[\"INSERT INTO payments");
     says(here, &format!("explain {file}"), 0, &["test \u{2192} api (port 8000): `POST /payments/pay-", insert, insert]);
     says(here, &format!("timeline {file} --output run.html"), 0, &[]);

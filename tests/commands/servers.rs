@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use predicates::str::contains;
 
-use crate::support::{directory, json, kmb_files, stdout, vopr};
+use crate::support::{directory, fix_runs, json, kmb_files, stdout, vopr};
 
 const NODE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../examples/servers/maelstrom/node.py");
 
@@ -173,6 +173,7 @@ fn a_node_that_misbehaves_after_a_crash_is_never_a_pass_and_fixes_nothing() {
         fs::write(here.path().join(&name), format!("node = {node:?}\nmaelstrom = true\nnodes = 1\n")).expect("a file");
         stdout(&mut vopr(here.path(), &format!("{arguments} --system {name}")), code)
     };
+    fix_runs(here.path(), "own", 3);
     let fuzz = "fuzz --scenario-file own.toml --runs 3 --seed 1 --no-minimize";
     assert!(with("garbage", &format!("{fuzz} --output-dir garbage"), 1).contains("a reply does not fit its request"));
     let text = with("refused", &format!("{fuzz} --output-dir refused"), 1);

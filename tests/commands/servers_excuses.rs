@@ -8,7 +8,7 @@ use predicates::str::contains;
 use serde_json::json;
 use tempfile::TempDir;
 
-use crate::support::{command, directory, json, kmb_files, stdout, vopr};
+use crate::support::{command, directory, fix_runs, json, kmb_files, stdout, vopr};
 
 type Action = (&'static str, &'static str);
 
@@ -78,6 +78,7 @@ fn an_orderly_exit_is_excused_and_counted() {
     }
     let exits = json!([{ "ending": "a node ended with exit code 1", "excuse": "a failed disk call", "runs": 1 }]);
     assert_eq!(json(&mut with(&here, "", &format!("{RUN} --json")), 0)["scenarios"][0]["excused_exits"], exits);
+    fix_runs(here.path(), "mine", 1);
     let fuzz = "fuzz --system cluster.toml --scenario-file mine.toml --seed 1 --runs 1 --json";
     assert_eq!(json(&mut with(&here, "", fuzz), 0)["targets"][0]["excused_exits"], exits);
 }
@@ -120,6 +121,7 @@ fn a_known_cause_excuses_no_failure_that_needs_less_or_other_faults() {
 fn a_campaign_tells_two_bugs_with_one_symptom_apart() {
     // Each run provokes both.
     let here = project(&[FULL, POWER, LATER[0], LATER[1]]);
+    fix_runs(here.path(), "mine", 8);
     let fuzz = "fuzz --system cluster.toml --scenario-file mine.toml --seed 1 --runs 8 --no-minimize";
     let text = stdout(&mut with(&here, "no-sync ignores", fuzz), 1);
     assert!(text.contains("on a power failure in") && text.contains("on a failed disk call in"), "{text}");
@@ -170,8 +172,9 @@ fn regress_compares_two_cluster_files_and_never_one_with_itself() {
 
 #[test]
 fn a_violation_is_printed_even_if_the_disk_is_full() {
-    let here = project(&[POWER]);
-    with(&here, "forgets", "");
+    let here = project(&[PAUSE]);
+    // Every run fails, whatever the search does.
+    with(&here, "broken", "");
     // A limit on the size of files would also hit the memory of the nodes.
     let script = "mkdir small && mount -t tmpfs -o size=8k none small || exit 77
         \"$0\" fuzz --system cluster.toml --scenario-file mine.toml --runs 3 --seed 1 --output-dir small
@@ -182,7 +185,10 @@ fn a_violation_is_printed_even_if_the_disk_is_full() {
         return engine::base::terminal::tell("NOT run, since no tmpfs can be mounted: a campaign on a full disk");
     }
     let text = String::from_utf8_lossy(&output.stdout);
-    assert!(text.contains("no count is lost, on a restart") && text.contains("code 1, 0 empty"), "{output:?}");
+    assert!(
+        text.contains("no count is lost, on a run without faults") && text.contains("code 1, 0 empty"),
+        "{output:?}"
+    );
 }
 
 #[test]

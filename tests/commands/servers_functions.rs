@@ -7,7 +7,7 @@ use std::process::Command;
 use serde_json::json;
 
 use super::servers_faults::{RUN, scenario};
-use crate::support::{directory, json, kmb_files, stdout, vopr};
+use crate::support::{directory, fix_runs, json, kmb_files, stdout, vopr};
 
 const RESTART: &str = "Restart = { target = 'Subject' }";
 const FUZZ: &str = "fuzz --system cluster.toml --scenario kill --seed 1 --runs 6";
@@ -92,12 +92,14 @@ fn stats_names_the_functions_that_no_run_has_reached_until_the_program_changes()
     };
     compile(here.path(), &[]);
     cluster(here.path(), "correct", "");
+    fix_runs(here.path(), "kill", 3);
     assert!(run(&format!("{FUZZ} --jobs 2")).contains("/store: 11 of 16 functions reached"));
     assert!(run("stats --functions").contains("not reached in store:\n    after_exec\n"));
     assert!(run("stats").contains("11 of 16 functions") && !run("stats").contains("never_called"));
     assert_eq!(unreached(), json!(["after_exec", "in_child", "look_around", "never_called", "on_signal"]));
     let idle = "name = 'idle'\ndescription = 'd'\nheal_at = '100ms'\nworkload = { clients = 1, requests = 2 }";
     fs::write(here.path().join("idle.toml"), idle).expect("a file");
+    fix_runs(here.path(), "idle", 1);
     let briefly = "fuzz --system cluster.toml --scenario-file idle.toml --seed 1 --runs 1";
     assert!(run(briefly).contains("11 of 16"), "what earlier campaigns have reached still counts");
 
@@ -121,6 +123,7 @@ fn the_functions_of_a_stripped_program_are_named_by_their_addresses() {
     };
     assert!(Command::new("strip").arg("store").current_dir(&here).status().expect("strip runs").success());
     cluster(here.path(), "correct", "");
+    fix_runs(here.path(), "kill", 6);
     stdout(&mut vopr(here.path(), FUZZ), 0);
     let stats = stdout(&mut vopr(here.path(), "stats --functions"), 0);
     assert!(stats.contains(&name_of("never_called")) && !stats.contains(&name_of("apply")), "{stats}");

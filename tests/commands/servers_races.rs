@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Command;
 
 use super::servers_faults::{RUN, scenario};
-use crate::support::{directory, kmb_files, stdout, vopr};
+use crate::support::{directory, fix_runs, kmb_files, stdout, vopr};
 
 const FUZZ: &str = "fuzz --system cluster.toml --scenario pause --seed 1 --jobs 1 --stop-on-first";
 const OF_TEST: &str = "nodes = 1\nnode = 'sleep 9999'";
@@ -70,6 +70,10 @@ fn compile_user(here: &Path) {
     compile(here, USER, "-L. -ltickets -Wl,-rpath,$ORIGIN -o user");
 }
 
+fn hold_in(function: &str) -> String {
+    format!("HoldIn = {{ name = '{function}', duration = '20ms' }}")
+}
+
 /// The cluster fails by holds in this function if its `MODE` is `racy`, and passes with those holds if not.
 fn finds_race(here: &Path, cluster: &str, fuzz: &str, function: &str) {
     let run = |arguments: &str, code| stdout(&mut vopr(here, arguments), code);
@@ -81,7 +85,7 @@ fn finds_race(here: &Path, cluster: &str, fuzz: &str, function: &str) {
     assert!(replay.contains(&format!(" in `{function}`, at ")), "{replay}");
 
     fs::write(here.join("cluster.toml"), cluster.replace("MODE", "correct")).expect("a file");
-    scenario(here, &[("At = '0ms'", &format!("HoldIn = {{ name = '{function}', duration = '20ms' }}"))]);
+    scenario(here, &[("At = '0ms'", &hold_in(function))]);
     run(&format!("{} --check-determinism", RUN.replace("runs 1", "runs 3")), 0);
 }
 
@@ -95,12 +99,20 @@ fn a_race_between_two_lines_of_a_server_in_python_is_found() {
 }
 
 #[test]
-fn a_race_in_the_shared_library_of_a_test_is_found_and_needs_one_action() {
+fn a_race_in_the_shared_library_of_a_test_is_found() {
     let here = directory();
     let cluster = format!("{OF_TEST}\ntest = './user MODE'");
     compile_user(here.path());
     finds_race(here.path(), &cluster, FUZZ, "take");
-    fs::write(here.path().join("cluster.toml"), cluster.replace("MODE", "racy")).unwrap();
+}
+
+#[test]
+fn a_race_is_minimized_to_the_holds_in_one_function() {
+    let here = directory();
+    compile_user(here.path());
+    fs::write(here.path().join("cluster.toml"), format!("{OF_TEST}\ntest = './user racy'")).unwrap();
+    scenario(here.path(), &[("At = '0ms'", &hold_in("work")), ("At = '0ms'", &hold_in("take"))]);
+    stdout(&mut vopr(here.path(), &format!("{} --save-failures --no-minimize", RUN.replace("runs 1", "runs 3"))), 1);
     let file = kmb_files(&here.path().join("failures")).remove(0);
     stdout(&mut vopr(here.path(), &format!("minimize {} --system cluster.toml --output small.kmb", file.display())), 0);
     let story = stdout(&mut vopr(here.path(), "explain small.kmb --system cluster.toml"), 0);
@@ -144,6 +156,7 @@ fn files_with_random_names_are_one_site_and_the_earlier_name_still_works() {
         }"#;
     compile(here.path(), program, "-o saver");
     fs::write(here.path().join("cluster.toml"), "node = './saver'\ndisk_errors = false").unwrap();
+    fix_runs(here.path(), "pause", 4);
     stdout(&mut vopr(here.path(), &format!("{FUZZ} --runs 4")), 0);
     let sites = stdout(&mut vopr(here.path(), "stats --sites"), 0);
     assert!(sites.contains("`new.*`") && sites.matches("`new.").count() == sites.matches("`new.*`").count(), "{sites}");

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use super::servers::python;
-use crate::support::{directory, json, kmb_files, stdout, vopr};
+use crate::support::{directory, fix_runs, json, kmb_files, stdout, vopr};
 
 /// Writes a cluster file in which `RUN` stands for this script.
 pub(super) fn write(here: &Path, script: &str, cluster: &str) {
@@ -129,6 +129,7 @@ fn the_commands_about_a_failure_of_servers_adapt_to_servers() {
     assert!(starts("end").len() > 1);
 
     run(&format!("known add {file} --system cluster.toml --reason planted"), 0);
+    fix_runs(here.path(), "kill", 2);
     let campaign = run("fuzz --system cluster.toml --scenario kill --known known.toml --runs 2 --seed 1", 0);
     assert!(campaign.contains("No new bug found in 2 runs of cluster.toml."), "{campaign}");
 }

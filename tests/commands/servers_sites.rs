@@ -2,9 +2,11 @@
 
 use std::fs;
 
+use sim::Plan;
+
 use super::servers_faults::{RUN, scenario};
 use super::servers_search::write;
-use crate::support::{directory, json, kmb_files, stdout, vopr};
+use crate::support::{directory, json, kmb_files, stdout, vopr, write_input};
 
 /// A set in a snapshot and a journal. After the eighth addition, it moves the journal into the snapshot. With `early`, it empties
 /// the journal before the snapshot has its name, without any wait between these steps.
@@ -51,11 +53,24 @@ fn a_fault_comes_exactly_at_its_site_and_a_misspelt_site_is_no_pass() {
 }
 
 #[test]
-fn a_campaign_finds_a_window_of_one_call_and_its_file_names_the_site() {
+fn a_campaign_finds_a_window_of_one_call() {
     let here = directory();
     write(here.path(), COMPACTOR, &cluster("early"));
+    let fuzz = "fuzz --system cluster.toml --scenario kill --runs 80 --seed 1 --stop-on-first --no-minimize";
+    vopr(here.path(), fuzz).assert().code(1);
+}
+
+/// An input has only a hash of the name.
+#[test]
+fn the_file_of_a_campaign_names_the_site() {
+    let here = directory();
+    write(here.path(), COMPACTOR, &cluster("early"));
+    scenario(here.path(), &[("Site = { name = 'after the truncation of `journal`' }", RESTART)]);
+    let aimed = engine::search::targets::scenario_file(&here.path().join("mine.toml")).expect("a scenario");
+    let actions = aimed.random_case("servers", &[], 1).actions;
+    write_input(&here.path().join("corpus/kill/aimed"), &Plan { bare: true, actions, ..Plan::default() });
     let run = |arguments: &str, code| stdout(&mut vopr(here.path(), arguments), code);
-    run("fuzz --system cluster.toml --scenario kill --runs 80 --seed 1 --stop-on-first --no-minimize", 1);
+    run("fuzz --system cluster.toml --scenario kill --runs 2 --seed 1 --stop-on-first --no-minimize", 1);
     let file = kmb_files(&here.path().join("failures")).remove(0);
     let (file, site) = (file.display(), "just after the truncation of `journal`");
     assert!(run(&format!("show {file}"), 0).contains(site));

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use super::drivers::{CALM, IDLE, KILLS, shows, shows_in};
-use crate::support::{command, directory, example, json, kmb_files, stdout, vopr};
+use crate::support::{command, directory, example, fix_runs, json, kmb_files, stdout, vopr};
 
 const START: &str = "import os, sys, time
 steps = iter(lambda: open(os.environ['VOPR_STEP'], 'rb').read(), b'')
@@ -121,6 +121,7 @@ fn the_random_names_of_temporary_files_are_no_new_states() {
     say('always 1 it renames')";
     let here = directory();
     with_program(here.path(), ("node = 'OWN'", program), CALM, 0, "passed");
+    fix_runs(here.path(), "baseline", 6);
     let report = json(&mut on_cluster(here.path(), "fuzz baseline --runs 6 --seed 1 --jobs 1 --format json"), 0);
     assert!(report["targets"][0]["states"].as_u64().expect("a number") < 100, "{report}");
 }

@@ -8,7 +8,7 @@ use predicates::str::contains;
 use serde_json::Value;
 
 use super::projects::write;
-use crate::support::{directory, json, json_either_way, kmb_files, stdout, vopr, wait_until};
+use crate::support::{directory, fix_runs, json, json_either_way, kmb_files, stdout, vopr, wait_until};
 
 const TABLES: &str = "data-dir = 'failures'
 [[suite]]\nname = 'library'\nsystem = 'vsr'\nscenarios = ['baseline', 'clock_drift']
@@ -206,6 +206,7 @@ fn a_finding_does_not_hide_a_suite_that_was_not_searched() {
     let tables =
         "[[suite]]\nname = 'a'\nsystem = 'a/cluster.toml'\n[[suite]]\nname = 'b'\nsystem = 'vsr'\nbuild = 'false'";
     write(here.path(), "vopr.toml", tables);
+    fix_runs(here.path(), "swarm", 10);
     let mut fuzz = vopr(here.path(), "fuzz --runs 20 --seed 1 --no-minimize");
     fuzz.assert().code(2).stderr(contains("exit codes: a 1, b 2"));
 }

@@ -6,14 +6,16 @@ use super::browser::Browser;
 use super::dashboard::Dashboard;
 use super::tui::Terminal;
 use crate::commands::applications::{ROLES, cluster, failure, killed_database, says};
+use crate::support::{fix_runs, vopr};
 
 const VOPR: &str = env!("CARGO_BIN_EXE_vopr");
 
 #[test]
 fn the_dashboard_has_verdicts_and_searches_the_logs() {
     let here = cluster(ROLES);
+    fix_runs(here.path(), "power_loss", 4);
     says(here.path(), "fuzz power_loss --seed 1 --jobs 1 --runs 4 --no-minimize", 1, &[]);
-    crate::support::vopr(here.path(), "fuzz --system vsr --runs 20 --seed 1 --no-seeds").assert().success();
+    vopr(here.path(), "fuzz --system vsr --runs 20 --seed 1 --no-seeds").assert().success();
     let system = format!("--system={}", here.path().join("cluster.toml").display());
     let dashboard = Dashboard::with(Path::new(VOPR), &here.path().join("failures"), &[&system]);
     let page = dashboard.page("/");
