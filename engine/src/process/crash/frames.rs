@@ -103,7 +103,9 @@ fn frame(Function { name, file }: &Function, is_library: bool) -> Frame {
         None => of_file.is_some_and(|folder| is_folder_of(folder, name)),
     };
     let short = short(name);
-    if of_name.is_some_and(|first| RUNTIME_CRATES.contains(&first))
+    // Without line tables, only its trait tells whose code `<T as alloc::Trait>::method` is.
+    let of_trait = || Some(name.split_once(" as ").filter(|_| file.is_empty())?.1.split_once("::")?.0);
+    if of_name.or_else(of_trait).is_some_and(|first| RUNTIME_CRATES.contains(&first))
         || ["/rustc/", "/rust/deps/"].iter().any(|folder| file.starts_with(folder))
         || short.is_empty()
     {

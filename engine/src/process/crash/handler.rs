@@ -93,6 +93,10 @@ extern "C" fn at_signal(signal: c_int, info: *mut siginfo_t, context: *mut c_voi
             let is_overflow = accessed.is_some_and(|at| at != counter && at.abs_diff(stack) < NEAR_STACK);
             write_record(if is_overflow { OVERFLOW } else { SIGNALS[index].1 }, true);
             (*context).uc_mcontext = registers;
+            if is_overflow {
+                // Rust's handler aborts, and its small stack may have no room for this handler on top of it.
+                libc::signal(libc::SIGABRT, libc::SIG_DFL);
+            }
         }
         if let Some(installed) = INSTALLED.get().filter(|_| accessed.is_some()) {
             // The access is repeated, and the earlier handler gets it: that of Rust reports a stack overflow.
