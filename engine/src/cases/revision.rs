@@ -14,7 +14,7 @@ use sim::invariants::ignored;
 
 /// The revision of the behaviour of the simulator and its adapters. It grows whenever a case gets another trace; `just renew` then
 /// brings the kept files up to date.
-pub const REVISION: u32 = 5;
+pub const REVISION: u32 = 6;
 
 /// The planted bugs that a system once had, with the reason why they are gone.
 const WITHDRAWN: &[(&str, &str, &str)] =
@@ -146,7 +146,7 @@ mod tests {
     /// If this fails after a deliberate change: raise the revision, add its digest, and run `just renew`.
     #[test]
     fn the_revision_changes_with_the_traces() {
-        const DIGESTS: [u64; REVISION as usize] = [0x95f1_1f84_2a2d_eabf; 5];
+        const DIGESTS: [u64; REVISION as usize] = [0x95f1_1f84_2a2d_eabf; 6];
         let mut engine = Engine::without_coverage(&SYSTEMS[0]);
         let built_in = Scenario::all().filter(|scenario| scenario.kind.is_some());
         let digests = built_in.map(|scenario| engine.run(&scenario.random_case("vsr", &[], 1), false).digest);

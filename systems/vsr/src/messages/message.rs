@@ -430,7 +430,8 @@ impl Body {
             Body::StartView(message) => {
                 let reasons = message.reasons.iter().map(|reason| reason.body.size()).sum::<u64>();
                 let proofs = certificate(&message.commit) + proof(&message.proof);
-                message.padding.saturating_add(entries(&message.log) + proofs + reasons)
+                // A liar may state any padding, and sizes are added up.
+                message.padding.min(1 << 48) + entries(&message.log) + proofs + reasons
             }
             Body::Repair { entries: repaired, .. } => entries(repaired),
             Body::State(chunk) => chunk.bytes.len() as u64,

@@ -192,7 +192,14 @@ impl<P: Parts> Vsr<P> {
         if self.is_left_behind(env) {
             self.vote(env);
         }
-        if entered && self.view < view && self.status == Status::Normal {
+        // The sender's view has started without this replica. If its primary has failed since, nobody else says so.
+        // With either timeout, a primary that is left behind gives up by itself.
+        let has_missed_view = !self.distrusts()
+            && self.cluster.abdicate_timeout + self.cluster.commit_stall_timeout == 0
+            && view > self.next_led_by_member(self.view + 1)
+            && !self.bugs.on(PlantedBug::LeftBehindForEver)
+            && !self.bugs.on(PlantedBug::DeposedPrimaryNotTold);
+        if (entered || has_missed_view) && self.view < view && self.status == Status::Normal {
             // A replica that restarted has lost its reasons. If it repeats its claim often enough, the others start a
             // view change. A liar can force a view change in this way from time to time, as it can by silence.
             self.stragglers += 1;
