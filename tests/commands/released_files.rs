@@ -148,7 +148,9 @@ fn a_vacuous_run_of_the_second_release_is_no_death() {
 /// The log of the first has lists and its files are of version 2; that of the second has names, and files of version 3.
 #[test]
 fn data_directories_are_read_whole() {
-    for (folder, version, runs) in [("bedf03e/data", 2, 500), ("15afc60e/data", 3, 8), ("ed1ae5b9/data", 4, 8)] {
+    for (folder, version, runs) in
+        [("bedf03e/data", 2, 500), ("15afc60e/data", 3, 8), ("ed1ae5b9/data", 4, 8), ("8eb6b042/data", 4, 8)]
+    {
         let files = kmb_files(&stored(folder));
         assert!(files.iter().all(|file| fs::read(file).unwrap()[8] == version), "{folder}");
         let stats = json(vopr(directory().path(), "stats --format json --data-dir").arg(stored(folder)), 0);
@@ -202,7 +204,7 @@ fn each_command_has_the_json_keys_and_types_that_it_had() {
     let here = directory();
     fs::copy(stored("bedf03e/dvc-inflated-commit.kmb"), here.path().join("failure.kmb")).unwrap();
     let mut printed = std::collections::BTreeMap::new();
-    for release in ["bedf03e", "15afc60e", "ed1ae5b9"] {
+    for release in ["bedf03e", "15afc60e", "ed1ae5b9", "8eb6b042"] {
         let text = fs::read_to_string(stored(release).join("json-keys.txt")).unwrap();
         for part in text.split("$ ").skip(1) {
             let (command, wanted) = part.split_once('\n').expect("a command and its keys");
