@@ -136,7 +136,6 @@ fn the_steps_for_consistent_reads_can_miss_what_is_committed() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, should_panic = "local_entries.contains(last_common_position)")]
 fn a_follower_commits_its_own_entry_below_that_of_the_leader() {
     let mut node = restarted(2, None, &[1, 2, 3], &[], &[1, 2]);
     // The leader has a command of term 1 at index 2.
