@@ -83,8 +83,8 @@ pub mod __private {
     pub use crate::plan::view::{View, WhenView};
     pub use crate::world::at_sites::{awaited, concurrency, is_in_last_part, stops, visit};
     pub use crate::world::failover::{absent, end_failover, staying_away};
-    pub use crate::world::input::encoding::check_steps;
-    pub use crate::world::input::{RunEnding, RunInput, steps_of, store_steps, stored_steps, without_failover};
+    pub use crate::world::input::encoding::{check_steps, without_failover};
+    pub use crate::world::input::{RunEnding, RunInput, steps_of, store_steps, stored_steps};
     pub use crate::world::plan_clock::{begin_plan, end_faults, extend_heal_phase, faults_so_far, pause_plan};
     pub use crate::world::stepping::{steered_steps, take_step, time_to_step};
     pub use crate::world::traffic::{give_up_preempted, label_packet, stalls, time_to_recover, timing};

@@ -3,6 +3,7 @@
 use std::cell::Cell;
 
 use engine::search::explore::Exploration;
+use engine::stored::kmb::Kmb;
 use engine::systems::{Engine, SystemEntry};
 use host::{Act, Host, Library, Start};
 use scenarios::Scenario;
@@ -163,4 +164,12 @@ fn a_longer_wait_tells_a_slow_core_from_a_stalled_one() {
         longer.ending.waits_longer = true;
         assert_eq!(rule(sim::runner::<Host<Frail>>().run_input(&longer, None, false).verdict), later);
     }
+}
+
+#[test]
+fn a_primary_that_has_missed_a_view_helps_the_others_to_leave_it() {
+    let case = Kmb::decode(include_bytes!("libraries/vsr-stale-primary.kmb")).unwrap().case;
+    assert_eq!(rule(vsr::world().run(&case, None, false).verdict), "passed");
+    let planted = Case { bugs: vec!["left-behind-for-ever".into()], ..case };
+    assert_eq!(rule(vsr::world().run(&planted, None, false).verdict), NO_FAILOVER);
 }

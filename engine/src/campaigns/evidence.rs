@@ -78,6 +78,7 @@ impl Evidence {
                 time(total_milliseconds / tested * MILLISECOND),
                 time(longest_milliseconds * MILLISECOND)
             )),
+            _ if self.is_empty() => None,
             (_, Some(roster)) if !roster.has_replicas => None,
             (_, Some(roster)) if !roster.has_failover => {
                 Some("failover was not tested: if the cluster survives the loss of a node, write `survives = 1` beside `nodes`".into())

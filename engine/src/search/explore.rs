@@ -73,7 +73,10 @@ impl Exploration {
             restrict(&mut case, classes);
         }
         case.ignored.clone_from(&self.ignored);
-        RunInput { ending: ending_of(scenario, seed), ..case.into() }
+        let mut ending = ending_of(scenario, &case);
+        // The phase crashes nodes and cuts links, whichever classes were asked for.
+        ending.tests_failover &= self.faults.is_none();
+        RunInput { ending, ..case.into() }
     }
 
     /// The case of the run with this number.

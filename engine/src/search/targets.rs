@@ -224,7 +224,7 @@ impl Target {
         let plan = codec::decode(input);
         let scenario = self.choice.pick(plan.scenario);
         let case = scenario.planned_case(self.system.name, bugs, &plan);
-        let (steps, ending) = (split_input(input).1, ending_of(scenario, case.seed));
+        let (steps, ending) = (split_input(input).1, ending_of(scenario, &case));
         let decoded = RunInput { steps, ending, ..Case { ignored: self.ignored.clone(), ..case }.into() };
         (decoded, Origin::Fuzz { target: self.name.clone(), input: input.to_vec() })
     }

@@ -82,7 +82,7 @@ macro_rules! with_named_actions {
             /// From now on, tells a campaign which functions the threads run. It holds none.
             24 WatchThreads {} => Starvation, "watch which functions the threads run";
             /// Stops the servers of the target, as `SIGSTOP` does. Its kernel still accepts connections and data.
-            25 Suspend { target: Target, duration: Time } => Pause, "pause the servers of {target} for {}", time(duration);
+            25 Suspend { target: Target, duration: Time } => Pause, "pause {target} for {}, but not its kernel", time(duration);
             /// No sync of the target returns until this is over.
             26 StallDisk { target: Target, duration: Time } => DiskSlow, "stall the syncs of {target} for {}", time(duration);
             /// Loses all packets of the TCP connection on which the target sends next, for good. New connections work.

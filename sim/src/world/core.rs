@@ -55,7 +55,7 @@ use crate::world::applicable;
 use crate::world::backlog::Backlog;
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway, Split, TWIN};
-use crate::world::failover::Failover;
+use crate::world::failover_state::Failover;
 use crate::world::input::{RunEnding, RunInput};
 use crate::world::system::{BugSet, System};
 

@@ -1,40 +1,25 @@
 //! The failover phase, between the faults and the heal phase: only a *core* is healed, and it has to serve alone.
 //!
 //! The others stay down, paused or cut off. If a library has no core when its faults end, all replicas are healed until
-//! it has one. A core that does not serve is reported only if the heal phase finds nothing, so a cluster that is stuck
+//! it has one. A core that does not serve is reported after the heal phase, so a cluster that is stuck
 //! with all its replicas, too, keeps that simpler cause.
 
 use crate::base::ids::{ClientId, ReplicaSet};
-use crate::base::time::Time;
 use crate::base::words::time;
 use crate::invariants::{Violation, liveness};
 use crate::plan::{ActionKind, Target};
 use crate::protocol::custom::CustomKind;
 use crate::protocol::observation::{Observation, Seen, Who};
 use crate::protocol::profile::Feature;
-use crate::protocol::step::Step;
 use crate::world::World;
 use crate::world::core::Core;
+use crate::world::failover_state::Failover;
 use crate::world::system::{Env, System};
 
 /// The faults have ended, except for the replicas in this set of bits.
 static STAY_AWAY: CustomKind<1> = CustomKind::new("replicas stay away", ["set"]);
 /// Without checkpoints, the new requests need this much room in the log.
 const LOG_ROOM: u32 = 16;
-
-/// The state of the phase.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Failover {
-    pub is_running: bool,
-    /// The replicas outside of the core; none while there is no core.
-    pub away: ReplicaSet,
-    since: Time,
-    deadline: Time,
-    /// Whether the core has served, by the word of a deployment without clients. An error says what is missing.
-    verdict: Option<Result<bool, String>>,
-    /// The violation that waits for the end of the run.
-    failure: Option<(Violation, Option<Step>)>,
-}
 
 /// If the phase begins with this observation, the replicas outside of its core.
 pub fn staying_away(seen: &Seen) -> Option<ReplicaSet> {
@@ -58,7 +43,10 @@ impl<S: System> Core<S> {
         let cluster = &self.config.cluster;
         let entries = self.cluster_view.committed.len() as u32 + self.config.workload.requests;
         let has_room = cluster.checkpoint_interval > 0 || entries + LOG_ROOM < cluster.log_slots;
-        let elects = !S::PROFILE.misses(Feature::Elections) && !S::PROFILE.has(Feature::Bft);
+        // A system without a profile has not said that its leader can change, so it has to have shown that.
+        let elects = (S::PROFILE.is_declared() || self.cluster_view.view_max > 0)
+            && !S::PROFILE.misses(Feature::Elections)
+            && !S::PROFILE.has(Feature::Bft);
         let is_library = elects && has_room && self.callers.as_ref().is_none_or(|it| it.recorder().is_some());
         // The phase's own crash and election must not count as the marks of the scenario.
         if self.ending.tests_failover
@@ -82,6 +70,39 @@ impl<S: System> Core<S> {
                 self.faults.begin(u16::MAX, ActionKind::Pause { target, duration }, id);
             }
         }
+    }
+
+    fn send_probes(&mut self) {
+        self.failover.deadline = self.delayed_until().max(self.now).saturating_add(self.time_to_serve());
+        match &mut self.callers {
+            Some(callers) => callers.ask_core(self.failover.away).into_iter().for_each(|client| self.give_up(client)),
+            None => self.clients.probe(),
+        }
+        (0..self.clients().0).for_each(|id| self.think(ClientId(id)));
+    }
+
+    /// Whether the phase is over. A core that has served before it could notice the loss is asked once more after that.
+    fn judge_core(&mut self) -> bool {
+        let waited = self.now - self.failover.since;
+        let has_noticed = waited > self.config.cluster.view_change_timeout * 3 / 2;
+        if self.failover.asks_again && has_noticed {
+            self.failover.asks_again = false;
+            self.send_probes();
+        }
+        match self.failover_verdict() {
+            None => return false,
+            Some(Ok(false)) => {}
+            Some(Ok(true)) => {
+                self.trace.exercised.failover.get_or_insert(waited * self.trace.timing.speed);
+                self.failover.asks_again = !has_noticed;
+                return has_noticed;
+            }
+            Some(Err(seen)) => {
+                self.trace.exercised.failover = None;
+                self.hold_failure(seen);
+            }
+        }
+        true
     }
 
     /// Whether the core has served; `None` while that is open.
@@ -110,10 +131,11 @@ impl<S: System> Core<S> {
         self.step = None;
     }
 
-    /// At the end of a run without another violation, reports a core that did not serve.
+    /// At the end of a run, reports a core that did not serve, unless all replicas do not either.
     pub(super) fn report_failover(&mut self) {
-        if let Some((violation, step)) = self.failover.failure.take().filter(|_| self.violation.is_none()) {
-            (self.violation, self.wrong_step) = (Some(violation), step);
+        let is_stuck = self.violation.as_ref().is_some_and(|later| later.invariant == liveness::NAME);
+        if let Some((violation, step)) = self.failover.failure.take().filter(|_| !is_stuck) {
+            (self.violation, self.wrong_step, self.witness) = (Some(violation), step, None);
         }
     }
 }
@@ -126,21 +148,17 @@ impl<S: System> World<S> {
         if away.is_empty() {
             return;
         }
-        for id in away.without(cut_off).iter() {
-            // To other machines, one that is cut off is as silent as one without power, and it loses no data.
-            let (core, node) = (&self.core, &self.core.nodes[id.index()]);
-            if node.up && !node.paused && core.deployment().is_none() && core.survives(1, Some(id)) {
+        // A run without crashes may be that of a system which survives none. A server that is cut off is as silent as
+        // one without power, and loses no data.
+        let may_crash = self.core.deployment().is_none() && self.core.nodes.iter().any(|node| node.incarnation > 0);
+        for id in away.without(cut_off).iter().filter(|_| may_crash) {
+            let node = &self.core.nodes[id.index()];
+            if node.up && !node.paused && self.core.survives(1, Some(id)) {
                 self.crash(id, self.core.now);
             }
         }
-        let core = &mut self.core;
-        core.failover.since = core.now;
-        core.failover.deadline = core.delayed_until().max(core.now).saturating_add(core.time_to_serve());
-        match &mut core.callers {
-            Some(callers) => callers.ask_core(away).into_iter().for_each(|client| core.give_up(client)),
-            None => core.clients.probe(),
-        }
-        (0..core.clients().0).for_each(|id| core.think(ClientId(id)));
+        self.core.failover.since = self.core.now;
+        self.core.send_probes();
     }
 
     /// Looks whether there is a core by now, or whether the phase is over.
@@ -160,13 +178,8 @@ impl<S: System> World<S> {
             } else if core.now < core.failover.deadline && !core.checkers.converged(&core.cluster_view) {
                 return;
             }
-        } else {
-            let waited = (core.now - core.failover.since) * core.trace.timing.speed;
-            match core.failover_verdict() {
-                None => return,
-                Some(Ok(has_served)) => core.trace.exercised.failover = has_served.then_some(waited),
-                Some(Err(seen)) => core.hold_failure(seen),
-            }
+        } else if !core.judge_core() {
+            return;
         }
         (core.failover.is_running, core.failover.away) = (false, ReplicaSet::default());
         core.callers.iter_mut().for_each(|callers| callers.ask_all_nodes());

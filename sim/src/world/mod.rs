@@ -35,6 +35,7 @@ mod deployed;
 pub mod deployment;
 mod event;
 pub(crate) mod failover;
+mod failover_state;
 mod healing;
 mod inject;
 pub(crate) mod input;

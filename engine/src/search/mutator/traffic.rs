@@ -128,7 +128,7 @@ impl Traffic {
             let node = Target::Replica(ReplicaId(draw.below(nodes.into()) as u8));
             let target = if draw.chance(50) { Target::Primary } else { node };
             let actions = match kind {
-                Costly::Linger => self.long_faults.next(choice, self.others, draw),
+                Costly::Linger => self.long_faults.next(choice, self.others + self.all_spent(), draw),
                 Costly::Preempt => preemptions(target, draw),
                 Costly::Load => {
                     // A load repeats all that a smaller one does, so every other size is left out at first.

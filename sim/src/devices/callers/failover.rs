@@ -7,7 +7,7 @@ use crate::history::proof::after;
 impl Callers {
     /// From now on, the clients ask only the core. Returns those that have to give up a call at another node.
     pub fn ask_core(&mut self, away: ReplicaSet) -> Vec<ClientId> {
-        self.forget_service();
+        self.ask_all_nodes();
         self.heal();
         self.owed.clone_from(&self.worked);
         self.avoided = Some(self.settings.nodes.and(away)).filter(|away| *away != self.settings.nodes);
@@ -36,10 +36,6 @@ impl Callers {
     /// The other nodes return. What the core has served says nothing about the cluster with them.
     pub fn ask_all_nodes(&mut self) {
         self.settings.nodes = self.settings.nodes.or(self.avoided.take().unwrap_or_default());
-        self.forget_service();
-    }
-
-    fn forget_service(&mut self) {
         (self.served, self.owed, self.serving, self.last_served) = Default::default();
         self.all.iter_mut().filter_map(|client| client.waiting.as_mut()).for_each(|it| it.phase = Phase::Faults);
     }

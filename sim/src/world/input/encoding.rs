@@ -60,6 +60,13 @@ impl RunInput {
     }
 }
 
+/// The case without its failover phase. Its other entries keep their order.
+pub fn without_failover(case: &Case) -> Case {
+    let mut case = case.clone();
+    case.ignored.retain(|entry| entry != FAILOVER);
+    case
+}
+
 impl CheckFilter {
     /// The filter in the entries of a case, or in those that the user's options make.
     pub fn decode(entries: &[String]) -> Self {

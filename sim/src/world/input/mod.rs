@@ -76,8 +76,3 @@ pub fn steps_of(case: &Case) -> Vec<InputStep> {
 pub fn store_steps(case: &mut Case, steps: Option<&[InputStep]>) {
     *case = RunInput { steps: steps.map(<[_]>::to_vec), ..RunInput::from(&*case) }.into();
 }
-
-/// The case without its failover phase.
-pub fn without_failover(case: &Case) -> Case {
-    RunInput { ending: RunEnding::default(), ..case.into() }.into()
-}
