@@ -8,12 +8,15 @@ use crate::{Draw, Scenario};
 
 /// The percentage of runs with the failover phase, which makes a run longer.
 const FAILOVERS: u64 = 25;
+/// The same for servers, whose file has asked for it, and whose campaigns may have only a few runs.
+const FAILOVERS_OF_SERVERS: u64 = 75;
 
 /// The ending of a case of this scenario. A run without faults stays one.
 pub fn ending_of(scenario: &Scenario, case: &Case) -> RunEnding {
     let is_promised = scenario.roster.is_none_or(|roster| roster.has_failover);
+    let share = if scenario.roster.is_some() { FAILOVERS_OF_SERVERS } else { FAILOVERS };
     // A file that spells out its faults is run only a few times.
-    let is_sampled = !scenario.own.rules.is_empty() || Draw::new(case.seed, "failover").chance(FAILOVERS);
+    let is_sampled = !scenario.own.rules.is_empty() || Draw::new(case.seed, "failover").chance(share);
     let is_strict = scenario.own.has_deadline && scenario.own.copy_of.is_none();
     let has_faults = case
         .actions
