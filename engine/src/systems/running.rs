@@ -277,6 +277,11 @@ impl Engine {
         self.runner.trace().notes()
     }
 
+    /// From now on, the notes of recorded runs have the lines of servers.
+    pub(crate) fn keep_lines(&mut self) {
+        self.runner.record_output(String::new);
+    }
+
     /// The packets that servers sent, and what became of each.
     pub(crate) fn packets(&self) -> impl Iterator<Item = (&SentPacket, &Passage)> {
         let passages = self.outcomes().passages();

@@ -12,6 +12,7 @@ use crate::cases::violation::Violation;
 use crate::execute::replay::Replay;
 use crate::execute::result::RunResult;
 use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::provenance::operations_of;
 use crate::systems::Engine;
 
 /// What a run shows about a stored violation that it does not have.
@@ -47,6 +48,8 @@ pub(super) struct Demands<'a> {
     pub needs_failed_call: bool,
     /// Whether it needs each fault of its plan.
     pub is_minimized: bool,
+    /// What the stored run made of its steps, if the file says.
+    pub operations: &'a [String],
 }
 
 /// Whether an action does something to the cluster, and not only to the plan.
@@ -75,6 +78,13 @@ impl Demands<'_> {
         let rule = &self.expected.rule;
         if self.needs_assertion && !engine.properties().iter().any(|met| met.reached && met.property.message == rule) {
             return Evidence::None(format!("no process has reached the assertion `{rule}`"));
+        }
+        let today = operations_of(engine);
+        if let Some((place, then)) =
+            self.operations.iter().enumerate().find(|(place, then)| today.get(*place) != Some(then))
+        {
+            let now = today.get(place).map_or("did not run".into(), |now| format!("is `{now}`"));
+            return Evidence::None(format!("step {} was `{then}`, and {now}", place + 1));
         }
         self.of_faults(engine, &replay.case.actions)
     }

@@ -5,7 +5,7 @@
 //! those violations, tries the adapter's former behaviour, and tries other seeds. The stored rule is never ignored.
 //!
 //! "Fixed" needs a run that has put the bug to the test. For servers, whose runs change with every byte of their programs, it
-//! also needs similar runs.
+//! also needs similar runs. An older revision only calls for more such runs, and decides nothing itself.
 
 mod fix_evidence;
 mod other_sites;
@@ -14,7 +14,7 @@ mod similar;
 
 use std::time::Duration;
 
-use sim::__private::Label;
+use sim::__private::{Label, store_steps, stored_steps};
 use sim::invariants::process::property;
 use sim::invariants::{diagnosis, has_panics};
 use sim::{Case, Verdict};
@@ -178,6 +178,9 @@ impl<'a> Replayer<'a> {
 
     /// Runs the stored case once.
     fn plain(&self, engine: &mut Engine) -> Replay {
+        if !self.operations().is_empty() {
+            engine.keep_lines();
+        }
         let mut case = self.kmb.case.clone();
         if let Some(Violation { invariant, rule, .. }) = &self.kmb.expected {
             case.ignored.retain(|entry| !revision::covers(entry, invariant, rule));
@@ -226,13 +229,17 @@ impl<'a> Replayer<'a> {
             needs: self.kmb.needs(),
             needs_failed_call: fix_evidence::needs_failed_call(self.kmb),
             is_minimized: self.recorded.is_some_and(|recorded| recorded.is_minimized),
+            operations: self.operations(),
         };
         let own = demands.evidence(engine, &plain);
-        if own == Evidence::Full && !is_described {
+        // Without the stored operations, a changed generator may have made others of the same steps.
+        let redraws_steps =
+            stored_steps(&plain.case).is_some() && (demands.operations.is_empty() || own != Evidence::Full);
+        if own == Evidence::Full && !is_described && !redraws_steps {
             return plain;
         }
         let mut other_seeds = 0;
-        let mut has_evidence = own == Evidence::Partial && !is_described;
+        let mut has_evidence = !matches!(own, Evidence::None(_)) && !is_described;
         let missed = demands.missed_sites(engine, &plain.case.actions);
         let (other_sites, mut never_come) = (OtherSites::of(engine, &plain.case, &missed), missed.clone());
         while self.has_room(other_seeds) {
@@ -240,21 +247,26 @@ impl<'a> Replayer<'a> {
             if other_seeds.is_multiple_of(2) {
                 case = other_sites.moved(case, &missed, other_seeds / 2);
             }
+            let has_other_steps = redraws_steps && other_seeds % 4 == 3;
+            if has_other_steps {
+                store_steps(&mut case, None);
+            }
             let moved = other_sites::renamed(&plain.case, &case);
             let similar = self.run(engine, case);
             other_seeds += 1;
             // One bug often breaks several rules of its invariant.
             let is_akin =
                 matches!(&similar.outcome.verdict, Verdict::Violated(it) if it.invariant == expected.invariant);
-            if is_described && is_akin && similar.known(self.known).is_none() {
+            if is_described && is_akin && !has_other_steps && similar.known(self.known).is_none() {
                 return Replay { other_seeds, moved, ..similar };
             }
             let similar = self.past_others(engine, similar, Some(expected));
             if self.is_found(&similar) {
                 return Replay { other_seeds, moved, ..similar };
             }
-            // A fault at another site can show the bug, but not its absence.
-            let has_ended = moved.is_empty() && !matches!(similar.outcome.verdict, Verdict::Violated(_));
+            // Other steps, or a fault at another site, can show the bug, but not its absence.
+            let has_ended =
+                moved.is_empty() && !has_other_steps && !matches!(similar.outcome.verdict, Verdict::Violated(_));
             if has_ended && !matches!(demands.evidence(engine, &similar), Evidence::None(_)) {
                 has_evidence = true;
                 let missed = demands.missed_sites(engine, &similar.case.actions);
@@ -278,6 +290,15 @@ impl<'a> Replayer<'a> {
         plain
     }
 
+    fn operations(&self) -> &[String] {
+        self.recorded.and_then(|it| it.provenance.as_ref()).map_or(&[], |it| &it.operations)
+    }
+
+    /// Whether runs on another course can show a fix. That takes other seeds, and a planted bug is never fixed.
+    fn can_show_fix(&self) -> bool {
+        self.seeds_max > 0 && self.kmb.case.bugs.is_empty()
+    }
+
     fn has_room(&self, other_seeds: u64) -> bool {
         other_seeds < self.seeds_max && similar::time_used() < self.seeds_until
     }
@@ -294,8 +315,13 @@ impl<'a> Replayer<'a> {
             }
             // The file of a run that killed its process has no digest.
             None if has_changed && self.kmb.digest.is_none() && plain.result == RunResult::Held => {
-                plain.verdict = Replayed::Changed;
-                plain
+                // If the crash is still there, one of these runs ends this process.
+                while self.has_room(plain.other_seeds) {
+                    self.run(engine, similar::case(&plain.case, plain.other_seeds));
+                    plain.other_seeds += 1;
+                }
+                let verdict = if self.can_show_fix() { plain.verdict } else { Replayed::Changed };
+                Replay { verdict, other_seeds: plain.other_seeds, ..self.run(engine, plain.case) }
             }
             // A newer rule may end such a run before its crash. If the crash is still there, this process dies.
             None if is_old && self.kmb.digest.is_none() && matches!(plain.outcome.verdict, Verdict::Violated(_)) => {
@@ -310,15 +336,15 @@ impl<'a> Replayer<'a> {
     /// Looks for the stored violation, which the plain run of the case does not show.
     fn search(&self, engine: &mut Engine, plain: Replay, expected: &Violation, has_changed: bool) -> Replay {
         let own = plain.case.clone();
-        let fails = plain.exit_code(self.known) == exit::VIOLATION;
+        let [is_clean, fails] = [exit::CLEAN, exit::VIOLATION].map(|code| plain.exit_code(self.known) == code);
         let furthest = self.past_others(engine, plain, Some(expected));
         if self.is_found(&furthest) {
             return furthest;
         }
         let mut other_seeds = 0;
-        // The file fails anyway, and each run of a process that spins takes seconds.
-        let is_blocked = fails && furthest.cut_off.is_some() && engine.system().is_described();
-        if has_changed && !is_blocked {
+        // Servers that pass get their similar runs in `confirm`. Each run of a process that spins takes seconds.
+        let is_needless = engine.system().is_described() && (is_clean || fails && furthest.cut_off.is_some());
+        if has_changed && !is_needless {
             if let Some(former) = self.as_formerly(engine, &own, expected) {
                 return former;
             }
@@ -335,7 +361,7 @@ impl<'a> Replayer<'a> {
         let mut plain = Replay { other_seeds, ..self.run(engine, own) };
         if plain.exit_code(self.known) == exit::CLEAN {
             let ends_early = furthest.cut_off.is_some() || matches!(furthest.outcome.verdict, Verdict::Violated(_));
-            if has_changed {
+            if has_changed && !self.can_show_fix() {
                 plain.verdict = Replayed::Changed;
             } else if ends_early && furthest.outcome.time < expected.at {
                 let why = "it cannot go on past a known cause, which comes before the violation in the file";
@@ -386,7 +412,8 @@ impl<'a> Replayer<'a> {
     }
 
     fn run(&self, engine: &mut Engine, case: Case) -> Replay {
-        let outcome = engine.run_with_step(&case, self.record || fix_evidence::needs_failed_call(self.kmb));
+        let needs_record = fix_evidence::needs_failed_call(self.kmb) || !self.operations().is_empty();
+        let outcome = engine.run_with_step(&case, self.record || needs_record);
         let cut_off = engine.cut_off().map(ToString::to_string);
         let verdict = if cut_off.is_some() {
             Replayed::CutOff

@@ -8,12 +8,13 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use serde::{Deserialize, Serialize};
+use sim::__private::{STEP_LINE, STEPS_MAX, stored_steps};
 use sim::Case;
 use toml::{Table, Value};
 
 use crate::base::{files, system_file};
 use crate::stored::kmb::{KmbFile, Notes};
-use crate::systems::SystemEntry;
+use crate::systems::{Engine, SystemEntry};
 
 const NOTE: &str = "cluster";
 /// Each table of a record has at most this many bytes, so that the failure file stays within its limit.
@@ -44,13 +45,33 @@ pub(crate) struct Provenance {
     pub(crate) has_held: bool,
     /// How many times as fast as the case's time the machines' clocks ran; 0 if that is not known.
     pub(crate) speed: u8,
+    /// The [operations](operations_of) of the failing run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) operations: Vec<String>,
+}
+
+/// What processes have made of their steps in the engine's last run, which was recorded. Only the first word counts, since
+/// the others may depend on answers.
+pub(crate) fn operations_of(engine: &Engine) -> Vec<String> {
+    let words = engine.notes().iter().filter_map(|note| note.line.strip_prefix(STEP_LINE));
+    let first = |words: &str| words.chars().take_while(|it| it.is_alphabetic() || *it == '_').take(32).collect();
+    words.take(STEPS_MAX).map(first).collect()
 }
 
 impl Provenance {
     /// The record for a file that this process has made.
     pub(crate) fn of_new(kmb: &KmbFile) -> Option<Provenance> {
         let system = crate::systems::systems().find(|system| system.name == kmb.case.system)?;
-        (kmb.revision.is_some() && kmb.system_version == system.version).then(|| Provenance::today(system, kmb))?
+        let is_of_today = kmb.revision.is_some() && kmb.system_version == system.version;
+        let mut record = is_of_today.then(|| Provenance::today(system, kmb))??;
+        if kmb.expected.is_some() && stored_steps(&kmb.case).is_some() {
+            let mut engine = Engine::without_coverage(system);
+            engine.keep_lines();
+            if kmb.is_reproduced_by(&engine.run_with_step(&kmb.case, true)) {
+                record.operations = operations_of(&engine);
+            }
+        }
+        Some(record)
     }
 
     /// The cluster of this process, if it has one.
@@ -78,6 +99,7 @@ impl Provenance {
             ruled_out: (0..kmb.case.actions.len()).filter(is_ruled_out).collect(),
             has_held: facts.has_held,
             speed: facts.speed,
+            operations: Vec::new(),
         })
     }
 

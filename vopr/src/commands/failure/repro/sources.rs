@@ -105,7 +105,13 @@ impl Source {
 
 /// Converts a raw input of a fuzzer to a failure file that expects nothing.
 fn convert(arguments: &Arguments, target: &str, input: &[u8]) -> Result<KmbFile, Error> {
-    let (system, bugs) = arguments.system.resolve()?;
+    let (system, mut bugs) = arguments.system.resolve()?;
+    // The fuzz target that saved the input took its planted bugs from this variable.
+    if let Some(names) = std::env::var("VOPR_BUGS").ok().filter(|names| bugs.is_empty() && !names.trim().is_empty()) {
+        let names: Vec<_> = names.split(',').map(str::trim).filter(|name| !name.is_empty()).map(String::from).collect();
+        bugs = system.normalized_bugs(&names)?;
+        terminal::tell(&format!("VOPR_BUGS switches these planted bugs on: {}", bugs.join(", ")));
+    }
     let target = Target::find(system, target, None)?;
     if arguments.target.is_none() {
         terminal::tell(&format!("by its path, this is an input of the target {}", target.name));
