@@ -120,3 +120,13 @@ fn a_loss_of_progress_behind_an_old_stall_is_a_regression() {
     let commits_less = |it: &Value| it["committed"]["now"].as_u64() < it["committed"]["before"].as_u64();
     assert!(of(&differences, "regression").any(commits_less), "{differences:?}");
 }
+
+#[test]
+fn the_corpus_of_the_default_campaign_comes_before_the_seeds() {
+    let here = directory();
+    std::fs::create_dir_all(here.path().join("night/swarm")).unwrap();
+    std::fs::write(here.path().join("night/swarm/input"), include_bytes!("header-only.input")).unwrap();
+    let options = "--corpus night --inputs 16 --scenario baseline --iterations 1 --runs 0 --seed 1 --before";
+    let mut command = vopr(here.path(), &format!("regress --bug configuration-in-header-only {options}"));
+    stdout(command.arg(env!("CARGO_BIN_EXE_vopr")), 1);
+}

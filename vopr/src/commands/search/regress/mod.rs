@@ -5,6 +5,7 @@ mod report;
 use std::path::PathBuf;
 
 use clap::Args;
+use scenarios::swarm;
 
 use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
@@ -49,7 +50,7 @@ pub(crate) struct Arguments {
     /// The folder with a corpus for each target [default: <output-dir>/corpus]
     #[arg(long, value_name = "DIR")]
     corpus: Option<PathBuf>,
-    /// The maximum number of corpus inputs to run; the shortest inputs of each target are used
+    /// The maximum number of corpus inputs to run; those of your campaigns come before the seeds
     #[arg(long, value_name = "N", default_value_t = 300)]
     inputs: usize,
     /// The fuzz target of the search
@@ -149,7 +150,10 @@ fn corpora(system: &'static SystemEntry, arguments: &Arguments) -> Result<Vec<Co
     }
     let folder = arguments.corpus.clone().unwrap_or_else(|| arguments.output_directory.corpora());
     let mut corpora = Vec::new();
-    for target in Target::several(system, &["all".to_string(), arguments.target.clone()])? {
+    let mut names = vec!["all".to_string(), arguments.target.clone()];
+    // `all` lacks the target that a campaign has by default.
+    names.extend(folder.join(swarm::NAME).exists().then(|| swarm::NAME.to_string()));
+    for target in Target::several(system, &names)? {
         let mut paths = vec![folder.join(&target.name)];
         paths.retain(|path| path.exists());
         let found = corpus::read(&paths)?;
@@ -157,8 +161,11 @@ fn corpora(system: &'static SystemEntry, arguments: &Arguments) -> Result<Vec<Co
             tell(&format!("{} left out: {}", styled(DOUBTFUL, "warning:"), format::printable(line)));
         }
         let mut inputs: Vec<_> = found.inputs.into_iter().map(|input| input.bytes).collect();
+        let own = inputs.len();
         inputs.extend(seed_corpus::packed(&target.name)?.into_iter().flat_map(|seeds| seeds.inputs.into_values()));
-        inputs.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
+        for part in <[_; 2]>::from(inputs.split_at_mut(own)) {
+            part.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
+        }
         corpora.push((target, inputs));
     }
     // What a small corpus does not use of its share goes to the larger ones.
