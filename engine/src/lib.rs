@@ -46,6 +46,7 @@ pub mod __private {
     use crate::cases::violation::Violation;
     pub use crate::execute::policy::Policy;
     pub use crate::execute::replay::recheck::{Recheck, Recorded};
+    pub use crate::execute::rows::Rows;
     pub use crate::measure::bench::canaries::{Canaries, CanaryReport};
     pub use crate::measure::bench::control::Control;
     pub use crate::measure::bench::together::Together;
@@ -152,6 +153,13 @@ pub mod __private {
         violation: &sim::Violation,
     ) -> (explain::Explanation, Vec<usize>) {
         explain::explain_run(case, engine, violation)
+    }
+
+    /// The totals of all targets of a campaign.
+    pub fn tally_of(summary: &Summary) -> crate::execute::tally::Tally {
+        let mut all = crate::execute::tally::Tally::default();
+        summary.shares.iter().for_each(|share| all.merge(share.tally.clone()));
+        all
     }
 
     /// What became of the actions of a scenario file in a campaign.

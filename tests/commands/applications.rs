@@ -156,7 +156,7 @@ fn one_bug_has_one_cause_whichever_ids_it_names() {
         here.path(),
         "fuzz kill --seed 1 --jobs 1 --runs 8 --no-minimize",
         1,
-        &["exit code #: Error: lost [#]", "1 kind of violation"],
+        &["1 kind of violation", "exit code #: Error: lost [#]"],
     );
 }
 

@@ -28,6 +28,8 @@ mod lists;
 mod matrix;
 mod no_log;
 mod outside;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod own_checks;
 mod packing;
 mod past_known;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]

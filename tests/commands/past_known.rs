@@ -15,7 +15,10 @@ fn the_summary_says_how_many_runs_met_a_known_bug_and_how_far_they_got() {
     let here = directory();
     let text = stdout(&mut vopr(here.path(), &format!("{RUN} --iterations 4 --known built-in")), 0);
     let summary = "; 4 of 4 runs (100 %) met a known bug, and 4 reached the situation that their scenario tests\n";
-    assert!(text.ends_with(summary) && text.lines().count() < 20 && !text.contains("not met"), "{text}");
+    assert!(
+        text.starts_with(&format!("known causes{summary}")) && text.lines().count() < 20 && !text.contains("not met"),
+        "{text}"
+    );
     let without_list = json(&mut vopr(here.path(), &format!("{RUN} --iterations 4 --format json")), 1);
     assert!(without_list["scenarios"][0]["reached_situation"].as_u64() < Some(4), "{without_list}");
 }
@@ -25,7 +28,7 @@ fn a_scenario_that_known_bugs_keep_from_its_situation_is_named() {
     let run = "run --system kimberlite --scenario commit_stall_detection --iterations 2 --seed 1 --known built-in";
     let text = stdout(&mut vopr(directory().path(), run), 1);
     assert!(text.contains("not tested: commit_stall_detection: known bugs are in the way"), "{text}");
-    assert!(text.ends_with("; 1 scenario not tested\n"), "{text}");
+    assert!(text.lines().next().unwrap().ends_with("; 1 scenario not tested"), "{text}");
 }
 
 #[test]
@@ -67,10 +70,9 @@ fn a_campaign_that_hits_only_known_bugs_ends_with_a_summary_and_a_command_that_e
     fix_runs(here.path(), "swizzle_clogging", 20);
     let fuzz = "fuzz swizzle_clogging --system kimberlite --known built-in --runs 20 --seed 1";
     let text = stdout(&mut vopr(here.path(), fuzz), 0);
-    let (_, summary) = text.rsplit_once("\n\n").expect("a summary");
-    assert!(summary.starts_with("No new bug found in 20 runs of kimberlite 0.9.1.\n"), "{text}");
-    assert!(summary.contains(" %) hit a bug that is listed as known.\n"), "{text}");
-    let (_, explain) = summary.rsplit_once("    vopr ").expect("a command");
+    assert!(text.starts_with("No new bug found in 20 runs of kimberlite 0.9.1.\n20 runs: "), "{text}");
+    assert!(text.contains(" ended at a known bug") && text.contains("little was tested: "), "{text}");
+    let (_, explain) = text.rsplit_once("step by step: vopr ").expect("a command");
     assert!(stdout(&mut vopr(here.path(), explain), 0).contains("expected: "));
 }
 

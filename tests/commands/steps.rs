@@ -128,7 +128,7 @@ fn the_random_names_of_temporary_files_are_no_new_states() {
 
 #[test]
 fn notes_can_only_grow() {
-    shows(&format!("{IDLE}\ntest = 'echo a > $VOPR_NOTES'"), CALM, 2, "only to read or only to append");
+    shows(&format!("{IDLE}\ntest = 'echo a > $VOPR_NOTES'"), CALM, 2, "other than to read or to append");
 }
 
 #[test]

@@ -75,7 +75,7 @@ fn check_a_history() {
 
 #[test]
 fn install() {
-    transcript("install", directory().path(), &[(0, &["checked: ", "This tested"])]);
+    transcript("install", directory().path(), &[(0, &["3 runs: ", "checked: ", "This tested"])]);
 }
 
 #[test]

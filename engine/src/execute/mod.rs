@@ -11,5 +11,6 @@ pub mod past_known;
 pub mod policy;
 pub mod replay;
 pub mod result;
+pub(crate) mod rows;
 pub mod tally;
 pub mod vacuity;

@@ -10,7 +10,7 @@ use sim::observers::coverage::MAP_SIZE;
 use sim::observers::service::Service;
 use sim::{Mark, Outcome, Verdict};
 
-use crate::base::terminal::{count, grouped};
+use crate::base::terminal::grouped;
 use crate::campaigns::counts::{self, Counts};
 use crate::campaigns::unchecked::{CutOffRuns, Example, Unchecked};
 use crate::cases::cause::Cause;
@@ -19,6 +19,7 @@ use crate::cases::{crash, seeds};
 use crate::execute::executor::Run;
 use crate::execute::idle::Fates;
 use crate::execute::result::RunResult;
+use crate::execute::rows::Rows;
 use crate::stored::kmb::Origin;
 use crate::stored::known::Known;
 use crate::systems::SystemEntry;
@@ -314,21 +315,22 @@ impl Tally {
     }
 }
 
+impl From<&Tally> for Rows {
+    fn from(tally: &Tally) -> Self {
+        let Tally { runs, passed, violated: failed, vacuous, .. } = *tally;
+        let known: u64 = tally.known.values().sum();
+        let rest = runs.saturating_sub(passed + failed + known + vacuous);
+        let cut_off = rest.min(tally.unchecked.runs());
+        Rows { passed, failed, known, vacuous, cut_off, unreported: rest - cut_off }
+    }
+}
+
 /// How the runs ended, in one line.
 impl fmt::Display for Tally {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {} passed", count(self.runs as usize, "run", "runs"), grouped(self.passed))?;
-        let others = [
-            (self.violated, "violated an invariant"),
-            (self.known.values().sum(), "ended at a known cause"),
-            (self.unchecked.runs(), "cut off"),
-            (self.vacuous, "vacuous"),
-        ];
-        for (runs, words) in others.into_iter().filter(|(runs, _)| *runs > 0) {
-            write!(f, ", {} {words}", grouped(runs))?;
-        }
+        Rows::from(self).fmt(f)?;
         if let Some((mark, runs)) = self.missing.iter().max_by_key(|(_, runs)| **runs) {
-            write!(f, " ({} missed the mark {mark})", grouped(*runs))?;
+            write!(f, "; {} missed the mark {mark}", grouped(*runs))?;
         }
         self.fates
             .never()

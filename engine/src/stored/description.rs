@@ -69,6 +69,12 @@ pub fn quorums(case: &Case) -> String {
     match crate::systems::systems().find(|system| system.name == case.system).map(|system| system.profile) {
         Some(profile) if profile.has(Feature::Bft) => ", a quorum weighs more than two thirds".to_string(),
         Some(profile) if profile.misses(Feature::Commits) => String::new(),
+        // Kimberlite uses majorities, whatever a scenario has for the reference protocol.
+        _ if case.system.starts_with("kimberlite")
+            && [cluster.replication_quorum, cluster.view_change_quorum] != [cluster.replicas / 2 + 1; 2] =>
+        {
+            String::new()
+        }
         _ => format!(
             ", replication quorum {}, view change quorum {}",
             cluster.replication_quorum, cluster.view_change_quorum

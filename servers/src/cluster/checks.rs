@@ -31,6 +31,8 @@ pub(super) struct Steps {
     /// The machines on which a process has asked for a step, until one has exited after the last step.
     pub unfinished: ReplicaSet,
     pub is_done: bool,
+    /// Whether the driver has ended after its last step without the checks that it states then.
+    pub lacks_last_checks: bool,
     pub last_step: Time,
     /// When each machine was last told that no step is left.
     pub last_end: [Time; REPLICAS_MAX],

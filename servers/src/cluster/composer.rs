@@ -1,5 +1,7 @@
 //! Decides which commands of one test template run in each phase. The seed makes all choices.
 
+use std::collections::BTreeSet;
+
 use sim::Time;
 use sim::base::random::{below, prf};
 use sim::base::time::MILLISECOND;
@@ -34,11 +36,13 @@ pub(super) struct Composer {
     /// The commands that their machines have to start, and those that run.
     pub queued: Vec<(usize, &'static TestCommand)>,
     pub running: Vec<(usize, &'static TestCommand)>,
+    /// The places of the commands that have certainly stated an `always`.
+    pub checkers: BTreeSet<usize>,
     /// Whether the run has a `singleton_driver_`, and so no other one.
     has_singleton: bool,
     /// Whether a command has not come to its own end, which rules `finally_` out.
     pub is_interrupted: bool,
-    /// Whether the machines have to kill the drivers.
+    /// Whether the machines have to kill the drivers, and the `anytime_` commands beside them.
     pub kills_drivers: bool,
     /// Until this time of the world, a command has asked for no faults.
     pub calm_until: Option<Time>,
@@ -69,6 +73,15 @@ impl Composer {
 
     pub fn machine_crashed(&mut self, id: u8) {
         self.is_interrupted |= self.running.extract_if(.., |(_, it)| it.node == Some(id)).count() > 0;
+    }
+
+    /// A machine has stated an `always`. It is known whose that is if only copies of one command run there.
+    pub fn credit_check(&mut self, node: Option<u8>) {
+        let places: BTreeSet<_> =
+            self.running.iter().filter(|(_, it)| it.node == node).map(|(place, _)| *place).collect();
+        if places.len() == 1 {
+            self.checkers.extend(places);
+        }
     }
 
     fn draw(&mut self, count: usize) -> usize {

@@ -92,6 +92,10 @@ pub(super) struct Run {
     pub kills: [u64; REPLICAS_MAX],
     /// Whether a power failure has dropped something that ext4 would have kept.
     pub needs_posix: bool,
+    /// Whether the steps have made an SDK repeat a random choice.
+    pub has_repeated_draws: bool,
+    /// What a sanitizer has just reported on each machine.
+    pub sanitizer_reports: BTreeMap<ReplicaId, String>,
 
     /// The requests that wait for a reply, by their tickets. Any node of Maelstrom's protocol may answer one.
     pub pending: BTreeMap<u64, Request>,
@@ -370,7 +374,11 @@ impl Deployment for Site {
         if let Some(remark) = self.run().lasting.unlike_ext4 {
             return remark;
         }
-        match (self.cluster.keys.file_system, self.run().needs_posix) {
+        let run = self.run();
+        match (self.cluster.keys.file_system, run.needs_posix) {
+            (FileSystem::Ext4, _) if run.has_repeated_draws => {
+                " (vopr repeated some random choices of the SDK; make ids that must be unique from a whole `get_random`)"
+            }
             (FileSystem::Ext4, _) => "",
             (_, true) => " (after a power failure that POSIX allows, and that cannot happen on ext4)",
             (_, false) => " (all that happened to the files can also happen on ext4)",

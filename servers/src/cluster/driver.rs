@@ -11,7 +11,7 @@ use super::failures::is_of_input_or_output;
 use super::invariants::DriverAssertions;
 use super::node::{Ended, Exit, Purpose};
 use super::replica::{Chore, Servers, World};
-use super::statements;
+use super::{rehearsal, statements};
 
 impl Servers {
     pub(super) fn is_of_driver(&self) -> bool {
@@ -58,7 +58,11 @@ impl Servers {
         if waited <= limit / 2 || self.site.run().proof.driver_started.is_none_or(|at| at > now - waited) {
             return;
         }
-        let is_connected = self.node.waiting().iter().flat_map(|it| &it.connections).any(|link| link.is_outgoing);
+        let is_connected = self
+            .node
+            .waiting()
+            .iter()
+            .any(|it| it.awaits_descriptor && it.connections.iter().any(|link| link.is_outgoing));
         // Runtimes such as Go's always have some timer, so silence counts, too.
         let is_silent = self.site.run().proof.driver_sent == self.node.sent;
         if is_connected && (is_silent || self.node.machine.last_timeout(limit) == 0) {
@@ -81,8 +85,11 @@ impl Servers {
             && (ended.steps.has_seen_step || ended.steps.has_seen_end)
         {
             self.site.run().proof.driver_ended(now, None);
-            // A script may take one step each time that it runs.
-            if !self.has_finished_steps(env, ended) {
+            if ended.steps.has_seen_end && self.lacks_last_checks(env) {
+                self.site.run().proof.steps.lacks_last_checks = true;
+                self.schedule(env, Chore::Drive, AWAY);
+            } else if !self.has_finished_steps(env, ended) {
+                // A script may take one step each time that it runs.
                 self.schedule(env, Chore::Drive, 0);
             }
             return;
@@ -104,6 +111,20 @@ impl Servers {
             self.print(env, &format!("driver: ended with {}", ended.how));
             self.schedule(env, Chore::Drive, AWAY);
         }
+    }
+
+    /// Whether no check has held since the faults, although a new driver states some if there are no faults.
+    fn lacks_last_checks(&self, env: &World<'_>) -> bool {
+        let has_held = self.site.run().proof.machines[self.id.index()].has_held_again;
+        if has_held || faults_so_far(env) == 0 || self.site.cluster.keys.final_check.is_some() {
+            return false;
+        }
+        let can_repeat =
+            rehearsal::repetition(self.site.cluster).is_some_and(|it| it.checks > 0 && !it.has_broken_check);
+        if !can_repeat {
+            self.remark("the driver stated no check after the faults; let it check its data after the last step");
+        }
+        can_repeat
     }
 
     fn is_violation_of_driver(&self, ended: &Ended, now: Time) -> bool {

@@ -55,7 +55,12 @@ impl Servers {
     pub(super) fn unexpected(&self, ended: &Ended, now: Time) -> Option<Failure> {
         let expected = self.site.cluster.keys.expected_errors.as_ref();
         let failures = ended.failures(now).into_iter().take_while(|it| !it.is_of_fixture || it.assertion().is_some());
-        let is_expected = |it: &Failure| expected.is_some_and(|expected| it.is(|error| expected.has(error)));
+        let is_expected = |it: &Failure| {
+            expected.is_some_and(|expected| match it.assertion() {
+                Some(assertion) => expected.has_assertion(assertion),
+                None => it.is(|error| expected.has(error)),
+            })
+        };
         let abort = ended.has_aborted().then(|| Failure::of(ended.how.to_string()));
         abort.into_iter().chain(failures).find(|it| !is_expected(it))
     }
@@ -69,6 +74,7 @@ impl Servers {
         ended: &Ended,
     ) {
         let now = self.now(env);
+        self.site.run().sanitizer_reports.remove(&self.id);
         let has_phases = self.site.run().has_phases;
         let failure = self.unexpected(ended, now).filter(|_| has_phases);
         let may_be_expected =

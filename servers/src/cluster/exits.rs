@@ -82,6 +82,7 @@ impl Servers {
 
     /// As a diagnosis, the function leaves the rule as stored failures and lists of known causes have it.
     fn report_ending(&self, env: &mut World<'_>, (mut rule, seen): (&'static str, String), function: Option<String>) {
+        self.site.run().sanitizer_reports.remove(&self.id);
         let has_diagnosis = diagnosis::split(rule).1.is_some();
         let is_ignored = self.site.run().filter.ignored().any(|entry| ignored::covers(entry, no_panic::NAME, rule));
         if let Some(function) = function.filter(|_| !is_ignored) {

@@ -4,6 +4,7 @@ use sim::__private::end_failover;
 use sim::Time;
 
 use super::replica::{Servers, World};
+use super::window::TestState;
 
 impl Servers {
     /// Ends the phase once it has a verdict. The checks then have to hold once more, with all nodes.
@@ -35,6 +36,11 @@ impl Servers {
             self.since[0] = Some(self.now(env));
             let mut run = self.site.run();
             run.healed_at = env.monotonic();
+            // The return of a node can break a cluster as its restart can.
+            let repeats = run.proof.has_tested_core && self.site.cluster.keys.expected_errors.is_some();
+            if let Some(test) = run.test.as_mut().filter(|test| repeats && test.has_passed) {
+                (test.state, test.repeated_since) = (TestState::Excused, None);
+            }
             run.proof.begin_again();
         }
     }

@@ -26,7 +26,7 @@ pub(super) fn explain(violation: &mut Violation, cluster: &Cluster, all: &[(u8, 
         let is_held = ends.any(|other| (other.local, other.peer) == (link.peer, link.local));
         format!("{host}:{}{}", link.peer.port(), if is_held { "" } else { " (no process has the other end)" })
     };
-    let line = |(id, Waiting { program, calls, connections }): &(u8, Waiting)| {
+    let line = |(id, Waiting { program, calls, connections, .. }): &(u8, Waiting)| {
         let calls = calls.iter().cloned().collect::<Vec<_>>().join(", ");
         let state = if calls.is_empty() { "computes".into() } else { format!("waits in {calls}") };
         let peers = distinct(connections.iter().filter(|it| it.is_outgoing).map(connection), CONNECTIONS_MAX);

@@ -10,7 +10,7 @@
 //! | `orders`, `visits` | the named actions that a machine carries out, and the sites that its servers come to |
 //! | `driver`, `test_command`, `composer`, `template_commands` | the user's own driver, test or templates |
 //! | `assertion`, `failures`, `errors`, `hang` | how these fail, and whether faults explain that |
-//! | `signals`, `rehearsal`, `window`, `checks`, `proof` | their phases: the end of the set-up, the faults, and the checks after them |
+//! | `signals`, `rehearsal`, `window`, `checks`, `work`, `proof` | their phases: the end of the set-up, the faults, and the checks after them |
 //! | `stepping` | the steps of the case, from which processes make their operations |
 //! | `wire`, `last_words` | messages and logged errors, for people |
 //! | `runner`, `facts` | the world of a cluster, and what a failure file records of the cluster |
@@ -52,8 +52,10 @@ mod rehearsal;
 pub(crate) mod released;
 mod replica;
 mod runner;
+mod sanitizer_reports;
 mod services;
 mod setup;
+mod setup_progress;
 mod shared;
 mod signals;
 mod stage;
@@ -65,6 +67,7 @@ mod trial;
 mod visits;
 mod window;
 mod wire;
+mod work;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

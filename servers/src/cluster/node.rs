@@ -12,11 +12,12 @@ use super::assertion::Assertions;
 use super::client::{Client, Said};
 use super::ending::Printed;
 use super::failures::{self, is_of_input_or_output};
-use super::file::{ANTITHESIS_VARIABLE, Cluster, Command, Place};
+use super::file::{ANTITHESIS_VARIABLE, Cluster, Command, Place, Work};
 use super::maelstrom::{Endpoint, Routed};
 use super::shared::Shared;
 use super::signals::{self, SHARED_OUTPUT, Signal};
 use super::statements::Statement;
+use super::work::SKIPPED;
 use crate::kernel::{Effect, Ending, Halt, Id, Machine, TEMPORARY, Waiting, prepare};
 use crate::model::files::{Content, Files};
 use crate::model::network::Packet;
@@ -175,6 +176,9 @@ pub(super) struct Node {
     has_phases: bool,
     /// The last attempt of the test.
     test: Option<Id>,
+    /// What the machine has done since it last started the driver or the test, and when that was.
+    work: Work,
+    work_began: Time,
 }
 
 impl Disk {
@@ -238,6 +242,8 @@ impl Node {
             received: 0,
             has_phases,
             test: None,
+            work: Work::default(),
+            work_began: 0,
         }
     }
 
@@ -326,8 +332,13 @@ impl Node {
         if let Some(last) = self.test {
             self.machine.kill(last);
         }
+        (self.work, self.work_began) = (Work::default(), self.now);
         self.test = Some(self.start(command, self.place, Job::Command(purpose))?).filter(|_| keys.is_test);
         Ok(())
+    }
+
+    pub fn work(&self) -> Work {
+        Work { duration: self.now - self.work_began, ..self.work }
     }
 
     fn start(&mut self, command: &'static Command, place: Place, job: Job) -> Result<Id, String> {
@@ -464,10 +475,11 @@ impl Node {
         }
     }
 
-    pub fn receive(&mut self, message: Message) {
+    pub fn receive(&mut self, source: u8, message: Message) {
         match message {
             Message::Packet(packet) => {
                 self.received += u64::from(packet.is_traffic() && packet.source.ip() != packet.target.ip());
+                self.work.receive(source, &packet);
                 self.machine.receive(packet);
             }
             Message::Line(_, line) => self.tell(&line),
@@ -489,6 +501,7 @@ impl Node {
         for line in self.endpoint.as_mut().map(|endpoint| endpoint.arrivals(self.now)).unwrap_or_default() {
             self.tell(&line);
         }
+        let earlier = events.len();
         let effects = self.machine.run_threads_to_change()?;
         let mut has_more = self.machine.is_midway();
         if effects.iter().any(|effect| matches!(effect, Effect::Wrote)) {
@@ -501,11 +514,18 @@ impl Node {
             match effect {
                 Effect::Send(target, packet) => {
                     self.sent += u64::from(packet.is_traffic() && target != self.place.id);
+                    self.work.send(target, &packet);
                     events.push(Event::Send(target, Message::Packet(packet)));
                 }
                 Effect::Line(id, stream, line) => has_more |= self.printed(id, stream, line, events)?,
                 Effect::Ended(id, _) => has_more |= self.ended(id, events)?,
                 other => events.push(Event::Kernel(other)),
+            }
+        }
+        for event in &events[earlier..] {
+            if let Event::Stated(statement) = event {
+                self.work.checks += u64::from(statement.always().is_some());
+                self.work.has_broken_check |= statement.is_broken();
             }
         }
         Ok(has_more)
@@ -551,7 +571,8 @@ impl Node {
         };
         if matches!(process.job, Job::Command(Purpose::Driver | Purpose::Test | Purpose::Template(_))) {
             process.failures.read(&line);
-            if line.starts_with(failures::STATED) {
+            self.work.skipped += u64::from(line == SKIPPED);
+            if line.starts_with(failures::STATED) || line == SKIPPED {
                 return Ok(false);
             }
         }

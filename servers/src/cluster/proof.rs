@@ -43,6 +43,9 @@ impl Servers {
         if !run.has_phases {
             return;
         }
+        if statement.always().is_some() {
+            run.composer.credit_check(Some(self.id.0).filter(|_| !self.is_of_driver()));
+        }
         let checks = &mut run.proof.machines[self.id.index()];
         checks.is_silent = false;
         checks.has_held_again |= is_after_faults;
@@ -180,8 +183,10 @@ impl Servers {
         if let Some(error) = run.proof.lasting_error(now).filter(|_| must_work) {
             return Some(Debt::WorkingDriver(error));
         }
-        let Steps { unfinished, is_done, .. } = run.proof.steps;
-        if is_done || !unfinished.is_empty() {
+        let Steps { unfinished, is_done, lacks_last_checks, .. } = run.proof.steps;
+        if lacks_last_checks && !is_done && !machine(run.nodes).has_held_again {
+            return Some(Debt::CheckAfterFaults(run.nodes));
+        } else if is_done || !unfinished.is_empty() {
             return unfinished.iter().find(|id| owes(*id)).map(|id| Debt::Steps(id.0));
         }
         if keys.driver.is_some() && machine(run.nodes).is_unprompted.is_some() {

@@ -7,7 +7,7 @@ use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::SECOND;
 use sim::base::words::time;
 
-use super::file::{Cluster, Rehearsal, SetupEnd};
+use super::file::{Cluster, Rehearsal, SetupEnd, Work};
 use super::node::{Event, Purpose};
 use super::setup::{RETRY, Setup};
 use super::shared::Shared;
@@ -44,6 +44,7 @@ fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsa
         has_passed = finish_test(&mut setup, None)?;
         ended = setup.stage.now;
     }
+    let work = last_work(&setup);
     // A test may have failed because a server was not ready.
     if !has_passed && end.is_some() {
         let is_patient = cluster.keys.startup.is_some();
@@ -55,6 +56,7 @@ fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsa
             seen.wants_step || is_complete && has_begun || has_worked && !seen.has_sdk && !is_patient
         });
     }
+    let unreached = unreached(cluster, &mut setup, work, has_passed);
     let mut seen = setup.seen;
     if seen.wants_step {
         // Steps have their own times in the plan, so it need not wait for traffic.
@@ -68,25 +70,69 @@ fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsa
             ..rehearse(cluster, Some(SetupEnd { of_server: true, ..SetupEnd::default() }))?
         });
     }
+    if let Some(end) = end.filter(|_| cluster.keys.is_test && !seen.wants_step) {
+        // A test that tries again by itself needs no help.
+        let too_early = if has_passed && work.skipped == 0 { work.refused & !work.reached } else { work.refused };
+        if too_early & !end.listening != 0 {
+            return rehearse(cluster, Some(SetupEnd { listening: end.listening | too_early, ..end }));
+        } else if let Some(mistake) = unreached {
+            return Err(mistake);
+        }
+    }
     // A test that says so after its last request would never meet a fault.
     let complete = seen.driver_complete.filter(|_| seen.traffic.is_empty() || seen.has_traffic_after_setup());
     let origin = complete.unwrap_or(begin);
     let requests = seen.traffic.iter().filter(|(at, _)| *at >= origin);
     Ok(Rehearsal {
-        setup_end: SetupEnd { of_server, of_driver: complete.is_some(), is_exact: false },
+        setup_end: SetupEnd { of_server, of_driver: complete.is_some(), ..end.unwrap_or_default() },
         startup: begin,
         has_passed,
+        work,
         duration: ended.saturating_sub(origin),
         traffic: requests.flat_map(|&(at, sent)| [(at - origin, sent), (seen.replies[&sent] - origin, sent)]).collect(),
         first_check: seen.first_check.map(|at| at.saturating_sub(origin)),
     })
 }
 
+/// The mistake of the set-up, if there are servers and the test has reached none. Other checks may not need it to.
+fn unreached(cluster: &Cluster, setup: &mut Setup, work: Work, has_passed: bool) -> Option<String> {
+    let has_other_checks = cluster.keys.final_check.is_some() || setup.seen.first_check.is_some();
+    let target = setup.stage.nodes.last()?.machine.last_target();
+    if !cluster.keys.is_test
+        || work.reached != 0
+        || has_other_checks
+        || target.is_none() && (!has_passed || work.asked != 0)
+    {
+        return None;
+    }
+    let nodes = usize::from(cluster.usual_nodes());
+    let listens = |setup: &Setup| setup.stage.nodes[..nodes].iter().any(|node| node.machine.is_listening());
+    let seen = std::mem::take(&mut setup.seen);
+    drive(setup, setup.stage.now + SECOND, listens);
+    setup.seen = seen;
+    let what = match target {
+        Some(target) if work.refused != 0 => {
+            format!("nothing listened at {target}\nhint: check the port; a server that opens it late needs `warm_up`")
+        }
+        _ if !listens(setup) => return None,
+        Some(target) => format!(
+            "it connects to {target}\nhint: `localhost` is the test's own machine; give it the name or the address of a server"
+        ),
+        None => {
+            "it exits with 0, and opens no connection\nhint: check that it runs any test, and the server's name".into()
+        }
+    };
+    Some(format!("without any fault, the test reached no server: {what}"))
+}
+
+fn last_work(setup: &Setup) -> Work {
+    setup.stage.nodes.last().expect("a cluster has a machine").work()
+}
+
 /// Returns whether the test has passed. Its failure shows in the runs, too, where it is a finding. If it asks for steps, it
-/// gets those of this seed. Without a seed, the rehearsal ends there.
-fn finish_test(setup: &mut Setup, seed: Option<u64>) -> Result<bool, String> {
+/// gets these. With `None`, the rehearsal ends there.
+fn finish_test(setup: &mut Setup, mut steps: Option<Vec<InputStep>>) -> Result<bool, String> {
     let (limit, last) = (setup.stage.now + TEST_MAX, setup.stage.nodes.len() - 1);
-    let mut steps = seed.map(|seed| InputStep::drawn(seed, REHEARSED_STEPS));
     while setup.stage.now < limit {
         if let Some(test) = setup.stage.nodes[last].machine.wants_step() {
             let Some(step) = steps.as_mut().map(Vec::pop) else { return Ok(false) };
@@ -94,7 +140,7 @@ fn finish_test(setup: &mut Setup, seed: Option<u64>) -> Result<bool, String> {
         }
         let Ok(events) = setup.step(limit) else { return Ok(false) };
         for (_, event) in events {
-            if let Event::CommandEnded(Purpose::Test, ended) = event {
+            if let Event::CommandEnded(Purpose::Test | Purpose::Driver, ended) = event {
                 return Ok(ended.has_succeeded());
             }
         }
@@ -130,13 +176,19 @@ fn set_up_again(cluster: &'static Cluster) -> Result<Setup, String> {
 
 /// Whether the test passes a second time on the same cluster.
 pub(super) fn is_repeatable(cluster: &'static Cluster) -> bool {
+    repetition(cluster).is_some()
+}
+
+/// What a test does that second time, if it passes. For a driver with steps: what it does when none is left.
+pub(super) fn repetition(cluster: &'static Cluster) -> Option<Work> {
     let twice = || {
-        let mut setup = set_up_again(cluster)?;
-        finish_test(&mut setup, Some(0))?;
-        setup.start_driver()?;
-        finish_test(&mut setup, Some(1))
+        let mut setup = set_up_again(cluster).ok()?;
+        finish_test(&mut setup, Some(InputStep::drawn(0, REHEARSED_STEPS))).ok()?;
+        setup.start_driver().ok()?;
+        let steps = InputStep::drawn(1, if cluster.keys.is_test { REHEARSED_STEPS } else { 0 });
+        finish_test(&mut setup, Some(steps)).ok()?.then(|| last_work(&setup))
     };
-    *cluster.rehearsals.is_repeatable.get_or_init(|| twice() == Ok(true))
+    cluster.rehearsals.repetition.get_or_init(|| twice().ok_or(())).ok()
 }
 
 /// For each machine, until when it is known to keep stating checks. That is 0 if it has run out of work within `span`,

@@ -238,7 +238,7 @@ impl System for Servers {
             self.print(env, &format!("vopr: the network repeats a message: {line:.300}"));
         }
         self.handle(env, |this, _| {
-            this.node.receive(message);
+            this.node.receive(from.0, message);
             Ok(())
         });
     }
@@ -377,6 +377,7 @@ impl Servers {
         self.apply_lasting_faults(env);
         let mut events = Vec::new();
         let has_more = self.node.run(&mut events);
+        self.site.run().has_repeated_draws |= self.node.machine.step_port().sdk.has_repeated;
         self.report_hits(env);
         timing(env).timers.extend(self.node.machine.take_long_timers());
         // The world checks properties after the event. A process that exits at a broken one has to fail under that name.
@@ -399,6 +400,7 @@ impl Servers {
                 self.spins = 0;
                 if !has_more && self.deferred.is_empty() {
                     self.watch_children(env);
+                    self.judge_sanitizer_report(env);
                 }
                 Ok(has_more || !self.deferred.is_empty())
             }
@@ -410,7 +412,10 @@ impl Servers {
             Event::Send(target, message) => self.send(env, target, message),
             Event::Kernel(effect) => self.affect(env, &effect),
             Event::Log(line) => self.log(env, &line),
-            Event::Remark(line) => self.print(env, &line),
+            Event::Remark(line) => {
+                self.look_for_sanitizer_report(&line);
+                self.print(env, &line);
+            }
             Event::Stated(statement) => {
                 Servers::credit_step(env, statement.word());
                 if statement.is_a_check() {
@@ -488,6 +493,7 @@ impl Servers {
         self.signal(env, Source::Logs, self.in_role(without_numbers(line)));
         self.print(env, line);
         self.look_for_race_report(env, line);
+        self.look_for_sanitizer_report(line);
         if self.site.is_trial {
             self.site.run().last_words.add(self.id, line);
         }

@@ -12,7 +12,7 @@ use sim::base::words::time;
 
 use super::file::{Cluster, Command, SetupEnd};
 use super::leader::Leader;
-use super::node::{Ended, Event, Purpose};
+use super::node::{Ended, Event, Node, Purpose};
 use super::shared::Shared;
 use super::signals::Signal;
 use super::stage::Stage;
@@ -88,9 +88,11 @@ impl Setup {
         let mut setup =
             Setup { cluster, nodes, stage, leader, seen, kept, keeps_calls, restarts, tickets, client_trouble };
         setup.start()?;
+        setup.stage.progress.awaited = "the commands of `setup` to succeed";
         for command in &cluster.keys.setup.0 {
             setup.repeat(command, Purpose::Setup, |_, _| true)?;
         }
+        setup.stage.progress.awaited = "a leader, the end of `warm_up`, or the first answer to a client";
         if !cluster.keys.has_clients() {
             let has_pattern = cluster.keys.observations.leads.is_some();
             setup.wait(cluster.startup(), |setup| !has_pattern || setup.leader.node().is_some())?;
@@ -106,7 +108,16 @@ impl Setup {
         if cluster.keys.is_test && shared.setup_end.get().is_some() {
             setup.stage.delay = DELAY_OF_TEST;
         }
+        if end.listening != 0 {
+            setup.stage.progress.awaited = "the servers to listen";
+            let listens = |node: &Node| end.listening >> node.place.id & 1 == 0 || node.machine.is_listening();
+            setup.wait(cluster.startup(), |setup| setup.stage.nodes.iter().all(listens))?;
+            // A server may open several ports, and load its data after that.
+            setup.wait(STRAGGLERS, |_| false)?;
+        }
+        setup.stage.progress.awaited = "`setup_complete`";
         setup.await_reports(end)?;
+        setup.stage.progress.awaited = "the end of a rehearsal";
         if !cluster.keys.setup.0.is_empty() || end.of_driver {
             // A real cluster was set up so long ago that Linux has written its page cache.
             setup.stage.nodes.iter_mut().for_each(|node| node.machine.files().settle());
@@ -148,7 +159,7 @@ impl Setup {
         }
         let startup = self.cluster.startup();
         self.step(0)?;
-        if !self.wait(startup, |setup| setup.stage.nodes.iter().all(super::node::Node::is_prepared))? {
+        if !self.wait(startup, |setup| setup.stage.nodes.iter().all(Node::is_prepared))? {
             let late = self.stage.nodes.iter().position(|node| !node.is_prepared()).unwrap_or(0);
             return Err(format!(
                 "a command of `prepare` has not ended after {}, on {}{}\nhint: raise `startup`",
@@ -378,7 +389,7 @@ impl Setup {
 
     /// What each process of the cluster is doing, for the error of a start that hangs.
     pub fn diagnosis(&self) -> String {
-        self.stage.nodes.iter().map(super::node::Node::diagnosis).collect::<String>()
+        self.stage.nodes.iter().map(Node::diagnosis).collect::<String>()
             + "\n`--trace-calls FILE` lists all system calls."
     }
 

@@ -5,6 +5,7 @@ use sim::base::time::MILLISECOND;
 
 use super::file::Place;
 use super::node::{Disk, Event, Node, Version};
+use super::setup_progress::SetupProgress;
 use super::shared::{BOOTED, EPOCH, Shared};
 use crate::kernel::{Effect, Halt};
 
@@ -20,6 +21,7 @@ pub(super) struct Stage {
     /// The machine whose messages are lost.
     pub isolated: Option<u8>,
     pub delay: Time,
+    pub progress: SetupProgress,
     /// Whether the machines have had their turn at `now`.
     has_run: bool,
 }
@@ -32,7 +34,15 @@ impl Stage {
             Node::new(shared, (place, machines), Disk::new(shared.cluster, place, Version::First), seed)
         };
         let nodes = (0..machines).map(node).collect();
-        let mut stage = Stage { nodes, now: 0, under_way: Vec::new(), isolated: None, delay: DELAY, has_run: false };
+        let mut stage = Stage {
+            nodes,
+            now: 0,
+            under_way: Vec::new(),
+            isolated: None,
+            delay: DELAY,
+            progress: SetupProgress::default(),
+            has_run: false,
+        };
         stage.set_clocks();
         stage
     }
@@ -54,7 +64,9 @@ impl Stage {
         }
         let (mut all, mut events) = (Vec::new(), Vec::new());
         for (id, node) in (0..).zip(&mut self.nodes) {
-            while node.run(&mut events).map_err(|halt| in_words(node, halt))? {}
+            while node.run(&mut events).map_err(|halt| in_words(node, halt))? {
+                self.progress.tell(self.now);
+            }
             for event in events.drain(..) {
                 match event {
                     Event::Send(target, _)
@@ -64,6 +76,7 @@ impl Stage {
                 }
             }
         }
+        self.progress.tell(self.now);
         Ok(all)
     }
 
@@ -75,7 +88,7 @@ impl Stage {
         self.set_clocks();
         for (source, event) in self.under_way.drain(..) {
             match event {
-                Event::Send(target, message) => self.nodes[usize::from(target)].receive(message),
+                Event::Send(target, message) => self.nodes[usize::from(target)].receive(source, message),
                 Event::Kernel(Effect::Sync(sync)) => self.nodes[usize::from(source)].machine.synced(sync, true),
                 _ => {}
             }

@@ -3,6 +3,7 @@
 use sim::__private::{end_faults, faults_so_far, pause_plan};
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::base::words::time;
+use sim::invariants::liveness;
 use sim::world::deployment::{Deployment, Period};
 use sim::{Invariant, Time};
 
@@ -64,7 +65,7 @@ impl Servers {
             composer.running.push((place, it));
         }
         let kills = composer.kills_drivers;
-        for (place, _) in composer.running.extract_if(.., |(_, it)| kills && it.node == own && it.prefix.is_driver()) {
+        for (place, _) in composer.running.extract_if(.., |(_, it)| kills && it.node == own) {
             self.node.abort(Purpose::Template(place));
             composer.is_interrupted = true;
         }
@@ -80,6 +81,8 @@ impl Servers {
         let is_recovering = self.since[0].is_none_or(|healed| now < healed + site.cluster.recovery());
         let mut run = site.run();
         run.checks += u64::from(ended.has_succeeded() && *prefix != Prefix::First);
+        let checks = &run.proof.machines[self.id.index()];
+        let has_stopped_checking = !checks.recurring.is_empty() && !checks.has_held_again && faults_so_far(env) > 0;
         let composer = &mut run.composer;
         if let Some(at) = composer.running.iter().position(|(own, _)| *own == place) {
             composer.running.remove(at);
@@ -87,12 +90,18 @@ impl Servers {
         let stage = composer.stage;
         let is_excused =
             is_expected && !site.is_trial && stage != Stage::First && (stage != Stage::Last || is_recovering);
-        if is_excused && stage == Stage::Last {
+        let is_idle =
+            ended.has_succeeded() && stage == Stage::Last && has_stopped_checking && composer.checkers.contains(&place);
+        if is_excused && stage == Stage::Last || is_idle && is_recovering {
             (composer.stage, composer.since) = (Stage::Finishing, now.min(composer.since + SECOND));
         }
         composer.is_interrupted |= is_excused && stage != Stage::Last;
         drop(run);
-        if ended.has_succeeded() {
+        if is_idle && !is_recovering && site.owes_service() {
+            let seen = format!("`{name}` exited with 0, but had not resumed its checks");
+            let expected = "checks that hold again within the time `recovery`".into();
+            env.violate((liveness::NAME, "no check held after the faults"), expected, seen);
+        } else if ended.has_succeeded() {
             report_test_pass(env);
             let exposure = if prefix.is_driver() && stage != Stage::Last { self.exposure(env) } else { "" };
             if exposure != " before any fault" || *prefix == Prefix::Singleton {

@@ -1,13 +1,14 @@
 //! The command `test`. It runs to its end, and fails by its exit code. If faults explain all of its errors, it has to
 //! pass when it runs again after them.
 
-use sim::__private::faults_so_far;
+use sim::__private::{absent, faults_so_far};
 use sim::base::time::SECOND;
 use sim::base::words::time;
 use sim::world::deployment::Deployment;
 use sim::{Invariant, Time};
 
 use super::failures::{Failure, is_of_input_or_output};
+use super::file::Work;
 use super::invariants::{TestPasses, report_test_pass, rule_of};
 use super::node::{Ended, Exit, Purpose};
 use super::replica::{Chore, Servers, World};
@@ -16,6 +17,7 @@ use super::{rehearsal, statements};
 use crate::kernel::Ending;
 
 const HANGS: &str = "the test does not end";
+const IDLE: &str = "the test does not do its work after the faults";
 const UNCHECKED: &str = "nothing checked a restart after the test; add a `final`, or `expected_errors`";
 /// A shorter timer is the pause of a loop that polls.
 const TIMER_MIN: Time = SECOND;
@@ -82,7 +84,10 @@ impl Servers {
         self.follow_traffic(env);
         test.state = if ended.has_succeeded() {
             test.has_passed = true;
-            self.test_passed(env, test)
+            match self.shortfall(env) {
+                Some(lack) => self.test_fell_short(env, test, &lack),
+                None => self.test_passed(env, test),
+            }
         } else if let Some(since) = test.repeated_since {
             self.repetition_failed(env, ended, (&mut test, since))
         } else {
@@ -91,6 +96,31 @@ impl Servers {
         };
         self.site.run().test = Some(test);
         self.open_window(env);
+    }
+
+    /// What an attempt that has exited with 0 lacks, of the work that the test does each time without faults.
+    fn shortfall(&self, env: &World<'_>) -> Option<String> {
+        let cluster = self.site.cluster;
+        if !self.site.run().has_phases || faults_so_far(env) == 0 || !self.site.owes_service() {
+            return None;
+        }
+        let away = absent(env).0.or(self.site.stopped());
+        let lack = |rehearsed: Work| self.node.work().shortfall(&rehearsed, cluster, self.node.place.nodes, away);
+        lack(rehearsal::of(cluster, true).ok().filter(|it| it.has_passed)?.work)?;
+        lack(rehearsal::repetition(cluster).filter(|it| !it.has_broken_check)?)
+    }
+
+    fn test_fell_short(&self, env: &mut World<'_>, test: Test, lack: &str) -> TestState {
+        let Some(waited) = test.repeated_since.map(|since| self.now(env) - since) else {
+            self.remark(&format!("the test exited with 0 under faults, but {lack}"));
+            return TestState::Excused;
+        };
+        if waited < self.site.cluster.recovery() + self.longest_timer(env) {
+            return TestState::Excused;
+        }
+        let seen = format!("{} after the faults, it exited with 0, but {lack}", time(waited));
+        env.violate((TestPasses::NAME, IDLE), "a test that does what it did without faults".into(), seen);
+        TestState::Judged
     }
 
     fn test_passed(&self, env: &mut World<'_>, test: Test) -> TestState {

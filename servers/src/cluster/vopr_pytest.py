@@ -1,4 +1,7 @@
-"""Tells vopr when the fixtures of the first test are set up, and which tests fail. `-p no:vopr` switches it off."""
+"""Tells vopr when the fixtures of the first test are set up, and which tests fail or are skipped.
+
+`-p no:vopr` switches it off.
+"""
 
 from __future__ import annotations
 
@@ -31,15 +34,28 @@ def pytest_runtest_logreport(report: Any) -> None:
     if report.when == "setup" and report.passed and not has_begun:
         has_begun = True
         say("setup_complete")
+    if report.skipped and not hasattr(report, "wasxfail"):
+        say("skipped")
 
 
-def pytest_exception_interact(node: Any, call: Any) -> None:
+def members(error: BaseException) -> list[BaseException]:
+    """The errors in a group of exceptions, or else the error itself."""
+    if all(kind.__name__ != "BaseExceptionGroup" for kind in type(error).__mro__):
+        return [error]
+    return [leaf for member in getattr(error, "exceptions", ()) for leaf in members(member)]
+
+
+def with_causes(error: BaseException | None) -> list[str]:
     errors: list[str] = []
-    error = call.excinfo.value
     while error is not None and len(errors) < CAUSES_MAX:
         errors.insert(0, in_words(error))
         error = error.__cause__ or error.__context__
+    return errors
+
+
+def pytest_exception_interact(node: Any, call: Any) -> None:
     frames = {entry.name for entry in call.excinfo.traceback}
     is_of_fixture = call.when in ("setup", "teardown") or bool(frames & {"setUp", "tearDown"})
     name = node.nodeid.partition("[")[0].rpartition("/")[2]
-    say("failed " + json.dumps({"name": name, "errors": errors, "is_of_fixture": is_of_fixture}))
+    for error in members(call.excinfo.value):
+        say("failed " + json.dumps({"name": name, "errors": with_causes(error), "is_of_fixture": is_of_fixture}))

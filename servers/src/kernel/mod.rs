@@ -300,7 +300,7 @@ enum Kind {
         is_full: bool,
     },
     Random,
-    /// The notes of the machine, for appending.
+    /// The notes of the machine, for appending and reading.
     Notes,
     /// The standard output or the standard error.
     Output(u8),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use libc::{O_ACCMODE, O_APPEND, O_RDONLY, O_TRUNC, O_WRONLY};
+use libc::{O_ACCMODE, O_APPEND, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY};
 use sim::Time;
 
 use crate::kernel::{Answer, Id, Kind, Machine, Stop, Wait, refused};
@@ -42,6 +42,8 @@ pub(crate) struct Sdk {
     words: (Vec<u64>, Time),
     /// Programs take these numbers for unique ids, so a repeated step must not repeat one.
     pub drawn: BTreeSet<u64>,
+    /// Whether a step has repeated a choice.
+    pub has_repeated: bool,
     /// The lines of JSON that were not read yet.
     pub events: Vec<Vec<u8>>,
 }
@@ -106,8 +108,8 @@ impl Machine {
     pub(super) fn open_notes(&self, flags: i32) -> Answer<Kind> {
         match flags & (O_ACCMODE | O_APPEND | O_TRUNC) {
             O_RDONLY => Ok(Kind::Text(self.steps.notes.clone())),
-            flags if flags == O_WRONLY | O_APPEND => Ok(Kind::Notes),
-            _ => refused(" on $VOPR_NOTES other than only to read or only to append"),
+            flags if flags == O_WRONLY | O_APPEND || flags == O_RDWR | O_APPEND => Ok(Kind::Notes),
+            _ => refused(" on $VOPR_NOTES other than to read or to append"),
         }
     }
 
@@ -129,6 +131,7 @@ impl Machine {
                 // Machines must not repeat each other's numbers either.
                 word = word.wrapping_add(SAME_CHOICE * u64::from(self.number));
                 while !sdk.drawn.insert(word) {
+                    sdk.has_repeated = true;
                     word = word.wrapping_add(SAME_CHOICE * u64::from(self.machines));
                 }
                 word.to_le_bytes().into()

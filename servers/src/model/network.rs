@@ -123,6 +123,8 @@ pub(crate) struct Network {
     /// The ends that have a deadline, by that deadline.
     timed: BTreeSet<(Time, End)>,
     last_port: u16,
+    /// Where a process last tried to connect.
+    pub last_target: Option<SocketAddrV4>,
     /// The packets for other machines.
     pub out: Vec<(u8, Packet)>,
     /// Its own clock, and by how much that is ahead of the machine's, which begins anew when killed processes start again.
@@ -156,6 +158,7 @@ impl Network {
             connections,
             timed,
             last_port: 0,
+            last_target: None,
             out,
             now: 0,
             ahead: 0,
@@ -180,6 +183,10 @@ impl Network {
 
     pub fn is_own(&self, address: Ipv4Addr) -> bool {
         self.route(address) == Ok(self.machine) && !self.is_former(address)
+    }
+
+    pub fn is_listening(&self) -> bool {
+        self.ports.values().any(|port| port.backlog.is_some())
     }
 
     pub fn port(&self, id: PortId) -> &Port {
@@ -279,6 +286,7 @@ impl Network {
     pub fn connect(&mut self, from: PortId, target: SocketAddrV4) -> Result<End, Errno> {
         let Port { address, tuning, .. } = *self.port(from);
         let (path, end) = (self.path(address, target)?, (prf(self.seed, self.connections.len() as u64, 0, 0), true));
+        self.last_target = Some(target);
         self.add(end, Connection::new(path, Phase::Opening, tuning, self.now));
         Ok(end)
     }

@@ -62,6 +62,7 @@ static int add(int delta, int servers) {
     write(wire, &delta, sizeof delta);
     if ((length = recv(wire, &sum, sizeof sum, MSG_WAITALL)) == sizeof sum) return sum;
     if (has("clings") && length < 0 && errno == EAGAIN) return -1;
+    if (has("sulks")) return has_given_up = 1, -1;
     has_given_up = has("gives-up");
     if (has("dawdles")) hang_up(), sleep(100);
     return hang_up();

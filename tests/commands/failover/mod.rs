@@ -137,6 +137,7 @@ fn a_driver_that_never_recovers_is_red_unless_it_only_lacks_a_timeout() {
     lab.shows(&(with_driver("gives-up") + "driver_may_fail = true"), KILL, 0, "in 1 run, vopr replaced a driver");
     lab.shows(&with_driver("none 0"), SILENCE, 0, "in 1 run, vopr replaced a driver that waited on a lost connection");
     lab.shows(&with_driver("clings"), SILENCE, 1, restarted);
+    lab.shows(&with_driver("sulks"), SILENCE, 1, restarted);
 }
 
 #[test]

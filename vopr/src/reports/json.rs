@@ -9,7 +9,7 @@ use crate::reports::known::KnownReport;
 use crate::reports::results::{Own, Results};
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
 use crate::reports::unchecked::UncheckedReport;
-use engine::__private::{Ledger, ProgramReach};
+use engine::__private::{Ledger, ProgramReach, Rows};
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::rate;
@@ -24,6 +24,7 @@ pub(super) fn text(results: &Results) -> Result<String, Error> {
         }
         Own::Fuzz { campaign, summary } => {
             let mut document = fuzz(campaign, summary);
+            document["rows"] = json!(Rows::from(&results.tally()));
             if !results.known.is_empty() {
                 document["known"] = json!(results.known);
             }
@@ -51,6 +52,7 @@ struct Run<'a> {
     kimberlite: Option<&'a super::kimberlite::Keys>,
     #[serde(flatten)]
     unchecked: &'a UncheckedReport,
+    rows: Rows,
 }
 
 impl<'a> Run<'a> {
@@ -73,6 +75,7 @@ impl<'a> Run<'a> {
             known: &results.known,
             kimberlite: results.kimberlite.as_ref(),
             unchecked: &results.unchecked,
+            rows: Rows::from(&results.tally()),
         }
     }
 }

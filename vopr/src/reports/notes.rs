@@ -42,10 +42,10 @@ pub(super) fn idle_actions(file: &str, actions: &BTreeMap<usize, String>) -> Str
 /// Without `--verbose`, the properties are listed only if they are at most so many.
 const PROPERTIES_LISTED_MAX: usize = 8;
 
-/// The list of [`properties`], or one line in the place of a long list.
-pub(super) fn properties_briefly(reached: &Counts, verbose: bool) -> String {
+/// The list of [`properties`], or one line in the place of a long list, or of one beside known causes.
+pub(super) fn properties_briefly(reached: &Counts, has_known: bool, verbose: bool) -> String {
     let (stated, remarks) = without_remarks(reached);
-    if verbose || stated.len() <= PROPERTIES_LISTED_MAX {
+    if verbose || stated.len() <= if has_known { 0 } else { PROPERTIES_LISTED_MAX } {
         return properties(reached);
     }
     let met = stated.values().filter(|runs| **runs > 0).count();
@@ -59,6 +59,12 @@ pub(super) fn properties_briefly(reached: &Counts, verbose: bool) -> String {
 
 fn remark_in(property: &str) -> Option<&str> {
     property.strip_prefix("reachable \"")?.strip_prefix(REMARK)?.strip_suffix('"')
+}
+
+/// The number of runs with a remark that has one of these beginnings.
+pub(super) fn runs_with_remark(reached: &Counts, beginnings: &[&str]) -> u64 {
+    let fits = |name: &str| remark_in(name).is_some_and(|it| beginnings.iter().any(|start| it.starts_with(start)));
+    reached.iter().filter(|(name, _)| fits(name)).map(|(_, runs)| runs).sum()
 }
 
 /// For each way in which a server has ended without a violation: the ending, its excuse, and the number of runs.

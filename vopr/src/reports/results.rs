@@ -7,7 +7,7 @@ use std::time::Duration;
 use sim::Case;
 
 use crate::reports::known::{self, KnownReport};
-use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
+use crate::reports::scenario::{self, ScenarioReport, ScenarioVerdict};
 use crate::reports::unchecked::UncheckedReport;
 use engine::__private::{Check, Clock, MachineNames, Recorded};
 use engine::base::format;
@@ -17,6 +17,7 @@ use engine::campaigns::finding::Smaller;
 use engine::cases::cause::Cause;
 use engine::cases::violation::Violation;
 use engine::search::fuzzing::campaign::{Campaign, Summary};
+use engine::search::summary::Tally;
 use engine::stored::kmb::{Kmb, KmbFile};
 use engine::systems::SYSTEMS;
 use engine::systems::Wording;
@@ -63,6 +64,14 @@ pub(crate) struct Results<'a> {
 }
 
 impl Results<'_> {
+    /// The totals of all runs.
+    pub fn tally(&self) -> Tally {
+        match self.own {
+            Own::Run { scenarios, .. } => scenario::total(scenarios),
+            Own::Fuzz { summary, .. } => engine::__private::tally_of(summary),
+        }
+    }
+
     /// The part of the summary line that says how many runs met a known bug.
     pub fn known_share(&self) -> String {
         known::share(&self.known, self.parts.iter().map(|part| part.runs).sum())

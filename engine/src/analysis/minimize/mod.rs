@@ -114,10 +114,10 @@ pub fn beside_within(file: &Path, jobs: usize, time: Duration, stop: &AtomicBool
     let Ending::Exited(exit::CLEAN, output) = subprocess::wait(child, limits, stop).ok()? else { return None };
     let value: serde_json::Value = serde_json::from_slice(&output).ok()?;
     let actions = |side: &str| value[side]["actions"].as_u64().map(|actions| actions as usize);
-    if value["minimal"] == false && actions("after")? > READABLE {
-        let file = text::path(&smaller);
+    if value["minimal"] == false && (actions("after")? > READABLE || actions("after") == actions("before")) {
+        let command = crate::base::format::about("minimize", &smaller);
         terminal::tell(&format!(
-            "{file} may have needless actions, since the time ran out; `minimize` can go on with it"
+            "the time for minimizing ran out, so the failure may not need all of its faults; to go on: {command}"
         ));
     }
     Some(Smaller { file: smaller, actions: actions("after")?, actions_before: actions("before")? })

@@ -109,7 +109,8 @@ impl Cluster {
         let lost = |role| away.iter().filter(|id| self.nodes_of(role, nodes).contains(&id.0)).count();
         let by_roles = self.roles.iter().enumerate().all(|(number, role)| lost(number) <= role.survives.into());
         let may_be_hit = ReplicaSet::first(nodes).without(self.roster.exempt);
-        away.without(may_be_hit).is_empty() && (by_roles || away.len() <= self.keys.survives.into())
+        let can_be_asked = self.serving(nodes).any(|id| away.0 >> id & 1 == 0) || !self.keys.has_clients();
+        can_be_asked && away.without(may_be_hit).is_empty() && (by_roles || away.len() <= self.keys.survives.into())
     }
 
     /// The only node of a role has the name of the role, and several nodes add their `{index}`.

@@ -31,7 +31,7 @@ pub(crate) use keys::Source;
 use keys::{Keys, Operation, Role};
 pub(crate) use placeholders::Place;
 use rehearsed::Rehearsals;
-pub(crate) use rehearsed::{Rehearsal, SetupEnd};
+pub(crate) use rehearsed::{Rehearsal, SetupEnd, Work};
 use templates::Templates;
 pub(crate) use templates::{Prefix, TestCommand};
 pub(crate) use values::{Command, PowerLoss};

@@ -14,6 +14,8 @@ pub(crate) struct SetupEnd {
     pub of_driver: bool,
     /// Whether the test stops right there. Otherwise it goes on until it first waits, which may be at its end.
     pub is_exact: bool,
+    /// The nodes that have to listen before the test starts, as a set of bits.
+    pub listening: u8,
 }
 
 /// Those that a process has made.
@@ -23,18 +25,19 @@ pub(crate) struct Rehearsals {
     pub first: [OnceLock<Result<Rehearsal, String>>; 2],
     /// The speed of a paced case, likewise.
     pub speeds: [OnceLock<u8>; 2],
-    pub is_repeatable: OnceLock<bool>,
+    /// The work of a second attempt on the same cluster, if that passes.
+    pub repetition: OnceLock<Result<Work, ()>>,
     pub last_checks: OnceLock<[Time; REPLICAS_MAX]>,
 }
 
 /// What a command passes on to its workers. A failed rehearsal ends the command.
-type Passed = ([Option<Rehearsal>; 2], [Option<u8>; 2], Option<bool>, Option<[Time; REPLICAS_MAX]>);
+type Passed = ([Option<Rehearsal>; 2], [Option<u8>; 2], Option<Result<Work, ()>>, Option<[Time; REPLICAS_MAX]>);
 
 impl Rehearsals {
     pub fn encoded(&self) -> Vec<u8> {
         let first = self.first.each_ref().map(|it| it.get()?.clone().ok());
         let speeds = self.speeds.each_ref().map(|it| it.get().copied());
-        let passed: Passed = (first, speeds, self.is_repeatable.get().copied(), self.last_checks.get().copied());
+        let passed: Passed = (first, speeds, self.repetition.get().copied(), self.last_checks.get().copied());
         serde_json::to_vec(&passed).unwrap_or_default()
     }
 
@@ -45,10 +48,10 @@ impl Rehearsals {
                 own.get_or_init(|| value);
             }
         }
-        let (first, speeds, is_repeatable, last_checks): Passed = serde_json::from_slice(encoded).unwrap_or_default();
+        let (first, speeds, repetition, last_checks): Passed = serde_json::from_slice(encoded).unwrap_or_default();
         self.first.iter().zip(first.map(|it| it.map(Ok))).for_each(fill);
         self.speeds.iter().zip(speeds).for_each(fill);
-        fill((&self.is_repeatable, is_repeatable));
+        fill((&self.repetition, repetition));
         fill((&self.last_checks, last_checks));
     }
 }
@@ -66,4 +69,22 @@ pub(crate) struct Rehearsal {
     /// When the driver's machine sent requests and got their replies, each with the number of the request.
     pub traffic: Vec<(Time, u64)>,
     pub first_check: Option<Time>,
+    pub work: Work,
+}
+
+/// What one attempt of a test or a driver has done.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Work {
+    pub duration: Time,
+    /// The machines to which it has sent requests, and those that have sent it data, as sets of bits.
+    pub asked: u8,
+    pub answered: u8,
+    pub requests: u64,
+    /// Those that have accepted a connection or answered, and those that have refused one before that.
+    pub reached: u8,
+    pub refused: u8,
+    /// How often it has stated an `always`, and whether any statement was broken.
+    pub checks: u64,
+    pub has_broken_check: bool,
+    pub skipped: u64,
 }

@@ -38,6 +38,18 @@ impl Errors {
     pub fn has(&self, error: &str) -> bool {
         self.0.iter().any(|pattern| pattern.is_match(error))
     }
+
+    /// Whether a pattern matches a failed assertion on purpose: it spells out a whole word of it, or all that it matches.
+    pub fn has_assertion(&self, error: &str) -> bool {
+        self.0.iter().any(|pattern| {
+            pattern.find(error).is_some_and(|found| {
+                let is_spelled = |text: &str| text.len() > 2 && pattern.as_str().contains(text);
+                let mut words = error.split(|it: char| !it.is_alphanumeric());
+                words.any(|word| is_spelled(word) && found.as_str().contains(word))
+                    || is_spelled(found.as_str()) && found.as_str().trim_end_matches([':', ' ']) != "Error"
+            })
+        })
+    }
 }
 
 /// The nodes whose crashes can be power failures.

@@ -12,6 +12,8 @@ pub(crate) struct Waiting {
     pub program: String,
     /// The calls of its threads; empty if all of them compute.
     pub calls: BTreeSet<String>,
+    /// Whether a thread waits for a descriptor to be ready.
+    pub awaits_descriptor: bool,
     /// Its open TCP connections.
     pub connections: Vec<Link>,
 }
@@ -25,6 +27,16 @@ pub(crate) struct Link {
 }
 
 impl Machine {
+    /// Whether a process waits for TCP connections.
+    pub(crate) fn is_listening(&self) -> bool {
+        self.network.is_listening()
+    }
+
+    /// Where a process last tried to connect.
+    pub(crate) fn last_target(&self) -> Option<SocketAddrV4> {
+        self.network.last_target
+    }
+
     /// The processes of these commands.
     pub(crate) fn waiting(&self, commands: &[Id]) -> Vec<Waiting> {
         let link = |kind: &Kind| {
@@ -39,6 +51,9 @@ impl Machine {
             let in_calls = threads.filter(|it| !matches!(it.wait, Wait::Yielded | Wait::Resume));
             Waiting {
                 program: task.program_name(),
+                awaits_descriptor: in_calls.clone().any(|it| {
+                    matches!(&it.wait, Wait::Ready(wanted) if !wanted.is_empty()) || matches!(it.wait, Wait::Edge(..))
+                }),
                 calls: in_calls.map(|it| format!("`{}`", name_of(it.call.number))).collect(),
                 connections: task.descriptors.values().filter_map(|(open, _)| link(&self.opens[open].kind)).collect(),
             }

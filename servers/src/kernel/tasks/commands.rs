@@ -121,10 +121,16 @@ impl Machine {
     pub(in crate::kernel) fn note_step_of_script(&mut self, process: Id, ending: Ending) {
         let task = &self.tasks[&process];
         let is_shell = |it: &Task| ["sh", "dash", "bash"].contains(&&*it.program_name());
+        // A quiet `grep` filters nothing, so it is a check.
+        let is_quiet = |word: &Vec<u8>| match &word[..] {
+            [b'-', b'-', long @ ..] => long == b"quiet" || long == b"silent",
+            word => word.starts_with(b"-") && word.contains(&b'q'),
+        };
         if ![Ending::Exited(0), Ending::Signaled(libc::SIGPIPE)].contains(&ending)
             && task.family.parent == task.command
             && self.tasks.get(&task.command).is_some_and(is_shell)
-            && !MAY_FAIL.contains(&&*task.program_name())
+            && (!MAY_FAIL.contains(&&*task.program_name())
+                || task.program_name() == "grep" && task.arguments.iter().any(is_quiet))
             && let Some(command) = self.commands.get_mut(&task.command)
         {
             command.failed_step.get_or_insert(ending);

@@ -155,7 +155,7 @@ impl<'a> Report<'a> {
             "; {} make a replication quorum, {} a view change quorum",
             cluster.replication_quorum, cluster.view_change_quorum
         );
-        let is_unknown = self.system.profile.misses(Feature::Commits)
+        let is_unknown = engine::stored::description::quorums(case).is_empty()
             || self.system.profile.has(Feature::Bft)
             || self.replicas != cluster.replicas;
         let quorums = if is_unknown { String::new() } else { self.system.wording().text(&quorums) };

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use crate::reports::functions;
-use crate::reports::results::Results;
+use crate::reports::results::{Found, Results};
 use crate::reports::{known, notes, pairs};
 use engine::__private::{Ledger, ProgramReach};
 use engine::base::table::Table;
@@ -12,15 +12,14 @@ use engine::base::{format, system_file};
 use engine::campaigns::causes::Group;
 use engine::campaigns::counts::{self, Counts};
 use engine::campaigns::finding::{Finding, Smaller};
-use engine::cases::crash;
 use engine::cases::violation::BrokenRule;
 use engine::search::fuzzing::campaign::{Campaign, Known, Share, Summary};
 use engine::search::targets::Target;
 use engine::systems::Wording;
 use sim::observers::coverage::{GOAL, MET};
 
-/// The text.
-pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, verbose: bool) -> String {
+/// All but the verdict.
+pub(super) fn details(results: &Results, campaign: &Campaign, summary: &Summary, verbose: bool) -> String {
     let mut text = heading(campaign, summary);
     if summary.interrupted {
         text.push_str("interrupted: the corpus and all findings are kept\n");
@@ -42,7 +41,7 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
         summary.findings.iter().map(|finding| &finding.rule),
         campaign.system.wording(),
     ));
-    text.push_str(&notes::properties_briefly(&reached, verbose));
+    text.push_str(&notes::properties_briefly(&reached, !results.known.is_empty(), verbose));
     text.push_str(&results.unchecked_text());
     text.push_str(&known::text(&results.known, campaign.system.wording(), verbose));
     let groups = summary.groups();
@@ -70,9 +69,14 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
     text.extend(results.parts.iter().map(|part| part.remarks.as_str()));
     text.push_str(&results.evidence_text());
     text.push_str(results.whose_code());
-    let runs = runs(summary.violated());
-    let _ = match (groups.len() + summary.again.len(), summary.fails()) {
-        (0, false) if !summary.known().is_empty() => write!(text, "\n{}", nothing_new(results, summary)),
+    text
+}
+
+/// The first line.
+pub(super) fn verdict(results: &Results, campaign: &Campaign, summary: &Summary) -> String {
+    let mut text = String::new();
+    let _ = match (summary.groups().len() + summary.again.len(), summary.fails()) {
+        (0, false) if !summary.known().is_empty() => writeln!(text, "{}", nothing_new(results, summary)),
         (0, false) if results.unchecked.runs() > 0 => {
             writeln!(text, "{}{}", styled(DOUBTFUL, "no violation"), results.cut_off_share())
         }
@@ -84,34 +88,20 @@ pub(super) fn text(results: &Results, campaign: &Campaign, summary: &Summary, ve
             writeln!(text, "{}{}", styled(BAD, &results.verdict), results.cut_off_share())
         }
         (0, true) => writeln!(text, "{}", styled(BAD, "the system, or vopr, died")),
-        (1, _) => writeln!(text, "{}; {runs} failed", styled(BAD, "1 kind of violation")),
-        (count, _) => writeln!(text, "{}; {runs} failed", styled(BAD, format_args!("{count} kinds of violations"))),
+        (1, _) => writeln!(text, "{}: 1 kind of violation", styled(BAD, "VIOLATED")),
+        (count, _) => writeln!(text, "{}: {count} kinds of violations", styled(BAD, "VIOLATED")),
     };
     text
 }
 
-/// The closing summary of a campaign that found no bug outside the list of known causes.
+/// The verdict on a campaign that found no bug outside the list of known causes.
 fn nothing_new(results: &Results, summary: &Summary) -> String {
     let (system, version) = results.system;
     let tested = match system_file::named().filter(|_| system == system_file::SYSTEM) {
         Some(file) => format::path(&file),
         None => format!("{system} {version}"),
     };
-    let mut text = format!("{} in {} of {tested}.\n", styled(GOOD, "No new bug found"), runs(summary.runs()));
-    let (known, cut_off) = (known::runs(&results.known), results.unchecked.runs());
-    if known > 0 {
-        let percent = known * 100 / summary.runs().max(1);
-        let _ = writeln!(text, "{} ({percent} %) hit a bug that is listed as known.", runs(known));
-    }
-    if cut_off > 0 {
-        let _ = writeln!(text, "{} could not be checked to the end.", runs(cut_off));
-    }
-    // `explain` needs a run that ends with a violation, and not with a crash of the process.
-    let mut explainable = results.known.iter().filter(|it| !it.entry.rule.starts_with(crash::NAME));
-    if let Some(file) = explainable.find_map(|it| it.file.as_deref()) {
-        let _ = writeln!(text, "To see a known bug step by step:\n    {}", format::about("explain", file));
-    }
-    text
+    format!("{} in {} of {tested}.", styled(GOOD, "No new bug found"), runs(summary.runs()))
 }
 
 /// A line about the goal of the search, if it has one.
@@ -141,6 +131,9 @@ fn found(summary: &Summary, group: &Group, wording: Wording, text: &mut String) 
         } else {
             writeln!(text, "    likewise in {scenario}{again}")
         };
+        if let Some(found) = Found::saved(file, finding.minimized.as_ref()).filter(|_| place == 0) {
+            let _ = writeln!(text, "    seen: {}", format::clipped(&found.wording.violation(&found.violation).seen));
+        }
         let _ = writeln!(text, "    {}", format::replay(file));
         if let Some(Smaller { file, actions, actions_before }) = &finding.minimized {
             let _ =

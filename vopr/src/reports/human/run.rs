@@ -17,8 +17,8 @@ use engine::cases::cause::Cause;
 use engine::search::summary::Tally;
 use engine::systems::{SystemEntry, Wording, wording};
 
-/// The text.
-pub(super) fn text(
+/// All but the verdict.
+pub(super) fn details(
     results: &Results,
     verdict: ScenarioVerdict,
     scenarios: &[ScenarioReport],
@@ -49,7 +49,7 @@ pub(super) fn text(
     }
     let rules: Vec<_> = results.parts.iter().flat_map(|part| &part.findings).map(|it| it.violation.broken()).collect();
     text.push_str(&notes::ignored(&total.ignored, rules.iter(), wording(results.system.0)));
-    text.push_str(&notes::properties_briefly(&total.properties, verbose));
+    text.push_str(&notes::properties_briefly(&total.properties, !results.known.is_empty(), verbose));
     if results.interrupted {
         let _ = writeln!(text, "interrupted: the table holds the runs that were done");
     }
@@ -67,6 +67,12 @@ pub(super) fn text(
     if verdict == ScenarioVerdict::NotRun {
         text.push_str("no scenario was run, so nothing is proved\n");
     }
+    text
+}
+
+/// The first line.
+pub(super) fn verdict(results: &Results, verdict: ScenarioVerdict, scenarios: &[ScenarioReport]) -> String {
+    let mut text = String::new();
     let style = match verdict {
         ScenarioVerdict::Passed | ScenarioVerdict::Known => GOOD,
         ScenarioVerdict::Inconclusive
@@ -81,7 +87,7 @@ pub(super) fn text(
     };
     let word = styled(style, &results.verdict);
     let _ = if results.known.iter().any(|cause| cause.runs > 0) {
-        let reached = grouped(total.reached_situation);
+        let reached = grouped(scenarios.iter().map(|it| it.tally.reached_situation).sum());
         write!(text, "{word}{}, and {reached} reached the situation that their scenario tests", results.known_share())
     } else {
         write!(text, "{word}")
@@ -91,8 +97,7 @@ pub(super) fn text(
         let _ = write!(text, "; {} not tested", count(untested, "scenario", "scenarios"));
     }
     let _ = writeln!(text, "{}", results.cut_off_share());
-    // The line of a cause is pasted into lists, so it stays whole.
-    if is_suite && total.violated == 0 { width::wrapped(&text) } else { text }
+    text
 }
 
 /// A line for each reason why scenarios have not tested their subject.
@@ -144,7 +149,10 @@ fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording) -> Table
     let known = !total.known.is_empty();
     let mut headers = vec!["scenario", "runs", "vacuous", "violations", "beyond"];
     headers.extend(["known", "reached"].into_iter().filter(|_| known));
-    headers.extend(["requests/s", "p50", "p99", "outage", "runs/s"]);
+    // vopr does not see the requests of a test or a driver.
+    let has_requests = total.service.latencies.percentile(99) > 0;
+    headers.extend(["requests/s", "p50", "p99", "outage"].into_iter().filter(|_| has_requests));
+    headers.push("runs/s");
     headers.extend(coverage.then_some("states"));
     headers.push("verdict");
     let mut table = Table::new(headers).spare(&["runs/s", "outage", "p50", "p99", "requests/s", "beyond", "states"]);
@@ -157,13 +165,14 @@ fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording) -> Table
     for report @ ScenarioReport { name, tally, elapsed, states, .. } in shown() {
         let broken = [&tally.violations, &tally.beyond].map(|runs| wording.text(&scenario::counts(runs)));
         let mut row = counts(name.to_string(), tally, broken);
-        row.extend([
+        let service = [
             grouped(tally.service.rate()),
             milliseconds(tally.service.latencies.percentile(50)),
             milliseconds(tally.service.latencies.percentile(99)),
             milliseconds(tally.service.outages.percentile(50)),
-            shown_rate(tally.runs, *elapsed),
-        ]);
+        ];
+        row.extend(service.into_iter().filter(|_| has_requests));
+        row.push(shown_rate(tally.runs, *elapsed));
         row.extend(coverage.then(|| grouped(states.unwrap_or(0) as u64)));
         row.push(report.word().to_string());
         table.add_row(row);

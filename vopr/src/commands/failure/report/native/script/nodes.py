@@ -129,7 +129,9 @@ class Node:
         if server.is_stopped_on_purpose or self.is_down:
             return
         self.record.log("script", f"a server of {self.name} has ended with status {status}")
-        if self.may_exit or self.cluster["restarts"]:
+        # Nothing excuses a memory fault. A shell adds 128 to the signal of its child.
+        has_crashed = any(status in (-it, 128 + it) for it in (signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGFPE))
+        if (self.may_exit or self.cluster["restarts"]) and not has_crashed:
             self.is_returning = True
             await asyncio.sleep(self.record.plan["restart_after"])
             await self.start(unless_down=True)
