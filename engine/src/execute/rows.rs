@@ -13,8 +13,8 @@ pub struct Rows {
     pub passed: u64,
     pub(super) failed: u64,
     pub(super) known: u64,
+    /// Without those that were cut off.
     pub(super) vacuous: u64,
-    /// Those that are in none of the rows above.
     pub(super) cut_off: u64,
     /// Their process died before it had reported them.
     pub(super) unreported: u64,

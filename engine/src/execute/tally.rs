@@ -319,9 +319,10 @@ impl From<&Tally> for Rows {
     fn from(tally: &Tally) -> Self {
         let Tally { runs, passed, violated: failed, vacuous, .. } = *tally;
         let known: u64 = tally.known.values().sum();
-        let rest = runs.saturating_sub(passed + failed + known + vacuous);
+        let rest = runs.saturating_sub(passed + failed + known);
         let cut_off = rest.min(tally.unchecked.runs());
-        Rows { passed, failed, known, vacuous, cut_off, unreported: rest - cut_off }
+        let vacuous = vacuous.min(rest - cut_off);
+        Rows { passed, failed, known, vacuous, cut_off, unreported: rest - cut_off - vacuous }
     }
 }
 

@@ -36,6 +36,8 @@ impl Servers {
             self.since[0] = Some(self.now(env));
             let mut run = self.site.run();
             run.healed_at = env.monotonic();
+            // If the core has served no new driver either, the old one was not to blame.
+            run.proof.has_helped_driver = false;
             // The return of a node can break a cluster as its restart can.
             let repeats = run.proof.has_tested_core && self.site.cluster.keys.expected_errors.is_some();
             if let Some(test) = run.test.as_mut().filter(|test| repeats && test.has_passed) {

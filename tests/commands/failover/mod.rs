@@ -141,6 +141,12 @@ fn a_driver_that_never_recovers_is_red_unless_it_only_lacks_a_timeout() {
 }
 
 #[test]
+fn a_core_that_serves_no_driver_is_not_blamed_on_the_first_one() {
+    let cluster = with_driver("none").replace("nodes = 1", "nodes = 2\nsurvives = 1");
+    Lab::new().shows(&cluster, CRASH, 1, NO_FAILOVER);
+}
+
+#[test]
 fn a_late_recovery_is_slow_unless_the_file_states_a_deadline() {
     let lab = Lab::new();
     lab.shows(&with_driver("dawdles"), KILL, 0, "slow: 1 run recovered only after");

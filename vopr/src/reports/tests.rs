@@ -147,7 +147,8 @@ fn the_json_of_a_run_is_pinned() {
          requests_per_second latency_median latency_p99 outage_median seconds runs_per_second events_per_second states digest unstable_seeds failures \
          iteration seed invariant rule at event replicas expected seen digest file minimized file actions actions_before \
          name phase verdict reason runs passed vacuous violated reached_situation violations missing_marks marks Committed(40) beyond_the_promise events \
-         committed requests_per_second latency_median latency_p99 outage_median seconds runs_per_second events_per_second digest unstable_seeds failures"
+         committed requests_per_second latency_median latency_p99 outage_median seconds runs_per_second events_per_second digest unstable_seeds failures \
+         rows passed failed known vacuous cut_off unreported"
     );
     assert!(text.contains("\"seconds\":0.5,") && text.contains("\"verdict\":\"not_applicable\""), "{text}");
 }
@@ -187,7 +188,8 @@ fn the_json_of_a_campaign_is_pinned() {
     assert_eq!(
         keys(&text),
         "again file invariant rule target bugs campaign command corpus corpus_directory deaths count file input scenario \
-         status target duplicates findings groups interrupted runs runs_per_second seconds seed states system target targets \
+         status target duplicates findings groups interrupted rows cut_off failed known passed unreported vacuous \
+         runs runs_per_second seconds seed states system target targets \
          collisions_estimated corpus corpus_directory ignored new_in_last_turn pairs all tried properties regions runs \
          runs_per_second saturated seconds states states_estimated target turns undecided violated version violated"
     );
