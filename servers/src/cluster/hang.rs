@@ -1,5 +1,6 @@
 //! Adds to the report of a hang in which call each process waits.
 
+use sim::base::ids::REPLICAS_MAX;
 use sim::invariants::liveness;
 use sim::{Invariant, Violation};
 
@@ -20,7 +21,7 @@ pub(super) fn explain(violation: &mut Violation, cluster: &Cluster, all: &[(u8, 
         return;
     }
     let connection = |link: &Link| {
-        let machine = (0..u8::MAX - 1).find(|id| address_of(*id) == *link.peer.ip());
+        let machine = (0..REPLICAS_MAX as u8).find(|id| address_of(*id) == *link.peer.ip());
         let host = machine.map_or_else(|| link.peer.ip().to_string(), |id| cluster.host_name(id));
         let mut ends = all.iter().flat_map(|(_, process)| &process.connections);
         let is_held = ends.any(|other| (other.local, other.peer) == (link.peer, link.local));

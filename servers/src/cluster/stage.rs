@@ -40,7 +40,7 @@ impl Stage {
             under_way: Vec::new(),
             isolated: None,
             delay: DELAY,
-            progress: SetupProgress::default(),
+            progress: SetupProgress::start(),
             has_run: false,
         };
         stage.set_clocks();
@@ -62,11 +62,10 @@ impl Stage {
         if std::mem::replace(&mut self.has_run, true) {
             self.advance(limit);
         }
+        self.progress.update(self.now);
         let (mut all, mut events) = (Vec::new(), Vec::new());
         for (id, node) in (0..).zip(&mut self.nodes) {
-            while node.run(&mut events).map_err(|halt| in_words(node, halt))? {
-                self.progress.tell(self.now);
-            }
+            while node.run(&mut events).map_err(|halt| in_words(node, halt))? {}
             for event in events.drain(..) {
                 match event {
                     Event::Send(target, _)
@@ -76,7 +75,6 @@ impl Stage {
                 }
             }
         }
-        self.progress.tell(self.now);
         Ok(all)
     }
 
