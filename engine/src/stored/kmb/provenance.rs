@@ -50,8 +50,8 @@ pub(crate) struct Provenance {
     pub(crate) operations: Vec<String>,
 }
 
-/// What processes have made of their steps in the engine's last run, which was recorded. Only the first word counts, since
-/// the others may depend on answers.
+/// What processes have made of their steps in the engine's last run, which was recorded. Only the first word counts,
+/// since the others may depend on answers.
 pub(crate) fn operations_of(engine: &Engine) -> Vec<String> {
     let words = engine.notes().iter().filter_map(|note| note.line.strip_prefix(STEP_LINE));
     let first = |words: &str| words.chars().take_while(|it| it.is_alphabetic() || *it == '_').take(32).collect();

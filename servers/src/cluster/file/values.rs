@@ -39,7 +39,7 @@ impl Errors {
         self.0.iter().any(|pattern| pattern.is_match(error))
     }
 
-    /// Whether a pattern matches a failed assertion on purpose: it spells out a whole word of it, or all that it matches.
+    /// Whether a pattern matches a failed assertion on purpose: it spells out a whole word, or all of its match.
     pub fn has_assertion(&self, error: &str) -> bool {
         self.0.iter().any(|pattern| {
             pattern.find(error).is_some_and(|found| {

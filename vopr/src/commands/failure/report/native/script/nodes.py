@@ -130,7 +130,8 @@ class Node:
             return
         self.record.log("script", f"a server of {self.name} has ended with status {status}")
         # Nothing excuses a memory fault. A shell adds 128 to the signal of its child.
-        has_crashed = any(status in (-it, 128 + it) for it in (signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGFPE))
+        faults = (signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGFPE)
+        has_crashed = any(status in (-it, 128 + it) for it in faults)
         if (self.may_exit or self.cluster["restarts"]) and not has_crashed:
             self.is_returning = True
             await asyncio.sleep(self.record.plan["restart_after"])
