@@ -295,8 +295,8 @@ impl<'a> Replayer<'a> {
     }
 
     /// Whether runs on another course can show a fix. That takes other seeds, and a planted bug is never fixed.
-    fn can_show_fix(&self) -> bool {
-        self.seeds_max > 0 && self.kmb.case.bugs.is_empty()
+    fn can_show_fix(&self, has_other_seeds: bool) -> bool {
+        has_other_seeds && self.kmb.case.bugs.is_empty()
     }
 
     fn has_room(&self, other_seeds: u64) -> bool {
@@ -320,7 +320,7 @@ impl<'a> Replayer<'a> {
                     self.run(engine, similar::case(&plain.case, plain.other_seeds));
                     plain.other_seeds += 1;
                 }
-                let verdict = if self.can_show_fix() { plain.verdict } else { Replayed::Changed };
+                let verdict = if self.can_show_fix(plain.other_seeds > 0) { plain.verdict } else { Replayed::Changed };
                 Replay { verdict, other_seeds: plain.other_seeds, ..self.run(engine, plain.case) }
             }
             // A newer rule may end such a run before its crash. If the crash is still there, this process dies.
@@ -361,7 +361,7 @@ impl<'a> Replayer<'a> {
         let mut plain = Replay { other_seeds, ..self.run(engine, own) };
         if plain.exit_code(self.known) == exit::CLEAN {
             let ends_early = furthest.cut_off.is_some() || matches!(furthest.outcome.verdict, Verdict::Violated(_));
-            if has_changed && !self.can_show_fix() {
+            if has_changed && !self.can_show_fix(other_seeds > 0 || is_needless && self.has_room(0)) {
                 plain.verdict = Replayed::Changed;
             } else if ends_early && furthest.outcome.time < expected.at {
                 let why = "it cannot go on past a known cause, which comes before the violation in the file";
