@@ -1,7 +1,7 @@
 //! Writes a copy of the reference protocol in which each mutant is a switch, and the list of their names.
 //!
 //! A mutant leaves out a statement, a condition or one part of a condition, or moves the bound of a comparison by one.
-//! cargo-mutants has few of these, and cannot switch on many at once.
+//! cargo-mutants has few of these, and cannot tell in which runs a mutant would act.
 
 use std::path::{Path, PathBuf};
 
@@ -56,13 +56,13 @@ impl Mutants {
         self.function = outer;
     }
 
-    /// The switch of a new mutant of this code. A missing report would be a bug of the adapter, and not of the
+    /// The number of a new mutant of this code. A missing report would be a bug of the adapter, and not of the
     /// protocol.
-    fn switch(&mut self, change: &str, code: &impl ToTokens) -> Option<Expr> {
+    fn switch(&mut self, change: &str, code: &impl ToTokens) -> Option<usize> {
         let (code, number) = (text(code), self.names.len());
         let is_kept = ["bugs .", "observe", "let "].iter().any(|word| code.contains(word));
         self.names.push(format!("{} {change}: {code}", self.function.as_ref().filter(|_| !is_kept)?));
-        Some(parse_quote!(crate::switches::is_on(#number)))
+        Some(number)
     }
 
     /// Adds a mutant for each of these values, in which the condition always has that value.
@@ -71,7 +71,7 @@ impl Mutants {
             values.iter().filter_map(|it| Some((self.switch(&it.to_string(), condition)?, it))).collect();
         self.visit_expr_mut(condition);
         for (switch, value) in switches {
-            *condition = parse_quote!((if #switch { #value } else { #condition }));
+            *condition = parse_quote!(crate::switches::fixed(#switch, #condition, #value));
         }
     }
 }
@@ -98,7 +98,7 @@ impl VisitMut for Mutants {
         let switch = has_effect.then(|| self.switch("without", statement)).flatten();
         visit_mut::visit_stmt_mut(self, statement);
         if let Some(switch) = switch {
-            *statement = parse_quote!(if !#switch { #statement });
+            *statement = parse_quote!(if !crate::switches::acts(#switch, true) { #statement });
         }
     }
 
@@ -117,19 +117,14 @@ impl VisitMut for Mutants {
                     self.fix(part, values);
                 }
             }
-            Expr::Binary(it) => {
-                let mut other = it.clone();
-                other.op = match it.op {
-                    BinOp::Lt(_) => parse_quote!(<=),
-                    BinOp::Le(_) => parse_quote!(<),
-                    BinOp::Gt(_) => parse_quote!(>=),
-                    BinOp::Ge(_) => parse_quote!(>),
-                    _ => return visit_mut::visit_expr_binary_mut(self, it),
-                };
+            Expr::Binary(it) if matches!(it.op, BinOp::Lt(_) | BinOp::Le(_) | BinOp::Gt(_) | BinOp::Ge(_)) => {
                 let switch = self.switch("off by one", it);
                 visit_mut::visit_expr_binary_mut(self, it);
                 if let Some(switch) = switch {
-                    *expression = parse_quote!((if #switch { #other } else { #it }));
+                    let (left, op, right) = (&it.left, it.op, &it.right);
+                    *expression = parse_quote!((match (&(#left), &(#right)) {
+                        (left, right) => (*left #op *right) ^ crate::switches::acts(#switch, *left == *right),
+                    }));
                 }
             }
             Expr::MethodCall(it) if it.method == "resize" => {

@@ -1,5 +1,6 @@
-//! One campaign on the reference protocol with many mutants switched on, through the entry point of cargo-fuzz's
-//! targets. `measure` starts it, and passes its settings in variables, since the arguments belong to libFuzzer.
+//! One campaign on the correct reference protocol, through the entry point of cargo-fuzz's targets. Each case is repeated
+//! with each mutant that would act in it. `measure` starts it, and passes its settings in variables, since the arguments
+//! belong to libFuzzer.
 #![no_main]
 
 mod selection;
@@ -17,7 +18,7 @@ use cpu_time::ThreadTime;
 use engine::entry::fuzz_entry::{self, Setup};
 use engine::search::targets::Target;
 use engine::systems::Engine;
-use switches::{SYSTEM, run, take_needed};
+use switches::{SYSTEM, acting, fails};
 
 static TARGET: LazyLock<String> = LazyLock::new(|| setting("TARGET"));
 thread_local!(static CAMPAIGN: RefCell<Campaign> = RefCell::new(Campaign::new()));
@@ -51,34 +52,29 @@ struct Campaign {
 impl Campaign {
     fn new() -> Self {
         let left: Vec<_> = setting("ON").split_whitespace().map(|it| it.parse().expect("a number")).collect();
-        switches::set(&left);
         let limit = Duration::from_secs(setting("SECONDS").parse().expect("a number"));
         let judge = Engine::without_coverage(&SYSTEM);
         Campaign { target: target(), judge, left, runs: 0, limit, started: ThreadTime::now(), judging: Duration::ZERO }
     }
 
-    /// Prints the mutants that a run has found, and switches them off.
-    fn count(&mut self, input: &[u8], has_failed: impl FnOnce() -> bool) {
-        switches::run_begins();
-        let (has_failed, time) = (has_failed(), self.started.elapsed() - self.judging);
+    /// Prints the mutants with which an input fails.
+    fn count(&mut self, input: &[u8]) {
+        let time = self.started.elapsed() - self.judging;
         self.runs += 1;
         if time > self.limit {
             println!("runs {}", self.runs);
             end();
         }
-        if has_failed {
-            let case = self.target.case(&[], input);
-            let mut shows = |mutants: &[usize]| run(&mut self.judge, &case, mutants).is_none();
-            if shows(&[]) {
-                println!("unplanted {}", input.iter().map(|byte| format!("{byte:02x}")).collect::<String>());
-            } else {
-                while let Some(mutant) = take_needed(&mut self.left, &mut shows) {
-                    println!("found {mutant} {:.6}", time.as_secs_f64());
-                }
+        let case = self.target.case(&[], input);
+        match acting(&mut self.judge, &case) {
+            None => println!("unplanted {}", input.iter().map(|byte| format!("{byte:02x}")).collect::<String>()),
+            Some(acting) => {
+                let is_found =
+                    |it: &mut usize| acting.binary_search(it).is_ok() && fails(&mut self.judge, &case, Some(*it));
+                self.left.extract_if(.., is_found).for_each(|it| println!("found {it} {:.6}", time.as_secs_f64()));
             }
-            switches::set(&self.left);
-            self.judging = self.started.elapsed() - time;
         }
+        self.judging = self.started.elapsed() - time;
     }
 }
 
@@ -89,7 +85,8 @@ fn control() {
     let mut control = engine::__private::Control::new(&target.choice, setting("SEED").parse().expect("a number"));
     loop {
         let input = control.next(engine.simulated());
-        campaign.count(&input, || switches::digest(&mut engine, &target.case(&[], &input)).is_none());
+        engine.run(&target.case(&[], &input), false);
+        campaign.count(&input);
     }
 }
 
@@ -108,8 +105,8 @@ fn start() {
 }
 
 libfuzzer_sys::fuzz_target!(init: start(), |input: &[u8]| {
-    let has_failed = || std::panic::catch_unwind(|| fuzz_entry::run(&TARGET, input)).is_err();
-    CAMPAIGN.with_borrow_mut(|campaign| campaign.count(input, has_failed));
+    let _ = std::panic::catch_unwind(|| fuzz_entry::run(&TARGET, input));
+    CAMPAIGN.with_borrow_mut(|campaign| campaign.count(input));
 });
 
 libfuzzer_sys::fuzz_mutator!(|data: &mut [u8], size: usize, max_size: usize, seed: u32| {

@@ -3,29 +3,23 @@
 use engine::search::targets::Target;
 use engine::systems::Engine;
 
-use crate::switches::{SYSTEM, run, take_needed};
+use crate::switches::{SYSTEM, acting, fails};
 use crate::vsr::MUTANTS;
 
 const RUNS: u64 = 1_000;
-/// A mutant that changes so many of the first runs is left out, since it would hide others.
-const CHANGED_MAX: u32 = 4;
-const FIRST_RUNS: u64 = 50;
+/// A mutant that acts in more of them is left out: it is either shallow or harmless, and would be tried in most runs.
+const ACTING_MAX: usize = 40;
 
 pub fn survivors(target: &Target) -> Vec<usize> {
     let engine = &mut Engine::without_coverage(&SYSTEM);
-    let (mut left, mut changed) = (Vec::from_iter(0..MUTANTS.len()), vec![0; MUTANTS.len()]);
-    for (seed, scenario) in (0..RUNS).zip(target.choice.scenarios().iter().cycle()) {
-        let case = &scenario.random_case(SYSTEM.name, &[], seed);
-        let correct = run(engine, case, &[]);
-        assert!(correct.is_some(), "seed {seed} of {} fails without a mutant", scenario.name);
-        let mut unchanged = left.clone();
-        while seed < FIRST_RUNS
-            && let Some(mutant) = take_needed(&mut unchanged, |them| run(engine, case, them) != correct)
-        {
-            changed[mutant] += if run(engine, case, &[mutant]).is_none() { CHANGED_MAX } else { 1 };
-        }
-        left.retain(|mutant| changed[*mutant] < CHANGED_MAX);
-        while take_needed(&mut left, |them| run(engine, case, them).is_none()).is_some() {}
+    let scenarios = (0..RUNS).zip(target.choice.scenarios().iter().cycle());
+    let cases: Vec<_> = scenarios.map(|(seed, scenario)| scenario.random_case(SYSTEM.name, &[], seed)).collect();
+    let mut acts_in = vec![Vec::new(); MUTANTS.len()];
+    for case in &cases {
+        let mutants = acting(engine, case)
+            .unwrap_or_else(|| panic!("seed {} of {} fails without a mutant", case.seed, case.scenario));
+        mutants.into_iter().for_each(|mutant| acts_in[mutant].push(case));
     }
-    left
+    let rare = (0..MUTANTS.len()).filter(|mutant| acts_in[*mutant].len() <= ACTING_MAX);
+    rare.filter(|mutant| !acts_in[*mutant].iter().any(|case| fails(engine, case, Some(*mutant)))).collect()
 }

@@ -1,8 +1,9 @@
-//! Which mutants are switched on, and which of them a run needs to fail.
+//! Which mutants would act in a run, and whether it fails with one of them. At most one is ever switched on: others would
+//! shift the run, and get the credit for its failure.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::atomic::{AtomicBool, AtomicU32};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize};
 
 use engine::systems::{Engine, SystemEntry};
 use sim::{Case, Verdict};
@@ -10,19 +11,26 @@ use sim::{Case, Verdict};
 use crate::vsr::{MUTANTS, Vsr};
 
 pub static SYSTEM: SystemEntry = SystemEntry::of::<Vsr>();
-static ON: [AtomicBool; MUTANTS.len()] = [const { AtomicBool::new(false) }; _];
-/// How often this run has passed a mutant that is switched on.
-static PASSES: AtomicU32 = AtomicU32::new(0);
-const PASSES_MAX: u32 = 1 << 23;
+static ON: AtomicUsize = AtomicUsize::new(usize::MAX);
+static WOULD_ACT: [AtomicBool; MUTANTS.len()] = [const { AtomicBool::new(false) }; _];
+/// How often this run has passed the mutant that is switched on.
+static ACTS: AtomicU32 = AtomicU32::new(0);
+const ACTS_MAX: u32 = 1 << 23;
 
+/// Whether the mutant acts here. In correct code, `differs` leads to no branch, whose edge would guide a search to it.
 #[inline]
-pub fn is_on(mutant: usize) -> bool {
-    ON[mutant].load(Relaxed) && {
-        // It wraps around, since the search also calls the protocol between runs.
-        PASSES.store((PASSES.load(Relaxed) + 1) % PASSES_MAX, Relaxed);
-        assert!(PASSES.load(Relaxed) > 0, "an endless loop");
-        true
+pub fn acts(mutant: usize, differs: bool) -> bool {
+    WOULD_ACT[mutant].store(WOULD_ACT[mutant].load(Relaxed) | differs, Relaxed);
+    ON.load(Relaxed) == mutant && {
+        assert!(ACTS.fetch_add(1, Relaxed) < ACTS_MAX, "an endless loop");
+        differs
     }
+}
+
+/// A condition, to which its mutant gives a fixed value.
+#[inline]
+pub fn fixed(mutant: usize, condition: bool, value: bool) -> bool {
+    condition ^ acts(mutant, condition != value)
 }
 
 /// A failed allocation would end the campaign, and a panic ends only the run.
@@ -31,32 +39,18 @@ pub fn bounded(length: usize) -> usize {
     length
 }
 
-pub fn set(mutants: &[usize]) {
-    ON.iter().for_each(|it| it.store(false, Relaxed));
-    mutants.iter().for_each(|it| ON[*it].store(true, Relaxed));
+/// Whether a case fails with this mutant alone, or without any. Some mutants make the simulator panic, as by reading past
+/// the disk.
+pub fn fails(engine: &mut Engine, case: &Case, mutant: Option<usize>) -> bool {
+    ON.store(mutant.unwrap_or(usize::MAX), Relaxed);
+    ACTS.store(0, Relaxed);
+    let outcome = catch_unwind(AssertUnwindSafe(|| engine.run(case, false)));
+    ON.store(usize::MAX, Relaxed);
+    outcome.map_or(true, |outcome| matches!(outcome.verdict, Verdict::Violated(_)))
 }
 
-pub fn run_begins() {
-    PASSES.store(0, Relaxed);
-}
-
-/// The digest of a run; `None` if it fails. Some mutants make the simulator panic, as by reading past the disk.
-pub fn digest(engine: &mut Engine, case: &Case) -> Option<u64> {
-    let outcome = catch_unwind(AssertUnwindSafe(|| engine.run(case, false))).ok()?;
-    (!matches!(outcome.verdict, Verdict::Violated(_))).then_some(outcome.digest)
-}
-
-/// The same with just these mutants.
-pub fn run(engine: &mut Engine, case: &Case, mutants: &[usize]) -> Option<u64> {
-    set(mutants);
-    run_begins();
-    digest(engine, case)
-}
-
-/// If `shows` holds for these mutants, removes one that it needs. It must not hold without any.
-pub fn take_needed(mutants: &mut Vec<usize>, mut shows: impl FnMut(&[usize]) -> bool) -> Option<usize> {
-    shows(mutants).then(|| {
-        let place = Vec::from_iter(1..mutants.len()).partition_point(|count| !shows(&mutants[..*count]));
-        mutants.remove(place)
-    })
+/// The mutants that would act in a case; `None` if it fails without any.
+pub fn acting(engine: &mut Engine, case: &Case) -> Option<Vec<usize>> {
+    WOULD_ACT.iter().for_each(|it| it.store(false, Relaxed));
+    (!fails(engine, case, None)).then(|| (0..MUTANTS.len()).filter(|it| WOULD_ACT[*it].load(Relaxed)).collect())
 }
