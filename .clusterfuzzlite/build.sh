@@ -5,7 +5,7 @@
 set -eu
 cd "$SRC/vopr"
 
-kimberlite="byzantine_dvc byzantine_prepare byzantine_start_view combined crash_recovery view_change_race"
+kimberlite="byzantine_dvc byzantine_prepare byzantine_start_view combined crash_recovery swarm view_change_race"
 # shellcheck disable=SC2086 # several names
 names=${VOPR_FUZZ_TARGETS:-${CFL_EXTRA_TARGETS:-$(cargo fuzz list; printf 'kimberlite_%s\n' $kimberlite)}}
 
@@ -42,7 +42,7 @@ entropic = 0" ;;
         disk_records | message_codec) ;;
         kmb_reader) python3 -m zipfile -c "$seeds" corpus/regressions/*.kmb ;;
         corpus_reader) python3 -m zipfile -c "$seeds" corpus/*.corpus ;;
-        plan_decoder) python3 .clusterfuzzlite/seeds.py corpus/combined.corpus "$seeds" ;;
+        plan_decoder | swarm) python3 .clusterfuzzlite/seeds.py corpus/combined.corpus "$seeds" ;;
         *) python3 .clusterfuzzlite/seeds.py "corpus/$target.corpus" "$seeds" ;;
     esac
 done

@@ -16,8 +16,8 @@ jobs:
       # The targets of a job share its time, so each simulation has a job. All cflite workflows name the same targets.
       matrix:
         targets:
-          - combined
-          - kimberlite_combined
+          - swarm
+          - kimberlite_swarm
           - kimberlite_byzantine_dvc
           - corpus_reader disk_records kmb_reader message_codec plan_decoder
     env:

@@ -12,7 +12,7 @@ jobs:
     runs-on: ubuntu-latest
     env:
       CFL_EXTRA_TARGETS: >-
-        combined kimberlite_combined kimberlite_byzantine_dvc
+        swarm kimberlite_swarm kimberlite_byzantine_dvc
         corpus_reader disk_records kmb_reader message_codec plan_decoder
     concurrency:
       group: ${{ github.workflow }}-${{ github.ref }}

@@ -16,8 +16,8 @@ jobs:
       # The targets of a job share its time, so each simulation has a job. All cflite workflows name the same targets.
       matrix:
         targets:
-          - combined
-          - kimberlite_combined
+          - swarm
+          - kimberlite_swarm
           - kimberlite_byzantine_dvc
           - corpus_reader disk_records kmb_reader message_codec plan_decoder
     env:
@@ -40,7 +40,7 @@ jobs:
     runs-on: ubuntu-latest
     env:
       CFL_EXTRA_TARGETS: >-
-        combined kimberlite_combined kimberlite_byzantine_dvc
+        swarm kimberlite_swarm kimberlite_byzantine_dvc
         corpus_reader disk_records kmb_reader message_codec plan_decoder
     steps:
       - uses: google/clusterfuzzlite/actions/build_fuzzers@v1

@@ -38,8 +38,7 @@ fn targets() -> String {
         let names = if target.name == "combined" { format!("all {}", names.len()) } else { names.join(", ") };
         let _ = writeln!(text, "| `{}` | {names} |", target.name);
     }
-    text.push('\n');
-    text
+    text + "| `swarm` | all of them, and random clusters with standing rules |\n\n"
 }
 
 /// The faults and lies that may be laid over the scenarios of each target, as CSV.
@@ -148,9 +147,9 @@ fn the_table_of_palettes_is_that_of_the_code() {
 #[test]
 fn the_page_about_scenarios_has_the_targets_of_the_code() {
     check("scenarios.md", &targets());
-    for target in TARGETS {
-        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../fuzz/fuzz_targets/{}.rs", target.name));
-        assert!(source.exists(), "{} has a file for cargo-fuzz", target.name);
+    for name in TARGETS.iter().map(|target| target.name).chain([scenarios::swarm::NAME]) {
+        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../fuzz/fuzz_targets/{name}.rs"));
+        assert!(source.exists(), "{name} has a file for cargo-fuzz");
     }
 }
 

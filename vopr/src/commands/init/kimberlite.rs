@@ -99,8 +99,10 @@ slow-parts = ["vopr/kimberlite-slow-parts"]
         files.extend(kimberlite_server::files());
     }
     // A build without the system cannot tell which targets apply to it.
-    let targets = SystemEntry::find("kimberlite").and_then(|system| Target::several(system, &["all".to_string()]));
-    let targets = targets.map_or(vec!["combined".into()], |all| all.into_iter().map(|target| target.name).collect());
+    let targets =
+        SystemEntry::find("kimberlite").and_then(|system| Target::several(system, &["all", "swarm"].map(String::from)));
+    let targets = targets
+        .map_or(vec!["combined".into(), "swarm".into()], |all| all.into_iter().map(|target| target.name).collect());
     let (root, vopr) = (root_from(fuzz), origin.dependency(&["kimberlite-slow-parts"]));
     let scaffold = Scaffold {
         system: Some("kimberlite".into()),
