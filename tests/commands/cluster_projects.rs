@@ -37,3 +37,12 @@ fn init_takes_the_cluster_file_that_is_there() {
     assert!(here.path().join("failures/corpus").is_dir(), "the workflow keeps this folder");
     assert!(!stdout(&mut vopr(here.path(), "init"), 0).contains("wrote"));
 }
+
+#[test]
+fn a_ready_client_comes_with_all_of_its_files_and_only_for_a_server() {
+    let here = directory();
+    stdout(&mut vopr(here.path(), &format!("new first --kind server --client etcd {SOURCE}")), 0);
+    assert!(fs::read_to_string(here.path().join("first/cluster.toml")).unwrap().contains("\nnode = \"etcd\"\n"));
+    assert_cmd::Command::new("python3").arg(here.path().join("first/client.py")).arg("127.0.0.1").assert().success();
+    vopr(here.path(), "new second --client etcd").assert().code(2).stderr(predicates::str::contains("--kind server"));
+}

@@ -11,5 +11,6 @@ pub(crate) mod new;
 mod origin;
 pub(crate) mod overview;
 mod profiles;
+mod ready_clients;
 mod scaffold;
 pub(crate) mod search;

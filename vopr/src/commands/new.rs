@@ -8,6 +8,7 @@ use clap::{Args, ValueEnum};
 
 use crate::arguments::{Common, Format};
 use crate::commands::origin::{Origin, OriginArguments};
+use crate::commands::ready_clients::Client;
 use crate::commands::scaffold::{self, FEATURES, Files, NO_KNOWN, Scaffold, root_from, within};
 use crate::commands::{cluster_project, lock_file, profiles};
 use engine::base::error::Error;
@@ -30,6 +31,9 @@ pub(crate) struct Arguments {
     /// What you have
     #[arg(long, value_enum, default_value_t = Kind::StateMachine)]
     kind: Kind,
+    /// With --kind server: a ready client for this protocol, so that the server needs no code of yours
+    #[arg(long, value_enum, value_name = "PROTOCOL")]
+    client: Option<Client>,
     #[command(flatten)]
     origin: OriginArguments,
 }
@@ -137,8 +141,10 @@ const REPLACE_KNOWN: &str = "When you replace the example, delete the entries of
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let folder = text::not_an_option(&arguments.folder);
-    if arguments.kind.is_cluster() {
-        return new_cluster(common, &folder, arguments.kind == Kind::Service, &arguments.origin.resolve()?);
+    if arguments.client.is_some() && arguments.kind != Kind::Server {
+        return Err(Error::usage("--client needs --kind server"));
+    } else if arguments.kind.is_cluster() {
+        return new_cluster(common, &folder, arguments, &arguments.origin.resolve()?);
     }
     let name = folder.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     check_name(name)?;
@@ -165,18 +171,22 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
 }
 
 /// Writes a cluster file with its programs, and a workflow.
-fn new_cluster(common: &Common, folder: &Path, is_service: bool, origin: &Origin) -> Result<u8, Error> {
+fn new_cluster(common: &Common, folder: &Path, arguments: &Arguments, origin: &Origin) -> Result<u8, Error> {
+    let is_service = arguments.kind == Kind::Service;
+    let example = arguments.client.map_or_else(|| cluster_project::example(".", is_service), Client::files);
     create(folder)?;
     let ignored = vec![(".gitignore".into(), "/failures/\n".into())];
-    scaffold::write(
-        folder,
-        [cluster_project::example(".", is_service), cluster_project::for_ci(".", origin), ignored].concat(),
-    )?;
+    scaffold::write(folder, [example, cluster_project::for_ci(".", origin), ignored].concat())?;
     if let Some(note) = cluster_project::warning(origin) {
         terminal::tell(&format!("note: {note}"));
     }
     let [run, fuzz] = cluster_project::first_commands(None);
     let commands = [format!("cd {}", text::path_argument(folder)), run, fuzz];
+    if arguments.client.is_some() {
+        let next = commands.join("\n    ");
+        let human = format!("client.py is ready. Check that `node` in cluster.toml starts your server.\n\n    {next}");
+        return report(common, folder, &commands, &human);
+    }
     let parts = if is_service { "service, its database and its test" } else { "server and its client" };
     let human = format!(
         "cluster.toml describes a small {parts}. They need python3, and are to be replaced by yours.\n\n    {}\n    {}    # passes without faults\n    {}    # finds its planted bug",
@@ -256,7 +266,7 @@ pub(crate) fn scaffold(
         program: folder,
         wrapped: if fuzz == "fuzz" { fuzz } else { "vopr" },
         fuzz,
-        targets: vec!["combined".to_string()],
+        targets: ["combined", "swarm"].map(String::from).into(),
         setup: format!("FuzzSetup::of::<{replica}>()"),
         package: String::new(),
         dependencies: format!("{vopr}{package} = {{ path = \"{path}\" }}\n\n{}", profiles::of_targets(false)),

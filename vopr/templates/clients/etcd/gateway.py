@@ -1,0 +1,1 @@
+../../../../examples/servers/etcd/gateway.py

@@ -1,0 +1,1 @@
+../../../../examples/servers/mongodb/client.py

@@ -1,0 +1,1 @@
+../../../../examples/servers/mysql/client.py

@@ -1,0 +1,1 @@
+../../../../examples/servers/nats/client.py

@@ -1,0 +1,1 @@
+../../../../examples/servers/postgresql/client.py

@@ -1,0 +1,49 @@
+"""A client for the set workload, in the protocol of Redis: client.py ADDRESS PORT."""
+
+import json
+import socket
+import sys
+from typing import Any
+
+# Maelstrom's codes: the request has certainly failed, or its outcome is unknown.
+UNAVAILABLE, UNKNOWN = 11, 13
+
+
+class Connection:
+    def __init__(self) -> None:
+        self.server = socket.socket()
+        self.server.connect((sys.argv[1], int(sys.argv[2])))
+        self.lines = self.server.makefile("rb")
+
+    def call(self, *words: str) -> Any:
+        self.server.sendall("".join([f"*{len(words)}\r\n", *(f"${len(it)}\r\n{it}\r\n" for it in words)]).encode())
+        return self.reply()
+
+    def line(self) -> str:
+        line = self.lines.readline().decode()
+        if not line.endswith("\r\n"):
+            raise ValueError("the connection has ended")
+        return line[:-2]
+
+    def reply(self) -> Any:
+        line = self.line()
+        if line.startswith("*"):
+            return [self.reply() for _ in range(int(line[1:]))]
+        if line.startswith("-"):
+            raise ValueError(line[1:])
+        return self.line() if line.startswith("$") else line[1:]
+
+
+connection = None
+for request in map(json.loads, sys.stdin):
+    reply: dict[str, Any] = {"type": f"{request['type']}_ok"}
+    try:
+        connection = connection or Connection()
+        if request["type"] == "read":
+            reply["value"] = [int(element) for element in connection.call("SMEMBERS", "set")]
+        else:
+            connection.call("SADD", "set", str(request["element"]))
+    except (OSError, ValueError) as error:
+        reply = {"type": "error", "code": UNKNOWN if connection else UNAVAILABLE, "text": str(error)}
+        connection = None
+    print(json.dumps(reply), flush=True)

@@ -1,0 +1,1 @@
+../../../../examples/servers/zookeeper/client.py
