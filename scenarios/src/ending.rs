@@ -25,6 +25,6 @@ pub fn ending_of(scenario: &Scenario, case: &Case) -> RunEnding {
     RunEnding {
         tests_failover: is_promised && is_sampled && has_faults,
         confirms_stall: !is_strict,
-        waits_longer: false,
+        ..RunEnding::default()
     }
 }

@@ -444,7 +444,7 @@ impl Scenario {
 
     /// The action of a plan if the palette allows it, and otherwise its replacement.
     pub fn allow(&self, action: &Action) -> Option<ActionKind> {
-        if self.palette.allows(&action.what) || self.is_at_a_site(action) {
+        if self.palette.allows(&action.what) || self.is_at_a_site(action) || self.breaks_silence(action) {
             Some(self.bounded(action.what))
         } else {
             self.frozen_palette().allow(action, &self.config)

@@ -78,6 +78,24 @@ fn without_repeats(text: &str) -> String {
     short
 }
 
+/// A failed comparison with `#` for each quoted text. Other messages keep theirs, which are mostly names.
+pub fn without_operands(message: &str) -> String {
+    if ![" == ", " != "]
+        .iter()
+        .any(|operator| ['\'', '"'].iter().any(|it| message.contains(&format!("{it}{operator}"))))
+    {
+        return message.into();
+    }
+    let (mut plain, mut rest) = (String::new(), message);
+    while let Some(at) = rest.find(['\'', '"']) {
+        let (before, quote, after) = (&rest[..at], &rest[at..=at], &rest[at + 1..]);
+        let is_apostrophe = before.trim_end_matches('b').ends_with(char::is_alphanumeric);
+        plain.extend(if is_apostrophe { [before, quote] } else { [before, "#"] });
+        rest = if is_apostrophe { after } else { after.split_once(quote).map_or("", |(_, rest)| rest) };
+    }
+    plain + rest
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

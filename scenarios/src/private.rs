@@ -6,15 +6,25 @@ use std::path::PathBuf;
 pub use crate::ending::ending_of;
 pub use crate::file::first_leader::check_first_leader;
 pub use crate::functions::{Entered, Functions};
-pub use crate::log_lines::{error_in, without_ids};
+pub use crate::log_lines::{error_in, without_ids, without_operands};
 pub use crate::neutral::server_settings;
 pub use crate::roster::{Roster, admits, exact_fault, has_clients, last_heal, nodes_of, roster_of, with_roster};
 pub use crate::settings::{drawn_settings, scenario_of};
+
+/// Whether the action prevents the situation that a mark of the scenario waits for.
+pub fn hides_a_mark(scenario: &crate::Scenario, action: &sim::Action) -> bool {
+    scenario.hides_a_mark(action)
+}
 
 /// A `reachable` property whose message begins like this is a remark of vopr on a run, and no assertion of the system.
 pub const REMARK: &str = "vopr: ";
 /// In the remark on a server that had the right to end, the reason follows these words.
 pub const EXCUSED_BY: &str = ", excused by ";
+
+/// The remark on a run whose test had ended before the first fault.
+pub const BEFORE_ANY_FAULT: &str = "the test passed before any fault";
+/// The remark on a run whose test has passed a second time.
+pub const RAN_AGAIN: &str = "the test ran again after the faults, and passed";
 
 /// In the diagnosis of a server's ending, the name of a function follows these words.
 pub const CRASH_IN: &str = "a crash in `";

@@ -8,7 +8,7 @@ use sim::plan::detail::TIME_UNIT;
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, ReplicaId, ReplicaSet, Target, When};
 
-use crate::neutral::KILL;
+use crate::neutral::{IDLE, KILL};
 use crate::{Draw, Scenario};
 
 /// The percentage of random runs that get an exact fault.
@@ -167,6 +167,11 @@ impl Scenario {
     pub(crate) fn is_at_a_site(&self, action: &Action) -> bool {
         let is_possible = self.layout.is_some_and(|layout| layout.lacks(action.what.fault()).is_none());
         is_possible && AtSite::of(&action.when).is_some()
+    }
+
+    /// Whether a plan for servers says here when the silent clients of `idle` ask. Random runs draw no such action.
+    pub(crate) fn breaks_silence(&self, action: &Action) -> bool {
+        self.name == IDLE && self.file.is_none() && self.roster.is_some() && action.what.fault() == Fault::Burst
     }
 
     /// Changes the actions of a random case of a neutral scenario for its deployment.

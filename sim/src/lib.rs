@@ -87,7 +87,9 @@ pub mod __private {
     pub use crate::world::input::{RunEnding, RunInput, steps_of, store_steps, stored_steps};
     pub use crate::world::plan_clock::{begin_plan, end_faults, extend_heal_phase, faults_so_far, pause_plan};
     pub use crate::world::stepping::{steered_steps, take_step, time_to_step};
-    pub use crate::world::traffic::{give_up_preempted, label_packet, stalls, time_to_recover, timing};
+    pub use crate::world::traffic::{
+        answered_in_setup, give_up_preempted, label_packet, stalls, time_to_recover, timing,
+    };
 }
 
 mod released;

@@ -75,6 +75,8 @@ pub(super) struct Run {
 
     /// How long the set-up took.
     pub origin: Time,
+    /// The replies that the set-up has got, until the workload takes them.
+    pub replies_of_setup: Vec<serde_json::Value>,
     /// The nodes that did not answer Maelstrom's greeting in the set-up. They get requests all the same.
     pub ungreeted: ReplicaSet,
 
@@ -106,6 +108,8 @@ pub(super) struct Run {
     pub asked: BTreeMap<u16, ReplicaId>,
     /// The last trouble of a client, for the report of the trial run.
     pub client_trouble: String,
+    /// Whether the trial has printed the crash of a client.
+    pub has_warned: bool,
     pub last_words: LastWords,
     /// The violations that the case ignores, or checks alone.
     pub filter: CheckFilter,
@@ -171,11 +175,11 @@ impl Site {
     }
 
     fn set_up(&self, run: &mut Run) -> Result<Machines, String> {
-        let Ready { machines: ready, mut services, origin, leader, tickets } =
+        let Ready { machines: ready, mut services, origin, leader, tickets, replies } =
             self.originals.borrow_mut().next(&self.shared, (run.nodes, run.machines), self.calls.is_some())?;
         services.seed = run.seed;
         self.shared.services.replace(services);
-        (run.origin, run.leader, run.tickets) = (origin, leader, tickets);
+        (run.origin, run.leader, run.tickets, run.replies_of_setup) = (origin, leader, tickets, replies);
         run.ungreeted =
             ReplicaSet(ready.iter().map(|(id, (node, _))| u8::from(node.ungreeted().is_some()) << id).sum());
         Ok(ready)

@@ -96,9 +96,11 @@ impl Servers {
         } else if self.is_violation_of_driver(ended, now) {
             self.report_failure(env, (DriverAssertions::NAME, "a driver whose assertions hold"), "the driver", ended);
         } else if ended.how == Exit::Stopped {
-            self.remark(
-                "the driver was stopped when the faults ended, before any later check; a `test` runs to its end",
-            );
+            if !self.site.run().proof.machines[self.id.index()].has_held_again {
+                self.remark(
+                    "the driver was stopped when the faults ended, before any later check; a `test` runs to its end",
+                );
+            }
         } else if self.site.is_trial && !ended.has_succeeded() {
             env.cut_off(self.failure("without any fault, the driver", ended));
         } else {

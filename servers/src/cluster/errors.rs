@@ -1,7 +1,7 @@
 //! Tells the errors that faults explain from those that are findings, and names the latter.
 
 use libc::{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP};
-use scenarios::__private::without_ids;
+use scenarios::__private::{without_ids, without_operands};
 use serde_json::Value;
 use sim::base::name::Name;
 use sim::invariants::process::no_panic;
@@ -88,13 +88,20 @@ impl Servers {
                 // A failure file bounds the bytes of a rule.
                 let rule = rule.replace(|it: char| !matches!(it, ' '..='~'), "?");
                 let seen = format!("in {subject}, `{name}` failed with `{error}`");
-                env.violate((invariant, Name::new(&rule).as_str()), expected, seen);
+                env.violate((invariant, self.rule_of_failure(invariant, &rule)), expected, seen);
             }
             (None, Some(text)) => {
-                env.violate((invariant, rule_of(text)), expected, format!("{subject} failed with `{text}`"));
+                let rule = self.rule_of_failure(invariant, rule_of(text));
+                env.violate((invariant, rule), expected, format!("{subject} failed with `{text}`"));
             }
             (None, None) => report_exit(env, (invariant, &expected), [subject; 2], ended, now),
         }
+    }
+
+    /// The rule without the values that were compared, unless the case names it with them, as earlier releases did.
+    fn rule_of_failure(&self, invariant: &str, whole: &str) -> &'static str {
+        let is_named = self.site.run().filter.entries.iter().any(|it| it.name == format!("{invariant}: {whole}"));
+        Name::new(&if is_named { whole.into() } else { without_operands(whole) }).as_str()
     }
 
     /// A client has replied with an error. One without a text is known by its code.

@@ -39,7 +39,7 @@ static HEADING: LazyLock<Regex> = LazyLock::new(|| {
 static ERROR: LazyLock<Regex> = LazyLock::new(|| {
     any_of(&[
         r"^(?:E  |Caused by:)?\s*(?:Uncaught )?((?:[\w.:$]*(?:Error|Exception|Failure)|Errno::\w+)(?: \[\w+\])?: .+)$",
-        r"^E\s+(assert .+|[\w.]*(?:Error|Exception))$",
+        r"^E\s+(assert .+|[\w.]*(?:Error|Exception)|\w+\.[\w.]+: .+)$",
         r"^\s+\w+_test\.go:\d+: (.+)$",
         r#"^\s+(?:error|message): ['"](.+)['"],?$"#,
         r"^\s*#\s+((?:got|died): .+)$",
@@ -288,6 +288,7 @@ mod tests {
                 "a: m.Gone: b|c: AssertionError: 1 != 2",
             ),
             ("___ a ___\n    def a():\nE   KeyError: 1\n-- Captured log --\nOSError: b", "a: KeyError: 1"),
+            ("___ a ___\nhost = 'b'\nE   socket.gaierror: unknown", "a: socket.gaierror: unknown"),
             ("--- FAIL: A (0s)\n    --- FAIL: A/b (0s)\n        a_test.go:3: lost\nFAIL", "A/b: lost"),
             ("=== RUN A\n    a_test.go:3: lost\n--- FAIL: A (0s)\n=== RUN B\n    a_test.go:9: fine", "A: lost"),
             ("--- FAIL: A (0s)\n    a_test.go:3: EOF\n    a_test.go:4: lost", "A: EOF|A: lost"),

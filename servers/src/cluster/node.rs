@@ -323,6 +323,11 @@ impl Node {
         self.start(command, Place { target, ..self.place }, Job::Command(purpose)).map(drop)
     }
 
+    /// Counts its [work](Node::work) from now on.
+    pub fn begin_work(&mut self) {
+        (self.work, self.work_began) = (Work::default(), self.now);
+    }
+
     /// Starts the driver or the test.
     pub fn start_driver(&mut self) -> Result<(), String> {
         let keys = &self.cluster.keys;
@@ -332,7 +337,7 @@ impl Node {
         if let Some(last) = self.test {
             self.machine.kill(last);
         }
-        (self.work, self.work_began) = (Work::default(), self.now);
+        self.begin_work();
         self.test = Some(self.start(command, self.place, Job::Command(purpose))?).filter(|_| keys.is_test);
         Ok(())
     }

@@ -22,23 +22,24 @@ pub(super) struct Ready {
     pub leader: Leader,
     /// The number of requests so far.
     pub tickets: u64,
+    pub replies: Vec<serde_json::Value>,
 }
 
 impl Ready {
     fn set_up(shared: &Shared, (nodes, machines): (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
         shared.services.take();
-        let Setup { stage, leader, kept, tickets, .. } = Setup::run(shared, nodes, machines, keeps_calls)?;
+        let Setup { stage, leader, kept, tickets, replies, .. } = Setup::run(shared, nodes, machines, keeps_calls)?;
         let mut machines: Machines = (0..).zip(stage.nodes.into_iter().map(|node| (node, Vec::new()))).collect();
         for (id, event) in kept.into_iter().chain(stage.under_way) {
             machines.get_mut(&id).expect("an event has a machine").1.push(event);
         }
-        Ok(Ready { machines, services: shared.services.take(), origin: stage.now, leader, tickets })
+        Ok(Ready { machines, services: shared.services.take(), origin: stage.now, leader, tickets, replies })
     }
 
     fn copy(&self) -> Result<Ready, String> {
         let machines = self.machines.iter().map(|(id, (node, events))| Ok((*id, (node.copy()?, events.clone()))));
-        let (services, leader) = (self.services.clone(), self.leader.clone());
-        Ok(Ready { machines: machines.collect::<Result<_, String>>()?, services, leader, ..*self })
+        let (services, leader, replies) = (self.services.clone(), self.leader.clone(), self.replies.clone());
+        Ok(Ready { machines: machines.collect::<Result<_, String>>()?, services, leader, replies, ..*self })
     }
 }
 

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use serde_json::Value;
-use sim::__private::{label_packet, steered_steps, timing};
+use sim::__private::{answered_in_setup, label_packet, steered_steps, timing};
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
 use sim::devices::clock;
@@ -145,6 +145,7 @@ impl System for Servers {
         let ready = site.take_ready(id).map_err(|why| env.cut_off(why));
         let is_restart = matches!(ready, Ok(None));
         timing(env).speed = site.run().speed.max(1);
+        answered_in_setup(env, &std::mem::take(&mut site.run().replies_of_setup));
         let (mut node, events) = ready.ok().flatten().unwrap_or_else(|| (reboot(env, &site, id, disk), Vec::new()));
         if !is_restart {
             node.machine.reseed(env.random());
@@ -439,8 +440,18 @@ impl Servers {
             Event::CommandEnded(purpose, ended) => self.command_ended(env, purpose, &ended),
             Event::ClientEnded(ticket, ended) => {
                 self.print(env, &format!("client: ended with {}", ended.how));
-                let mut run = self.site.run();
-                run.client_trouble = format!("a client ended with {}{}", ended.how, ended.printed.excerpt());
+                let (now, mut run) = (self.now(env), self.site.run());
+                let trouble = format!("a client ended with {}{}", ended.how, ended.printed.excerpt());
+                // The trial of a large server may go on for minutes.
+                if self.site.is_trial && !run.has_faults && !ended.has_succeeded() && !run.has_warned {
+                    run.has_warned = true;
+                    super::setup_progress::tell(&format!(
+                        "without any fault, a client ended with {}: {}",
+                        ended.how,
+                        ended.failures(now)[0].error().replace(char::is_control, "?")
+                    ));
+                }
+                run.client_trouble = trouble;
                 let request = ticket.and_then(|ticket| run.pending.remove(&ticket));
                 drop(run);
                 request.inspect(|request| env.unknown(request));

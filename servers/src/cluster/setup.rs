@@ -73,6 +73,8 @@ pub(super) struct Setup {
     restarts: Vec<(Time, u8)>,
     /// The number of requests so far.
     pub tickets: u64,
+    /// Those of their replies that are no errors.
+    pub replies: Vec<Value>,
     /// What the clients did last, for an error message.
     client_trouble: Option<String>,
 }
@@ -84,9 +86,20 @@ impl Setup {
     /// What went wrong, with the last lines of the process and a hint.
     pub fn run(shared: &Shared, nodes: u8, machines: u8, keeps_calls: bool) -> Result<Setup, String> {
         let (cluster, stage) = (shared.cluster, Stage::new(shared, nodes, machines));
-        let (leader, seen, kept, restarts, tickets, client_trouble) = Default::default();
-        let mut setup =
-            Setup { cluster, nodes, stage, leader, seen, kept, keeps_calls, restarts, tickets, client_trouble };
+        let (leader, seen, kept, restarts, tickets, replies, client_trouble) = Default::default();
+        let mut setup = Setup {
+            cluster,
+            nodes,
+            stage,
+            leader,
+            seen,
+            kept,
+            keeps_calls,
+            restarts,
+            tickets,
+            replies,
+            client_trouble,
+        };
         setup.start()?;
         setup.stage.progress.awaited = "the commands of `setup` to succeed";
         for command in &cluster.keys.setup.0 {
@@ -359,6 +372,11 @@ impl Setup {
                     ));
                 }
                 Event::Reply(..) | Event::ClientEnded(..) | Event::CommandEnded(..) => {
+                    if let Event::Reply(_, reply) = &event
+                        && reply["type"] != "error"
+                    {
+                        self.replies.push(reply.clone());
+                    }
                     rest.push((id, event));
                     continue;
                 }

@@ -10,6 +10,10 @@ use std::time::Duration;
 use sim::Time;
 use sim::base::words::time;
 
+pub(super) fn tell(news: &str) {
+    let _ = writeln!(stderr(), "set-up: {news}");
+}
+
 pub(super) struct SetupProgress {
     /// Follows the words "waiting for".
     pub awaited: &'static str,
@@ -27,7 +31,7 @@ impl SetupProgress {
         let _ = std::thread::Builder::new().spawn(move || {
             while end.recv_timeout(interval) == Err(RecvTimeoutError::Timeout) {
                 let (now, awaited) = *state.lock().unwrap_or_else(PoisonError::into_inner);
-                let _ = writeln!(stderr(), "set-up: at {} of simulated time, waiting for {awaited}", time(now));
+                tell(&format!("at {} of simulated time, waiting for {awaited}", time(now)));
             }
         });
         SetupProgress { awaited, shown, _running: running }

@@ -61,6 +61,7 @@ impl Servers {
         let own = Some(self.id.0).filter(|_| !self.is_of_driver());
         let composer = &mut self.site.run().composer;
         for (place, it) in composer.queued.extract_if(.., |(_, it)| it.node == own) {
+            self.node.begin_work();
             self.node.start_command(&it.command, None, Purpose::Template(place))?;
             composer.running.push((place, it));
         }
@@ -90,15 +91,19 @@ impl Servers {
         let stage = composer.stage;
         let is_excused =
             is_expected && !site.is_trial && stage != Stage::First && (stage != Stage::Last || is_recovering);
-        let is_idle =
-            ended.has_succeeded() && stage == Stage::Last && has_stopped_checking && composer.checkers.contains(&place);
+        let work = self.node.work();
+        let is_unserved = self.is_of_driver() && work.asked != 0 && work.reached == 0 && faults_so_far(env) > 0;
+        let is_idle = ended.has_succeeded()
+            && stage == Stage::Last
+            && (is_unserved || has_stopped_checking && composer.checkers.contains(&place));
         if is_excused && stage == Stage::Last || is_idle && is_recovering {
             (composer.stage, composer.since) = (Stage::Finishing, now.min(composer.since + SECOND));
         }
         composer.is_interrupted |= is_excused && stage != Stage::Last;
         drop(run);
         if is_idle && !is_recovering && site.owes_service() {
-            let seen = format!("`{name}` exited with 0, but had not resumed its checks");
+            let lack = if is_unserved { "reached no server" } else { "not resumed its checks" };
+            let seen = format!("`{name}` exited with 0, but had {lack}");
             let expected = "checks that hold again within the time `recovery`".into();
             env.violate((liveness::NAME, "no check held after the faults"), expected, seen);
         } else if ended.has_succeeded() {

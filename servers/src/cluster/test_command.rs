@@ -1,6 +1,7 @@
 //! The command `test`. It runs to its end, and fails by its exit code. If faults explain all of its errors, it has to
 //! pass when it runs again after them.
 
+use scenarios::__private::RAN_AGAIN;
 use sim::__private::{absent, faults_so_far};
 use sim::base::time::SECOND;
 use sim::base::words::time;
@@ -106,14 +107,19 @@ impl Servers {
         }
         let away = absent(env).0.or(self.site.stopped());
         let lack = |rehearsed: Work| self.node.work().shortfall(&rehearsed, cluster, self.node.place.nodes, away);
-        lack(rehearsal::of(cluster, true).ok().filter(|it| it.has_passed)?.work)?;
-        lack(rehearsal::repetition(cluster).filter(|it| !it.has_broken_check)?)
+        let first = rehearsal::of(cluster, true).ok().filter(|it| it.has_passed)?.work;
+        lack(first)?;
+        // Without a second attempt to clear it, a test that has merely done less under faults has still passed.
+        let second = rehearsal::repetition(cluster).filter(|it| !it.has_broken_check);
+        lack(second.unwrap_or(Work { requests: 0, checks: 0, ..first }))
     }
 
     fn test_fell_short(&self, env: &mut World<'_>, test: Test, lack: &str) -> TestState {
         let Some(waited) = test.repeated_since.map(|since| self.now(env) - since) else {
             self.remark(&format!("the test exited with 0 under faults, but {lack}"));
-            return TestState::Excused;
+            // Otherwise no check has held, so the run is vacuous.
+            let can_repeat = rehearsal::repetition(self.site.cluster).is_some_and(|it| !it.has_broken_check);
+            return if can_repeat { TestState::Excused } else { TestState::Judged };
         };
         if waited < self.site.cluster.recovery() + self.longest_timer(env) {
             return TestState::Excused;
@@ -127,7 +133,7 @@ impl Servers {
         report_test_pass(env);
         self.site.run().checks += 1;
         if test.repeated_since.is_some() {
-            self.remark("the test ran again after the faults, and passed");
+            self.remark(RAN_AGAIN);
             return TestState::Judged;
         }
         self.remark(&format!("the test passed{}", self.exposure(env)));

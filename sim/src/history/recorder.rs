@@ -28,6 +28,8 @@ pub(crate) trait Record {
     /// The kinds of its final reads.
     fn kinds_of_reads(&self) -> Vec<u64>;
 
+    /// Takes in the replies that the set-up of servers has got to the first final read.
+    fn add_setup(&mut self, replies: &[Value]);
     /// Generates an operation. Returns it with its kind.
     fn generate(&mut self, turn: &mut Turn<'_>) -> (Chosen, u64);
     fn final_reads(&mut self) -> Vec<Chosen>;
@@ -67,13 +69,15 @@ impl Clone for Box<dyn Record> {
 pub(crate) struct Recorder<W: Workload> {
     workload: W,
     history: History<W::Operation, W::Output>,
+    /// These have no calls in the history, whose indices are part of stored digests.
+    of_setup: Vec<W::Output>,
     chosen: Vec<W::Operation>,
     is_frozen: bool,
 }
 
 impl<W: Workload> Recorder<W> {
     pub fn new(workload: W) -> Self {
-        Recorder { workload, history: History::default(), chosen: Vec::new(), is_frozen: false }
+        Recorder { workload, history: History::default(), of_setup: Vec::new(), chosen: Vec::new(), is_frozen: false }
     }
 
     fn choose(&mut self, operation: W::Operation) -> Chosen {
@@ -105,6 +109,12 @@ impl<W: Workload> Record for Recorder<W> {
 
     fn kinds_of_reads(&self) -> Vec<u64> {
         self.workload.final_reads().iter().map(|read| self.workload.footprint(read, None).kind).collect()
+    }
+
+    fn add_setup(&mut self, replies: &[Value]) {
+        if let Some(read) = self.workload.final_reads().first() {
+            self.of_setup.extend(replies.iter().filter_map(|reply| self.workload.output(read, reply).ok()));
+        }
     }
 
     fn generate(&mut self, turn: &mut Turn<'_>) -> (Chosen, u64) {
@@ -174,7 +184,8 @@ impl<W: Workload> Record for Recorder<W> {
     }
 
     fn check(&self) -> Verdict {
-        Conclusion::of(self.workload.check(&self.history), self.examined()).verdict()
+        let after_setup = self.workload.check_after_setup(&self.of_setup, &self.history);
+        Conclusion::of(Verdict::worst([self.workload.check(&self.history), after_setup]), self.examined()).verdict()
     }
 
     fn examined(&self) -> (u64, &'static str) {

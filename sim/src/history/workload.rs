@@ -40,6 +40,13 @@ pub trait Workload: Clone + 'static {
         Vec::new()
     }
 
+    /// Compares the history with the outputs that the first final read had before it, in the set-up of servers. That
+    /// matters only if this operation changes the state.
+    #[doc(hidden)]
+    fn check_after_setup(&self, _setup: &[Self::Output], _: &History<Self::Operation, Self::Output>) -> Verdict {
+        Verdict::Valid
+    }
+
     /// The read that continues a final read at the same node, such as the next page of a log.
     fn next_final_read(&self, _read: &Self::Operation, _output: &Self::Output) -> Option<Self::Operation> {
         None

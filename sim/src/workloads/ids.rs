@@ -56,11 +56,18 @@ impl Workload for UniqueIds {
         for (index, call, id) in history.succeeded() {
             if let Some(first) = owners.insert(id.to_string(), index) {
                 let seen = format!("clients {} and {} both got {id}", history[first].client, call.client);
-                let witness = Witness::new("an id is handed out twice", "every id is new", seen).calls([first, index]);
+                let witness = repeated(seen).calls([first, index]);
                 return witness.because(format!("#{first} and #{index} return the same id.")).into();
             }
         }
         Verdict::Valid
+    }
+
+    fn check_after_setup(&self, setup: &[Value], history: &History<Operation, Value>) -> Verdict {
+        history.succeeded().find(|(.., id)| setup.contains(id)).map_or(Verdict::Valid, |(index, call, id)| {
+            let witness = repeated(format!("the set-up and client {} both got {id}", call.client)).calls([index]);
+            witness.because(format!("#{index} returns an id that a request of the set-up has got.")).into()
+        })
     }
 
     fn examined(&self, history: &History<Operation, Value>) -> (u64, &'static str) {
@@ -86,6 +93,10 @@ impl Workload for UniqueIds {
     fn in_jepsen(&self, _: &Operation, output: Option<&Value>) -> (&'static str, Value) {
         ("generate", output.cloned().unwrap_or_default())
     }
+}
+
+fn repeated(seen: String) -> Witness {
+    Witness::new("an id is handed out twice", "every id is new", seen)
 }
 
 impl Importable for UniqueIds {

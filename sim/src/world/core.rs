@@ -536,6 +536,10 @@ impl<S: System> Core<S> {
         if enforced && self.violation.is_none() {
             self.wrong_step = step;
         }
+        let is_first_beyond = !enforced && self.beyond.is_none();
+        if is_first_beyond && self.ending.stops_at_diagnosis && diagnosis::split(violation.rule).1.is_some() {
+            self.violation.get_or_insert_with(|| violation.clone());
+        }
         let place = if enforced { &mut self.violation } else { &mut self.beyond };
         place.get_or_insert(violation);
     }

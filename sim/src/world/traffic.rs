@@ -23,6 +23,13 @@ pub fn timing<'a, S: System>(env: &'a mut Env<'_, S>) -> &'a mut Timing {
     &mut env.core.trace.timing
 }
 
+/// Tells the workload the replies that the set-up has got to its first final read.
+pub fn answered_in_setup<S: System>(env: &mut Env<'_, S>, replies: &[serde_json::Value]) {
+    if let Some(recorder) = env.core.callers.as_mut().and_then(|callers| callers.settings.recorder.as_mut()) {
+        recorder.add_setup(replies);
+    }
+}
+
 /// How long the cluster has to recover after the faults. A machine may change that before they end.
 pub fn time_to_recover<'a, S: System>(env: &'a mut Env<'_, S>) -> &'a mut Time {
     &mut env.core.config.heal_max

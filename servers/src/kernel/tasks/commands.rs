@@ -126,11 +126,18 @@ impl Machine {
             [b'-', b'-', long @ ..] => long == b"quiet" || long == b"silent",
             word => word.starts_with(b"-") && word.contains(&b'q'),
         };
+        // In `grep -q x && a`, it is a condition.
+        let has_condition = |script: &Vec<u8>| {
+            let is_condition = |list: &str| list.split_once("grep ").is_some_and(|(_, rest)| rest.contains("&&"));
+            String::from_utf8_lossy(script).split([';', '\n']).any(is_condition)
+        };
         if ![Ending::Exited(0), Ending::Signaled(libc::SIGPIPE)].contains(&ending)
             && task.family.parent == task.command
             && self.tasks.get(&task.command).is_some_and(is_shell)
             && (!MAY_FAIL.contains(&&*task.program_name())
-                || task.program_name() == "grep" && task.arguments.iter().any(is_quiet))
+                || task.program_name() == "grep"
+                    && task.arguments.iter().any(is_quiet)
+                    && !self.tasks[&task.command].arguments.iter().any(has_condition))
             && let Some(command) = self.commands.get_mut(&task.command)
         {
             command.failed_step.get_or_insert(ending);

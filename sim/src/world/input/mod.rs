@@ -27,6 +27,7 @@ pub struct RunInput {
 
 /// What follows the faults. The default is the ending of the cases that earlier releases stored.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[allow(clippy::struct_excessive_bools, reason = "independent settings")]
 pub struct RunEnding {
     /// Whether a core has to serve before all replicas are healed.
     pub tests_failover: bool,
@@ -34,6 +35,8 @@ pub struct RunEnding {
     pub confirms_stall: bool,
     /// Whether this is that longer run.
     pub waits_longer: bool,
+    /// Whether the first violation beyond the promise ends the run, if it has a diagnosis. No case encodes this either.
+    pub stops_at_diagnosis: bool,
 }
 
 impl RunEnding {

@@ -22,6 +22,7 @@ static REFUSED_AGREEMENT: WrongStep = WrongStep {
     symptoms: &[
         "availability: a quorum that could serve does not",
         "liveness: requests are not answered",
+        "liveness: a quorum does not serve without the others",
         "liveness: clients get no session",
         "liveness: a change of the membership is not done",
         "clock_offset_detection: the time was lost among good clocks",
