@@ -56,6 +56,7 @@ pub mod __private {
     pub use crate::search::batches::child::serve as serve_batches;
     pub use crate::search::corpus_runs::CorpusRuns;
     use crate::search::fuzzing::campaign::{Share, Summary};
+    pub use crate::search::ranking::{Ranking, head_file, read_head};
     pub use crate::search::regress::failures::compare_failures;
     pub use crate::search::regress::outcome::Compared;
     pub use crate::stored::by_system::{Owner, create_system_folder, system_folder};
@@ -165,6 +166,20 @@ pub mod __private {
     /// What became of the actions of a scenario file in a campaign.
     pub fn fates(share: &crate::search::fuzzing::campaign::Share) -> &crate::execute::idle::Fates {
         &share.tally.fates
+    }
+
+    /// The verdict on a case if its stall is confirmed by waiting, as in a search.
+    pub fn patient_verdict(engine: Engine, case: &sim::Case) -> sim::Verdict {
+        let mut input = sim::__private::RunInput::from(case);
+        input.ending.confirms_stall = true;
+        let origin = crate::stored::kmb::Origin::Run { seed: case.seed, scenario: case.scenario.clone() };
+        let mut executor = crate::execute::executor::Executor::new(engine, crate::stored::known::Known::default());
+        executor.run((input, origin)).outcome.outcome.verdict
+    }
+
+    /// Whether a list says what removes the bug of this entry.
+    pub fn has_remedy(known: &crate::stored::known::Known, entry: &crate::stored::known::Entry) -> bool {
+        known.remedy(entry).is_some()
     }
 
     /// What a list says that the bug of this entry keeps from ever working.

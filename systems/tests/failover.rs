@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 
+use engine::__private::patient_verdict;
 use engine::search::explore::Exploration;
 use engine::stored::kmb::Kmb;
 use engine::systems::{Engine, SystemEntry};
@@ -172,4 +173,15 @@ fn a_primary_that_has_missed_a_view_helps_the_others_to_leave_it() {
     assert_eq!(rule(vsr::world().run(&case, None, false).verdict), "passed");
     let planted = Case { bugs: vec!["left-behind-for-ever".into()], ..case };
     assert_eq!(rule(vsr::world().run(&planted, None, false).verdict), NO_FAILOVER);
+}
+
+#[test]
+fn waiting_clears_a_row_of_split_votes_but_not_an_outage_that_ends_only_with_its_fault() {
+    const OUTAGE: &str = "a quorum that could serve does not";
+    let unlucky = Kmb::decode(include_bytes!("libraries/raftbare-split-votes.kmb")).unwrap().case;
+    let engine = || Engine::new(const { &SystemEntry::of::<raftbare_system::Raftbare>() });
+    assert_eq!(rule(engine().run(&unlucky, false).verdict), OUTAGE);
+    assert_eq!(rule(patient_verdict(engine(), &unlucky)), "passed");
+    BUG.set("waits-for-zero");
+    assert_eq!(rule(patient_verdict(Engine::new(&FRAIL), &case("no-zero"))), OUTAGE);
 }

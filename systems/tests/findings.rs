@@ -290,3 +290,28 @@ fn a_failure_of_a_raft_is_explained_and_drawn_in_its_own_words() {
         assert!(!words.contains(&vsr), "{vsr}: {text}");
     }
 }
+
+/// docs/findings labels these as slow.
+#[test]
+fn only_these_stalls_end_by_themselves() {
+    let mut slow = Vec::new();
+    for folder in [
+        "raft-0.7.0",
+        "raftbare-0.2.2",
+        "noraft-0.7.1",
+        "omnipaxos-0.2.4",
+        "openraft-0.9.25",
+        "c-raft-0.15.0",
+        "kimberlite-vsr-0.9.1",
+    ] {
+        for (name, kmb) in files(folder) {
+            let is_stall = kmb.expected.is_some_and(|it| sim::invariants::is_absence(&it.invariant));
+            let verdict =
+                || engine::__private::patient_verdict(engine::systems::Engine::for_case(&kmb.case).unwrap(), &kmb.case);
+            if is_stall && !matches!(verdict(), Verdict::Violated(_)) {
+                slow.push(format!("{folder}/{name}"));
+            }
+        }
+    }
+    assert_eq!(slow, [""; 0]);
+}

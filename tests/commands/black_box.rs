@@ -10,7 +10,7 @@ fn black_box(directory: &Path, arguments: &str) -> assert_cmd::Command {
 
 #[test]
 fn a_system_that_reports_nothing_passes_every_scenario_that_applies() {
-    let text = stdout(&mut black_box(directory().path(), "run --scenario all --iterations 20 --seed 1"), 0);
+    let text = stdout(&mut black_box(directory().path(), "run --scenario all --iterations 20 --seed 1 -v"), 0);
     assert!(text.lines().filter(|line| line.trim_end().ends_with("passed")).count() > 15, "{text}");
     assert!(text.contains("invariants checked: linearizability, livelock, liveness, no_panic, property\n"), "{text}");
     assert!(text.contains("to also check log_consistency, hash_chain") && text.contains("`Feature::Log`"), "{text}");

@@ -339,3 +339,12 @@ fn a_worker_ends_at_its_first_failure_without_being_told() {
     assert_eq!(value["runs"], value["findings"][0]["runs"], "{value}");
     assert_eq!(kmb_files(here.path()).len(), 1, "{value}");
 }
+
+#[test]
+fn nine_of_ten_runs_of_a_named_target_test_its_subject() {
+    let value = json(
+        &mut vopr(directory().path(), "fuzz byzantine_dvc --runs 400 --seed 1 --jobs 1 --no-seeds --format json"),
+        0,
+    );
+    assert!(value["rows"]["passed"].as_u64() >= Some(360), "{}", value["rows"]);
+}

@@ -209,3 +209,33 @@ fn no_entry_excuses_a_stall_without_a_diagnosis() {
     }
     vopr(here.path(), "known add failures --reason x").assert().code(2).stderr(advice());
 }
+
+#[test]
+fn a_failure_that_persists_with_the_remedy_of_its_entry_is_new() {
+    let here = directory();
+    let run = |remedy: &str, code| {
+        fs::write(
+            here.path().join("known.toml"),
+            format!("[[known]]\nrule = '{CAUSE}'\nreason = 'issue 7: x'\n{remedy}"),
+        )
+        .unwrap();
+        let output =
+            vopr(here.path(), &format!("{RUN} {OLD} --known known.toml")).assert().code(code).get_output().clone();
+        String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+    };
+    let repro = |code| _ = vopr(here.path(), "repro failures --known known.toml").assert().code(code);
+    assert!(run("", 0).contains("by symptom only, so they may hide other bugs: issue 7\n"));
+    for useless in ["remedy.without_bug = 'skipped-fsync'", "remedy.cluster.repair_entries = 3"] {
+        assert!(run(useless, 1).contains("persists with its remedy"));
+        repro(1);
+    }
+    assert!(!run("remedy.without_bug = 'dvc-inflated-commit'", 0).contains("by symptom"));
+    repro(0);
+    for (wrong, words) in [
+        ("remedy = {}", "is empty"),
+        ("remedy.cluster.x = 1", "no setting cluster.x"),
+        ("remedy.without_bug = 'x'", "`x`"),
+    ] {
+        assert!(run(wrong, 2).contains(words), "{wrong}");
+    }
+}

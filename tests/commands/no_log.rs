@@ -11,7 +11,7 @@ fn no_log(directory: &Path, arguments: &str) -> assert_cmd::Command {
 #[test]
 fn the_correct_systems_pass_every_scenario_that_applies() {
     for (system, invariant) in [("crdt", "convergence"), ("bank", "linearizability"), ("abd", "linearizability")] {
-        let run = format!("run --system {system} --iterations 3 --seed 1");
+        let run = format!("run --system {system} --iterations 3 --seed 1 -v");
         let text = stdout(&mut no_log(directory().path(), &run), 0);
         assert!(text.lines().filter(|line| line.trim_end().ends_with("passed")).count() > 15, "{text}");
         assert!(text.lines().any(|line| line.starts_with("invariants checked") && line.contains(invariant)), "{text}");

@@ -78,7 +78,7 @@ fn a_campaign_that_hits_only_known_bugs_ends_with_a_summary_and_a_command_that_e
 
 #[test]
 fn a_run_with_only_does_not_claim_the_other_invariants() {
-    let run = "run --system kimberlite --scenario baseline --iterations 1 --seed 1 --only commit_quorum";
+    let run = "run --system kimberlite --scenario baseline --iterations 1 --seed 1 -v --only commit_quorum";
     let text = stdout(&mut vopr(directory().path(), run), 0);
     assert!(text.contains("checked only (--only): commit_quorum\n") && !text.contains("invariants checked"), "{text}");
 }

@@ -130,3 +130,32 @@ fn the_corpus_of_the_default_campaign_comes_before_the_seeds() {
     let mut command = vopr(here.path(), &format!("regress --bug configuration-in-header-only {options}"));
     stdout(command.arg(env!("CARGO_BIN_EXE_vopr")), 1);
 }
+
+#[test]
+fn the_head_of_a_campaign_is_run_first_and_outlives_minimizing_and_a_short_campaign() {
+    let (here, bug) = (directory(), "configuration-in-header-only");
+    let (corpus, rare) = (here.path().join("failures/corpus/swarm"), include_bytes!("header-only.input"));
+    crate::support::write_inputs(&corpus, 4);
+    std::fs::write(corpus.join("rare"), rare).unwrap();
+    vopr(here.path(), "fuzz --runs 200 --seed 1 --jobs 1 --no-seeds").assert().code(0);
+    std::fs::remove_file(corpus.join("rare")).unwrap();
+    vopr(here.path(), "corpus minimize swarm").assert().code(0);
+    vopr(here.path(), "fuzz --runs 2 --seed 2 --jobs 1").assert().code(0);
+    let line = format!("regress --bug {bug} --scenario baseline --iterations 1 --runs 0 --inputs 50 --seed 1");
+    vopr(here.path(), &line).args(["--before", env!("CARGO_BIN_EXE_vopr")]).assert().code(1);
+}
+
+#[test]
+fn the_search_follows_a_rare_difference_and_says_if_it_cannot() {
+    let here = directory();
+    let compare = |options: &str, code| {
+        let line = format!("regress --scenario baseline --iterations 10 --runs 24 --inputs 1 --seed 1 {options}");
+        stdout(vopr(here.path(), &line).args(["--before", env!("CARGO_BIN_EXE_vopr")]), code)
+    };
+    assert!(compare("", 0).contains("the change was not seen to act"));
+    assert!(compare("--bug commit-quorum-minus-one", 1).contains("could not aim at the change"));
+    std::fs::create_dir_all(here.path().join("night/swarm")).unwrap();
+    std::fs::write(here.path().join("night/swarm/rare"), include_bytes!("header-only.input")).unwrap();
+    let report = compare("--bug configuration-in-header-only --corpus night --format json", 1);
+    assert!(serde_json::from_str::<Value>(&report).unwrap()["counts"]["changed"].as_u64() > Some(12), "{report}");
+}

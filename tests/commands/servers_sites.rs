@@ -90,7 +90,7 @@ fn a_campaign_says_what_it_has_tried_and_the_next_one_goes_on_until_the_server_c
         let report = json(&mut vopr(here.path(), &format!("{fuzz} --format json {more}")), 0);
         ["tried", "all"].map(|key| report["targets"][0]["pairs"][key].as_u64().expect("a number"))
     };
-    let ([first, _], [second, all]) = (pairs("--runs 10"), pairs("--runs 16 --jobs 2"));
+    let ([first, _], [second, all]) = (pairs("--runs 4"), pairs("--runs 8 --jobs 2"));
     assert!(0 < first && first < second && second < all, "{first}, then {second} of {all}");
     let stats = stdout(&mut vopr(here.path(), "stats --sites"), 0);
     assert!(stats.contains(&format!("{second} of {all} pairs tried")), "{stats}");
@@ -187,5 +187,60 @@ fn a_campaign_tries_more_pairs_than_it_makes_runs_and_finds_a_bug_of_a_recovery(
             fault["at"].is_u64() || !action.to_string().contains("(visit "),
             "the file has {action}, which never came"
         );
+    }
+}
+
+/// It replies while another thread still writes, unless it gets the argument `wait`.
+const HASTY: &str = concat!(include_str!("quick_json.py"), "import os, sys, threading
+journal = os.open('journal', os.O_WRONLY | os.O_CREAT | os.O_APPEND)
+elements = [int(word) for word in open('journal').read().split()]
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message['body']
+    if body['type'] == 'add':
+        writer = threading.Thread(target=os.write, args=(journal, b'%d ' % body['element']))
+        writer.start(), writer.join(None if sys.argv[1] == 'wait' else 0.01), elements.append(body['element'])
+    print(json.dumps({'dest': message['src'], 'body': {'type': body['type'] + '_ok', 'value': elements, 'in_reply_to': body['msg_id']}}), flush=True)");
+
+#[test]
+fn the_first_probes_find_a_reply_that_overtakes_its_write() {
+    for (argument, code) in [("hurry", 1), ("wait", 0)] {
+        let here = directory();
+        write(here.path(), HASTY, &cluster(argument));
+        vopr(here.path(), "fuzz --system cluster.toml --runs 10 --seed 1 --jobs 1 --stop-on-first --no-minimize")
+            .assert()
+            .code(code);
+    }
+}
+
+#[test]
+fn a_later_campaign_tries_pairs_in_the_place_of_its_corpus_and_the_same_classics() {
+    let here = directory();
+    write(here.path(), COMPACTOR, &cluster("late"));
+    let [first, second] = [(20, 1), (6, 2)].map(|(runs, seed)| {
+        vopr(here.path(), &format!("fuzz --system cluster.toml --runs {runs} --seed {seed} --jobs 1")).assert().code(0);
+        let ledger = fs::read_to_string(here.path().join("failures/pairs-swarm.jsonl")).expect("a ledger");
+        ["\"tried\"", "classic "].map(|word| ledger.matches(word).count())
+    });
+    assert!(second[0] > first[0] && second[1] > first[1], "{first:?} {second:?}");
+}
+
+#[test]
+fn an_id_of_the_set_up_is_not_handed_out_again() {
+    let client = "import os, sys
+for line in sys.stdin:
+    file = os.open('ids', os.O_WRONLY | os.O_CREAT | os.O_APPEND)
+    os.write(file, b'.')
+    number = os.lseek(file, 0, os.SEEK_CUR)
+    print('{\"type\": \"generate_ok\", \"id\": %d}' % (1 if number == int(sys.argv[1]) else number), flush=True)";
+    for (repeated, code, words) in [(9, 1, "the set-up and client"), (0, 0, "1 passed")] {
+        let here = directory();
+        write(
+            here.path(),
+            client,
+            &format!("nodes = 1\nworkload = 'ids'\nnode = 'sleep 9999'\nclient = 'RUN {repeated}'"),
+        );
+        let text = stdout(&mut vopr(here.path(), "run --system cluster.toml --scenario baseline -n 1 --seed 1"), code);
+        assert!(text.contains(words), "{text}");
     }
 }

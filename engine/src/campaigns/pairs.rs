@@ -59,12 +59,15 @@ enum Line {
         row: Row,
         fault: String,
     },
+    /// No worker needs to run this plan again: a classic by its number, or an input that has passed by its hash.
+    Done { plan: String },
 }
 
 /// How often each fault was tried at each row.
 #[derive(Debug, Default)]
 pub struct Ledger {
     rows: BTreeMap<Row, BTreeMap<String, u32>>,
+    done: BTreeSet<String>,
     /// The digest of the cluster that the tries were made on.
     programs: Option<String>,
     /// The file, and how many of its bytes were read. Without a file, the ledger is in memory only.
@@ -159,7 +162,8 @@ impl Ledger {
             {
                 *tries = tries.saturating_add(1);
             }
-            Line::Met { .. } | Line::Tried { .. } => {}
+            Line::Done { plan } if self.done.len() < ROWS_MAX => _ = self.done.insert(plan),
+            Line::Met { .. } | Line::Tried { .. } | Line::Done { .. } => {}
         }
     }
 
@@ -187,6 +191,20 @@ impl Ledger {
             self.add(Line::Tried { row, fault: fault.into() });
         }
         has_room
+    }
+
+    pub(crate) fn is_done(&mut self, plan: &str) -> bool {
+        self.refresh();
+        self.done.contains(plan)
+    }
+
+    /// Notes a plan as done. Returns false if it was.
+    pub(crate) fn claim(&mut self, plan: String) -> bool {
+        let is_free = !self.is_done(&plan);
+        if is_free && self.done.len() < ROWS_MAX {
+            self.add(Line::Done { plan });
+        }
+        is_free
     }
 
     fn tries(&self, row: Row, fault: &str) -> Option<u32> {

@@ -1,6 +1,6 @@
 //! The names that earlier releases gave to the end of a process. They had the letters of its ids, and each item of its lists.
 
-use scenarios::__private::{CRASH_IN, without_ids};
+use scenarios::__private::{CRASH_IN, without_ids, without_operands};
 use sim::invariants::ignored;
 use sim::invariants::process::no_panic;
 
@@ -37,9 +37,11 @@ pub(crate) fn without_function(rule: &str) -> Option<&str> {
 
 /// Whether a stored `invariant: rule` is a former name of this rule.
 pub(crate) fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
-    if let Some((name, error)) = failed_test(rule) {
-        let former = entry.strip_prefix(invariant).and_then(|rest| rest.strip_prefix(": "));
-        return former.is_some_and(|former| names_failed_test(former, name, error));
+    let former = entry.strip_prefix(invariant).and_then(|rest| rest.strip_prefix(": ")).map(without_operands);
+    if former.as_deref() == Some(rule) {
+        return true;
+    } else if let Some((name, error)) = failed_test(rule) {
+        return former.is_some_and(|former| names_failed_test(&former, name, error));
     }
     if without_function(rule).is_some_and(|former| ignored::covers(entry, invariant, former)) {
         return true;
@@ -64,6 +66,15 @@ pub(crate) fn former_rule(outcome: &sim::Outcome) -> Option<String> {
     is_ending(violation.rule).then(|| no_panic::message(&words()))
 }
 
+/// The rule of a failed comparison with its values, as 0.6.0 had it. Only its id needs that.
+pub(crate) fn with_operands(violation: &sim::Violation) -> Option<String> {
+    let (error, _) = violation.seen.split_once(" failed with `")?.1.rsplit_once('`')?;
+    let error = no_panic::rule_of_ending(&without_ids(error));
+    let of_test = failed_test(violation.rule).map(|(name, _)| format!("`{name}` failed with {}", error.trim_end()));
+    Some(of_test.unwrap_or_else(|| error.into()))
+        .filter(|it| it != violation.rule && without_operands(it) == violation.rule)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -78,6 +89,15 @@ mod tests {
             let is_covered = |error| covers(&format!("test: {former}"), "test", &format!("`a` failed with {error}"));
             assert!(is_covered(error) && !is_covered("AssertionError: lost"), "{former}");
         }
+    }
+
+    #[test]
+    fn a_comparison_is_covered_by_its_former_name_with_any_values() {
+        let rule = without_operands(r#"AssertionError: the user's b'h' != "it's" here"#);
+        assert_eq!(rule, "AssertionError: the user's b# != # here");
+        assert!(covers("test: AssertionError: the user's b'he' != 'x' here", "test", &rule));
+        assert!(!covers("test: AssertionError: the order's b'he' != 'x' here", "test", &rule));
+        assert_eq!(without_operands("KeyError: 'user'"), "KeyError: 'user'");
     }
 
     #[test]

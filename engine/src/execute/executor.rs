@@ -8,8 +8,8 @@ use sim::{Branch, Verdict, Violation};
 
 use crate::cases::cause::{Cause, Stepped};
 use crate::execute::needed::{self, Examined};
-use crate::execute::past_known;
 use crate::execute::result::RunResult;
+use crate::execute::{past_known, patience, remedied};
 use crate::stored::kmb::{KmbFile, Origin};
 use crate::stored::known::Known;
 use crate::systems::Engine;
@@ -28,6 +28,7 @@ pub(crate) struct Executor {
 }
 
 /// A case and what it has shown.
+#[allow(clippy::struct_excessive_bools, reason = "independent facts about a run")]
 pub(crate) struct Run<'a> {
     pub input: RunInput,
     pub origin: Origin,
@@ -37,6 +38,8 @@ pub(crate) struct Run<'a> {
     pub is_behind_known: bool,
     /// Whether its cause has the needs of a familiar bug, without a run that confirms them.
     pub is_presumed: bool,
+    /// Whether it was [stopped](Executor::search) at a violation beyond the promise. Its case would replay differently.
+    pub is_stopped: bool,
     /// Whether it reached the situation that its scenario tests, perhaps after a known cause.
     pub reached_situation: bool,
     /// The states, the sites and the clock of the run, up to its first violation.
@@ -55,11 +58,27 @@ impl Executor {
         self.run_once(input, None).past_known()
     }
 
+    /// Runs a case of a search up to its first violation, or to a known one beyond the promise. That one would excuse
+    /// whatever follows, and a broken cluster can take ten times as long as others.
+    pub fn search(&mut self, (mut input, origin): (RunInput, Origin)) -> Run<'_> {
+        input.ending.stops_at_diagnosis = !self.known.entries().is_empty();
+        self.run_once((input, origin), None)
+    }
+
     /// Runs a case, or a branch of it, up to its first violation.
     pub fn run_once(&mut self, (mut input, origin): (RunInput, Origin), branch: Option<Branch>) -> Run<'_> {
         let mut outcome = self.engine.run_input(&input, branch, false);
-        if let Some(slow) = self.recovery(&input, &outcome, branch) {
+        let mut is_stopped = std::mem::take(&mut input.ending.stops_at_diagnosis)
+            && matches!(&outcome.verdict, Verdict::Violated(it) if outcome.beyond_the_promise.as_ref() == Some(it));
+        if is_stopped && self.known.beyond_the_promise(&outcome).is_none() {
+            (outcome, is_stopped) = (self.engine.run_input(&input, branch, false), false);
+        }
+        let mut result = self.result(&input, &outcome, branch);
+        if matches!(result, RunResult::Violated(_))
+            && let Some(slow) = self.recovery(&input, &outcome, branch)
+        {
             (input, outcome) = slow;
+            result = self.result(&input, &outcome, branch);
         }
         // Variants of a failure have other seeds, and have to keep its steps.
         if let Some(steps) = self.engine.step_feed().steps().filter(|_| !self.engine.has_passed()) {
@@ -68,10 +87,11 @@ impl Executor {
         Run {
             input,
             origin,
-            result: RunResult::of(&outcome, self.engine.cut_off(), &self.known),
+            result,
             outcome,
             is_behind_known: false,
             is_presumed: false,
+            is_stopped,
             reached_situation: self.engine.reached_its_situation(),
             engine: &self.engine,
             known: &self.known,
@@ -79,20 +99,32 @@ impl Executor {
         }
     }
 
+    /// The result of the engine's last run.
+    fn result(&mut self, input: &RunInput, outcome: &Stepped, branch: Option<Branch>) -> RunResult {
+        let (system, other) = (self.engine.system(), &mut self.engine_past_known);
+        let repeat =
+            |it: &RunInput| other.get_or_insert_with(|| Engine::without_coverage(system)).run_input(it, branch, false);
+        match RunResult::of(outcome, self.engine.cut_off(), &self.known) {
+            RunResult::Known(cause, _) if remedied::persists(&self.known, input, outcome, repeat) => {
+                RunResult::Violated(cause)
+            }
+            result => result,
+        }
+    }
+
     /// If a run has ended in a new stall, repeats it with more time. Returns that run if the system recovers in it.
     fn recovery(&mut self, input: &RunInput, outcome: &Stepped, branch: Option<Branch>) -> Option<(RunInput, Stepped)> {
-        let is_stall = matches!(&outcome.verdict, Verdict::Violated(it) if it.invariant == liveness::NAME);
-        if !is_stall || !input.ending.confirms_stall || self.known.ends(outcome).is_some() {
-            return None;
-        }
+        let Verdict::Violated(violation) = &outcome.verdict else { return None };
+        let longer = patience::longer(self.engine.system(), input, violation)?;
         let confirmed = self.confirmed.entry(Cause::of(outcome)?).or_default();
         if *confirmed >= if self.engine.system().is_described() { 1 } else { CONFIRMATIONS } {
             return None;
         }
-        let mut longer = input.clone();
-        longer.ending.waits_longer = true;
-        let later = self.engine.run_input(&longer, branch, false);
-        if self.engine.has_passed() {
+        let mut later = self.engine.run_input(&longer, branch, false);
+        // Only a core that has served clears an outage under faults.
+        let is_tested = violation.invariant == liveness::NAME || self.engine.exercised().failover.is_some();
+        if self.engine.has_passed() && is_tested {
+            later.outcome.ignored.retain(|entry| input.checks.ignored().any(|own| own == entry));
             return Some((longer, later));
         }
         *confirmed += 1;
@@ -138,7 +170,7 @@ impl Run<'_> {
 
     /// If the run ended at a known cause, looks for a new bug [behind it](past_known).
     pub fn past_known(mut self) -> Self {
-        let RunResult::Known(cause, _) = &self.result else { return self };
+        let (RunResult::Known(cause, _), false) = (&self.result, self.is_stopped) else { return self };
         let system = self.engine.system();
         let Some(past) = past_known::input_past(system, &self.input, cause, self.known) else { return self };
         let engine = self.engine_past_known.get_or_insert_with(|| Engine::without_coverage(system));

@@ -1,5 +1,7 @@
 //! Makes a verdict of a tally. Sources of cases differ in how many of their runs may prove nothing.
 
+use scenarios::__private::{BEFORE_ANY_FAULT, RAN_AGAIN, REMARK};
+
 use crate::base::verdict::{Check, Doubt};
 use crate::execute::tally::Tally;
 use crate::execute::vacuity;
@@ -29,7 +31,11 @@ impl Policy {
         let is_vacuous = match self {
             Policy::Scenario => are_too_many,
             Policy::SomeFaults => are_too_many && vacuous == runs,
-            Policy::Search => are_too_many && vacuous == runs || vacuity::are_too_many_undecided(undecided, runs),
+            Policy::Search => {
+                are_too_many && vacuous == runs
+                    || vacuity::are_too_many_undecided(undecided, runs)
+                    || lacks_faults(tally)
+            }
         };
         if tally.unchecked.fails() {
             Check::Undecided(Doubt::CutOff)
@@ -41,5 +47,29 @@ impl Policy {
             let known = tally.known.values().filter(|runs| **runs > 0).map(|_| Check::Excused);
             Check::all(known.chain([Check::held(passed)]))
         }
+    }
+}
+
+/// Whether a cluster's test has ended before any fault in all runs, and these are too many for chance.
+fn lacks_faults(tally: &Tally) -> bool {
+    let runs_with = |remark| tally.properties.get(&format!("reachable \"{REMARK}{remark}\"")).copied().unwrap_or(0);
+    runs_with(BEFORE_ANY_FAULT) == tally.runs
+        && runs_with(RAN_AGAIN) == 0
+        && vacuity::is_too_many(tally.runs, tally.runs)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_campaign_whose_test_never_meets_a_fault_proves_nothing() {
+        let check = |untouched| {
+            let mut tally = Tally::default();
+            (tally.runs, tally.passed) = (10, 10);
+            tally.properties.insert("reachable \"vopr: the test passed before any fault\"".into(), untouched);
+            Policy::Search.check(&tally)
+        };
+        assert_eq!([check(10), check(9)], [Check::Undecided(Doubt::Vacuous), Check::held(10)]);
     }
 }

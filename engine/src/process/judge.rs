@@ -11,7 +11,8 @@ use std::sync::atomic::AtomicBool;
 use serde::{Deserialize, Serialize};
 use sim::invariants::process::no_panic;
 use sim::observers::coverage::Moment;
-use sim::{Branch, Case, Onward};
+use sim::observers::trace::Trace;
+use sim::{Branch, Case, Observation, Onward, ReplicaId, Time};
 
 use crate::base::error::Error;
 use crate::base::format;
@@ -38,6 +39,10 @@ const PLANLESS: u8 = 2;
 const RESEEDED: u8 = 3;
 /// Also return its tally. The case's marks count only there. Earlier releases lack this.
 pub(crate) const COUNTED: u8 = 4;
+/// Return only its course, if the build says that it can.
+pub(crate) const TRACED: u8 = 5;
+/// The most observations in a course.
+const COURSE_MAX: usize = 50_000;
 
 /// How a run ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -129,6 +134,9 @@ pub(crate) struct Answer {
     /// Whether the build knows the failover phase.
     #[serde(default)]
     pub has_failover: bool,
+    /// For each observation before the heal phase: its time, its replica, and the digest so far. Empty unless it was
+    /// asked for, and `None` from a build that cannot tell it.
+    pub course: Option<Vec<(Time, Option<ReplicaId>, u32)>>,
 }
 
 /// A program that runs cases.
@@ -237,6 +245,16 @@ fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Resul
         None if kind == COVERAGE => new(Engine::for_case(&case)?),
         None => new(Engine::for_variants(Engine::for_case(&case)?.system())),
     });
+    if kind == TRACED {
+        executor.engine.run(&case, true);
+        let mut trace = Trace::default();
+        let course =
+            executor.engine.recorded().iter().take_while(|seen| seen.what != Observation::Healed).map(|seen| {
+                trace.observe(seen);
+                (seen.at, seen.who.replica(), trace.digest() as u32)
+            });
+        return Ok(Answer { course: Some(course.take(COURSE_MAX).collect()), ..Answer::default() });
+    }
     let run = executor.run_once((case.into(), origin), branch);
     let mut judged = Judged::of_run(&run);
     // A system that spins, or does what is not simulated, has not passed. Numbers would make each such run another failure.
@@ -260,13 +278,14 @@ fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Resul
         counted,
         cluster,
         has_failover: true,
+        course: Some(Vec::new()),
     })
 }
 
 /// The failure file in a frame, the frame's last byte, and its branch.
 fn parts(frame: &[u8]) -> Option<(&[u8], u8, Option<Branch>)> {
     let (&kind, bytes) = frame.split_last()?;
-    if [PLAIN, COVERAGE, COUNTED].contains(&kind) {
+    if [PLAIN, COVERAGE, COUNTED, TRACED].contains(&kind) {
         return Some((bytes, kind, None));
     }
     let (bytes, seed) = bytes.split_last_chunk()?;

@@ -11,6 +11,7 @@ pub mod fuzzing;
 pub mod input_paths;
 pub mod mutator;
 pub(crate) mod order;
+pub(crate) mod ranking;
 pub mod regress;
 pub mod sharing;
 pub mod targets;

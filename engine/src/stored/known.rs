@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 use sim::invariants::diagnosis;
 use sim::invariants::ignored::covers;
-use sim::{Outcome, Violation};
+use sim::{Outcome, Verdict, Violation};
 use toml::Spanned;
 use toml::value::{Date, Datetime};
 
@@ -26,6 +26,8 @@ use crate::stored::by_system::system_folder;
 use crate::stored::ignored::{self, line_of, today};
 use crate::stored::kmb::KmbFile;
 use crate::stored::named::{self, Named};
+use crate::stored::remedy::Remedy;
+use crate::stored::reworded;
 use crate::stored::stalls::{UNMARKED_STALL, is_unmarked_stall};
 use crate::systems::SystemEntry;
 
@@ -53,6 +55,7 @@ struct Written {
     #[serde(default, deserialize_with = "ignored::date")]
     expires: Option<Datetime>,
     untested: Option<String>,
+    remedy: Option<Remedy>,
 }
 
 impl Written {
@@ -60,6 +63,7 @@ impl Written {
     fn check(&self, system: &SystemEntry, today: Date) -> Result<Named, String> {
         let mut named = Named::parse(system, &self.rule)?;
         ignored::check_reason(&self.rule, &self.reason, self.expires, today)?;
+        self.remedy.iter().try_for_each(|remedy| remedy.check(system))?;
         if let Some(step) = &self.step {
             let step = named::stored_step(system.wording(), step.trim().trim_start_matches("on "))?;
             if let Some(other) = named.step.as_ref().filter(|other| **other != step) {
@@ -131,6 +135,9 @@ pub struct Known {
     /// By the name of an entry: the mechanism that never works because of its bug, so that no run tests it.
     #[serde(default)]
     pub(crate) untested: BTreeMap<String, String>,
+    /// By the name of an entry: what removes its bug.
+    #[serde(default)]
+    remedies: BTreeMap<String, Remedy>,
 }
 
 impl Known {
@@ -148,11 +155,12 @@ impl Known {
     pub fn read_all(system: &SystemEntry, paths: &[PathBuf]) -> Result<Self, Error> {
         let mut all = Known::default();
         for path in paths {
-            let Known { entries, untested } = Known::read(system, path)?;
+            let Known { entries, untested, remedies } = Known::read(system, path)?;
             for entry in entries {
                 all.add(entry);
             }
             all.untested.extend(untested);
+            all.remedies.extend(remedies);
         }
         Ok(all)
     }
@@ -186,6 +194,7 @@ impl Known {
             read(&named, line);
             let entry = Entry { rule: named.rule, step: named.step, reason: written.reason };
             known.untested.extend(written.untested.map(|mechanism| (entry.to_string(), mechanism)));
+            known.remedies.extend(written.remedy.map(|remedy| (entry.to_string(), remedy)));
             known.add(entry);
         }
         Ok(known)
@@ -209,7 +218,14 @@ impl Known {
             return None;
         }
         let covering = self.entries.iter().filter(|entry| entry.covers(cause));
-        covering.max_by_key(|entry| (entry.step.is_some(), entry.step == cause.step, entry.rule.len()))
+        covering.max_by_key(|entry| (entry.step.is_some(), entry.step == cause.step, entry.rule.len())).or_else(|| {
+            let mut at_its_step = self.entries.iter().filter(|entry| entry.step.is_none() || entry.step == cause.step);
+            at_its_step.find(|entry| reworded::names(&entry.rule, cause))
+        })
+    }
+
+    pub(crate) fn remedy(&self, entry: &Entry) -> Option<&Remedy> {
+        self.remedies.get(&entry.to_string())
     }
 
     /// The kinds of faults with which entries list a cause that a single run of servers has shown.
@@ -235,9 +251,16 @@ impl Known {
         self.entries.iter().any(|entry| named::invariant(&entry.rule) == crash::NAME || named::is_id(&entry.rule))
     }
 
-    /// Prints a note if a cause is not known, but an entry has its rule or nearly its rule.
+    /// Prints a note if the cause of a failure has an entry, or an entry has its rule or nearly its rule.
     pub fn note_misspelling(&self, cause: &Cause) {
-        if let Some(entry) = self.entries.iter().find(|entry| entry.covers(cause)).filter(|_| !self.covers(cause)) {
+        if let Some(entry) = self.find(cause).filter(|entry| self.remedy(entry).is_some()) {
+            let reason = format::printable(&entry.reason);
+            tell(&format!(
+                "note: a failure looks like a known bug ({reason}), but persists with its remedy, so it is new"
+            ));
+        } else if let Some(entry) =
+            self.entries.iter().find(|entry| entry.covers(cause)).filter(|_| !self.covers(cause))
+        {
             tell(&format::printable(&format!("note: the known cause `{entry}` does not apply: {UNMARKED_STALL}")));
         } else if let Some(needs) = self.needs_of(cause).next().filter(|_| !self.covers(cause)) {
             tell(&format::printable(&format!(
@@ -264,7 +287,18 @@ impl Known {
     pub fn ends(&self, outcome: &Stepped) -> Option<&Entry> {
         let cause = Cause::of(outcome).filter(|cause| !is_unmarked_stall(&cause.invariant, &cause.rule))?;
         let former = || self.find(&Cause::new(&cause.invariant, &endings::former_rule(outcome)?, None));
-        self.find(&cause).or_else(former).or_else(|| self.beyond_the_promise(outcome))
+        self.find(&cause)
+            .or_else(former)
+            .or_else(|| self.by_former_id(outcome))
+            .or_else(|| self.beyond_the_promise(outcome))
+    }
+
+    /// The entry with the id that a failed comparison had while its rule included the values.
+    fn by_former_id(&self, outcome: &Outcome) -> Option<&Entry> {
+        let Verdict::Violated(violation) = &outcome.verdict else { return None };
+        let former = Cause::new(violation.invariant, &endings::with_operands(violation)?, None);
+        let ids: Vec<_> = Needs::all().map(|needs| former.needing(needs).id()).chain([former.id()]).collect();
+        self.entries.iter().find(|entry| ids.contains(&entry.rule))
     }
 
     /// Whether a run ended at a known cause, or went on broken after one. A search gains little from either.
@@ -272,7 +306,7 @@ impl Known {
         self.ends(outcome).or_else(|| self.beyond_the_promise(outcome)).is_some()
     }
 
-    fn beyond_the_promise(&self, outcome: &Outcome) -> Option<&Entry> {
+    pub(crate) fn beyond_the_promise(&self, outcome: &Outcome) -> Option<&Entry> {
         let Violation { invariant, rule, .. } = outcome.beyond_the_promise.as_ref()?;
         self.entries.iter().find(|entry| covers(&entry.rule, invariant, rule) && !is_unmarked_stall(invariant, rule))
     }

@@ -10,6 +10,8 @@ pub mod known;
 pub mod named;
 pub(crate) mod only;
 pub mod packed;
+pub(crate) mod remedy;
+mod reworded;
 pub(crate) mod stalls;
 
 // Paths of earlier releases.

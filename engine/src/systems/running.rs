@@ -252,6 +252,15 @@ impl Engine {
         self.simulated
     }
 
+    /// What the last run of servers has cost, in turns of threads. Unlike its time, that is the same on all machines.
+    pub(crate) fn work(&self) -> u64 {
+        /// Copying the cluster costs about as much as so many turns.
+        const OF_RUN: u64 = 200;
+        let seen = &self.tally().concurrency;
+        let turns = seen.turns * self.simulated / (self.simulated + self.runner.resumed()).max(1);
+        OF_RUN + self.simulated / 4 + turns + 2 * seen.functions.values().map(|it| it.visits).sum::<u64>()
+    }
+
     /// The observations of the last run, if it was recorded.
     pub fn recorded(&self) -> &[Seen] {
         self.runner.trace().recorded()

@@ -103,6 +103,7 @@ fn a_quiet_grep_is_a_check() {
     let (lab, script) = (Lab::new(), |options| format!("{IDLE}test = 'echo ill | grep {options} well; echo done'"));
     lab.shows(&script("-q"), RESTART, 1, "test: ");
     lab.shows(&script(""), RESTART, 0, "1 run: 1 passed");
+    lab.shows(&script("-q well && echo"), RESTART, 0, "1 run: 1 passed");
 }
 
 #[test]
@@ -201,4 +202,55 @@ fn each_run_is_in_one_row_of_the_summary() {
         let sum: u64 = rows.as_object().unwrap().values().map(|runs| runs.as_u64().unwrap()).sum();
         assert!(sum == 40 && rows["failed"] != 0 && rows["unreported"] == 0, "{rows}");
     }
+}
+
+#[test]
+fn a_last_command_that_swallows_its_errors_has_to_reach_a_server() {
+    let lab = Lab::new().compile("shop", "");
+    let script = format!("#!{PYTHON} -S\nimport os, socket\nsocket.socket().connect_ex((os.environ['API'], 80))");
+    lab.write("template/parallel_driver_connect", &script);
+    lab.write("template/eventually_connect", &script);
+    lab.shows(&shop("templates = 'template'", "none"), OUTAGE, 0, "1 run: 1 passed");
+    lab.shows(&shop("templates = 'template'", "stale-lock"), OUTAGE, 1, "reached no server");
+}
+
+#[test]
+fn a_test_that_skips_itself_and_cannot_run_twice_is_no_pass() {
+    let lab = Lab::new().compile("shop", "");
+    let cluster = shop(&format!("test = 'mkdir once && {PYTHON} -S {{here}}/test_orders.py'"), "stale-lock");
+    lab.says(&cluster, "run --scenario baseline -n 1 --seed 1", 0, "1 run: 1 passed");
+    lab.shows(&cluster, &[(0, "Restart = { target = { Replica = 1 } }")], 1, "1 vacuous");
+}
+
+#[test]
+fn the_values_of_a_comparison_make_no_cause_and_their_former_entry_still_covers_it() {
+    let lab = Lab::new();
+    lab.write("test.py", "assert 0, \"'he' != 'hello'\"");
+    let cluster = format!("{IDLE}test = '{PYTHON} -S {{here}}/test.py'");
+    lab.shows(&cluster, RESTART, 1, "test: AssertionError: # != #");
+    let former = engine::cases::cause::Cause::new(
+        "test",
+        "AssertionError: 'he' != 'hello'",
+        Some("a run without faults".into()),
+    );
+    for rule in [former.to_string(), former.id()] {
+        lab.write("known.toml", &format!("[[known]]\nrule = {rule:?}\nreason = 'x'"));
+        lab.says(&cluster, "run --scenario baseline -n 1 --known known.toml", 0, "1 ended at a known bug");
+    }
+}
+
+#[test]
+fn the_first_crash_of_a_client_without_faults_is_shown_at_once() {
+    let lab = Lab::new();
+    lab.write(
+        "client.py",
+        "while 'read' in input(): print('{\"type\": \"read_ok\", \"value\": []}', flush=True)\n{}['add']",
+    );
+    let cluster = format!("{IDLE}workload = 'set'\nrecovery = '1s'\nclient = '{PYTHON} -S {{here}}/client.py'");
+    lab.says(
+        &cluster,
+        "run --scenario baseline -n 1",
+        2,
+        "set-up: without any fault, a client ended with exit code 1: KeyError",
+    );
 }

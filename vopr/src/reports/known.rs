@@ -25,6 +25,8 @@ pub(crate) struct KnownReport {
     /// The mechanism that never works because of this bug.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub untested: Option<String>,
+    /// Whether its runs were repeated with a remedy. Otherwise, only their symptom has matched.
+    pub has_remedy: bool,
 }
 
 /// A report for each known cause. `directory` is where their runs were saved, if they were.
@@ -32,7 +34,13 @@ pub(crate) fn reports(known: &Known, runs: &Counts, directory: Option<&Path>) ->
     let report = |(entry, runs): (&Entry, u64)| {
         let file = directory.map(|directory| entry.file(directory)).filter(|file| runs > 0 && file.is_file());
         let untested = engine::__private::untested(known, entry).map(str::to_string);
-        KnownReport { entry: entry.clone(), runs, file, untested }
+        KnownReport {
+            entry: entry.clone(),
+            runs,
+            file,
+            untested,
+            has_remedy: engine::__private::has_remedy(known, entry),
+        }
     };
     known.counted(runs).map(report).collect()
 }
@@ -88,12 +96,26 @@ pub(super) fn text(reports: &[KnownReport], wording: Wording, verbose: bool) -> 
         let is_complete = verbose || lists_met && others.is_empty();
         text.push_str(if is_complete { "\n" } else { "; --verbose lists all causes\n" });
     }
+    text.push_str(&by_symptom(&met));
     let untested: Vec<_> = reports.iter().filter_map(|report| report.untested.as_deref()).collect();
     if !untested.is_empty() {
         let label = styled(DOUBTFUL, "untested, since known bugs keep them from ever working:");
         let _ = writeln!(text, "{label} {}", format::printable(&untested.join("; ")));
     }
     text
+}
+
+/// A line with the entries that have no remedy, each by its reason up to a colon.
+fn by_symptom(met: &[&KnownReport]) -> String {
+    let mut names = Vec::new();
+    for name in met.iter().filter(|it| !it.has_remedy).filter_map(|it| it.entry.reason.split(": ").next()) {
+        names.extend(Some(name).filter(|name| !names.contains(name)));
+    }
+    if names.is_empty() {
+        return String::new();
+    }
+    let label = styled(DOUBTFUL, "matched by symptom only, so they may hide other bugs:");
+    format!("{label} {}\n", format::printable(&names.join(", ").replace(", finding ", ", ")))
 }
 
 /// An invariant, a rule or a cause in the terms of its system.

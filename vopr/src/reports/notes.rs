@@ -42,13 +42,16 @@ pub(super) fn idle_actions(file: &str, actions: &BTreeMap<usize, String>) -> Str
 /// Without `--verbose`, the properties are listed only if they are at most so many.
 const PROPERTIES_LISTED_MAX: usize = 8;
 
-/// The list of [`properties`], or one line in the place of a long list, or of one beside known causes.
+/// The list of [`properties`], unless it is long or stands beside known causes. Then a line says if some were not reached.
 pub(super) fn properties_briefly(reached: &Counts, has_known: bool, verbose: bool) -> String {
     let (stated, remarks) = without_remarks(reached);
     if verbose || stated.len() <= if has_known { 0 } else { PROPERTIES_LISTED_MAX } {
         return properties(reached);
     }
     let met = stated.values().filter(|runs| **runs > 0).count();
+    if met == stated.len() {
+        return remarks;
+    }
     let mut text = format!("{met} of {} properties of the system were reached; --verbose lists them\n", stated.len());
     // A server registers the assertions that its test is meant to reach.
     for (name, _) in stated.iter().filter(|(_, runs)| **runs == 0 && system_file::named().is_some()) {
@@ -106,14 +109,14 @@ pub(crate) fn properties(reached: &Counts) -> String {
     }
 }
 
-/// The invariants that were checked for a system with a profile, and the feature that would enable more.
-pub(super) fn judged(system: &SystemEntry, without_data: &[String]) -> String {
+/// For a system with a profile: the feature that would enable more invariants, and with `verbose` those that were checked.
+pub(super) fn judged(system: &SystemEntry, without_data: &[String], verbose: bool) -> String {
     if !system.profile.is_declared() {
         return String::new();
     }
     let list = |names: Vec<&str>| system.wording().text(&names.join(", "));
     let with_data = system.judged_by().filter(|name| !without_data.iter().any(|other| other == name));
-    let mut text = format!("invariants checked: {}\n", list(with_data.collect()));
+    let mut text = if verbose { format!("invariants checked: {}\n", list(with_data.collect())) } else { String::new() };
     // Unmodified programs can report nothing.
     let next = system.profile.next_step().filter(|_| !system.is_described());
     if let Some(NextStep { feature, observations, invariants }) = next {

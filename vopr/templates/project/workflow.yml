@@ -1,8 +1,8 @@
 # vopr as a gate. It fails at a cause that @KNOWN@ does not list.
 #
-# A change gets fixed seeds, fixed numbers of runs and no corpus, so the same code always gets the same verdict. The search at night
-# has a fresh seed, and continues from the night before. It reports a new cause without failing if the last accepted
-# commit, which is that of the last green night, has the cause too.
+# A change gets fixed seeds and fixed numbers of runs, and is compared with its base on the best inputs of the last night.
+# The search at night has a fresh seed, and continues from the night before. It reports a new cause without failing if the
+# last accepted commit, which is that of the last green night, has the cause too.
 name: vopr
 on:
   push:
@@ -58,8 +58,6 @@ jobs:
         if: ${{ !cancelled() && steps.restore.outcome == 'success' }}
         run: |
           mkdir -p failures
-          # The first night has no earlier night to compare with.
-          [ -s failures/accepted-commit ] || git rev-list --first-parent -2 HEAD | tail -n 1 > failures/accepted-commit
           code=0
           @COMMAND@ fuzz --time 1h --jobs 4 || code=$?
           [ $code = 1 ] || exit $code
@@ -69,6 +67,10 @@ jobs:
         if: github.event_name == 'pull_request' || steps.search.outputs.found
         run: |
           if [ "$NIGHT" = true ]; then
+            if [ ! -s failures/accepted-commit ]; then
+              echo "::error::The findings count as new, since the cache has no accepted commit to compare with."
+              exit 1
+            fi
             commit=$(cat failures/accepted-commit)
           else
             commit=$(git merge-base HEAD "origin/$GITHUB_BASE_REF")
@@ -84,6 +86,13 @@ jobs:
           chmod +x "$RUNNER_TEMP/before"
           "$RUNNER_TEMP/before" --version
           echo "built=true" >> "$GITHUB_OUTPUT"
+      - name: Restore the best inputs of the night
+        if: env.NIGHT != 'true' && steps.before.outputs.built
+        uses: actions/cache/restore@v5
+        with:
+          path: failures/heads
+          key: vopr-head-
+          restore-keys: vopr-head-
       - name: Compare with the merge base
         if: env.NIGHT != 'true' && steps.before.outputs.built
         run: @COMMAND@ regress --before "$RUNNER_TEMP/before" --seed 1
@@ -102,6 +111,12 @@ jobs:
         with:
           path: failures
           key: vopr-corpus-${{ github.run_id }}-${{ github.run_attempt }}
+      - name: Save the best inputs for pull requests
+        if: always() && steps.restore.outcome == 'success'
+        uses: actions/cache/save@v5
+        with:
+          path: failures/heads
+          key: vopr-head-${{ github.run_id }}-${{ github.run_attempt }}
       - if: failure() || steps.search.outputs.found
         uses: actions/upload-artifact@v7
         with:
@@ -120,7 +135,7 @@ jobs:
       actions: read
     env:
       # The targets of a job share its time. This one has all scenarios.
-      CFL_EXTRA_TARGETS: combined
+      CFL_EXTRA_TARGETS: swarm
     steps:
       - name: Prune the corpus on Sundays, and search on other days
         id: day

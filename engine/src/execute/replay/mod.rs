@@ -26,8 +26,8 @@ use crate::cases::limits::IGNORED_MAX;
 use crate::cases::revision::{self, REVISION};
 use crate::cases::seeds;
 use crate::cases::violation::{BrokenRule, Violation};
-use crate::execute::needed;
 use crate::execute::result::RunResult;
+use crate::execute::{needed, remedied};
 use crate::stored::comparison::Comparison;
 use crate::stored::description;
 use crate::stored::kmb::KmbFile;
@@ -98,6 +98,7 @@ pub struct Replay {
     is_earlier_step: bool,
     /// The actions that were moved from a site that is gone, each with that site.
     moved: Vec<(usize, Label)>,
+    persists_with_remedy: bool,
     pub(crate) result: RunResult,
 }
 
@@ -119,6 +120,7 @@ impl Replay {
     /// The known cause that explains the violation, if there is one.
     pub fn known<'a>(&self, known: &'a Known) -> Option<&'a Entry> {
         let last = known.ends(&self.outcome).or_else(|| known.find(self.result.cause()?));
+        let last = last.filter(|_| !self.persists_with_remedy);
         let Some(first) = self.passed.first() else { return last };
         // A search would end at the first violation, so that has to be known in any case.
         let first = known.find(first)?;
@@ -420,7 +422,9 @@ impl<'a> Replayer<'a> {
         } else {
             Replayed::Compared(Comparison::of_file(self.kmb, &outcome))
         };
+        let repeat = |mended: &_| Engine::without_coverage(engine.system()).run_input(mended, None, false);
         Replay {
+            persists_with_remedy: remedied::persists(self.known, &(&case).into(), &outcome, repeat),
             result: self.result_of(engine, &case, &outcome),
             moved: Vec::new(),
             verdict,

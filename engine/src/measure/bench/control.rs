@@ -5,9 +5,6 @@ use scenarios::{Choice, Draw};
 use crate::search::fuzzing::INPUT_BYTES_MAX;
 use crate::search::mutator::Mutator;
 
-/// The strategies that need to know what runs have reached.
-pub(super) const WITH_FEEDBACK: [&str; 3] = ["continue", "change", "stall"];
-
 /// Makes the inputs of one campaign.
 pub struct Control {
     mutator: Mutator,
@@ -17,11 +14,7 @@ pub struct Control {
 impl Control {
     /// For the target with these scenarios.
     pub fn new(choice: &Choice, seed: u64) -> Self {
-        let mut mutator = Mutator::new(choice);
-        for name in WITH_FEEDBACK {
-            mutator.switch_off(name);
-        }
-        Control { mutator, draw: Draw::new(seed, "inputs") }
+        Control { mutator: Mutator::without_feedback(choice), draw: Draw::new(seed, "inputs") }
     }
 
     /// The next input, after a run of so many events.

@@ -18,12 +18,11 @@ use crate::base::table::Table;
 use crate::base::{terminal, text};
 use crate::cases::seeds;
 use crate::execute::executor::Executor;
-use crate::measure::bench::control::WITH_FEEDBACK;
 use crate::measure::bench::journal::{Journal, cannot};
 use crate::measure::bench::needles;
 use crate::measure::bench::without::Without;
 use crate::search::fuzzing::INPUT_BYTES_MAX;
-use crate::search::mutator::Mutator;
+use crate::search::mutator::{Mutator, WITH_FEEDBACK};
 use crate::stored::known::Known;
 use crate::systems::{Engine, SystemEntry};
 

@@ -19,6 +19,7 @@ use crate::search::sharing::inbox::News;
 pub mod campaign;
 mod deaths;
 mod findings;
+mod head;
 pub mod last_input;
 pub mod opening;
 mod process;

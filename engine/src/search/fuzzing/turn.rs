@@ -19,9 +19,11 @@ use crate::search::corpus::hash_name;
 use crate::search::fuzzing::campaign::{Campaign, Known, Running, files_in};
 use crate::search::fuzzing::process::{Event, PATIENCE, Process, Start};
 use crate::search::fuzzing::worker::Search;
-use crate::search::fuzzing::{Death, Report, Status};
+use crate::search::fuzzing::{Death, Report, Status, head};
 use crate::search::order::{self, Order};
+use crate::search::ranking::head_file;
 use crate::search::targets::Target;
+use crate::stored::by_system::system_folder;
 use crate::systems::Wording;
 
 /// The number of workers in a row that may die before they run an input.
@@ -147,6 +149,8 @@ impl Workers<'_, '_> {
             corpora,
             shared: campaign.jobs > 1,
             last_input: last_input.clone().into(),
+            best: (!self.target.system.is_described()).then(|| self.head_part(number).into()),
+            head: (number == 0).then(|| self.head().into()),
             shut_out: shut_out.clone(),
             second_try: self.slots[number].second_try.clone(),
             // libFuzzer chooses a seed itself if the seed is 0.
@@ -212,9 +216,21 @@ impl Workers<'_, '_> {
             progress.set(0, || self.line());
         }
         self.remove_unwritten_inputs();
+        let renewed = head::renew(&self.head(), (0..self.slots.len()).map(|number| self.head_part(number)));
+        if let Some(error) = renewed.err().filter(|_| !self.corpus_unwritable) {
+            progress.tell(&format!("{} {error}", styled(DOUBTFUL, "warning:")));
+        }
         self.add_up(Duration::ZERO);
         self.note();
         Ok(())
+    }
+
+    fn head(&self) -> PathBuf {
+        head_file(&system_folder(&self.running.campaign.output_directory), &self.target.name)
+    }
+
+    fn head_part(&self, number: usize) -> PathBuf {
+        self.running.scratch.path().join(format!("head-{number}"))
     }
 
     fn add_status(&mut self, number: usize, status: Status, progress: &Progress) {

@@ -26,6 +26,7 @@ use crate::process::worker::{read_frame, send_heartbeats, tell_parent};
 use crate::search::counters;
 use crate::search::fuzzing::campaign::files_in;
 use crate::search::fuzzing::findings::Findings;
+use crate::search::fuzzing::head::HeadPart;
 use crate::search::fuzzing::last_input::{Hashes, LastInput, hash};
 use crate::search::fuzzing::{Driver, Harness, Next, Report, Status, WITH_STEPS_MAX, opening};
 use crate::search::mutator::{MutateBytes, Mutator};
@@ -58,6 +59,9 @@ pub(crate) struct Search {
     pub shared: bool,
     /// The file in which it notes the input that it runs.
     pub last_input: OsString,
+    /// The file in which it leaves its best runs, and that of the head if it is to repeat that.
+    pub best: Option<OsString>,
+    pub head: Option<OsString>,
     /// The inputs at which earlier workers died.
     pub shut_out: Hashes,
     /// An input that took too long, to be run before all others.
@@ -83,6 +87,7 @@ struct Worker {
     target: Target,
     bugs: Vec<String>,
     mutator: Mutator,
+    head: HeadPart,
     functions: Recorder,
     findings: Findings,
     last_input: LastInput,
@@ -137,6 +142,7 @@ pub(crate) fn start(
         examined: Examined::default(),
         bugs,
         mutator: Mutator::new(&target.choice).with_ledger(Ledger::open(&directory, &target.name)),
+        head: HeadPart::new(search.head.as_ref().map(Path::new)),
         functions: Recorder::new(&directory),
         findings: Findings {
             directory,
@@ -229,11 +235,18 @@ impl Harness for Worker {
 
     fn mutate(&mut self, data: &mut [u8], size: usize, max: usize, seed: u32, bytes: Option<MutateBytes>) -> usize {
         let arrived = self.inbox.as_mut().and_then(|inbox| inbox.next(&mut data[..max]));
-        arrived.unwrap_or_else(|| self.mutator.mutate(data, size, max, seed, bytes))
+        let earlier = arrived.or_else(|| self.head.next(self.runs, &mut data[..max]));
+        earlier.unwrap_or_else(|| self.mutator.mutate(data, size, max, seed, bytes))
     }
 
     fn test(&mut self, input: &[u8]) -> Next {
         if !self.search.shut_out.is_empty() && self.search.shut_out.contains(&hash(input)) {
+            return Next::Continue;
+        }
+        if self.inbox.is_none() && self.search.toward.is_none() && self.mutator.is_settled(input) {
+            self.seeds -= u64::from(self.runs < self.seeds);
+            // libFuzzer takes a corpus without any coverage for a mistake of the build.
+            counters::publish(&[0]);
             return Next::Continue;
         }
         self.runs += 1;
@@ -255,6 +268,7 @@ impl Harness for Worker {
             send(&Report::NotSaved(error));
             Next::Leave(exit::IO.into())
         } else if is_over {
+            self.search.best.iter().for_each(|file| self.head.leave(file.as_ref()));
             send(&Report::Done);
             Next::Leave(0)
         } else {
@@ -266,7 +280,7 @@ impl Harness for Worker {
 impl Worker {
     /// Runs an input, and saves what is new about it. Returns whether it was cut off for a new reason.
     fn run(&mut self, input: &[u8]) -> Result<bool, String> {
-        let run = self.executor.run_once(self.target.decoded(&self.bugs, input), None);
+        let run = self.executor.search(self.target.decoded(&self.bugs, input));
         let is_late = |time: Duration| self.started.elapsed() >= time.saturating_add(EXAMINED_LATE);
         let is_over = || self.stop.load(Ordering::Relaxed) || self.search.time.is_some_and(is_late);
         let is_thorough = self.examined.has_room(self.runs);
@@ -276,6 +290,12 @@ impl Worker {
         self.mutator.saw_run(input, run.engine, run.has_met_known());
         if self.mutator.was_new() {
             counters::publish(reached);
+            if run.result == RunResult::Held && self.target.ignored.is_empty() {
+                self.mutator.settle(input);
+            }
+        }
+        if self.search.best.is_some() && run.engine.has_passed() && !run.has_met_known() {
+            self.head.ranking.offer(input, reached);
         }
         let directory = Path::new(&self.search.output_dir);
         // If the run that meets the goal cannot be saved, the search still goes on.

@@ -1,35 +1,147 @@
 //! The plans for servers. Their runs take a thousand times as long as those of a library, so each has to try
-//! something new. Most plans come from the table of sites and faults, and most others are random.
-//! A part of the time goes to costly plans (`traffic.rs`).
+//! something new. The strategies share [one budget](super::budget).
 
-use scenarios::__private::roster_of;
+use std::collections::BTreeMap;
+
+use scenarios::__private::{admits, roster_of};
 use scenarios::{Choice, Draw, Scenario};
-use sim::__private::AtSite;
+use sim::__private::{AtSite, Named};
 use sim::Plan;
 
-use super::pairs::Pairs;
+use super::budget::{Budget, Claim};
+use super::pairs::probes::{Probe, Scope, Trunk};
 use super::stage::Stage;
-use super::{Mutator, any_seed, bare_majority, fresh, long_faults, open_ended, traffic};
+use super::strategy::Strategy;
+use super::{Mutator, Request, any_seed, fresh, long_faults, open_ended, races, traffic};
+use crate::search::corpus::hash_name;
+use crate::systems::Engine;
 
+/// The probes of a short trunk, of a scenario's run, and of a load or a slow recovery.
+const OF_SHORT: usize = 8;
+const OF_SCRIPT: usize = 4;
+const OF_LENGTHY: usize = 12;
+/// The single steps of a `Preempt` are about so much work.
+const PREEMPTING: u64 = 4_000;
 /// The percentage of batches in the scenario `idle`, besides its equal share, if the cluster has administrative commands.
 /// A later write hides much of what an interrupted command has lost.
 const IDLE: u64 = 20;
 
+/// The state of the strategies for servers.
+#[derive(Default)]
+pub(super) struct Servers {
+    pub budget: Budget,
+    pub traffic: traffic::Traffic,
+    pub races: races::Races,
+    /// The classics that are left, the first one last; `None` until they are drawn.
+    classics: Option<Vec<Plan>>,
+    /// The last run of each scenario's script that has passed.
+    trunks: BTreeMap<u8, Trunk>,
+    /// The probes that are left of this turn, the first one last, and the one that runs.
+    probes: Vec<Probe>,
+    probe: Option<Probe>,
+    /// The input that was made last. Others, such as those of a corpus, belong to no turn.
+    made: Option<Vec<u8>>,
+}
+
 impl Mutator {
-    /// A plan that takes many times as long as the others, if such plans have had less than their share of the campaign.
-    pub(super) fn costly(&mut self, draw: &mut Draw) -> Option<Plan> {
-        if self.traffic.is_turn_of_recovery() && draw.chance(50) {
-            let pairs = self.pairs.as_mut().filter(|_| draw.chance(85));
-            let at_site = pairs.and_then(|pairs| pairs.plan_in_load(&self.choice, draw));
-            return at_site.or_else(|| self.traffic.recovery(&self.choice, draw));
+    fn has_test(&self) -> bool {
+        roster_of(&self.choice.scenarios()[0]).is_some_and(|it| it.has_test)
+    }
+
+    fn claims(&self) -> Vec<Claim> {
+        let has_clients = self.choice.scenarios().iter().any(|it| admits(it, &Named::Clients { count: 1 }.into()));
+        let claim = |&strategy: &Strategy| {
+            let (share, first) = match strategy {
+                Strategy::Classic => (25, 0),
+                // A serving node has few sites, so most of what these find comes early.
+                Strategy::Risks => (70 - (self.runs / 4).min(35), 0),
+                Strategy::Pair => (if has_clients { 8 } else { 20 }, u64::from(has_clients)),
+                Strategy::Batch => (25, 2),
+                Strategy::Races => (self.servers.races.share(has_clients, self.has_test()), 3),
+                Strategy::BareMajority => (10, 1),
+                // A driver or a test has timeouts and leases of its own.
+                Strategy::Linger => (if has_clients { 8 } else { 25 }, 2),
+                Strategy::Load => (12, 8),
+                Strategy::Preempt => (3, 1),
+                Strategy::Recovery => (if has_clients { 15 } else { 80 }, 2),
+                _ => (6, 1),
+            };
+            let growth = if strategy == Strategy::Load { self.servers.traffic.growth() } else { 1 };
+            Claim { strategy, share, first, growth }
+        };
+        self.strategies.iter().filter(|it| !self.without.contains(&it.name())).map(claim).collect()
+    }
+
+    /// Writes the next input of the present turn, or begins another turn.
+    pub(super) fn by_budget(&mut self, request: &mut Request<'_>, draw: &mut Draw) -> Option<usize> {
+        let size = if let Some(plan) = self.next_probe() {
+            request.write(self.choice.pick(plan.scenario), plan)
+        } else {
+            let mut claims = self.claims();
+            self.servers.budget.order(&mut claims);
+            let mut asked = claims.iter().enumerate();
+            let (place, size) = asked.find_map(|(place, it)| Some((place, it.strategy.next(self, request, draw)?)))?;
+            self.servers.budget.begin(&claims[place], &claims[..place]);
+            size
+        };
+        self.servers.made = Some(request.data[..size].to_vec());
+        Some(size)
+    }
+
+    fn next_probe(&mut self) -> Option<Plan> {
+        self.servers.probe = self.servers.probes.pop();
+        self.servers.probe.as_ref().map(|probe| probe.plan.clone())
+    }
+
+    /// Takes in the engine's last run. `can_branch` says whether a branch of its plan would get the same steps.
+    pub(super) fn learn_of_servers(&mut self, input: &[u8], engine: &Engine, can_branch: bool) {
+        let (servers, plan) = (&mut self.servers, open_ended(input));
+        let turn = servers.made.take_if(|made| made == input).and(servers.budget.turn());
+        if let Some(turn) = turn {
+            servers.budget.charge(engine.work() + if turn == Strategy::Preempt { PREEMPTING } else { 0 });
         }
-        let in_load = self.pairs.as_ref().is_some_and(Pairs::stays_in_load) && !self.traffic.is_overdrawn();
-        if !in_load && !self.traffic.is_due() {
-            return None;
+        servers.traffic.saw(&plan, engine.simulated(), engine.timing());
+        servers.races.saw(&plan, engine.tally());
+        let Some(pairs) = &mut self.pairs else { return };
+        // A run that was cut off has not shown what its fault does, so it is no try.
+        let outcomes = if engine.cut_off().is_some() { &[] } else { engine.outcomes().actions() };
+        let visits = pairs.meet(&self.choice, &plan, (engine.visits(), engine.tally()));
+        if let Some(probe) = turn.and_then(|_| servers.probe.take()) {
+            return pairs.count_probe(&probe, outcomes);
         }
-        let pairs = self.pairs.as_mut().filter(|_| in_load || self.traffic.is_turn_of_sites());
-        let at_site = pairs.and_then(|pairs| pairs.plan_in_load(&self.choice, draw));
-        at_site.or_else(|| self.traffic.is_due().then(|| self.traffic.costly(&self.choice, draw))?)
+        // A violation may have come before the other faults of a batch could show theirs.
+        pairs.count_batch(engine.tally(), if engine.has_passed() { outcomes } else { &[] });
+        let draw = &mut Draw::new(plan.seed.into(), "probes");
+        let trunk = Trunk { plan, visits, speed: engine.timing().speed };
+        let wanted = match turn.filter(|_| can_branch && engine.has_passed()) {
+            Some(Strategy::Risks) => (Scope::Risks, OF_SHORT),
+            Some(Strategy::Load | Strategy::Recovery) => (Scope::Lengthy, OF_LENGTHY),
+            Some(Strategy::Classic | Strategy::Random) => {
+                return drop(servers.trunks.insert(trunk.plan.scenario, trunk));
+            }
+            _ => return,
+        };
+        servers.probes = pairs.probes(&self.choice, &trunk, wanted, draw);
+    }
+
+    /// The first probe of a scenario's run. A test cannot continue from a snapshot, so it gets no more in a row.
+    pub(super) fn pair(&mut self, draw: &mut Draw) -> Option<Plan> {
+        let (count, trunks) = (if self.has_test() { 1 } else { OF_SCRIPT }, &self.servers.trunks);
+        let trunk = trunks.values().nth(draw.below(trunks.len().max(1) as u64) as usize)?;
+        self.servers.probes = self.pairs.as_mut()?.probes(&self.choice, trunk, (Scope::All, count), draw);
+        self.next_probe()
+    }
+
+    /// Notes that an input has passed, so that no worker runs it again on the same programs. Steps are learned only by
+    /// running them.
+    pub(crate) fn settle(&mut self, input: &[u8]) {
+        if let Some(pairs) = self.pairs.as_mut().filter(|_| !self.steps.are_used()) {
+            pairs.ledger.claim(hash_name(input));
+        }
+    }
+
+    pub(crate) fn is_settled(&mut self, input: &[u8]) -> bool {
+        self.pairs.as_mut().is_some_and(|pairs| pairs.ledger.is_done(&hash_name(input)))
     }
 
     /// Many pairs, on top of the script of a scenario.
@@ -62,31 +174,24 @@ impl Mutator {
     }
 
     /// The next of the [classic](Scenario::classics) plans, if the target has their scenarios. The faults that most often find
-    /// something come first.
+    /// something come first. Each runs once on the same programs.
     pub(super) fn next_classic(&mut self, seed: u32) -> Option<Plan> {
         let choice = &self.choice;
-        // All classics of a test would take minutes, so they take turns with a pair and with any other plan.
-        let has_test = roster_of(&choice.scenarios()[0]).is_some_and(|it| it.has_test);
-        if has_test && self.classics.as_ref().is_some_and(|left| !left.is_empty()) {
-            self.early_plans += 1;
-            if !self.early_plans.is_multiple_of(3) {
-                return None;
-            }
-        }
         let plan = |(name, seed): (&str, u32)| Some(Plan { scenario: byte_of(choice, name)?, seed, ..Plan::default() });
         let all = || {
             let mut draw = Draw::new(seed.into(), "classics");
             let mut plans: Vec<_> = Scenario::classics(&mut draw).into_iter().filter_map(plan).collect();
-            plans.extend((0..2).filter_map(|_| bare_majority::plan(choice, &mut draw)));
-            plans.extend(long_faults::endless(choice, &mut draw));
+            let early = plans.len().min(2);
+            plans.splice(early..early, long_faults::endless(choice, &mut draw));
             plans.into_iter().rev().collect()
         };
-        self.classics.get_or_insert_with(all).pop()
-    }
-
-    /// The pair that follows each classic of a test.
-    pub(super) fn early_pair(&mut self, draw: &mut Draw) -> Option<Plan> {
-        self.pairs.as_mut().filter(|_| self.early_plans % 3 == 1)?.plan(&self.choice, draw)
+        let left = self.servers.classics.get_or_insert_with(all);
+        loop {
+            let plan = left.pop()?;
+            if self.pairs.as_mut().is_none_or(|pairs| pairs.ledger.claim(format!("classic {}", left.len()))) {
+                return Some(plan);
+            }
+        }
     }
 }
 

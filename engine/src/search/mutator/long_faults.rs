@@ -5,8 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use scenarios::__private::{admits, nodes_of, roster_of};
 use scenarios::{Choice, Draw, FAILOVER};
 use sim::__private::{Named, Timing};
-use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time, When};
+use sim::{Action, ActionKind, Plan, ReplicaId, Target};
 
+use super::at;
 use super::pairs::menu::long;
 
 /// Lengths in seconds that are tried whatever the timers are, since a lease need not be a timer.
@@ -79,10 +80,6 @@ pub(super) fn endless(choice: &Choice, draw: &mut Draw) -> Vec<Plan> {
         Some(Plan { scenario: choice.byte(index), seed: super::any_seed(draw), bare: true, actions, ..Plan::default() })
     };
     [Named::SilenceConnection { target }, Named::NewAddress { target }].into_iter().filter_map(plan).collect()
-}
-
-pub(super) fn at(time: Time, what: impl Into<ActionKind>) -> Action {
-    Action { when: When::At(time), what: what.into() }
 }
 
 /// The leader, or any node that faults may hit.

@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use sim::__private::{STEPS_BYTES_MAX, split_input};
 use sim::observers::coverage::Moment;
 use sim::plan::{RECORD_BYTES, codec};
-use sim::{Action, ActionKind, Plan};
+use sim::{Action, ActionKind, Plan, Time, When};
 
 use crate::campaigns::pairs::Ledger;
 use crate::systems::Engine;
@@ -35,13 +35,14 @@ pub(crate) use pairs::drop_waiting;
 use population::Population;
 use stage::Stage;
 use strategy::{LIBRARIES, SERVERS, Search, Strategy, Turn};
-use traffic::Traffic;
 use ways::Ways;
 
 mod aimed;
 mod bare_majority;
+mod budget;
 mod changed;
 mod deployment;
+mod directed;
 pub(crate) mod focus;
 mod fresh;
 mod frontier;
@@ -56,6 +57,7 @@ mod stage;
 mod stalls;
 mod steps;
 mod strategy;
+mod subject;
 mod traffic;
 mod variants;
 mod ways;
@@ -137,9 +139,11 @@ const CROSSED: u64 = 70;
 /// After so many plans, the search starts from other runs. Otherwise, the descendants of a few early ones get most of
 /// its time.
 const ERA: u64 = 6_000;
-/// The most actions of a plan that tries a fault at a site, or resumes a run of servers. Otherwise, plans would grow until the
+/// The most actions of a plan that resumes a run of servers. Otherwise, plans would grow until the
 /// cluster does no work.
 const BRANCHED_MAX: usize = 16;
+/// The strategies that need to know what runs have reached.
+pub(crate) const WITH_FEEDBACK: [&str; 3] = ["continue", "change", "stall"];
 /// The room that steps leave to a plan.
 const PLAN_BYTES_MIN: usize = 1024;
 
@@ -165,17 +169,10 @@ pub struct Mutator {
     /// The last plan, healed while its run stalled.
     stalled: Option<Plan>,
     runs: u64,
-    /// The plans with which a search of a deployment begins, the first one last; `None` until they are drawn.
-    classics: Option<Vec<Plan>>,
-    /// How many plans the search of a test has made while classics were left.
-    early_plans: u32,
-    traffic: Traffic,
+    /// How many of them have met a known bug.
+    known_runs: u64,
     steps: steps::Steps,
-    /// Whether the last input was made for its steps alone.
-    is_of_steps: bool,
-    /// Whether a branch of the last plan would get the steps of its run.
-    can_branch: bool,
-    races: races::Races,
+    servers: deployment::Servers,
 }
 
 impl Mutator {
@@ -198,14 +195,15 @@ impl Mutator {
             was_new: false,
             stalled: None,
             runs: 0,
-            classics: None,
-            early_plans: 0,
-            traffic: Traffic::default(),
+            known_runs: 0,
             steps: steps::Steps::default(),
-            is_of_steps: false,
-            can_branch: true,
-            races: races::Races::default(),
+            servers: deployment::Servers::default(),
         }
+    }
+
+    /// One that makes only random plans.
+    pub(crate) fn without_feedback(choice: &Choice) -> Self {
+        Mutator { without: WITH_FEEDBACK.into(), ..Mutator::new(choice) }
     }
 
     /// Switches some changes off.
@@ -220,7 +218,7 @@ impl Mutator {
             .strategies
             .iter()
             .map(|strategy| strategy.name())
-            .chain([steps::NAME, steps::VARIANTS])
+            .chain([steps::NAME, steps::VARIANTS, subject::NAME])
             .find(|known| *known == name);
         self.without.extend(known);
         known.is_some()
@@ -228,11 +226,11 @@ impl Mutator {
 
     /// The names of the strategies of all systems.
     pub(crate) fn strategy_names() -> impl Iterator<Item = &'static str> {
-        [LIBRARIES, SERVERS]
-            .iter()
-            .flat_map(Search::strategies)
-            .map(Strategy::name)
-            .chain([steps::NAME, steps::VARIANTS])
+        [LIBRARIES, SERVERS].iter().flat_map(Search::strategies).map(Strategy::name).chain([
+            steps::NAME,
+            steps::VARIANTS,
+            subject::NAME,
+        ])
     }
 
     /// Leaves the states outside of this focus to other campaigns.
@@ -252,18 +250,29 @@ impl Mutator {
     /// Records the engine's last run, which was that of this input and may have ended at a known cause.
     pub(crate) fn saw_run(&mut self, input: &[u8], engine: &Engine, is_known: bool) {
         let (input, steps) = split_input(input);
-        let saw = if is_known { Mutator::saw_known } else { Mutator::saw };
+        // The variants of a vacuous run would mostly be vacuous, too.
+        let is_barren = is_known || self.keeps_subject() && !engine.reached_its_situation();
+        let saw = if is_barren { Mutator::saw_known } else { Mutator::saw };
         saw(self, input, engine.reached(), engine.moments(), engine.simulated());
-        self.can_branch = self.steps.learn((input, steps.is_some()), engine, self.was_new);
-        self.runs += 1;
-        // Races and costly plans get shares of what the steps leave. Shares of all runs would leave nothing for the pairs.
-        let was_of_steps = std::mem::take(&mut self.is_of_steps);
-        for place in 0..self.strategies.len() {
-            let strategy = self.strategies[place];
-            if !(was_of_steps && matches!(strategy, Strategy::Races | Strategy::Costly)) {
-                strategy.learn(self, input, engine);
-            }
+        let can_branch = self.steps.learn((input, steps.is_some()), engine, self.was_new);
+        (self.runs, self.known_runs) = (self.runs + 1, self.known_runs + u64::from(is_known));
+        if engine.system().is_described() {
+            self.learn_of_servers(input, engine, can_branch);
+        } else if engine.has_passed() {
+            let is_rare = |slot| stalls::RARE * self.frontier.visits(slot) <= self.runs;
+            self.stalled = stalls::healed(input, engine.reached(), engine.moments(), is_rare);
         }
+    }
+
+    /// Whether the target is a library's named one, whose runs should reach the marks of their scenarios.
+    fn keeps_subject(&self) -> bool {
+        let first = &self.choice.scenarios()[0];
+        let is_named = self.swarm.is_none() && first.file.is_none() && !first.has_layout();
+        // If the scripts lead most runs into known bugs, other plans find more.
+        is_named
+            && 2 * self.known_runs <= self.runs
+            && !self.frontier.has_goal()
+            && !self.without.contains(&subject::NAME)
     }
 
     /// Records that an input was run and reached these slots of the coverage map at these moments. `events` were simulated.
@@ -335,7 +344,6 @@ impl Mutator {
         }
         let (draw, is_on) = (&mut Draw::new(seed.into(), steps::NAME), !self.without.contains(&steps::NAME));
         let own = self.steps.plan(draw).map(|plan| codec::encode(&plan)).filter(|plan| is_on && plan.len() <= of_plan);
-        self.is_of_steps = own.is_some();
         let varies = own.is_some() || is_on && draw.chance(50);
         let plan = own.unwrap_or_else(|| {
             let size = split_input(&data[..size]).0.len().min(of_plan);
@@ -366,17 +374,14 @@ impl Mutator {
             self.frontier.forget();
             self.population = Population::default();
         }
-        let mut asked = None;
         let made = self.search.turns.iter().find_map(|turn| {
             let is_on = |it: Strategy| !self.without.contains(&it.name()) && (it != Strategy::Bytes || bytes.is_some());
             let strategy = match turn {
                 Turn::Only(strategy) => *strategy,
-                Turn::Weighted(weights) => by_weight(weights.iter().copied(), &mut draw)?,
+                Turn::Budgeted(_) => return self.by_budget(request, &mut draw),
                 Turn::Adaptive => self.ways.pick(is_on, self.frontier.has_goal(), &mut draw),
             };
-            // A strategy that has just had no plan is not asked again.
-            let is_due = is_on(strategy) && asked.replace(strategy) != Some(strategy);
-            is_due.then(|| strategy.next(self, request, &mut draw))?
+            is_on(strategy).then(|| strategy.next(self, request, &mut draw))?
         });
         made.or_else(|| self.search.last_resort.next(self, request, &mut draw)).unwrap_or(size)
     }
@@ -439,6 +444,10 @@ impl Mutator {
     fn any_scenario(&self, draw: &mut Draw) -> u8 {
         self.choice.byte(draw.below(self.choice.scenarios().len() as u64) as usize)
     }
+}
+
+fn at(time: Time, what: impl Into<ActionKind>) -> Action {
+    Action { when: When::At(time), what: what.into() }
 }
 
 fn is_branch(action: &Action) -> bool {

@@ -10,12 +10,10 @@ use scenarios::{Choice, Draw, FAILOVER, Scenario};
 use sim::__private::{Label, Named, Sighting, SiteTally};
 use sim::base::time::MILLISECOND;
 use sim::plan::detail::TIME_UNIT;
-use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time, When};
+use sim::{Action, ActionKind, Plan, ReplicaId, Target};
 
-use super::{any_seed, by_weight, is_branch};
+use super::{any_seed, at, by_weight};
 
-/// A run takes as long as so many turns of threads, whatever it does.
-const OF_RUN: u64 = 200;
 /// So many other runs come first.
 const FIRST_RUNS: u64 = 6;
 /// With the traffic, these fill an input.
@@ -50,24 +48,16 @@ pub(super) struct Races {
     known: BTreeMap<Label, Known>,
     has_company: bool,
     has_sites: bool,
-    /// The work of these plans, and of all others.
-    spent: u64,
-    others: u64,
     runs: u64,
     made: u64,
 }
 
 impl Races {
-    /// Takes in a run that has simulated so many events.
-    pub fn saw(&mut self, plan: &Plan, events: u64, tally: &SiteTally) {
+    pub fn saw(&mut self, plan: &Plan, tally: &SiteTally) {
         let seen = &tally.concurrency;
         self.has_sites |= !tally.visits.is_empty();
         self.has_company |= seen.has_company;
         self.runs += 1;
-        // A run with a branch has mostly begun from a snapshot.
-        let turns = if plan.actions.iter().any(is_branch) { seen.turns / 2 } else { seen.turns };
-        let work = OF_RUN + events / 4 + turns + 2 * seen.functions.values().map(|it| it.visits).sum::<u64>();
-        *(if plan.actions.iter().any(is_of_races) { &mut self.spent } else { &mut self.others }) += work;
         for (name, &sighting) in &seen.functions {
             if self.known.len() < FUNCTIONS_MAX || self.known.contains_key(name) {
                 let new = Known { sighting, cost: 4 * sighting.visits.min(5).pow(2), tries: 0 };
@@ -83,8 +73,22 @@ impl Races {
         }
     }
 
-    /// `None` if no threads can race, or these plans have had their share.
-    pub fn plan(&mut self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
+    /// The share of these plans, where the others have about a hundred.
+    pub fn share(&self, has_clients: bool, has_test: bool) -> u64 {
+        match (has_clients, self.has_sites) {
+            // One thread does all the work.
+            (true, _) if !self.known.values().any(|it| it.sighting.is_shared || it.sighting.overlaps) => 10,
+            (true, _) => 25,
+            // The runs of a test are slow, so its pairs need the time.
+            (false, true) if has_test => 25,
+            (false, true) => 60,
+            // The nodes neither write nor send, so other faults have nothing to hit.
+            (false, false) => 400,
+        }
+    }
+
+    /// `None` if no threads can race. `plain` is the work of a plain run.
+    pub fn plan(&mut self, choice: &Choice, plain: u64, draw: &mut Draw) -> Option<Plan> {
         // While the threads show nothing, each look comes twice as late as the one before.
         let earliest = if self.known.is_empty() { FIRST_RUNS << self.made.min(32) } else { 0 };
         if !self.has_company || self.runs < earliest {
@@ -94,22 +98,9 @@ impl Races {
         let fitting = choice.scenarios().iter().enumerate().filter(|(_, scenario)| fits(scenario));
         let (index, scenario) = fitting.max_by_key(|(_, scenario)| scenario.palette.faults.len())?;
         let has_clients = admits(scenario, &Named::Clients { count: 1 }.into());
-        let percent = match (has_clients, self.has_sites) {
-            // One thread does all the work.
-            (true, _) if !self.known.values().any(|it| it.sighting.is_shared || it.sighting.overlaps) => 8,
-            (true, _) => 25,
-            // The runs of a test are slow, so its pairs need the time.
-            (false, true) if roster_of(scenario)?.has_test => 20,
-            (false, true) => 40,
-            // The nodes neither write nor send, so other faults have nothing to hit.
-            (false, false) => 85,
-        };
-        if 100 * self.spent > percent * (self.spent + self.others) {
-            return None;
-        }
         self.made += 1;
         let watches = self.known.is_empty() || [2, 8].contains(&self.made) || self.made.is_multiple_of(PLANS_PER_WATCH);
-        let mut actions = self.holds(draw);
+        let mut actions = self.holds(plain, draw);
         actions.extend(watches.then(|| at(0, Named::WatchThreads {})));
         let last = scenario.config.heal_at - TIME_UNIT;
         let end = if has_clients { draw.magnitude(FAILOVER, 2).min(last) } else { last };
@@ -134,7 +125,7 @@ impl Races {
     }
 
     /// Rules for many functions that seldom run, or for a few that often do.
-    fn holds(&self, draw: &mut Draw) -> Vec<Action> {
+    fn holds(&self, plain: u64, draw: &mut Draw) -> Vec<Action> {
         let mut crowds = BTreeMap::<Label, u64>::new();
         for known in self.known.values() {
             *crowds.entry(known.sighting.package).or_default() += 1;
@@ -142,7 +133,7 @@ impl Races {
         let mut left: Vec<_> =
             self.known.iter().map(|(name, it)| (*name, it.cost, it.weight(crowds[&it.sighting.package]))).collect();
         let most = (left.len() as u64 >> draw.below(4)).clamp(2, HOLDS_MAX);
-        let (mut budget, mut holds) = (draw.magnitude(500, 3).max(self.others / self.runs / 2), Vec::new());
+        let (mut budget, mut holds) = (draw.magnitude(500, 3).max(plain / 2), Vec::new());
         while (holds.len() as u64) < most
             && let Some(index) = by_weight(left.iter().map(|it| it.2).enumerate(), draw)
         {
@@ -155,8 +146,4 @@ impl Races {
         }
         holds
     }
-}
-
-fn at(time: Time, what: impl Into<ActionKind>) -> Action {
-    Action { when: When::At(time), what: what.into() }
 }

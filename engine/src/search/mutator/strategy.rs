@@ -1,14 +1,14 @@
 //! The strategies, each a named source of plans, and the list of them for each kind of system.
 
 use scenarios::Draw;
-use sim::plan::codec;
 
 use super::frontier::Frontier;
-use super::{Mutator, Request, bare_majority};
-use crate::systems::Engine;
+use super::pairs::risks;
+use super::traffic::Costly;
+use super::{Mutator, Request, bare_majority, subject};
 
 /// A source of plans. The method that [`Strategy::next`] calls describes it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Strategy {
     Fresh,
     Opening,
@@ -19,8 +19,11 @@ pub(super) enum Strategy {
     Bytes,
     Pair,
     Classic,
-    EarlyPair,
-    Costly,
+    Risks,
+    Linger,
+    Preempt,
+    Load,
+    Recovery,
     Races,
     Random,
     BareMajority,
@@ -28,17 +31,19 @@ pub(super) enum Strategy {
     Batch,
 }
 use Strategy::{
-    BareMajority, Batch, Bytes, Change, Classic, Continue, Costly, Fresh, Opening, Pair, Random, Resume, Script, Stall,
+    BareMajority, Batch, Bytes, Change, Classic, Continue, Fresh, Linger, Load, Opening, Pair, Preempt, Races, Random,
+    Recovery, Resume, Risks, Script, Stall,
 };
 
 /// Which strategy is asked for a plan.
 pub(super) enum Turn {
     Only(Strategy),
-    Weighted(&'static [(Strategy, u64)]),
+    /// The one that is furthest below its share (`budget.rs`).
+    Budgeted(&'static [Strategy]),
     /// The weights follow how often fresh plans still lead to new states (`ways.rs`).
     Adaptive,
 }
-use Turn::{Adaptive, Only, Weighted};
+use Turn::{Adaptive, Budgeted, Only};
 
 /// The strategies of an adaptive turn.
 pub(super) const WAYS: [Strategy; 5] = [Fresh, Continue, Bytes, Change, Script];
@@ -63,15 +68,20 @@ pub(super) const LIBRARIES: Search = Search {
 
 /// Each restart of a server costs as much as many requests, so continuations are short.
 pub(super) const SERVERS: Search = Search {
-    turns: &[
-        Only(Classic),
-        Only(Strategy::EarlyPair),
-        Only(Strategy::Races),
-        Only(Costly),
-        Weighted(&[(Random, 1), (BareMajority, 1), (Resume, 1), (Pair, 2), (Batch, 5)]),
-        Only(Batch),
-        Only(Resume),
-    ],
+    turns: &[Budgeted(&[
+        Classic,
+        Risks,
+        Pair,
+        Batch,
+        Races,
+        BareMajority,
+        Random,
+        Resume,
+        Linger,
+        Load,
+        Preempt,
+        Recovery,
+    ])],
     last_resort: Random,
     frontier: Frontier::of_named_progress,
     further_max: 4,
@@ -83,8 +93,8 @@ impl Search {
         let mut all = Vec::new();
         for turn in self.turns {
             match turn {
-                Only(strategy) => all.extend(Some(strategy).filter(|it| !all.contains(*it))),
-                Weighted(weights) => all.extend(weights.iter().map(|it| it.0)),
+                Only(strategy) => all.push(*strategy),
+                Budgeted(strategies) => all.extend(*strategies),
                 Adaptive => all.extend(WAYS),
             }
         }
@@ -102,10 +112,11 @@ impl Strategy {
             Script => "script",
             Change => "change",
             Bytes => "bytes",
-            Pair | Strategy::EarlyPair => "pair",
+            Pair => "pair",
+            Risks => "probe",
             Classic => "classic",
-            Costly => "costly",
-            Strategy::Races => "races",
+            Linger | Preempt | Load | Recovery => "costly",
+            Races => "races",
             BareMajority => "bare-majority",
             Batch => "batch",
         }
@@ -126,11 +137,14 @@ impl Strategy {
             },
             Change => mutator.changed(mutator.parent(chosen, draw), actions_max, draw),
             Bytes => return Some(request.bytes?(request.data, size, max_size)),
-            Pair => mutator.pairs.as_mut()?.plan(&mutator.choice, draw)?,
+            Pair => mutator.pair(draw)?,
             Classic => mutator.next_classic(request.seed)?,
-            Strategy::EarlyPair => mutator.early_pair(draw)?,
-            Costly => mutator.costly(draw)?,
-            Strategy::Races => mutator.races.plan(&mutator.choice, draw)?,
+            Risks => risks::trunk(&mutator.choice, draw)?,
+            Linger => mutator.servers.traffic.costly(Costly::Linger, &mutator.choice, draw)?,
+            Preempt => mutator.servers.traffic.costly(Costly::Preempt, &mutator.choice, draw)?,
+            Load => mutator.servers.traffic.costly(Costly::Load, &mutator.choice, draw)?,
+            Recovery => mutator.servers.traffic.recovery(&mutator.choice, draw)?,
+            Races => mutator.servers.races.plan(&mutator.choice, mutator.servers.budget.plain(), draw)?,
             Random => mutator.random(draw),
             BareMajority => bare_majority::plan(&mutator.choice, draw)?,
             Resume => mutator.resumed(draw)?,
@@ -141,32 +155,9 @@ impl Strategy {
         if matches!(self, Fresh | Script | Change) && plan.actions.len() < actions_max {
             super::fresh::tune(scenario, &mut plan.actions, draw);
         }
-        Some(request.write(scenario, plan))
-    }
-
-    /// Takes in the engine's last run, whichever strategy has made its input. One that is switched off still learns,
-    /// since others read its table. Those without an arm need only the states, which [`Mutator::saw`] takes in.
-    pub fn learn(self, mutator: &mut Mutator, input: &[u8], engine: &Engine) {
-        // A run that was cut off has not shown what its fault does, so it is no try.
-        let outcomes = || if engine.cut_off().is_some() { &[] } else { engine.outcomes().actions() };
-        match (self, &mut mutator.pairs) {
-            (Costly, _) => mutator.traffic.saw(&codec::decode(input), engine.simulated(), engine.timing()),
-            (Strategy::Races, _) => mutator.races.saw(&codec::decode(input), engine.simulated(), engine.tally()),
-            (Stall, _) if engine.has_passed() => {
-                let is_rare = |slot| super::stalls::RARE * mutator.frontier.visits(slot) <= mutator.runs;
-                mutator.stalled = super::stalls::healed(input, engine.reached(), engine.moments(), is_rare);
-            }
-            (Pair, Some(pairs)) => {
-                pairs.count_try(input, outcomes());
-                if mutator.can_branch {
-                    pairs.meet(&mutator.choice, input, (engine.visits(), engine.tally()), engine.has_passed());
-                }
-            }
-            // A violation may have come before the other faults of a batch could show theirs.
-            (Batch, Some(pairs)) => {
-                pairs.count_batch(engine.tally(), if engine.has_passed() { outcomes() } else { &[] });
-            }
-            _ => {}
+        if matches!(self, Fresh | Continue | Change) && mutator.keeps_subject() {
+            subject::keep(scenario, &mut plan, draw);
         }
+        Some(request.write(scenario, plan))
     }
 }

@@ -45,7 +45,9 @@ fn mutated(mutator: &mut Mutator, input: &[u8], max_size: usize, seed: u32) -> V
 /// A mutator that makes only one kind of change.
 fn only(change: Change) -> Mutator {
     let others: Vec<Change> = Change::ALL.into_iter().filter(|other| *other != change).collect();
-    Mutator::new(&choice()).without(&others)
+    let mut mutator = Mutator::new(&choice()).without(&others);
+    mutator.switch_off(subject::NAME);
+    mutator
 }
 
 #[test]

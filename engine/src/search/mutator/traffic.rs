@@ -1,6 +1,6 @@
 //! The traffic and the time of runs of servers: more clients, rushes, large values, loads, long faults and preempted threads.
 //!
-//! The last three make a run many times as costly. So they share a part of the campaign's events, and grow with the campaign.
+//! The last three make a run many times as costly. So they begin small, and grow with the campaign.
 
 use scenarios::__private::{admits, roster_of};
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
@@ -8,15 +8,12 @@ use sim::__private::{Named, Timing};
 use sim::base::time::MILLISECOND;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time, When};
 
-use super::long_faults::{LongFaults, at};
+use super::at;
+use super::long_faults::LongFaults;
+use super::pairs::RECOVERY_AT;
 use super::pairs::menu::short;
-use super::pairs::{RECOVERY_AT, awaits_recovery};
 use super::races::is_of_races;
 
-/// The other plans get so many times the events of the costly ones.
-const OTHERS: u64 = 4;
-/// The single steps of a `Preempt` take about as long as so many events.
-const EVENTS_OF_PREEMPTING: u64 = 2_000;
 /// The requests of the first load. Most servers compact or rotate something within a few thousand.
 const LOAD_MIN: u32 = 1_500;
 /// So many loads are plain. They are the first of each size.
@@ -27,13 +24,11 @@ const LOAD_BYTES_MAX: u32 = 8 << 20;
 const REQUEST_TIME: Time = 4 * MILLISECOND;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Costly {
+pub(super) enum Costly {
     Linger,
     Preempt,
     Load,
 }
-
-const KINDS: [Costly; 3] = [Costly::Linger, Costly::Preempt, Costly::Load];
 
 impl Costly {
     fn of(action: &Action) -> Option<Costly> {
@@ -50,20 +45,16 @@ pub fn is_costly(action: &Action) -> bool {
     Costly::of(action).is_some() || is_of_races(action)
 }
 
-/// What a campaign has spent, and what it has learned about time.
+/// What a campaign has learned about time.
 #[derive(Default)]
 pub(super) struct Traffic {
-    /// The events of the plans that are not costly, and of each costly kind.
-    others: u64,
-    spent: [u64; KINDS.len()],
-    /// The events of the plans that try a fault within a load. If they counted as loads, no larger load would get its turn.
-    at_sites: u64,
-    /// How many plans of each kind were made.
-    made: [u32; KINDS.len()],
+    /// The events of all runs.
+    events: u64,
+    /// How many loads were made.
+    loads: u32,
     long_faults: LongFaults,
-    /// The seconds of the slowest recovery that has outlasted the faults, and the events of the plans that wait for it.
+    /// The seconds of the slowest recovery that has outlasted the faults.
     slow_recovery: Option<u32>,
-    in_recoveries: u64,
 }
 
 impl Traffic {
@@ -71,19 +62,12 @@ impl Traffic {
     pub fn saw(&mut self, plan: &Plan, events: u64, timing: &Timing) {
         self.long_faults.saw(plan, events, timing);
         self.slow_recovery = self.slow_recovery.max(timing.slow_recovery);
-        match plan.actions.iter().find_map(Costly::of) {
-            Some(Costly::Linger) if awaits_recovery(&plan.actions) => self.in_recoveries += events,
-            Some(Costly::Preempt) => self.spent[Costly::Preempt as usize] += events + EVENTS_OF_PREEMPTING,
-            Some(Costly::Load) if plan.actions.iter().any(super::is_branch) => self.at_sites += events,
-            Some(kind) => self.spent[kind as usize] += events,
-            None if plan.actions.iter().any(is_of_races) => {}
-            None => self.others += events,
-        }
+        self.events += events;
     }
 
-    /// Whether a recovery is so slow that no other plan has its steps as sites, and has had fewer events than the rest.
-    pub fn is_turn_of_recovery(&self) -> bool {
-        self.slow_recovery.is_some() && self.in_recoveries < self.others
+    /// How many times as costly as the last load the next one is.
+    pub fn growth(&self) -> u64 {
+        if self.loads < GROWING { 2 } else { 1 }
     }
 
     /// A plan that restarts the servers, and then waits for their slow recovery.
@@ -99,47 +83,21 @@ impl Traffic {
         fitted(choice, Costly::Linger, actions, draw)
     }
 
-    fn all_spent(&self) -> u64 {
-        self.at_sites + self.spent.iter().sum::<u64>()
-    }
-
-    /// Whether the faults within loads have had fewer events than the loads themselves.
-    pub fn is_turn_of_sites(&self) -> bool {
-        self.at_sites < self.spent[Costly::Load as usize]
-    }
-
-    /// Whether the costly plans have had less than their share.
-    pub fn is_due(&self) -> bool {
-        OTHERS * self.all_spent() < self.others
-    }
-
-    /// Whether they have had more than twice their share.
-    pub fn is_overdrawn(&self) -> bool {
-        OTHERS * self.all_spent() > 2 * self.others
-    }
-
-    /// A plan of the costly kind that has had the fewest events; `None` if the target admits none.
-    pub fn costly(&mut self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
-        let (mut kinds, first) = (KINDS, &choice.scenarios()[0]);
+    /// A plan of this kind; `None` if the target admits none.
+    pub fn costly(&mut self, kind: Costly, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
+        let first = &choice.scenarios()[0];
         let (nodes, bounds) = (first.config.cluster.replicas, roster_of(first)?.bounds);
-        kinds.sort_by_key(|kind| self.spent[*kind as usize]);
-        kinds.into_iter().find_map(|kind| {
-            let made = self.made[kind as usize];
-            let node = Target::Replica(ReplicaId(draw.below(nodes.into()) as u8));
-            let target = if draw.chance(50) { Target::Primary } else { node };
-            let actions = match kind {
-                Costly::Linger => self.long_faults.next(choice, self.others + self.all_spent(), draw),
-                Costly::Preempt => preemptions(target, draw),
-                Costly::Load => {
-                    // A load repeats all that a smaller one does, so every other size is left out at first.
-                    let count = grown((LOAD_MIN, bounds.requests), 2 * made, draw);
-                    load((node, nodes), count, made < GROWING, draw)
-                }
-            };
-            let plan = fitted(choice, kind, actions, draw)?;
-            self.made[kind as usize] += 1;
-            Some(plan)
-        })
+        let node = Target::Replica(ReplicaId(draw.below(nodes.into()) as u8));
+        let actions = match kind {
+            Costly::Linger => self.long_faults.next(choice, self.events, draw),
+            Costly::Preempt => preemptions(if draw.chance(50) { Target::Primary } else { node }, draw),
+            Costly::Load => {
+                // A load repeats all that a smaller one does, so every other size is left out at first.
+                let count = grown((LOAD_MIN, bounds.requests), 2 * self.loads, draw);
+                load((node, nodes), count, self.loads < GROWING, draw)
+            }
+        };
+        fitted(choice, kind, actions, draw).inspect(|_| self.loads += u32::from(kind == Costly::Load))
     }
 }
 
@@ -239,8 +197,8 @@ mod tests {
         let (mut traffic, timing) =
             (Traffic::default(), Timing { timers: timers.iter().copied().collect(), ..Timing::default() });
         let mut all = Vec::new();
-        for seed in 0..300 {
-            let plan = traffic.costly(&choice, &mut Draw::new(seed, "")).unwrap();
+        for (seed, kind) in (0..300).zip([Costly::Linger, Costly::Preempt, Costly::Load].into_iter().cycle()) {
+            let Some(plan) = traffic.costly(kind, &choice, &mut Draw::new(seed, "")) else { continue };
             traffic.saw(&plan, 2_000, &timing);
             let case = choice.pick(plan.scenario).planned_case("servers", &[], &plan);
             all.extend(case.actions.iter().filter_map(|action| Named::of(&action.what)));
@@ -271,27 +229,5 @@ mod tests {
             costly_actions(Bounds::default(), timers).into_iter().filter(|it| *it == Named::Linger { seconds: 6 })
         };
         assert!(outlasting(&[4]).count() > 20 && outlasting(&[]).count() == 0);
-    }
-
-    #[test]
-    fn faults_within_a_load_get_as_many_events_as_the_loads() {
-        let (mut traffic, load) = (Traffic::default(), at(0, Named::Load { count: 1 }));
-        let within = vec![load, at(1, ActionKind::Branch { draws: 0 })];
-        let turns = [vec![load], within, vec![load]].map(|actions| {
-            traffic.saw(&Plan { actions, ..Plan::default() }, 1_000, &Timing::default());
-            traffic.is_turn_of_sites()
-        });
-        assert_eq!(turns, [true, false, true]);
-    }
-
-    #[test]
-    fn costly_plans_wait_for_their_share() {
-        let (mut traffic, timing) = (Traffic::default(), Timing::default());
-        let load = Plan { actions: vec![at(0, Named::Load { count: 1 })], ..Plan::default() };
-        traffic.saw(&load, 1_000, &timing);
-        traffic.saw(&Plan::default(), 4_000, &timing);
-        assert!(!traffic.is_due());
-        traffic.saw(&Plan::default(), 1, &timing);
-        assert!(traffic.is_due());
     }
 }

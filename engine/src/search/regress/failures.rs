@@ -25,6 +25,12 @@ pub fn compare_failures(
         counts.add(&results);
         let is_listed = match (&results[1].ended, file.needs()) {
             (Ended::Violated(it), Some(needs)) => regress.known.covers(&it.needing(needs)),
+            // The search has saved it as new, since it persists with the remedy.
+            (Ended::Violated(it), None)
+                if regress.known.find(it).is_some_and(|it| regress.known.remedy(it).is_some()) =>
+            {
+                false
+            }
             (ended, _) => regress.is_listed(ended),
         };
         if results[1].failed() && !is_listed {
@@ -43,5 +49,5 @@ pub fn compare_failures(
         };
         found(difference, basis)?;
     }
-    Ok(Compared { counts, scenarios: Vec::new(), decided: counts.cases })
+    Ok(Compared { counts, decided: counts.cases, ..Compared::default() })
 }

@@ -22,6 +22,7 @@ use crate::stored::known::Known;
 use crate::systems::SystemEntry;
 
 mod clusters;
+mod directed;
 mod examine;
 pub(crate) mod failures;
 mod new_cause;
@@ -250,7 +251,12 @@ impl Regress<'_> {
         if survey.counts.cases > 0 && survey.flips.is_empty() && !survey.has_progress {
             return Err(Error::usage("no request succeeded in either build, so there is nothing to compare"));
         }
-        Ok(Compared { counts: survey.counts, scenarios: survey.scenarios, decided: survey.decided })
+        Ok(Compared {
+            counts: survey.counts,
+            scenarios: survey.scenarios,
+            decided: survey.decided,
+            is_shifted: survey.is_shifted,
+        })
     }
 
     fn start_builds(&self) -> Result<Builds<'_>, Error> {

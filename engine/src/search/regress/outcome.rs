@@ -15,6 +15,8 @@ pub struct Compared {
     pub(super) scenarios: Vec<(&'static str, Tally)>,
     /// How many of the other cases have passed or broken a rule in this build.
     pub(super) decided: u64,
+    /// Whether so many runs differ that the search could not aim at the change.
+    pub is_shifted: bool,
 }
 
 impl Compared {

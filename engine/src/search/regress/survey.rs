@@ -7,6 +7,7 @@ use serde::Serialize;
 use sim::__private::without_failover;
 use sim::Case;
 
+use super::directed::Directed;
 use super::progress::Setback;
 use super::signs::{Signs, gets_further, wrong_at};
 use super::{Builds, Regress, Side};
@@ -14,7 +15,7 @@ use crate::base::error::Error;
 use crate::cases::{crash, seeds};
 use crate::execute::past_known::{input_past, input_showing};
 use crate::execute::tally::Tally;
-use crate::process::judge::{Answer, COUNTED, COVERAGE, Ended, Judged, PLAIN};
+use crate::process::judge::{Answer, COUNTED, Ended, Judged, PLAIN};
 use crate::search::explore::Exploration;
 use crate::search::fuzzing::WITH_STEPS_MAX;
 use crate::search::mutator::Mutator;
@@ -89,8 +90,8 @@ pub(super) struct Survey {
     /// This build's random runs of each scenario, and how many of its other runs have passed or broken a rule.
     pub scenarios: Vec<(&'static str, Tally)>,
     pub decided: u64,
-    /// Repeats the runs of servers in this process, where the mutator can see their sites.
-    engine: Option<Engine>,
+    /// Whether most runs of a library differ.
+    pub is_shifted: bool,
     /// The causes that the earlier build showed only after another cause, each with a run that does.
     pub hidden: BTreeMap<Ended, KmbFile>,
     /// The deaths of this build that were no crash.
@@ -126,22 +127,69 @@ impl Survey {
             }
             survey.scenarios.push((scenario.name, tally));
         }
-        let mut mutator = Mutator::new(&regress.target.choice);
+        if regress.system.is_described() {
+            survey.search_servers(regress, builds, progress)?;
+        } else {
+            survey.search_library(regress, builds, progress)?;
+        }
+        Ok(survey)
+    }
+
+    fn search_library(
+        &mut self,
+        regress: &Regress<'_>,
+        builds: &mut Builds<'_>,
+        progress: &mut dyn FnMut(&str),
+    ) -> Result<(), Error> {
+        let mut directed = Directed::new(&regress.target, regress.seed);
         for (target, inputs) in &regress.corpora {
             progress(&format!("the corpus of {}", target.name));
-            let mut mutator = Some(&mut mutator).filter(|_| target.name == regress.target.name);
             for input in inputs {
-                survey.add_input(builds, target, input, mutator.as_deref_mut())?;
+                self.add_input(builds, target, input)?.inspect(|answers| directed.saw(target, input, answers));
             }
         }
-        progress(&format!("a search in {}", regress.target.name));
-        let mut data = vec![0; WITH_STEPS_MAX];
+        progress("a search from the runs that differ");
+        // The children of a parent say nothing on how much of all runs the change shifts.
+        let (mut cases, mut changed) = (self.counts.cases, self.counts.changed);
+        for _ in 0..regress.runs {
+            self.is_shifted = 2 * changed > cases;
+            let (target, input) = directed.next(builds, !self.is_shifted)?;
+            let Some(answers) = self.add_input(builds, target, &input)? else { continue };
+            directed.saw(target, &input, &answers);
+            if !directed.is_following() {
+                (cases, changed) =
+                    (cases + 1, changed + u64::from(answers[0].judged.digest != answers[1].judged.digest));
+            }
+        }
+        Ok(())
+    }
+
+    /// Two builds of a server differ in all runs, so they get the search of a campaign.
+    fn search_servers(
+        &mut self,
+        regress: &Regress<'_>,
+        builds: &mut Builds<'_>,
+        progress: &mut dyn FnMut(&str),
+    ) -> Result<(), Error> {
+        for (target, inputs) in &regress.corpora {
+            progress(&format!("the corpus of {}", target.name));
+            inputs.iter().try_for_each(|input| self.add_input(builds, target, input).map(drop))?;
+        }
+        let (target, mut data) = (&regress.target, vec![0; WITH_STEPS_MAX]);
+        progress(&format!("a search in {}", target.name));
+        let (mut mutator, mut engine) = (Mutator::new(&target.choice), Engine::for_search(builds.system));
         for run in 0..regress.runs {
             let size =
                 mutator.mutate(&mut data, 0, WITH_STEPS_MAX, seeds::mix(regress.seed, "regress", run) as u32, None);
-            survey.add_input(builds, &regress.target, &data[..size], Some(&mut mutator))?;
+            if let Some([before, now]) = self.add_input(builds, target, &data[..size])?
+                && !matches!(now.judged.ended, Ended::Died(_))
+            {
+                // Only in this process can the mutator see the sites of the run.
+                engine.run(&builds.case(Side::Now, &target.case(&[], &data[..size])), false);
+                mutator.saw_run(&data[..size], &engine, !before.judged.is_clean);
+            }
         }
-        Ok(survey)
+        Ok(())
     }
 
     /// Whether significantly more random runs get further in the build of this side than in the other.
@@ -156,28 +204,14 @@ impl Survey {
         (signs.is_significant() && self.at_random.is_significant()).then_some(signs)
     }
 
-    /// Runs an input. The mutator is steered toward inputs that the earlier build passes, since only those can flip.
     fn add_input(
         &mut self,
         builds: &mut Builds<'_>,
         target: &Target,
         input: &[u8],
-        mutator: Option<&mut Mutator>,
-    ) -> Result<(), Error> {
+    ) -> Result<Option<[Answer; 2]>, Error> {
         let (decoded, origin) = target.decoded(&[], input);
-        let case = Case::from(decoded);
-        let answers = self.add(builds, &case, origin, if mutator.is_some() { COVERAGE } else { PLAIN })?;
-        let Some((answers, mutator)) = answers.zip(mutator) else { return Ok(()) };
-        let [before, now] = answers.map(|answer| answer.judged);
-        if builds.system.is_described() && !matches!(now.ended, Ended::Died(_)) {
-            let engine = self.engine.get_or_insert_with(|| Engine::for_search(builds.system));
-            engine.run(&builds.case(Side::Now, &case), false);
-            mutator.saw_run(input, engine, !before.is_clean);
-        } else {
-            let saw = if before.is_clean { Mutator::saw } else { Mutator::saw_known };
-            saw(mutator, input, &now.reached, &now.moments, now.events);
-        }
-        Ok(())
+        self.add(builds, &decoded.into(), origin, PLAIN)
     }
 
     /// Runs a case in both builds, unless there were too many deaths.
@@ -198,8 +232,7 @@ impl Survey {
         if !answers[0].has_failover && plain != *case {
             (case, answers) = (&plain, builds.ask(&plain, kind)?);
         }
-        let small = |it: &Answer| Judged { reached: Vec::new(), moments: Vec::new(), ..it.judged.clone() };
-        let first = answers.each_ref().map(small);
+        let first = answers.each_ref().map(|it| it.judged.clone());
         let [before, now] = &first;
         counts.add(&first);
         self.decided += u64::from(kind != COUNTED && (now.is_clean || now.violation.is_some()));

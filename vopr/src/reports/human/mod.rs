@@ -3,15 +3,18 @@
 
 use std::fmt::Write;
 
+use scenarios::__private::BEFORE_ANY_FAULT;
+
 use crate::reports::notes;
 use crate::reports::results::{Own, Results};
 use crate::suites::share;
 use crate::width;
 use engine::__private::Rows;
-use engine::base::format;
 use engine::base::terminal::{DOUBTFUL, count, styled};
+use engine::base::{format, text};
 use engine::cases::crash;
 use engine::search::summary::Tally;
+use engine::systems::default_system;
 
 mod fuzz;
 mod run;
@@ -28,7 +31,7 @@ pub(super) fn text(results: &Results, verbose: bool) -> String {
     };
     let tally = results.tally();
     let mut text = format!("{verdict}{}\n", Rows::from(&tally));
-    for gap in gaps(&tally).into_iter().filter(|_| results.check.is_green()) {
+    for gap in gaps(&tally).into_iter().filter(|_| results.check.is_green() || tally.passed == tally.runs) {
         let _ = writeln!(text, "{} {gap}", styled(DOUBTFUL, "little was tested:"));
     }
     text.extend(["\n", &details]);
@@ -36,7 +39,7 @@ pub(super) fn text(results: &Results, verbose: bool) -> String {
     if share::own().is_some() && results.command == "run" && tally.violated == 0 {
         text = width::wrapped(&text);
     }
-    text + &next(results).unwrap_or_default()
+    text + &next(results).or_else(|| search_on(results).filter(|_| gaps(&tally).is_empty())).unwrap_or_default()
 }
 
 /// Why most runs of a green result have shown little.
@@ -46,8 +49,12 @@ fn gaps(tally: &Tally) -> Vec<String> {
         (tally.runs - tally.passed, "did not pass, so a new bug may hide in them"),
         (remarked(&["a fixture failed"]), "stopped in a fixture; run fewer tests, or set the fixture up only once"),
         (
-            remarked(&["the test passed before any fault", "the test passed, but no fault met"]),
-            "had no fault during the test's traffic",
+            remarked(&[BEFORE_ANY_FAULT, "the test passed, but no fault met"]),
+            "had no fault during the test's traffic; use a longer test",
+        ),
+        (
+            remarked(&["the driver stated no check after", "nothing checked "]),
+            "did not check the cluster after their faults; add a `final`",
         ),
     ];
     let all = count(tally.runs as usize, "run", "runs");
@@ -68,4 +75,19 @@ fn next(results: &Results) -> Option<String> {
         ("see a known bug step by step", format::about("explain", file))
     };
     Some(format!("Next, to {purpose}: {command}\n"))
+}
+
+/// What follows a pass.
+fn search_on(results: &Results) -> Option<String> {
+    let name = results.system.0;
+    let system =
+        text::system_file_option().or_else(|| (name != default_system().name).then(|| format!(" --system {name}")));
+    let advice = match results.own {
+        Own::Run { .. } => {
+            let list = if results.known.is_empty() { "" } else { ", with the same list of known causes" };
+            format!("for rarer bugs{list}: {} fuzz{} --time 10m", text::program(), system.unwrap_or_default())
+        }
+        Own::Fuzz { .. } => "on from here: repeat this command for longer, and without --seed".into(),
+    };
+    (results.check.is_green() && share::own().is_none()).then(|| format!("Next, to search {advice}\n"))
 }

@@ -57,7 +57,7 @@ pub(super) fn details(
     let only: Vec<_> = only.map(|entry| known::in_terms(entry, wording(results.system.0))).collect();
     if only.is_empty() {
         let system = SystemEntry::find(results.system.0);
-        text.extend(system.map(|system| notes::judged(system, &results.unchecked.without_data)));
+        text.extend(system.map(|system| notes::judged(system, &results.unchecked.without_data, verbose)));
     } else {
         let _ = writeln!(text, "checked only (--only): {}", only.join("; "));
     }

@@ -67,10 +67,10 @@ impl Pairs {
             (column, (self.columns[column].weight << 8).div_ceil(u64::from(tries) + 1).pow(2))
         };
         let mut all = Vec::new();
-        for (row, known) in self.known.iter().filter(|(_, known)| !known.place.is_in_load) {
+        for (row, _) in self.known.iter().filter(|(_, known)| !known.is_lengthy) {
             let columns: Vec<_> = self.tries_of(row).into_iter().filter(|it| kinds[it.0]).map(weighted).collect();
             let (site, expected) = (row.site, self.frequencies.expected(scenario.name, &row.site));
-            let mut weight = columns.iter().map(|(_, weight)| weight).sum::<u64>() * self.weight_of(known);
+            let mut weight = columns.iter().map(|(_, weight)| weight).sum::<u64>() * self.weight_of(row);
             // The server is in another state at each visit.
             weight *= expected.visits.min(u8::MAX.into()).isqrt();
             // What is special to this scenario cannot be tried in the others.

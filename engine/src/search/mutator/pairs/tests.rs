@@ -1,10 +1,14 @@
 //! Tests of the table, on visits that are made up.
 
+use std::collections::BTreeSet;
+
 use scenarios::__private::{Roster, with_roster};
-use scenarios::Layout;
+use scenarios::{Draw, Layout, Scenario};
 use sim::__private::{AtSite, Label};
+use sim::base::time::MILLISECOND;
 use sim::protocol::observation::Fault;
 
+use super::probes::{Probe, Scope, Trunk};
 use super::*;
 
 fn choice(lacks: &[Fault]) -> Choice {
@@ -20,58 +24,73 @@ fn visit(name: u32, is_before: bool) -> SiteVisit {
     SiteVisit { situation: Situation { site, role: Label(0) }, since: MILLISECOND, at_site, faults: 0 }
 }
 
-/// Makes a plan, and reports that its actions have ended so.
-fn attempt(pairs: &mut Pairs, choice: &Choice, seed: u64, outcome: ActionOutcome) -> Plan {
-    let plan = pairs.plan(choice, &mut Draw::new(seed, "")).unwrap();
-    pairs.count_try(&codec::encode(&plan), &vec![outcome; plan.actions.len()]);
-    plan
+/// Makes probes of a run with these visits, and reports that their actions have ended so.
+fn attempts(
+    pairs: &mut Pairs,
+    choice: &Choice,
+    visits: &[SiteVisit],
+    wanted: (Scope, usize),
+    outcome: ActionOutcome,
+) -> Vec<Probe> {
+    let visits = pairs.meet(choice, &Plan::default(), (visits.iter().copied(), &SiteTally::default()));
+    let probes =
+        pairs.probes(choice, &Trunk { plan: Plan::default(), visits, speed: 1 }, wanted, &mut Draw::new(1, ""));
+    for probe in &probes {
+        pairs.count_probe(probe, &vec![outcome; probe.plan.actions.len()]);
+    }
+    probes
 }
 
 const DONE: ActionOutcome = ActionOutcome::Done { at: 0, event: 0, target: None };
 
 #[test]
 fn no_pair_is_tried_twice_before_each_was_tried_and_new_sites_come_first() {
-    let choice = choice(&[]);
-    let mut pairs = Pairs::new(&choice).unwrap();
-    pairs.meet(&choice, &[], ([visit(1, true), visit(2, false)].into_iter(), &SiteTally::default()), true);
-    let all = pairs.ledger.extent().all;
-    for tried in 1..=all {
-        attempt(&mut pairs, &choice, tried as u64, DONE);
+    let (choice, visits) = (choice(&[]), [visit(1, true), visit(2, false), visit(3, false)]);
+    let mut pairs = table(&choice, &visits[..2]);
+    for tried in 1..=pairs.ledger.extent().all {
+        attempts(&mut pairs, &choice, &visits[..2], (Scope::All, 1), DONE);
         assert_eq!(pairs.ledger.extent().tried, tried);
     }
-    pairs.meet(&choice, &[], ([visit(3, false)].into_iter(), &SiteTally::default()), true);
-    let plan = attempt(&mut pairs, &choice, 0, DONE);
-    assert_eq!(AtSite::of(&plan.actions[1].when).map(|site| site.name), Some(Label(3)));
+    let probes = attempts(&mut pairs, &choice, &visits, (Scope::All, 4), DONE);
+    assert_eq!(probes.iter().map(|it| name_of(&it.plan.actions[1])).collect::<Vec<_>>(), [3; 4]);
 }
 
 #[test]
 fn a_kind_of_site_with_few_rows_gets_as_many_turns_as_one_with_many() {
-    let choice = choice(&[]);
-    let mut pairs = Pairs::new(&choice).unwrap();
-    pairs.meet(
-        &choice,
-        &[],
-        ((1..=500).map(|name| visit(name, false)).chain([visit(0, true)]), &SiteTally::default()),
-        true,
-    );
+    let (choice, visits) = (choice(&[]), (0..=500).map(|name| visit(name, name == 0)).collect::<Vec<_>>());
+    let (mut pairs, trunk) = (table(&choice, &visits), Trunk { plan: Plan::default(), visits, speed: 1 });
     let is_rare =
-        |seed: &u64| pairs.next_row(false, &mut Draw::new(*seed, "")).unwrap().place.visit.situation.site.is_before;
+        |seed: &u64| pairs.probes(&choice, &trunk, (Scope::All, 1), &mut Draw::new(*seed, ""))[0].pair.0.site.is_before;
     assert!((30..70).contains(&(0..100).filter(is_rare).count()));
 }
 
 #[test]
 fn a_fault_that_has_not_taken_place_is_not_counted_and_holds_up_no_other() {
-    let choice = choice(&[]);
-    let mut pairs = Pairs::new(&choice).unwrap();
-    pairs.meet(&choice, &[], ([visit(1, true)].into_iter(), &SiteTally::default()), true);
+    let (choice, visits) = (choice(&[]), [visit(1, true)]);
+    let mut pairs = table(&choice, &visits);
     let all = pairs.ledger.extent().all;
-    let mut columns = BTreeSet::new();
-    for seed in 0..all as u64 {
-        attempt(&mut pairs, &choice, seed, ActionOutcome::NotDue);
-        columns.insert(pairs.last.as_ref().unwrap().column);
-    }
-    assert_eq!((all, columns.len()), (6, 6));
+    let column = |_| attempts(&mut pairs, &choice, &visits, (Scope::All, 1), ActionOutcome::NotDue)[0].pair.1;
+    assert_eq!((all, (0..all).map(column).collect::<BTreeSet<_>>().len()), (6, 6));
     assert_eq!(pairs.ledger.extent().tried, 0);
+}
+
+#[test]
+fn each_probe_continues_from_the_branch_of_the_one_before() {
+    let (choice, visits) = (choice(&[]), (1..50).map(at_own_moment).collect::<Vec<_>>());
+    let probes = attempts(&mut table(&choice, &visits), &choice, &visits, (Scope::Risks, 8), DONE);
+    let stems: Vec<Vec<_>> =
+        probes.iter().map(|it| it.plan.actions.iter().copied().take_while(is_branch).collect()).collect();
+    assert!(stems[0].len() > 4 && stems.windows(2).all(|pair| pair[0].starts_with(&pair[1])), "{stems:?}");
+}
+
+#[test]
+fn a_probe_cuts_the_power_only_where_the_cluster_promises_to_survive_that() {
+    let cuts_power = |lacks| {
+        let (choice, visits) = (choice(lacks), (1..9).map(|name| visit(name, true)).collect::<Vec<_>>());
+        let probes = attempts(&mut table(&choice, &visits), &choice, &visits, (Scope::Risks, 16), DONE);
+        probes.iter().flat_map(|it| &it.plan.actions).any(|it| it.what.fault() == Fault::PowerLoss)
+    };
+    assert!(cuts_power(&[]) && !cuts_power(&[Fault::PowerLoss]));
 }
 
 #[test]
@@ -88,7 +107,7 @@ fn only_faults_that_the_cluster_promises_and_the_target_has_are_columns() {
 fn table(choice: &Choice, visits: &[SiteVisit]) -> Pairs {
     let mut pairs = Pairs::new(choice).unwrap();
     let tally = SiteTally { visits: visits.iter().map(|it| (it.situation.site, 1)).collect(), ..SiteTally::default() };
-    pairs.meet(choice, &[], (visits.iter().copied(), &tally), true);
+    pairs.meet(choice, &Plan::default(), (visits.iter().copied(), &tally));
     pairs
 }
 

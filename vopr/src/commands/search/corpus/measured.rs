@@ -11,7 +11,7 @@ use super::{Minimize, Resolved, Stats, read, write};
 use crate::arguments::{Common, Format};
 use crate::reports::campaign::replay_input;
 use crate::reports::unchecked::UncheckedReport;
-use engine::__private::{CorpusRuns, Policy};
+use engine::__private::{CorpusRuns, Policy, Ranking, head_file, read_head, system_folder};
 use engine::base::error::Error;
 use engine::base::files::prepare;
 use engine::base::format;
@@ -39,6 +39,17 @@ impl<'a> Measured<'a> {
         let parts = [(&*corpus.target.name, &runs.tally.unchecked)];
         let unchecked = UncheckedReport::new(corpus.target.system, parts, Some(directory), |_, _| None);
         Ok(Measured { corpus, inputs, runs, unchecked })
+    }
+
+    /// Writes the head for `regress`, which has more inputs for rare edges than the coverage needs. That of a campaign
+    /// stays in front, since it was chosen from all of its runs.
+    fn rank(&self, head: &Path) -> Result<(), Error> {
+        let mut ranking = Ranking::default();
+        for index in (0..self.inputs.len()).filter(|index| !self.runs.known[*index]) {
+            ranking.offer(&self.inputs[index].bytes, &self.runs.weighed[index].slots);
+        }
+        let written = ranking.write(head, read_head(head)?);
+        written.map_err(|error| Error::io("write", head, &error, "make room for it"))
     }
 
     /// How the runs ended, and an input of each cause.
@@ -91,6 +102,10 @@ pub(super) fn minimize(common: &Common, arguments: &Minimize) -> Result<(), Erro
     let Measured { inputs, runs: CorpusRuns { weighed, known, tally, .. }, unchecked, .. } = &measured;
     let states = tally.slots.count();
     let chosen = corpus::cover_past_known(weighed, known, arguments.bytes_max.unwrap_or(usize::MAX));
+    let data = &arguments.place.output_directory;
+    if !corpus.target.system.is_described() && corpus.folder.starts_with(data.corpora()) {
+        measured.rank(&head_file(&system_folder(&data.path), &corpus.target.name))?;
+    }
     if let Some(output) = &arguments.output {
         prepare(output, "choose another with --output")?;
         for index in &chosen {

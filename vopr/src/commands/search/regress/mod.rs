@@ -1,5 +1,6 @@
 //! `vopr regress`: compares this build with the one before a change.
 
+mod inputs;
 mod report;
 
 use std::path::PathBuf;
@@ -14,9 +15,8 @@ use crate::commands::named_files::{kmb_files, read_kmb};
 use engine::__private::{Asker, Check, Compared, Doubt};
 use engine::base::error::Error;
 use engine::base::format;
-use engine::base::terminal::{DOUBTFUL, Progress, grouped, styled, tell};
+use engine::base::terminal::Progress;
 use engine::cases::seeds;
-use engine::search::corpus;
 use engine::search::fuzzing::seed_corpus;
 use engine::search::regress::Regress;
 use engine::search::targets::Target;
@@ -50,11 +50,11 @@ pub(crate) struct Arguments {
     /// The folder with a corpus for each target [default: <output-dir>/corpus]
     #[arg(long, value_name = "DIR")]
     corpus: Option<PathBuf>,
-    /// The maximum number of corpus inputs to run; those of your campaigns come before the seeds
-    #[arg(long, value_name = "N", default_value_t = 300)]
-    inputs: usize,
-    /// The fuzz target of the search
-    #[arg(long, value_name = "NAME", default_value = "combined")]
+    /// The maximum number of corpus inputs to run, the best first [default: 1000 if a campaign has ranked them, else 300]
+    #[arg(long, value_name = "N")]
+    inputs: Option<usize>,
+    /// The fuzz target of the random plans, which the search uses while no run differs
+    #[arg(long, value_name = "NAME", default_value = swarm::NAME)]
     target: String,
     /// The number of runs of the search
     #[arg(long, value_name = "N", default_value_t = 400)]
@@ -89,7 +89,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         known: arguments.known.resolve(system)?,
         scenarios,
         iterations: arguments.iterations,
-        corpora: if failures.is_empty() { corpora(system, arguments)? } else { Vec::new() },
+        corpora: if failures.is_empty() { inputs::chosen(system, arguments)? } else { Vec::new() },
         target: Target::find(system, &arguments.target, None)?,
         runs: arguments.runs,
         seed: arguments.seed.unwrap_or_else(seeds::fresh),
@@ -138,49 +138,4 @@ fn failures(system: &SystemEntry, paths: &[PathBuf]) -> Result<Vec<KmbFile>, Err
         Ok(file)
     };
     kmb_files(paths)?.iter().map(read).collect()
-}
-
-/// A target and its inputs.
-type Corpus = (Target, Vec<Vec<u8>>);
-
-/// The kept inputs of each target, and its seed corpus. The targets share the limit.
-fn corpora(system: &'static SystemEntry, arguments: &Arguments) -> Result<Vec<Corpus>, Error> {
-    if let Some(folder) = &arguments.corpus {
-        folder.read_dir().map_err(|error| Error::io("read", folder, &error, "check the path"))?;
-    }
-    let folder = arguments.corpus.clone().unwrap_or_else(|| arguments.output_directory.corpora());
-    let mut corpora = Vec::new();
-    let mut names = vec!["all".to_string(), arguments.target.clone()];
-    // `all` lacks the target that a campaign has by default.
-    names.extend(folder.join(swarm::NAME).exists().then(|| swarm::NAME.to_string()));
-    for target in Target::several(system, &names)? {
-        let mut paths = vec![folder.join(&target.name)];
-        paths.retain(|path| path.exists());
-        let found = corpus::read(&paths)?;
-        for line in &found.skipped {
-            tell(&format!("{} left out: {}", styled(DOUBTFUL, "warning:"), format::printable(line)));
-        }
-        let mut inputs: Vec<_> = found.inputs.into_iter().map(|input| input.bytes).collect();
-        let own = inputs.len();
-        inputs.extend(seed_corpus::packed(&target.name)?.into_iter().flat_map(|seeds| seeds.inputs.into_values()));
-        for part in <[_; 2]>::from(inputs.split_at_mut(own)) {
-            part.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
-        }
-        corpora.push((target, inputs));
-    }
-    // What a small corpus does not use of its share goes to the larger ones.
-    corpora.sort_by_key(|(_, inputs)| inputs.len());
-    let (all, mut left) = (corpora.iter().map(|(_, inputs)| inputs.len()).sum::<usize>(), arguments.inputs);
-    for (others, (_, inputs)) in (1..=corpora.len()).rev().zip(&mut corpora) {
-        inputs.truncate(left / others);
-        left -= inputs.len();
-    }
-    if all > arguments.inputs {
-        tell(&format!(
-            "{} of the {} seed and corpus inputs are run; --inputs allows more",
-            grouped(arguments.inputs as u64),
-            grouped(all as u64)
-        ));
-    }
-    Ok(corpora)
 }

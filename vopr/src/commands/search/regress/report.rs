@@ -155,7 +155,9 @@ impl Printed for Report<'_> {
             self.regress.system.name, self.regress.seed
         );
         if self.compared.counts.changed == 0 && self.differences.is_empty() {
-            text.push_str("both builds behave the same: check that --before was built without your change\n");
+            text.push_str("both builds behave the same, so the change was not seen to act: check that --before was built without it\n");
+        } else if self.compared.is_shifted {
+            text.push_str("most runs differ, so the search could not aim at the change, and used random plans\n");
         }
         if deaths > 0 {
             let _ = writeln!(text, "this build died at {}", count(deaths as usize, "case", "cases"));

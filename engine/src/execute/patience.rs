@@ -1,0 +1,32 @@
+//! The run that tells a slow system from a stalled one.
+
+use sim::__private::RunInput;
+use sim::invariants::{availability, diagnosis, liveness};
+use sim::{Action, ActionKind, Feature, Violation, When};
+
+use crate::stored::stalls::is_unmarked_stall;
+use crate::systems::SystemEntry;
+
+/// The same run with more time to recover; `None` if waiting cannot clear this violation.
+pub(super) fn longer(system: &SystemEntry, input: &RunInput, violation: &Violation) -> Option<RunInput> {
+    let (has, rule) = (|feature| system.profile.has(feature), diagnosis::split(violation.rule).0);
+    // Random elections have no deadline. But the failover phase would end a partial partition, and with it a real stall.
+    let is_outage = violation.invariant == availability::NAME
+        && is_unmarked_stall(violation.invariant, rule)
+        && (has(Feature::RaftRules) || has(Feature::PaxosRules))
+        && !(has(Feature::Timeouts) || has(Feature::PartialPartitions));
+    let mut longer =
+        (input.ending.confirms_stall && (is_outage || violation.invariant == liveness::NAME)).then(|| input.clone())?;
+    longer.ending.waits_longer = true;
+    if is_outage {
+        // The failover phase begins within the outage, so the replicas that are away stay away.
+        let actions = &mut longer.plain.actions;
+        let is_later =
+            |it: &Action| matches!((it.what, it.when), (ActionKind::Branch { .. }, When::At(at)) if at > violation.at);
+        actions.truncate(actions.iter().position(is_later).unwrap_or(usize::MAX));
+        actions.push(Action { when: When::At(violation.at), what: ActionKind::Heal });
+        longer.ending.tests_failover = true;
+        longer.checks.ignore([format!("{}: {rule}", violation.invariant)]);
+    }
+    Some(longer)
+}

@@ -1,0 +1,141 @@
+//! Probes: runs that branch off a *trunk* at one site, and have one fault there.
+//!
+//! The probes of a trunk run in the order of time. Each has the branches of those before it, so it continues from their
+//! snapshot, and the trunk is repeated only once.
+
+use std::collections::BTreeMap;
+
+use scenarios::{Choice, Draw, FAILOVER};
+use sim::__private::{Deed, Named, SiteVisit, Situation};
+use sim::base::time::MILLISECOND;
+use sim::observers::outcomes::ActionOutcome;
+use sim::{Action, ActionKind, Plan, Time};
+
+use super::super::at;
+use super::super::by_weight;
+use super::{Pairs, duration_of, kind_of, risks};
+
+/// The heal phase begins between one and four times this long after a fault has ended.
+pub(super) const AFTERMATH: Time = 100 * MILLISECOND;
+
+/// Which pairs of a trunk are tried.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Scope {
+    /// Those that put acknowledged data [at risk](risks). They are few, and are tried again at other visits.
+    Risks,
+    /// The least tried ones.
+    All,
+    /// The least tried ones that only loads or slow recoveries come to.
+    Lengthy,
+}
+
+/// A run that has passed.
+#[derive(Clone)]
+pub struct Trunk {
+    /// Without its early heal phase.
+    pub plan: Plan,
+    pub visits: Vec<SiteVisit>,
+    /// How many times as fast as the plan the machines' clocks run.
+    pub speed: Time,
+}
+
+pub struct Probe {
+    pub plan: Plan,
+    pub(super) pair: (Situation, usize),
+    /// The number of actions behind the first one of the fault.
+    behind: usize,
+}
+
+impl Pairs {
+    /// Up to so many probes of a trunk, the first one last.
+    pub fn probes(
+        &mut self,
+        choice: &Choice,
+        trunk: &Trunk,
+        (scope, count): (Scope, usize),
+        draw: &mut Draw,
+    ) -> Vec<Probe> {
+        self.ledger.refresh();
+        let (mut stem, scenario) = (trunk.plan.clone(), choice.pick(trunk.plan.scenario));
+        let mut probes = Vec::new();
+        for (visit, column) in self.choose(trunk, scope, count, draw) {
+            let branch = at(visit.since, ActionKind::Branch { draws: 0 });
+            if stem.actions.last() != Some(&branch) {
+                stem.actions.push(branch);
+            }
+            let mut fault = self.columns[column].actions(&visit.situation.site, visit.at_site, scenario, draw);
+            let mut heal = visit.since + duration_of(&fault) + draw.magnitude(AFTERMATH, 2);
+            match scope {
+                // This heal phase is for a site that does not come.
+                Scope::Risks => {
+                    (fault, heal) =
+                        (risks::checked_at_once(fault[0], choice, trunk.speed, draw), visit.since + FAILOVER)
+                }
+                // What is left of the load would cost as much as the way to the site.
+                Scope::Lengthy => {
+                    fault.push(Action { when: visit.at_site.into(), what: Named::Load { count: 0 }.into() })
+                }
+                Scope::All => {}
+            }
+            fault.push(at(heal.min(scenario.config.heal_at - MILLISECOND), ActionKind::Heal));
+            let (behind, actions) = (fault.len() - 1, [stem.actions.clone(), fault].concat());
+            probes.push(Probe { plan: Plan { actions, ..stem }, pair: (visit.situation, column), behind });
+        }
+        probes.reverse();
+        probes
+    }
+
+    /// Visits and columns, in the order of time.
+    fn choose(&self, trunk: &Trunk, scope: Scope, count: usize, draw: &mut Draw) -> Vec<(SiteVisit, usize)> {
+        let mut rows = BTreeMap::<Situation, Vec<SiteVisit>>::new();
+        let last_part = trunk.visits.last().map_or(0, |visit| visit.faults);
+        let is_in_scope = |visit: &&SiteVisit| match scope {
+            // Other trunks have what comes before a new leader or a command.
+            Scope::Risks => visit.faults == last_part,
+            Scope::All => true,
+            // Any long run enters some new functions.
+            Scope::Lengthy => visit.situation.site.deed != Deed::Enter,
+        };
+        trunk.visits.iter().filter(is_in_scope).for_each(|visit| rows.entry(visit.situation).or_default().push(*visit));
+        rows.retain(|row, _| self.known.get(row).is_some_and(|known| scope != Scope::Lengthy || known.is_lengthy));
+        // Each kind of site gets as many turns, since a server has hundreds of log lines and functions for each rename.
+        let mut kinds = BTreeMap::<_, u64>::new();
+        rows.keys().for_each(|row| *kinds.entry(kind_of(&row.site)).or_default() += self.weight_of(row));
+        let mut open = Vec::new();
+        for row in rows.keys() {
+            let (of_row, columns) =
+                ((self.weight_of(row) << 32) / kinds[&kind_of(&row.site)].max(1), self.tries_of(row));
+            let of_columns: u64 = columns.iter().map(|(column, _)| self.columns[*column].weight).sum();
+            for (column, tries) in columns {
+                let (round, weight) = match scope {
+                    Scope::Risks => (
+                        0,
+                        of_row * risks::weight(&self.columns[column], &row.site)
+                            / (u64::from(tries.min(8)) + 1).isqrt(),
+                    ),
+                    _ => (tries, of_row * self.columns[column].weight / of_columns),
+                };
+                open.extend((weight > 0).then_some((round, weight, row, column)));
+            }
+        }
+        let mut chosen = Vec::new();
+        while chosen.len() < count
+            && let Some(round) = open.iter().map(|it| it.0).min()
+            && let Some(index) = by_weight(open.iter().map(|it| it.1 * u64::from(it.0 == round)).enumerate(), draw)
+        {
+            let (round, weight, row, column) = open.swap_remove(index);
+            // By a later visit, more is acknowledged.
+            let [one, other] = [(); 2].map(|()| draw.pick(&rows[row]));
+            let probe = (if scope == Scope::Risks && other.since > one.since { other } else { one }, column);
+            chosen.extend(Some(probe).filter(|it| !chosen.contains(it)));
+            open.extend((scope == Scope::Risks).then_some((round, weight / 2, row, column)));
+        }
+        chosen.sort_by_key(|(visit, _)| visit.since);
+        chosen
+    }
+
+    /// Takes in what became of the actions of a probe.
+    pub fn count_probe(&mut self, probe: &Probe, outcomes: &[ActionOutcome]) {
+        self.count(probe.pair.0, probe.pair.1, outcomes.iter().nth_back(probe.behind));
+    }
+}

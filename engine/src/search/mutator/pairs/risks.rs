@@ -1,0 +1,99 @@
+//! The probes of a serving node: a call on a file is held or fails, the power fails, and the cluster is checked at once,
+//! before further writes can hide a loss. After a send, the node just goes away.
+
+use scenarios::__private::{admits, nodes_of, roster_of};
+use scenarios::{Choice, Draw, FAILOVER, Scenario};
+use sim::__private::{AtSite, Deed, Named, Site};
+use sim::base::time::MILLISECOND;
+use sim::protocol::observation::Fault;
+use sim::{Action, ActionKind, ClientId, Plan, ReplicaId, Target, Time};
+
+use super::super::any_seed;
+use super::super::at;
+use super::menu::Column;
+
+/// The time from the fault to the power failure, on the machine's clock.
+const UNTIL_CRASH: Time = 50 * MILLISECOND;
+
+/// A short run without crashes: a few bursts of requests, silence, and perhaps a new leader and an administrative
+/// command. `None` if the cluster has no workload, or the target lacks the scenario `idle`.
+pub fn trunk(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
+    let index = choice.scenarios().iter().position(|it| it.file.is_none() && it.name == "idle")?;
+    let scenario = &choice.scenarios()[index];
+    let roster = roster_of(scenario).filter(|_| is_admitted(choice, Named::Clients { count: 1 }.into()))?;
+    let (mut now, mut actions) = (0, Vec::new());
+    for round in 0..draw.between(2, 4) {
+        let isolation = ActionKind::Isolate { target: Target::Primary, duration: 3 * FAILOVER / 2 };
+        if round == 1 && nodes_of(scenario) > 2 && admits(scenario, &isolation) && draw.chance(40) {
+            actions.push(at(now, isolation));
+            now += 5 * FAILOVER / 4;
+        }
+        for client in (0..scenario.config.workload.clients).map(ClientId) {
+            actions.push(at(now + draw.magnitude(MILLISECOND, 4), ActionKind::Burst { client, requests: 1 }));
+        }
+        now += FAILOVER / 10;
+    }
+    // Some servers rotate or compact a file only after dozens of writes.
+    if draw.chance(50) {
+        let count = draw.magnitude(2, 3);
+        actions.push(at(now, Named::Rush { target: any_node(scenario, draw), count: count as u32 }));
+        now += count * FAILOVER / 40;
+    }
+    if !roster.commands.is_empty() && draw.chance(60) {
+        now += FAILOVER / 2;
+        actions.push(at(now, Named::Admin { name: draw.pick(&roster.commands), target: any_node(scenario, draw) }));
+        now += FAILOVER;
+    }
+    actions.push(at(now + FAILOVER / 2, ActionKind::Heal));
+    Some(Plan { scenario: choice.byte(index), seed: any_seed(draw), bare: true, actions, ..Plan::default() })
+}
+
+fn any_node(scenario: &Scenario, draw: &mut Draw) -> Target {
+    Target::Replica(ReplicaId(draw.below(nodes_of(scenario).into()) as u8))
+}
+
+fn is_admitted(choice: &Choice, what: ActionKind) -> bool {
+    choice.scenarios().iter().any(|scenario| admits(scenario, &what))
+}
+
+/// How often a fault is probed at a site.
+pub(super) fn weight(column: &Column, site: &Site) -> u64 {
+    let is_of_file = matches!(site.deed, Deed::Write | Deed::Sync | Deed::Create | Deed::Change);
+    let is_send = matches!(site.deed, Deed::Stream | Deed::Message | Deed::Local);
+    match column.name.as_str() {
+        "held until a power failure" => 32,
+        // A cluster that survives no power failure lacks that column, and is killed instead.
+        "held thread" if is_of_file => 4,
+        "EIO" => 8,
+        "ENOSPC" | "short write" => 4,
+        "power failure" | "power failure of all" if is_of_file || is_send => 2,
+        // A serving node logs what it has just finished, which may not be durable yet.
+        "power failure" if site.deed == Deed::Line => 24,
+        "kill" if is_of_file => 1,
+        "isolation" | "pause" if is_send => 1,
+        _ => 0,
+    }
+}
+
+/// The first action of a fault, and what follows it in a probe.
+pub(super) fn checked_at_once(mut first: Action, choice: &Choice, speed: Time, draw: &mut Draw) -> Vec<Action> {
+    let site = AtSite::of(&first.when).expect("a column waits at its site");
+    let after = |delay, what: ActionKind| Action { when: AtSite { delay, ..site }.into(), what };
+    let (target, down, span) = (Target::Subject, FAILOVER, (UNTIL_CRASH / speed.max(1)).max(8 * MILLISECOND));
+    let (mut rest, rush) = (Vec::new(), after(MILLISECOND, Named::Rush { target, count: 1 }.into()));
+    match first.what.fault() {
+        Fault::Starvation => {
+            first.what = Named::HoldThread { target, duration: 2 * span }.into();
+            // The other threads need requests in order to promise something meanwhile.
+            rest.extend(draw.chance(50).then_some(rush));
+        }
+        // A further write may build on the failed one, or hide its loss.
+        Fault::DiskError | Fault::DiskFull => rest.extend(draw.chance(50).then_some(rush)),
+        _ => return vec![first, after(2 * MILLISECOND, ActionKind::Heal)],
+    }
+    let crashes =
+        [ActionKind::PowerLoss { down }, ActionKind::Crash { target, down }, Named::Restart { target }.into()];
+    let crash = crashes.into_iter().skip(draw.below(2) as usize).find(|it| is_admitted(choice, *it));
+    rest.extend(crash.map(|crash| after(span, crash)));
+    [vec![first], rest, vec![after(span + 2 * MILLISECOND, ActionKind::Heal)]].concat()
+}

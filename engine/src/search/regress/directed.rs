@@ -1,0 +1,103 @@
+//! The search of a comparison of libraries. An input whose runs differ between the builds is a *parent*, and most further
+//! inputs go on from its first differing observation. That needs no instrumentation.
+//!
+//! Without a parent, the inputs are random plans. So they are if most runs differ, since a difference then points nowhere.
+
+use std::collections::BTreeMap;
+
+use scenarios::Draw;
+use sim::observers::coverage::Moment;
+
+use super::{Builds, Side};
+use crate::base::error::Error;
+use crate::process::judge::{Answer, Ended, TRACED};
+use crate::search::fuzzing::INPUT_BYTES_MAX;
+use crate::search::mutator::Mutator;
+use crate::search::targets::Target;
+
+/// Finding the first difference costs several runs, so a parent gets so many children in a row.
+const CHILDREN: u32 = 12;
+
+struct Parent<'a> {
+    target: &'a Target,
+    input: Vec<u8>,
+    /// The events of its children. Of two parents, the one with fewer is taken.
+    spent: u64,
+}
+
+pub(super) struct Directed<'a> {
+    /// The target of the random plans.
+    target: &'a Target,
+    mutators: BTreeMap<&'a str, Mutator>,
+    parents: Vec<Parent<'a>>,
+    /// The parent in use, its first difference, and how many more children it gets.
+    current: Option<(usize, Option<Moment>, u32)>,
+    /// Whether the last input repeats the difference of its parent, and so tells of no other one.
+    is_branch: bool,
+    can_trace: bool,
+    draw: Draw,
+}
+
+impl<'a> Directed<'a> {
+    pub fn new(target: &'a Target, seed: u64) -> Self {
+        let (mutators, parents, current, is_branch, can_trace) = Default::default();
+        Directed { target, mutators, parents, current, is_branch, can_trace, draw: Draw::new(seed, "directed") }
+    }
+
+    /// Takes in the runs of an input.
+    pub fn saw(&mut self, target: &'a Target, input: &[u8], [before, now]: &[Answer; 2]) {
+        self.can_trace |= before.course.is_some();
+        match self.current {
+            Some((parent, ..)) => self.parents[parent].spent += now.judged.events,
+            None => self.mutators.get_mut(&*target.name).into_iter().for_each(|it| it.saw_length(now.judged.events)),
+        }
+        if before.judged.digest != now.judged.digest && !self.is_branch && !matches!(now.judged.ended, Ended::Died(_)) {
+            // Only a case that the earlier build passes can flip.
+            let spent = now.judged.events * if before.judged.is_clean { 1 } else { 100 };
+            self.parents.push(Parent { target, input: input.to_vec(), spent });
+        }
+    }
+
+    /// Whether the last input came from a parent.
+    pub fn is_following(&self) -> bool {
+        self.current.is_some()
+    }
+
+    /// The next input. With `follows`, it comes from a parent if there is one.
+    pub fn next(&mut self, builds: &mut Builds<'_>, follows: bool) -> Result<(&'a Target, Vec<u8>), Error> {
+        self.current = match self.current {
+            Some((parent, moment, left @ 1..)) => Some((parent, moment, left - 1)),
+            _ if follows && !self.parents.is_empty() => {
+                let [one, other] = [(); 2].map(|()| self.draw.below(self.parents.len() as u64) as usize);
+                let parent = std::cmp::min_by_key(one, other, |it| self.parents[*it].spent);
+                Some((parent, self.first_difference(builds, parent)?, CHILDREN - 1))
+            }
+            _ => None,
+        };
+        let target = self.current.map_or(self.target, |(parent, ..)| self.parents[parent].target);
+        let mutator = self.mutators.entry(&target.name).or_insert_with(|| Mutator::without_feedback(&target.choice));
+        let moment = self.current.and_then(|(_, moment, _)| moment).filter(|_| self.draw.chance(75));
+        self.is_branch = moment.is_some();
+        if let Some((parent, ..)) = self.current {
+            return Ok((target, mutator.child(&self.parents[parent].input, moment, &mut self.draw)));
+        }
+        let mut data = [0; INPUT_BYTES_MAX];
+        let size = mutator.mutate(&mut data, 0, INPUT_BYTES_MAX, self.draw.below(1 << 32) as u32, None);
+        Ok((target, data[..size].to_vec()))
+    }
+
+    /// `None` if it comes after the faults, or the earlier build cannot tell.
+    fn first_difference(&self, builds: &mut Builds<'_>, parent: usize) -> Result<Option<Moment>, Error> {
+        if !self.can_trace {
+            return Ok(None);
+        }
+        let case = self.parents[parent].target.case(&[], &self.parents[parent].input);
+        let cases = [Side::Before, Side::Now].map(|side| builds.case(side, &case));
+        builds.judges.iter_mut().zip(&cases).try_for_each(|(judge, case)| judge.hand_over(case, &[TRACED]))?;
+        let [before, now] =
+            [builds.judges[0].answer()?, builds.judges[1].answer()?].map(|it| it.course.unwrap_or_default());
+        let first = before.into_iter().zip(now).find(|(before, now)| before != now);
+        let first = first.map(|(before, now)| if before.0 < now.0 { before } else { now });
+        Ok(first.map(|(at, replica, _)| Moment { at, replica, faults: 0 }))
+    }
+}
