@@ -31,7 +31,7 @@ fn leads_somewhere(page: &Path, link: &str) -> bool {
 
 #[test]
 fn every_relative_link_leads_to_a_file_and_a_heading() {
-    let folders = [".", "corpus", "docs/findings", "docs/guides", "docs/internals", "docs/reference"];
+    let folders = [".", "corpus", "docs", "docs/findings", "docs/guides", "docs/internals", "docs/reference"];
     let (mut count, mut broken) = (0, Vec::new());
     for page in folders.into_iter().flat_map(pages) {
         let text = prose(&page);

@@ -87,26 +87,26 @@ fn the_search_in_the_guide_finds_what_is_printed_there() {
     assert!(output.contains(finding), "{output}");
 }
 
-/// The failure that the README shows.
+/// The failure that the guide on reading failures shows.
 #[cfg(all(feature = "kimberlite", target_os = "linux"))]
 const SHOWN: &str = "results/findings/kimberlite-vsr-0.9.1/view-without-committed-entry.kmb";
 
-/// `UPDATE_EXPECT=1 cargo test in_the_readme` updates the transcript and the picture.
+/// `UPDATE_EXPECT=1 cargo test of_the_real_bug` updates the transcript and the picture.
 #[test]
 #[cfg(all(feature = "kimberlite", target_os = "linux"))]
-fn the_transcript_in_the_readme_is_what_explain_prints() {
-    let (readme, prompt) = (page("README.md"), format!("\n$ vopr explain {SHOWN}\n"));
-    let (before, rest) = readme.split_once(&prompt).expect("a transcript");
+fn the_transcript_of_the_real_bug_is_what_explain_prints() {
+    let (guide, prompt) = (page("docs/guides/read-a-failure.md"), format!("\n$ vopr explain {SHOWN}\n"));
+    let (before, rest) = guide.split_once(&prompt).expect("a transcript");
     let (_, after) = rest.split_once("```").expect("its end");
     let printed = stdout(&mut vopr(&root(), &format!("explain {SHOWN}")), 0);
-    expect_test::expect_file![root().join("README.md")].assert_eq(&format!("{before}{prompt}{printed}```{after}"));
+    expect_test::expect_file![root().join("docs/guides/read-a-failure.md")].assert_eq(&format!("{before}{prompt}{printed}```{after}"));
 }
 
 #[test]
 #[cfg(all(feature = "kimberlite", target_os = "linux"))]
-fn the_picture_in_the_readme_is_what_timeline_draws() {
+fn the_picture_of_the_real_bug_is_what_timeline_draws() {
     let picture = "docs/images/lost-commit.svg";
-    assert!(page("README.md").contains(picture), "README.md does not show {picture}");
+    assert!(page("docs/guides/read-a-failure.md").contains(&picture.replace("docs", "..")), "the guide does not show {picture}");
     let here = directory();
     vopr(here.path(), "timeline --nodes 0,3 --output drawn.svg").arg(root().join(SHOWN)).assert().code(0);
     let drawn = fs::read_to_string(here.path().join("drawn.svg")).expect("a drawing");
