@@ -73,7 +73,7 @@ fn a_pull_request_takes_the_programs_of_its_base_from_the_cache() {
     fs::rename(root.path(), here).expect("moved");
     vopr(here, "init").assert().code(0);
     let workflow = read(here, ".github/workflows/vopr.yml");
-    assert!(workflow.contains("Search every suite") && !workflow.contains("$code = 7"), "{workflow}");
+    assert!(workflow.contains("Search the server") && !workflow.contains("$code = 7"), "{workflow}");
     let step = |name: &str| {
         let step = workflow.split("\n      - ").find(|step| step.contains(name)).expect(name);
         step.split_once("run: |\n").expect("its script").1
@@ -96,7 +96,7 @@ fn a_pull_request_takes_the_programs_of_its_base_from_the_cache() {
 }
 
 #[test]
-fn a_conflict_leaves_out_one_correction_and_those_that_need_it() {
+fn a_conflict_loses_corrections_and_fails_until_that_is_accepted() {
     let here = directory();
     // The corrections of the server stand for those that conflict, so its crates need not be downloaded.
     let prepare = "cp -rL \"$SOURCE/vopr/templates/kimberlite\" tools; mkdir -p vopr/server; cp tools/known*.toml vopr
@@ -108,7 +108,11 @@ fn a_conflict_leaves_out_one_correction_and_those_that_need_it() {
         sed -i '180s|$| // ours|' crates/kimberlite-vsr/src/replica/view_change.rs";
     bash(here.path(), fix).code(0);
     let told = contains("conflicts with your src/replica/view_change.rs").and(contains("it needs replica:37"));
-    bash(here.path(), correct).code(0).stderr(told.and(contains("the replica has 36 of 39 corrections")));
+    let refused = bash(here.path(), "mkdir copy; cp -r crates vopr copy; python3 tools/correct.py copy").code(2);
+    let refused = refused.stderr(told.and(contains("vopr/adapter/renames.txt")));
+    let message = String::from_utf8_lossy(&refused.get_output().stderr);
+    let accepted = format!("{}\n{correct} \"${{left_out[@]}}\"", message.lines().last().expect("the line to add"));
+    bash(here.path(), &accepted).code(0).stderr(contains("the replica has 36 of 39 corrections"));
     let known = read(here.path(), "vopr/known.toml");
     assert!(known.contains("finding 37:") && !known.contains("finding 36:"), "{known}");
 }

@@ -286,7 +286,10 @@ fn a_checkout_with_the_server_gets_its_test_on_the_checkouts_own_crates() {
     }
     vopr(here.path(), "init").assert().code(0);
     let read = |file: &str| fs::read_to_string(here.path().join(file)).expect(file);
-    assert_eq!(read("vopr.toml").matches("[[suite]]").count(), 4);
+    assert_eq!(read("vopr.toml").matches("[[suite]]").count(), 5);
+    for file in read("vopr.toml").split('"').filter(|word| word.starts_with("vopr/server/cluster/")) {
+        assert!(read(file).contains("_cluster\""), "{file}");
+    }
     vopr(here.path(), "scenarios").assert().code(0);
     let manifest = read("vopr/server/Cargo.toml");
     assert!(manifest.contains("kimberlite = { path = \"../../crates/kimberlite\" }") && !manifest.contains("0.9.1"));
@@ -294,7 +297,11 @@ fn a_checkout_with_the_server_gets_its_test_on_the_checkouts_own_crates() {
     for module in read("vopr/server/gate/main.rs").lines().filter_map(|line| line.strip_prefix("mod ")) {
         read(&format!("vopr/server/gate/{}", module.replace(';', ".rs")));
     }
+    for (_, module) in read("vopr/server/gate/cluster.rs").lines().filter_map(|line| line.split_once("mod ")) {
+        read(&format!("vopr/server/gate/cluster/{}", module.replace(';', ".rs")));
+    }
     let workflow = read(".github/workflows/vopr.yml");
+    assert!(workflow.contains("--runs 0 --inputs 0") && !workflow.contains("fuzz combined"), "{workflow}");
     for part in ["vopr/corrected run", "system: vopr/server/gate.toml", "$commit:vopr/server/gate.toml"] {
         assert!(workflow.contains(part), "{part}");
     }

@@ -60,6 +60,33 @@ fn a_scenario_runs_on_its_suites_with_their_own_runs_and_reports() {
 }
 
 #[test]
+fn a_row_names_its_suite_and_what_any_suite_lacks() {
+    let here = project();
+    let keys = "extra = ['baseline']\nfiles.kill = 'own.toml'\nlacks.clocks = ['clock_drift', 'kill']";
+    write(here.path(), "vopr.toml", &format!("{TABLES}{keys}"));
+    write(here.path(), "own.toml", "name = 'own'\ndescription = 'd'");
+    let text = stdout(&mut vopr(here.path(), "run --scenario clock_drift -n 1 -s 1"), 0);
+    assert!(text.contains(" library* ") && text.contains("* the suite b lacks clocks: clock_drift\n"), "{text}");
+    let all = json_either_way(&mut vopr(here.path(), "run --scenario baseline,kill -n 1 -s 1 --json"));
+    let rows = documents(&all).into_iter().flat_map(|it| it["scenarios"].as_array().expect("a list"));
+    let mut rows: Vec<_> =
+        rows.map(|it| format!("{} {} {}", it["suite"], it["name"], it["lacks"].is_array())).collect();
+    rows.sort();
+    assert_eq!(rows.join(", ").replace('"', ""), "a baseline false, a kill true, b own true, library baseline false");
+}
+
+#[test]
+fn a_search_leaves_out_a_suite_that_says_so() {
+    let here = project();
+    write(here.path(), "vopr.toml", &TABLES.replace("runs = '10%'", "search = false"));
+    assert_eq!(documents(&json(&mut vopr(here.path(), "fuzz --runs 5 --seed 1 --json"), 0)).len(), 1);
+    let mut regress = vopr(here.path(), "regress --iterations 2 --runs 0 --inputs 0 --seed 1 --before");
+    regress.arg(env!("CARGO_BIN_EXE_vopr")).assert().code(0);
+    assert!(!here.path().join("built").exists());
+    assert_eq!(runs(&json(&mut vopr(here.path(), "run --scenario baseline -n 1 -s 1 --json"), 0)).len(), 2);
+}
+
+#[test]
 fn each_failure_file_gets_its_suite_also_in_another_copy_of_the_project() {
     let (there, here) = (project(), project());
     let run = "run --scenario kill -n 1 --seed 1 --save-failures --no-minimize";
@@ -130,6 +157,9 @@ fn a_mistake_in_a_table_is_named_with_its_line() {
     for (right, wrong, message) in [
         ("build", "biuld", "line 11: there is no key `biuld`; did you mean `build`?"),
         ("'10%'", "10", "line 10: `runs` needs a share"),
+        ("runs = '10%'", "search = 0", "line 10: `search` needs `true` or `false`"),
+        ("runs = '10%'", "lacks.it = ['kil']", "line 6: unknown scenario `kil`"),
+        ("'vsr'", "'vsr'\nsearch = false", "line 2: the first suite cannot have `search = false`"),
         ("name = 'a'", "", "line 6: a suite needs a `name`"),
         ("name = 'b'", "name = 'a'", "line 12: an earlier suite has the same name"),
         ("'kill'", "'kil'", "line 12: unknown scenario `kil`"),

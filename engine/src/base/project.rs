@@ -19,7 +19,8 @@ pub const BUILT_IN: &str = "built-in";
 
 /// The keys of the file.
 const KEYS: [&str; 5] = ["system", "known", "data-dir", "command", "suite"];
-const SUITE_KEYS: [&str; 9] = ["name", "system", "known", "scenarios", "extra", "files", "runs", "build", "about"];
+const SUITE_KEYS: [&str; 11] =
+    ["name", "system", "known", "scenarios", "extra", "files", "runs", "build", "about", "search", "lacks"];
 
 /// What a `vopr.toml` says. Paths are relative to the current directory, or absolute.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -135,7 +136,7 @@ impl Source<'_> {
     }
 
     fn suite(&self, table: &Value, earlier: &[Suite]) -> Result<Suite, Error> {
-        let mut suite = Suite { place: self.place(table), percent: 100, ..Suite::default() };
+        let mut suite = Suite { place: self.place(table), percent: 100, is_searched: true, ..Suite::default() };
         for (key, value) in self.table("suite", table)? {
             let key = &**key.get_ref();
             match key {
@@ -150,6 +151,15 @@ impl Source<'_> {
                     let percent = value.get_ref().as_str().and_then(|it| it.strip_suffix('%')?.parse().ok());
                     let wrong = || self.wrong(value, "`runs` needs a share from \"1%\" to \"100%\"");
                     suite.percent = percent.filter(|it| (1..=100).contains(it)).ok_or_else(wrong)?;
+                }
+                "search" => {
+                    let wrong = || self.wrong(value, "`search` needs `true` or `false`");
+                    suite.is_searched = value.get_ref().as_bool().ok_or_else(wrong)?;
+                }
+                "lacks" => {
+                    for (mechanism, names) in self.table(key, value)? {
+                        suite.lacks.insert(mechanism.get_ref().to_string(), self.words(key, names)?);
+                    }
                 }
                 "files" => {
                     for (name, file) in self.table(key, value)? {
@@ -166,6 +176,8 @@ impl Source<'_> {
             "the name of a suite can have only letters, digits, `-` and `_`"
         } else if earlier.iter().any(|other| other.name == suite.name || other.system == suite.system) {
             "an earlier suite has the same name or the same system"
+        } else if earlier.is_empty() && !suite.is_searched {
+            "the first suite cannot have `search = false`"
         } else if suite.scenarios.is_some() && listed.is_empty() {
             "this suite runs no scenario; leave out `scenarios` for all that apply"
         } else if suite.files.keys().any(|name| suite.scenarios.is_none() || !listed.contains(&name)) {

@@ -18,5 +18,9 @@ pub struct Suite {
     pub files: BTreeMap<String, PathBuf>,
     /// The key `runs`.
     pub percent: u64,
+    /// The key `search`.
+    pub is_searched: bool,
+    /// The scenarios of each mechanism that its system does not have.
+    pub lacks: BTreeMap<String, Vec<String>>,
     pub build: Option<String>,
 }

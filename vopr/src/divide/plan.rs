@@ -30,6 +30,7 @@ pub(super) fn by_files(line: &Line, suites: &Suites) -> Work {
 struct Candidate<'a> {
     suite: &'a Suite,
     library: Option<&'static SystemEntry>,
+    takes_part: bool,
 }
 
 impl Candidate<'_> {
@@ -43,6 +44,7 @@ impl Candidate<'_> {
     /// The suites with the highest claim to a scenario or a target run it.
     fn claim(&self, name: &String) -> u8 {
         match &self.suite.scenarios {
+            _ if !self.takes_part => 0,
             _ if name == scenarios::swarm::NAME => 3,
             Some(names) if names.contains(name) => 3,
             _ if self.suite.extra.contains(name) => 2,
@@ -74,7 +76,7 @@ pub(super) fn by_names(line: &Line, suites: &[Suite], prefers_first: bool) -> Re
     for suite in suites {
         let library = (!system_file::is_one(&suite.system)).then(|| SystemEntry::find(&suite.system)).transpose();
         let library = library.map_err(|error| Error::usage(format!("{}: {error}", suite.place)))?;
-        candidates.push(Candidate { suite, library });
+        candidates.push(Candidate { suite, library, takes_part: suite.is_searched || line.is(&["run"]) });
     }
     let (mut work, first) = (Work::new(), &candidates[0]);
     let typed = |id| line.values(id).iter().map(|name| name.to_string_lossy().into_owned()).collect::<Vec<_>>();
@@ -84,7 +86,7 @@ pub(super) fn by_names(line: &Line, suites: &[Suite], prefers_first: bool) -> Re
     } else {
         let mut names: Vec<_> = typed("scenarios").iter().map(|name| spellings::scenario(name)).collect();
         if names.is_empty() && !line.has("phase") || names.iter().any(|name| name == "all") {
-            for (place, candidate) in candidates.iter().enumerate().filter(|_| !prefers_first) {
+            for (place, candidate) in candidates.iter().enumerate().filter(|(_, it)| it.takes_part && !prefers_first) {
                 work.insert(Some(place), candidate.all(suites)?.into_iter().collect());
             }
             work.extend(prefers_first.then(|| (Some(0), ["all".into()].into())));
@@ -103,6 +105,18 @@ pub(super) fn by_names(line: &Line, suites: &[Suite], prefers_first: bool) -> Re
         }
     }
     Ok(work)
+}
+
+/// A row that passes on one suite should not suggest that another has its mechanism.
+fn lacks(suites: &[Suite], own: &Suite) -> Vec<(PathBuf, String)> {
+    let key = |name: &String| own.files.get(name).cloned().unwrap_or_else(|| name.into());
+    let mut all = Vec::new();
+    for suite in suites {
+        for (mechanism, names) in &suite.lacks {
+            all.extend(names.iter().map(|name| (key(name), format!("the suite {} lacks {mechanism}", suite.name))));
+        }
+    }
+    all
 }
 
 /// Gives each suite its work, and its part of the runs and of the time.
@@ -136,6 +150,7 @@ pub(super) fn shares(line: &Line, suites: &[Suite], work: Work) -> Result<Vec<Sh
             is_divided: count > 1,
             scenario_files: names.iter().filter_map(file).collect(),
             names: names.into_iter().filter(|name| file(name).is_none()).collect(),
+            lacks: lacks(suites, suite),
             iterations: scaled("iterations"),
             runs,
             time: line.get::<Duration>("time").map(|time| time / count as u32),

@@ -10,6 +10,7 @@ use serde::{Serialize, Serializer};
 
 use crate::reports::notes::excused_exits;
 use crate::reports::untested;
+use crate::suites::share;
 use engine::__private::{Check, Doubt, Policy};
 use engine::base::terminal::rate;
 use engine::base::text;
@@ -153,6 +154,9 @@ pub(crate) struct ScenarioReport {
     pub reason: Option<&'static str>,
     /// Why its green runs have not tested its subject.
     pub untested: Option<&'static str>,
+    /// The suite on which it ran, and what suites lack of its subject.
+    pub suite: Option<&'static str>,
+    pub lacks: Vec<&'static str>,
     pub tally: Tally,
     /// A run that proved nothing, if there were too many.
     pub vacuous_run: Option<VacuousRun>,
@@ -182,6 +186,8 @@ impl Serialize for ScenarioReport {
             "verdict": self.verdict;
             "reason": self.reason, if self.reason.is_some();
             "not_tested": self.untested, if self.untested.is_some();
+            "suite": self.suite, if self.suite.is_some();
+            "lacks": self.lacks, if !self.lacks.is_empty();
             "runs": tally.runs;
             "passed": tally.passed;
             "vacuous": tally.vacuous;
@@ -239,6 +245,8 @@ impl ScenarioReport {
             check,
             reason: None,
             untested: untested::why(exploration.system.name, scenario.name, check).filter(|_| scenario.file.is_none()),
+            suite: share::own().map(|share| &*share.name),
+            lacks: share::lacks(scenario),
             vacuous_run: None,
             marks: shares(&scenario.marks, &tally),
             states: exploration.coverage.then(|| tally.slots.count()),

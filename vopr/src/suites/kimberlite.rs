@@ -11,6 +11,7 @@ pub(crate) const SYSTEM: &str = "kimberlite";
 /// It runs behind the replica, and so meets the same known causes.
 pub(super) const KERNEL: &str = "kimberlite+kernel";
 pub(crate) const CLUSTER: &str = "vopr/server/gate.toml";
+const THREE_NODES: &str = "vopr/server/cluster.toml";
 /// The tables that `vopr init` writes.
 pub(crate) const TABLES: &str = include_str!("../../templates/kimberlite/suites.toml");
 pub(crate) const WITHOUT_SERVER: &str =
@@ -22,20 +23,25 @@ pub(crate) fn server_lock() -> String {
     packages.filter(|package| !package.contains("name = \"kimberlite")).collect()
 }
 
+fn is_of_checkout(cluster: &Path) -> bool {
+    cluster.ends_with(CLUSTER) || cluster.ends_with(THREE_NODES)
+}
+
 /// A checkout does not commit that file, so a fresh clone gets it before its first build.
 pub(super) fn lock_server(suite: &Suite) -> Result<(), Error> {
-    let cluster = Path::new(&suite.system).canonicalize().ok().filter(|cluster| cluster.ends_with(CLUSTER));
+    let cluster = Path::new(&suite.system).canonicalize().ok().filter(|file| is_of_checkout(file));
     let Some(lock) = cluster.map(|it| it.with_file_name("Cargo.lock")).filter(|it| !it.exists()) else { return Ok(()) };
     let written = files::write_absent(&lock, server_lock().as_bytes());
     written.map(drop).map_err(|error| Error::io("write", &lock, &error, "make room for it"))
 }
 
-/// Earlier releases wrote the files of the suites, but no tables.
+/// Earlier releases wrote the files of four suites, but no tables.
 pub(super) fn of_earlier_checkout(project: &Project) -> Result<Vec<Suite>, Error> {
     if project.system.as_deref() != Some(SYSTEM) || !project.file.with_file_name(CLUSTER).is_file() {
         return Ok(Vec::new());
     }
     let mut all = suites_of(&Project::parse(TABLES, &project.file)?);
+    all.retain(|suite| !Path::new(&suite.system).ends_with(THREE_NODES));
     for lists in all.iter_mut().filter_map(|suite| suite.known.as_mut()) {
         lists.retain(|file| file.is_file());
     }
@@ -54,5 +60,5 @@ pub(super) fn of_earlier_checkout(project: &Project) -> Result<Vec<Suite>, Error
 /// Whether this process tests the server of a checkout, or the published one.
 pub(crate) fn is_server_named() -> bool {
     let file = system_file::named().and_then(|file| file.canonicalize().ok());
-    file.is_some_and(|file| file.ends_with(CLUSTER) || file.ends_with("kimberlite/gate.toml"))
+    file.is_some_and(|file| is_of_checkout(&file) || file.ends_with("kimberlite/gate.toml"))
 }

@@ -32,14 +32,21 @@ impl Suites {
             all = kimberlite::of_earlier_checkout(&project)?;
         }
         for suite in &all {
-            for name in suite.scenarios.iter().flatten().chain(&suite.extra).chain(suite.files.keys()) {
+            for name in suite
+                .scenarios
+                .iter()
+                .chain(suite.lacks.values())
+                .flatten()
+                .chain(&suite.extra)
+                .chain(suite.files.keys())
+            {
                 targets::scenario(name).map_err(|error| Error::usage(format!("{}: {error}", suite.place)))?;
             }
         }
         let has_tables = !all.is_empty();
         if !has_tables {
             let system = project.system.clone().unwrap_or_else(|| default_system().name.into());
-            all.push(Suite { name: system.clone(), system, ..Suite::default() });
+            all.push(Suite { name: system.clone(), system, is_searched: true, ..Suite::default() });
         }
         Ok(Suites { project, all, has_tables })
     }

@@ -1,6 +1,6 @@
 //! One suite's share of a command. Its process gets the user's command line unchanged, and the share in a variable.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::time::Duration;
 
@@ -29,6 +29,9 @@ pub(crate) struct Share {
     /// The scenarios, or the targets of `fuzz`.
     pub names: Vec<String>,
     pub scenario_files: Vec<PathBuf>,
+    /// What the suites of the project lack, by the name or the file of the scenario that is about it.
+    #[serde(default)]
+    pub lacks: Vec<(PathBuf, String)>,
     pub known: Option<Vec<PathBuf>>,
     pub iterations: Option<u64>,
     pub runs: Option<u64>,
@@ -48,6 +51,12 @@ pub(crate) fn receive(command: &str) {
 /// The share of this process.
 pub(crate) fn own() -> Option<&'static Share> {
     OWN.get()
+}
+
+/// What the suites of the project lack of a scenario's subject.
+pub(crate) fn lacks(scenario: &scenarios::Scenario) -> Vec<&'static str> {
+    let key = scenario.file.as_ref().map_or(Path::new(scenario.name), |file| &file.path);
+    own().iter().flat_map(|share| &share.lacks).filter(|(of, _)| of == key).map(|(_, words)| &**words).collect()
 }
 
 /// Makes an option yield this value, whatever the user has typed.

@@ -1,7 +1,8 @@
 """Merges the corrections into a copy of a checkout, for `vopr/corrected`: correct.py COPY [SUBJECT:NUMBER ...]
 
 It leaves out the corrections that are named, those that conflict with the code, and those that need one of them. The
-copy's lists of known causes keep only the bugs that are not corrected.
+copy's lists of known causes keep only the bugs that are not corrected. It fails if it loses a correction that is not
+named, since the gate would test less from then on.
 """
 
 import os
@@ -20,6 +21,9 @@ SUBJECTS = {
     "server": ("crates", ["vopr/server/known.toml"]),
 }
 NOTHING_APPLIES = 7
+LOSS = """{count} corrections are lost, so the gate would test less than before.
+After a rename, add `OLD -> NEW` to vopr/adapter/renames.txt. To accept the loss, write this into vopr/corrected:
+    left_out=({names})"""
 
 
 def read(path: Path) -> str:
@@ -89,10 +93,12 @@ def is_corrected(entry: str, applied: set[int], left_out: set[int]) -> bool:
 def main() -> None:
     copy, unwanted = Path(sys.argv[1]), sys.argv[2:]
     names: set[str] = set()
+    lost: list[str] = []
     count = 0
     for subject, (folder, lists) in SUBJECTS.items():
         applied, left_out = correct(subject, copy / folder, read(copy / "vopr/adapter/renames.txt"), unwanted)
         names.update(f"{subject}:{number}" for number in applied | left_out)
+        lost += (f"{subject}:{number}" for number in sorted(left_out))
         count += len(applied)
         for name in lists:
             head, *entries = re.split(r"(?m)^(?=\[\[known\]\])", read(copy / name))
@@ -103,6 +109,8 @@ def main() -> None:
     if count == 0:
         print("error: nothing was tested, since no correction applies", file=sys.stderr)
         sys.exit(NOTHING_APPLIES)
+    if unaccepted := set(lost) - set(unwanted):
+        raise EDITS["Refusal"](LOSS.format(count=f"{len(unaccepted)} of {len(names)}", names=" ".join(lost)))
     if "finding 23:" not in read(copy / "vopr/known-parts.toml"):
         project = copy / "vopr.toml"
         project.write_text(read(project).replace("# once finding 23 is corrected: ", ""), encoding="utf-8")

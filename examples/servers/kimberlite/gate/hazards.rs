@@ -41,7 +41,11 @@ impl Hazards {
         is_allowed
     }
 
+    pub fn lists(&self, rule: &str) -> bool {
+        self.listed.contains_key(rule)
+    }
+
     pub fn has_taken_listed(&self) -> bool {
-        self.taken.is_some_and(|rule| self.listed.contains_key(rule))
+        self.taken.is_some_and(|rule| self.lists(rule))
     }
 }

@@ -82,13 +82,17 @@ impl Side {
     }
 }
 
-pub fn run(host: IpAddr) -> Result<(), Box<dyn Error>> {
-    // A panic behind the side port ends the node, as one of the server does.
+/// Makes a panic of any thread end the node, as one of the server's main thread does.
+pub fn exit_at_panic() {
     let print = panic::take_hook();
     panic::set_hook(Box::new(move |panic| {
         print(panic);
         process::exit(101);
     }));
+}
+
+pub fn run(host: IpAddr) -> Result<(), Box<dyn Error>> {
+    exit_at_panic();
     let database = Kimberlite::open_with_config(KimberliteConfig::new("data").with_cache_capacity(CACHED_PAGES))?;
     let mut config = ServerConfig::new(SocketAddr::new(host, PORT), "data")
         .with_replication(ReplicationMode::single_node())

@@ -81,7 +81,8 @@ impl Session {
     }
 
     pub fn now(&mut self) -> Checked<Moment> {
-        let now: Moment = accepted(ANSWERS, "the position", self.read_aside(&SideRequest::Now)?)?;
+        let now: Moment =
+            accepted(ANSWERS, "the request for the position is refused", self.read_aside(&SideRequest::Now)?)?;
         self.has_clock_jumped |= self.moment.start != 0 && now.start.abs_diff(self.moment.start) > 100_000;
         self.moment = now;
         Ok(now)
@@ -97,13 +98,13 @@ impl Session {
         while self.side.is_none() || callers.iter().any(|caller| !self.connections.contains_key(caller)) {
             if let Err(error) = self.connect(callers) {
                 self.disconnect();
-                self.back_off(error.to_string())?;
+                self.back_off("a new connection gets no answer", error.to_string())?;
             }
         }
-        let error = match action(self) {
+        let (what, error) = match action(self) {
             Ok(Err(error)) if is_of_a_fault(&error) => {
                 self.troubles.failed_write |= is_write;
-                error
+                ("a request still fails after the faults".into(), error)
             }
             Ok(answer) => {
                 (self.failures, self.timeouts) = (0, 0);
@@ -113,11 +114,14 @@ impl Session {
                 check(FRAMES, error.kind() != ErrorKind::InvalidData, || error.to_string())?;
                 self.timeouts += u32::from(error.kind() == ErrorKind::WouldBlock);
                 self.has_lost_write |= is_write;
+                let kind = self.connections.values().find_map(Connection::unanswered);
+                let request =
+                    kind.map_or("a subscription or the side port".into(), |kind| format!("the request {kind}"));
                 self.disconnect();
-                error.to_string()
+                (format!("{request} gets no answer"), error.to_string())
             }
         };
-        self.back_off(error).map(|()| None)
+        self.back_off(&what, error).map(|()| None)
     }
 
     /// Repeats an attempt until it is answered. Also returns whether it was repeated.
@@ -252,10 +256,10 @@ impl Session {
         serde_json::from_str(&line).map_err(io::Error::other)
     }
 
-    fn back_off(&mut self, error: String) -> Checked {
+    fn back_off(&mut self, what: &str, error: String) -> Checked {
         self.failures += 1;
         if self.failures > FAILURES_MAX || self.timeouts >= TIMEOUTS_MAX {
-            return accepted(ANSWERS, "long after the faults", Err(error));
+            return accepted(ANSWERS, what, Err(error));
         }
         println!("trying again after: {error}");
         sleep(Duration::from_millis(10) * self.failures.pow(2));

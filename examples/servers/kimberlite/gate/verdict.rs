@@ -12,6 +12,8 @@ use serde_json::Value;
 
 /// Holds a refusal for the command `final`, whose failure vopr excuses if it has damaged the node's files.
 const REFUSAL: &str = "refusal";
+/// Holds a failed property for the same command.
+const POSTPONED: &str = "postponed";
 const LINE_MAX: usize = 900;
 
 /// These keep their names after a restart, since they are about one.
@@ -69,7 +71,7 @@ pub fn tell_once(words: &str) {
     }
 }
 
-fn state(holds: bool, rule: &str, details: &str) {
+pub fn state(holds: bool, rule: &str, details: &str) {
     tell_once(&format!("always_or_unreachable {} {rule}\t{details}", u8::from(holds)));
 }
 
@@ -143,13 +145,27 @@ pub fn conclude(subject: &str, troubles: Troubles, hazard: Option<&str>, result:
     };
     // Damage shows only after a restart, and may keep the node from starting.
     if is_refusal && (troubles.restart || rule == ANSWERS) {
-        fs::write(REFUSAL, format!("{details}\nError: {name}")).expect("the test's own disk has no faults");
+        // The last line is the cause. No list has a silent server, so that line can say what has happened.
+        let ending = details.split_once(": ").filter(|_| rule == ANSWERS).map_or(&*name, |(request, _)| request);
+        fs::write(REFUSAL, format!("{details}\nError: {ending}")).expect("the test's own disk has no faults");
     } else {
         state(false, &name, &details);
     }
 }
 
-pub fn report_refusal() {
+/// Keeps the first such failure of a run for its end.
+pub fn postpone(rule: &str, details: &str) {
+    if TOLD.with_borrow_mut(|told| told.0.insert(rule.into())) {
+        println!("a known bug: {rule}: {details}");
+    }
+    if !fs::exists(POSTPONED).is_ok_and(|exists| exists) {
+        fs::write(POSTPONED, format!("vopr always_or_unreachable 0 {rule}\t{details}\n"))
+            .expect("the test's own disk has no faults");
+    }
+}
+
+pub fn report_at_end() {
+    eprint!("{}", fs::read_to_string(POSTPONED).unwrap_or_default());
     if let Ok(refusal) = fs::read_to_string(REFUSAL) {
         eprintln!("{refusal}");
         process::exit(1);

@@ -79,6 +79,11 @@ impl Connection {
         Message::Request(request).to_frame().expect("a request can be encoded").encode_to_bytes().into()
     }
 
+    /// The kind of the oldest request without a response.
+    pub fn unanswered(&self) -> Option<&str> {
+        self.in_flight.front().map(|(_, kind)| kind.as_str())
+    }
+
     pub fn ask(&mut self, tenant: u64, payload: &RequestPayload) -> io::Result<Reply> {
         let bytes = self.encode(tenant, "test", payload);
         self.stream.write_all(&bytes)?;

@@ -307,6 +307,11 @@ impl Invariant for Steps {
         if rule.is(&LATE_VOTE) && !context.cluster_view.healed {
             return None;
         }
+        if rule.is(&FEW_ACKNOWLEDGEMENTS) {
+            let expected = format!("op {commit} is committed once a majority has acknowledged it in view {view}");
+            let seen = format!("{} committed it as the leader, before it had those acknowledgements", context.id);
+            return context.violation(rule.invariant, words, expected, seen);
+        }
         let after = format!("view {view}, op number {op}, commit number {commit}, and {entries} entries");
         let expected = format!("{} {}", context.id, rule.expected);
         context.violation(rule.invariant, words, expected, format!("it did not; after the step it has {after}"))

@@ -1,5 +1,5 @@
-//! The files with which a checkout of Kimberlite tests its server. `vopr/server` is a workspace of its own, with real
-//! signatures, so only a command that needs the server builds it.
+//! The files with which a checkout of Kimberlite tests its server and its cluster. `vopr/server` is a workspace of its
+//! own, with real signatures, so only a command that needs the server builds it.
 
 use std::path::Path;
 
@@ -15,6 +15,12 @@ macro_rules! template {
 macro_rules! sources {
     ($($name:literal),*) => {
         [$((concat!("vopr/server/gate/", $name, ".rs"), template!("gate/", $name, ".rs"))),*]
+    };
+}
+
+macro_rules! scenarios {
+    ($($name:literal),*) => {
+        [$((concat!("vopr/server/cluster/", $name, ".toml"), template!("cluster/", $name, ".toml"))),*]
     };
 }
 
@@ -53,8 +59,10 @@ pub(super) fn files() -> Files {
         ("vopr/server/.gitignore", "/target\n/Cargo.lock\n"),
         ("vopr/server/Cargo.lock", &lock),
         ("vopr/server/Cargo.toml", &manifest),
+        ("vopr/server/cluster.toml", template!("cluster.toml")),
         ("vopr/server/gate.toml", template!("gate.toml")),
         ("vopr/server/gate/grammar.txt", template!("gate/grammar.txt")),
+        ("vopr/server/known-cluster.toml", template!("known-cluster.toml")),
         ("vopr/server/known.toml", template!("known-server.toml")),
         ("vopr/server/silent.toml", template!("silent.toml")),
         ("vopr/server/tenants.toml", template!("tenants.toml")),
@@ -63,6 +71,17 @@ pub(super) fn files() -> Files {
         "access",
         "accounts",
         "catalog",
+        "cluster",
+        "cluster/client",
+        "cluster/driver",
+        "cluster/duties",
+        "cluster/excuses",
+        "cluster/history",
+        "cluster/node",
+        "cluster/outsiders",
+        "cluster/picture",
+        "cluster/rot",
+        "cluster/witness",
         "compliance",
         "damage",
         "edges",
@@ -86,7 +105,26 @@ pub(super) fn files() -> Files {
         "verdict",
         "wire"
     );
-    others.into_iter().chain(sources).map(|(name, text)| (name.into(), text.into())).collect()
+    let scenarios = scenarios!(
+        "baseline",
+        "combined",
+        "commit_stall_detection",
+        "corruption_bit_flip",
+        "crash_during_commit",
+        "crash_during_view_change",
+        "gray_failure_intermittent_network",
+        "gray_failure_slow_disk",
+        "gray_failures",
+        "primary_abdicate_partition",
+        "race_commit_during_dvc",
+        "race_concurrent_view_changes",
+        "recovery_corrupt_log",
+        "repair_budget_prevents_storm",
+        "repair_sync_timeout",
+        "scrub_triggers_repair",
+        "swizzle_clogging"
+    );
+    others.into_iter().chain(sources).chain(scenarios).map(|(name, text)| (name.into(), text.into())).collect()
 }
 
 /// If the files have the server, `vopr.toml` gets the suites, and the workflow their cache and jobs.
@@ -96,16 +134,20 @@ pub(super) fn with_jobs(mut files: Files) -> Files {
         project.push_str(TABLES);
     }
     for (_, workflow) in files.iter_mut().filter(|(name, _)| has_server && name.ends_with("workflows/vopr.yml")) {
-        let (start, end) = ("      - uses: Swatinem/rust-cache", "      - name: Check the lock file");
-        if let Some((start, end)) = workflow.find(start).zip(workflow.find(end)) {
-            workflow.replace_range(start..end, template!("restore.yml"));
+        for (start, end, steps) in [
+            ("      - uses: Swatinem/rust-cache", "      - name: Check the lock file", template!("restore.yml")),
+            ("      - name: Search with a fixed", "      - name: Restore the corpus", template!("search.yml")),
+        ] {
+            if let Some((start, end)) = workflow.find(start).zip(workflow.find(end)) {
+                workflow.replace_range(start..end, steps);
+            }
         }
-        let (night, build) = ("      - name: Restore the corpus", "          if ! git cat-file");
+        let build = "          if ! git cat-file";
         let is_built =
             r#"          [ ! -x "$RUNNER_TEMP/before" ] || { echo "built=true" >> "$GITHUB_OUTPUT"; exit; }"#;
         // An earlier commit without the server has nothing to compare it with.
         *workflow = workflow
-            .replacen(night, &[template!("search.yml"), night].concat(), 1)
+            .replace("/before\" --seed 1", "/before\" --runs 0 --inputs 0 --seed 1")
             .replace(build, &format!("{is_built}\n{build}"))
             .replace("--time 1h --jobs 4", "--time 1h --jobs 4 --system kimberlite")
             .replace("$commit:vopr.toml", "$commit:vopr/server/gate.toml")

@@ -33,6 +33,7 @@ pub(super) fn details(
     let table = table(scenarios, &total, wording(results.system.0));
     let is_suite = share::own().is_some();
     let _ = if is_suite { writeln!(text, "\n{table:0$}", width::of_table()) } else { writeln!(text, "\n{table}") };
+    text.push_str(&lacks(scenarios));
     text.push_str(&known::text(&results.known, wording(results.system.0), verbose));
     text.push_str(&mostly_untested(scenarios));
     text.push_str(&untested(scenarios));
@@ -100,6 +101,16 @@ pub(super) fn verdict(results: &Results, verdict: ScenarioVerdict, scenarios: &[
     text
 }
 
+/// The footnotes of the table.
+fn lacks(scenarios: &[ScenarioReport]) -> String {
+    let mut text = String::new();
+    for words in scenarios.iter().flat_map(|it| &it.lacks).collect::<BTreeSet<_>>() {
+        let names: Vec<_> = scenarios.iter().filter(|it| it.lacks.contains(words)).map(|it| it.name).collect();
+        let _ = writeln!(text, "* {}: {}", engine::base::text::printable(words), names.join(", "));
+    }
+    text
+}
+
 /// A line for each reason why scenarios have not tested their subject.
 fn untested(scenarios: &[ScenarioReport]) -> String {
     let mut text = String::new();
@@ -154,6 +165,7 @@ fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording) -> Table
     headers.extend(["requests/s", "p50", "p99", "outage"].into_iter().filter(|_| has_requests));
     headers.push("runs/s");
     headers.extend(coverage.then_some("states"));
+    headers.extend(share::own().map(|_| "ran on"));
     headers.push("verdict");
     let mut table = Table::new(headers).spare(&["runs/s", "outage", "p50", "p99", "requests/s", "beyond", "states"]);
     let shown = || scenarios.iter().filter(|scenario| scenario.verdict != ScenarioVerdict::NotApplicable);
@@ -174,6 +186,7 @@ fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording) -> Table
         row.extend(service.into_iter().filter(|_| has_requests));
         row.push(shown_rate(tally.runs, *elapsed));
         row.extend(coverage.then(|| grouped(states.unwrap_or(0) as u64)));
+        row.extend(report.suite.map(|name| if report.lacks.is_empty() { name.into() } else { format!("{name}*") }));
         row.push(report.word().to_string());
         table.add_row(row);
     }
