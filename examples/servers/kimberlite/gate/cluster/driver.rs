@@ -201,6 +201,8 @@ pub fn run(hosts: Hosts, known: &Hazards) -> Result<(), Box<dyn Error>> {
     let (mut cluster, mut duties) = (Cluster::set_up(hosts)?, Duties::default());
     let (mut outsiders, mut has_tried) = (None::<JoinHandle<Option<Broken>>>, false);
     complete_set_up();
+    // vopr waits only for a driver that has stated a check.
+    tell("always 1 a new cluster creates streams");
     for round in 0u64.. {
         let mut broken = cluster.observe();
         broken.extend(duties.of_this_round(&cluster));
@@ -220,14 +222,13 @@ pub fn run(hosts: Hosts, known: &Hazards) -> Result<(), Box<dyn Error>> {
             }
         }
         let age = cluster.picture.changed.unwrap_or(cluster.start).elapsed();
-        let is_lost = cluster.picture.links != Links::All && age > 2 * PATIENCE;
         broken.iter().for_each(|it| cluster.report(it, known));
         // vopr ends a run at the first check after the faults. So none is stated while a duty is undecided.
         let is_decided = delays.iter().all(|(_, delay)| *delay < SILENCE || *delay > PATIENCE);
-        if is_decided && (is_lost || cluster.picture.links == Links::All && age > 2 * SILENCE) {
+        if is_decided && cluster.picture.links == Links::All && age > 2 * SILENCE {
             let rules = delays.iter().map(|((rule, _), _)| *rule).chain(duties::ALWAYS);
             rules.filter(|rule| broken.iter().all(|it| it.rule != *rule)).for_each(|rule| state(true, rule, ""));
-            tell("always 1 each duty of the cluster is decided");
+            tell("always 1 all nodes are back, and each duty is decided");
         }
         if round % 2 == 1 {
             for id in 0..NODES {
