@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use kimberlite::Kimberlite;
 use kimberlite_server::{ReplicationMode, Server, ServerConfig};
 
-use super::{Hosts, witness};
+use super::{Hosts, rot, witness};
 use crate::node::{PORT, exit_at_panic};
 
 pub fn run(id: usize, hosts: Hosts) -> Result<(), Box<dyn Error>> {
@@ -17,7 +17,14 @@ pub fn run(id: usize, hosts: Hosts) -> Result<(), Box<dyn Error>> {
     let address = SocketAddr::new(*hosts.get(id).ok_or("no node has this id")?, PORT);
     let mut config = ServerConfig::new(address, "data").with_replication(ReplicationMode::from_env()?);
     config.metrics_bind_addr = None;
-    let mut server = Server::new(config, Kimberlite::open("data")?)?;
+    let database = match Kimberlite::open("data") {
+        Err(error) if rot::has_struck() => {
+            println!("{error}");
+            return Err("it cannot start with damaged streams".into());
+        }
+        opened => opened?,
+    };
+    let mut server = Server::new(config, database)?;
     witness::start(id, hosts, server.health_checker().submitter().ok_or("the server has no replica")?.clone())?;
     Ok(server.run()?)
 }

@@ -6,8 +6,11 @@ use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 
-/// Tells the witness that the node's files were damaged.
-pub const MARK: &str = "damaged";
+const MARK: &str = "damaged";
+
+pub fn has_struck() -> bool {
+    Path::new(MARK).exists()
+}
 
 /// Flips a bit in every sector of each file with this extension. Returns the number of bits.
 fn flip(path: &Path, extension: &str) -> io::Result<usize> {

@@ -117,7 +117,7 @@ fn answer(
         report.hears = beacons.map(|last| last.is_some_and(|(_, time)| time.elapsed() < SILENCE));
         report.replica = look();
         report.was_reset = WAS_RESET.load(Ordering::Relaxed);
-        report.is_damaged = std::path::Path::new(rot::MARK).exists();
+        report.is_damaged = rot::has_struck();
         for commit in commits.try_iter() {
             report.has_batched |= commit.op.as_u64() > std::mem::replace(&mut last_op, commit.op.as_u64()) + 1;
             report.executed.extend(commit.effects.iter().filter_map(|effect| match effect {
