@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use scenarios::__private::{admits, nodes_of, roster_of};
 use scenarios::{Choice, Draw, FAILOVER};
 use sim::__private::{Named, Timing};
+use sim::plan::detail::TIME_UNIT;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target};
 
 use super::at;
@@ -66,6 +67,10 @@ impl LongFaults {
         *self.tries.entry((kind, seconds)).or_default() += 1;
         let mut actions = Vec::from_iter(kinds[kind].map(|fault| at(begin, fault)));
         actions.push(at(begin + draw.between(1, FAILOVER), Named::Linger { seconds }));
+        // A replaced machine has another address, by which time its clients may have stopped looking for one.
+        if matches!(kinds[kind], Some(ActionKind::Crash { .. })) && draw.chance(75) {
+            actions.push(at(begin + duration + 2 * TIME_UNIT, Named::NewAddress { target }));
+        }
         actions.push(at(begin + duration + FAILOVER, ActionKind::Heal));
         actions
     }
