@@ -99,14 +99,18 @@ fn the_transcript_of_the_real_bug_is_what_explain_prints() {
     let (before, rest) = guide.split_once(&prompt).expect("a transcript");
     let (_, after) = rest.split_once("```").expect("its end");
     let printed = stdout(&mut vopr(&root(), &format!("explain {SHOWN}")), 0);
-    expect_test::expect_file![root().join("docs/guides/read-a-failure.md")].assert_eq(&format!("{before}{prompt}{printed}```{after}"));
+    expect_test::expect_file![root().join("docs/guides/read-a-failure.md")]
+        .assert_eq(&format!("{before}{prompt}{printed}```{after}"));
 }
 
 #[test]
 #[cfg(all(feature = "kimberlite", target_os = "linux"))]
 fn the_picture_of_the_real_bug_is_what_timeline_draws() {
     let picture = "docs/images/lost-commit.svg";
-    assert!(page("docs/guides/read-a-failure.md").contains(&picture.replace("docs", "..")), "the guide does not show {picture}");
+    assert!(
+        page("docs/guides/read-a-failure.md").contains(&picture.replace("docs", "..")),
+        "the guide does not show {picture}"
+    );
     let here = directory();
     vopr(here.path(), "timeline --nodes 0,3 --output drawn.svg").arg(root().join(SHOWN)).assert().code(0);
     let drawn = fs::read_to_string(here.path().join("drawn.svg")).expect("a drawing");
