@@ -112,7 +112,7 @@ fn a_driver_states_assertions_and_has_a_final_command() {
     let cluster =
         "nodes = 1\nrecovery = '4s'\nprepare = 'RUN format'\nnode = 'RUN store'\nsetup = 'RUN tell {address} create'
         driver = 'RUN drive {address}'\nfinal = 'RUN check {address}'";
-    let text = stdout(&mut with_parts(here.path(), cluster, ONCE), 0);
+    let text = stdout(&mut with_parts(here.path(), cluster, &format!("{ONCE} -v")), 0);
     assert!(text.contains("final_check") && text.contains("property"), "{text}");
     let planted = cluster.replace("RUN store", "RUN store forgets");
     assert!(stdout(&mut with_parts(here.path(), &planted, ONCE), 1).contains("property: a write is read"));

@@ -9,6 +9,7 @@ use sim::__private::{AtSite, Named};
 use sim::Plan;
 
 use super::budget::{Budget, Claim};
+use super::pairs::Pairs;
 use super::pairs::probes::{Probe, Scope, Trunk};
 use super::stage::Stage;
 use super::strategy::Strategy;
@@ -64,6 +65,8 @@ impl Mutator {
                 Strategy::Load => (12, 8),
                 Strategy::Preempt => (3, 1),
                 Strategy::Recovery => (if has_clients { 15 } else { 80 }, 2),
+                // Without sites, only the properties can guide the search.
+                Strategy::Resume if !self.pairs.as_ref().is_some_and(Pairs::has_sites) => (70, 1),
                 _ => (6, 1),
             };
             let growth = if strategy == Strategy::Load { self.servers.traffic.growth() } else { 1 };

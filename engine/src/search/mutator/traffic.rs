@@ -197,7 +197,8 @@ mod tests {
         let (mut traffic, timing) =
             (Traffic::default(), Timing { timers: timers.iter().copied().collect(), ..Timing::default() });
         let mut all = Vec::new();
-        for (seed, kind) in (0..300).zip([Costly::Linger, Costly::Preempt, Costly::Load].into_iter().cycle()) {
+        let kinds = [Costly::Linger, Costly::Preempt, Costly::Load, Costly::Linger, Costly::Load];
+        for (seed, kind) in (0..300).zip(kinds.into_iter().cycle()) {
             let Some(plan) = traffic.costly(kind, &choice, &mut Draw::new(seed, "")) else { continue };
             traffic.saw(&plan, 2_000, &timing);
             let case = choice.pick(plan.scenario).planned_case("servers", &[], &plan);

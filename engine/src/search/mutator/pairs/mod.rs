@@ -60,6 +60,10 @@ impl Pairs {
         (!columns.is_empty()).then_some(Pairs { columns, known, rows: [0; 2], ledger, focus, last_batch, frequencies })
     }
 
+    pub fn has_sites(&self) -> bool {
+        !self.known.is_empty()
+    }
+
     /// Takes in the visits of a run, and returns those at which a fault can be tried.
     pub fn meet(
         &mut self,

@@ -69,11 +69,11 @@ impl Pairs {
                 // This heal phase is for a site that does not come.
                 Scope::Risks => {
                     (fault, heal) =
-                        (risks::checked_at_once(fault[0], choice, trunk.speed, draw), visit.since + FAILOVER)
+                        (risks::checked_at_once(fault[0], choice, trunk.speed, draw), visit.since + FAILOVER);
                 }
                 // What is left of the load would cost as much as the way to the site.
                 Scope::Lengthy => {
-                    fault.push(Action { when: visit.at_site.into(), what: Named::Load { count: 0 }.into() })
+                    fault.push(Action { when: visit.at_site.into(), what: Named::Load { count: 0 }.into() });
                 }
                 Scope::All => {}
             }
@@ -100,7 +100,9 @@ impl Pairs {
         rows.retain(|row, _| self.known.get(row).is_some_and(|known| scope != Scope::Lengthy || known.is_lengthy));
         // Each kind of site gets as many turns, since a server has hundreds of log lines and functions for each rename.
         let mut kinds = BTreeMap::<_, u64>::new();
-        rows.keys().for_each(|row| *kinds.entry(kind_of(&row.site)).or_default() += self.weight_of(row));
+        for row in rows.keys() {
+            *kinds.entry(kind_of(&row.site)).or_default() += self.weight_of(row);
+        }
         let mut open = Vec::new();
         for row in rows.keys() {
             let (of_row, columns) =
