@@ -217,7 +217,14 @@ fn a_last_command_that_swallows_its_errors_has_to_reach_a_server() {
 #[test]
 fn a_test_that_skips_itself_and_cannot_run_twice_is_no_pass() {
     let lab = Lab::new().compile("shop", "");
-    let cluster = shop(&format!("test = 'mkdir once && {PYTHON} -S {{here}}/test_orders.py'"), "stale-lock");
+    // The faults begin with the traffic, and the shop has to be gone before the test looks for it.
+    lab.write(
+        "first.py",
+        "import os, socket, time\nprint('vopr setup_complete', flush=True)\n\
+         for _ in range(30): socket.socket().connect_ex((os.environ['API'], 80)); time.sleep(0.1)",
+    );
+    let test = format!("test = 'mkdir once && {PYTHON} -S {{here}}/first.py && {PYTHON} -S {{here}}/test_orders.py'");
+    let cluster = shop(&test, "stale-lock");
     lab.says(&cluster, "run --scenario baseline -n 1 --seed 1", 0, "1 run: 1 passed");
     lab.shows(&cluster, &[(0, "Restart = { target = { Replica = 1 } }")], 1, "1 vacuous");
 }
