@@ -349,6 +349,8 @@ fn a_finding_of_the_night_fails_the_workflow_unless_the_accepted_commit_has_it()
     bash("git init -q && git add vopr.toml && git -c user.name=a -c user.email=a@example.com commit -qm first").code(0);
     let search = format!("baseline --runs 5 --seed 1 --no-minimize --bug {BUG}");
     bash(&script("Search for an hour").replace("--time 1h --jobs 4", &search)).code(0);
+    bash(script("Build the earlier commit")).code(1).stdout(contains("the cache has no accepted commit"));
+    bash(script("Accept this commit")).code(0);
     bash(script("Build the earlier commit")).code(0);
     assert_eq!(fs::read_to_string(project.join("output")).expect("it is there"), "found=true\nbuilt=true\n");
     let look = |bugs: &str| bash(&script("Look for the findings").replace("--seed 1", &format!("--seed 1 {bugs}")));
