@@ -170,10 +170,15 @@ pub mod __private {
 
     /// The verdict on a case if its stall is confirmed by waiting, as in a search.
     pub fn patient_verdict(engine: Engine, case: &sim::Case) -> sim::Verdict {
+        patient_verdict_among(crate::stored::known::Known::default(), engine, case)
+    }
+
+    /// The same with a list of known causes.
+    pub fn patient_verdict_among(known: crate::stored::known::Known, engine: Engine, case: &sim::Case) -> sim::Verdict {
         let mut input = sim::__private::RunInput::from(case);
         input.ending.confirms_stall = true;
         let origin = crate::stored::kmb::Origin::Run { seed: case.seed, scenario: case.scenario.clone() };
-        let mut executor = crate::execute::executor::Executor::new(engine, crate::stored::known::Known::default());
+        let mut executor = crate::execute::executor::Executor::new(engine, known);
         executor.run((input, origin)).outcome.outcome.verdict
     }
 

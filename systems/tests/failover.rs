@@ -2,9 +2,10 @@
 
 use std::cell::Cell;
 
-use engine::__private::patient_verdict;
+use engine::__private::{patient_verdict, patient_verdict_among};
 use engine::search::explore::Exploration;
 use engine::stored::kmb::Kmb;
+use engine::stored::known::Known;
 use engine::systems::{Engine, SystemEntry};
 use host::{Act, Host, Library, Start};
 use scenarios::Scenario;
@@ -178,9 +179,14 @@ fn a_primary_that_has_missed_a_view_helps_the_others_to_leave_it() {
 #[test]
 fn waiting_clears_a_row_of_split_votes_but_not_an_outage_that_ends_only_with_its_fault() {
     const OUTAGE: &str = "a quorum that could serve does not";
-    let unlucky = Kmb::decode(include_bytes!("libraries/raftbare-split-votes.kmb")).unwrap().case;
+    const FINDING: &str = "left a primary that it hears";
+    let mut unlucky = Kmb::decode(include_bytes!("libraries/raftbare-split-votes.kmb")).unwrap().case;
     let engine = || Engine::new(const { &SystemEntry::of::<raftbare_system::Raftbare>() });
     assert_eq!(rule(engine().run(&unlucky, false).verdict), OUTAGE);
+    // After the core has served, the returning replica meets finding 7.
+    let known = Known::parse(engine().system(), include_str!("../raftbare/known.toml"), "known.toml").unwrap();
+    assert_eq!(rule(patient_verdict_among(known, engine(), &unlucky)), FINDING);
+    unlucky.ignored.push(format!("needless_view_change: {FINDING}"));
     assert_eq!(rule(patient_verdict(engine(), &unlucky)), "passed");
     BUG.set("waits-for-zero");
     assert_eq!(rule(patient_verdict(Engine::new(&FRAIL), &case("no-zero"))), OUTAGE);

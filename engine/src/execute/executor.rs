@@ -123,7 +123,9 @@ impl Executor {
         let mut later = self.engine.run_input(&longer, branch, false);
         // Only a core that has served clears an outage under faults.
         let is_tested = violation.invariant == liveness::NAME || self.engine.exercised().failover.is_some();
-        if self.engine.has_passed() && is_tested {
+        // A known bug may end the run after that.
+        let is_excused = violation.invariant != liveness::NAME && self.known.ends(&later).is_some();
+        if (self.engine.has_passed() || is_excused) && is_tested {
             later.outcome.ignored.retain(|entry| input.checks.ignored().any(|own| own == entry));
             return Some((longer, later));
         }
