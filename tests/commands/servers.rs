@@ -406,7 +406,7 @@ fn election(role: &str, settings: &str, code: i32) -> String {
     let [node, client] = [role, "client"].map(|role| [&*python, "-IS", "{here}/node.py", role, "n{id}", "{members}"]);
     let text = format!("node = {node:?}\nclient = {client:?}\nmember = 'n{{id}}'\n{settings}");
     fs::write(here.path().join("cluster.toml"), text).expect("a file");
-    let mut command = vopr(here.path(), "run --system cluster.toml --scenario baseline --iterations 1 --seed 1");
+    let mut command = vopr(here.path(), "run --system cluster.toml --scenario baseline --iterations 1 --seed 1 -v");
     let output = command.assert().code(code).get_output().clone();
     String::from_utf8(if code == 2 { output.stderr } else { output.stdout }).expect("text")
 }
