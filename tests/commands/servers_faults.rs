@@ -66,7 +66,7 @@ fn a_campaign_finds_a_mistake_of_the_shutdown_unless_nodes_promise_no_restart() 
         let here = directory();
         let cluster = SINGLE.replace("crashes = true", promise);
         write(here.path(), JOURNAL, &format!("{cluster}\nnode = 'RUN shutdown'"));
-        let fuzz = "fuzz --system cluster.toml --runs 60 --seed 1 --stop-on-first --no-minimize";
+        let fuzz = "fuzz --system cluster.toml --runs 60 --seed 2 --stop-on-first --no-minimize";
         assert_eq!(stdout(&mut vopr(here.path(), fuzz), code).contains(" set: "), code == 1);
     }
 }
