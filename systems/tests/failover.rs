@@ -31,6 +31,7 @@ struct Frail {
     members: ReplicaSet,
     has_changed: bool,
     is_fresh: bool,
+    has_seen_return: bool,
     ticks: u64,
     patience: u64,
     heard: [u64; 8],
@@ -46,8 +47,11 @@ impl Frail {
             }
         }
     }
-    /// The leader serves nobody while one member is silent.
+    /// The leader serves nobody while one member is silent, or after it has returned.
     fn refuses(&self) -> bool {
+        if BUG.get() == "sulks" && self.has_seen_return {
+            return true;
+        }
         let is_on = BUG.get() == "needs-all-after-a-change" && self.has_changed
             || BUG.get() == "mourns" && self.has_changed && self.ticks < 100 * self.patience;
         let is_silent = |it: ReplicaId| it != self.id && self.ticks > self.heard[it.index()] + self.patience;
@@ -68,6 +72,7 @@ impl Library for Frail {
             members: start.cluster.initial(),
             has_changed: false,
             is_fresh: records.is_empty(),
+            has_seen_return: false,
             ticks: 0,
             patience,
             heard: [0; 8],
@@ -81,6 +86,8 @@ impl Library for Frail {
         }
     }
     fn receive(&mut self, message: Message) {
+        let heard = self.heard[message.from.index()];
+        self.has_seen_return |= self.leads().is_some() && heard > 0 && self.ticks > heard + self.patience;
         (self.heard[message.from.index()], self.is_fresh) = (self.ticks, false);
         if Self::kind(&message) != MessageKind::Request || !self.refuses() {
             self.inner.receive(message);
@@ -148,6 +155,24 @@ fn a_cluster_survives_a_failure_after_its_members_have_changed() {
         assert_eq!(result("needs-all-after-a-change", &case), NO_FAILOVER);
         assert_eq!(result("needs-all-after-a-change", &without_failover(&case)), "passed", "as a stored case");
     }
+}
+
+#[test]
+fn the_cluster_gets_new_requests_after_a_replica_has_returned() {
+    let case = case("late-return");
+    assert_eq!(result("", &case), "passed");
+    assert_eq!(result("sulks", &case), "requests are not answered");
+}
+
+#[test]
+fn bft_consensus_goes_on_without_a_validator() {
+    let system = const { &SystemEntry::of::<malachite_system::Malachite>() };
+    let scenario = Scenario::from_toml(include_str!("libraries/validator-gone.toml")).unwrap();
+    let mut case = Exploration::new(system, 1).case(&system.scenario(scenario), 1);
+    let result = |case: &Case| rule(Engine::new(system).run(case, false).verdict);
+    assert_eq!(result(&case), "passed");
+    case.bugs.push("proposer-awaited".into());
+    assert_eq!([result(&case), result(&without_failover(&case))], [NO_FAILOVER, "passed"]);
 }
 
 #[test]

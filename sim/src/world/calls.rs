@@ -224,7 +224,7 @@ impl<S: System> Core<S> {
             return self.now < proof.deadline;
         }
         let calm = self.callers.as_ref().and_then(|callers| callers.calm);
-        calm.is_some_and(|(_, end)| self.now < end.saturating_add(self.time_to_serve()))
+        self.now < calm.map_or(self.failover.last_deadline, |(_, end)| end.saturating_add(self.time_to_serve()))
     }
 
     pub(super) fn begin_final_reads(&mut self) {

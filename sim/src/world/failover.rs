@@ -13,6 +13,7 @@ use crate::protocol::observation::{Observation, Seen, Who};
 use crate::protocol::profile::Feature;
 use crate::world::World;
 use crate::world::core::Core;
+use crate::world::event::Event;
 use crate::world::failover_state::Failover;
 use crate::world::system::{Env, System};
 
@@ -45,8 +46,7 @@ impl<S: System> Core<S> {
         let has_room = cluster.checkpoint_interval > 0 || entries + LOG_ROOM < cluster.log_slots;
         // A system without a profile has not said that its leader can change, so it has to have shown that.
         let elects = (S::PROFILE.is_declared() || self.cluster_view.view_max > 0)
-            && !S::PROFILE.misses(Feature::Elections)
-            && !S::PROFILE.has(Feature::Bft);
+            && (!S::PROFILE.misses(Feature::Elections) || S::PROFILE.has(Feature::Bft));
         let is_library = elects && has_room && self.callers.as_ref().is_none_or(|it| it.recorder().is_some());
         // The phase's own crash and election must not count as the marks of the scenario.
         if self.ending.tests_failover
@@ -81,6 +81,18 @@ impl<S: System> Core<S> {
         (0..self.clients().0).for_each(|id| self.think(ClientId(id)));
     }
 
+    /// The return of a replica can stop a cluster that looks converged, so it gets new requests. Returns whether it does
+    /// now. A workload has its own final service check.
+    pub(super) fn ask_all(&mut self) -> bool {
+        let is_due = std::mem::take(&mut self.failover.asks_all) && self.callers.is_none();
+        if is_due {
+            self.send_probes();
+            self.failover.last_deadline = self.failover.deadline;
+            self.queue.push(self.failover.deadline, Event::End);
+        }
+        is_due
+    }
+
     /// Whether the phase is over. A core that has served before it could notice the loss is asked once more after that.
     fn judge_core(&mut self) -> bool {
         let waited = self.now - self.failover.since;
@@ -94,7 +106,7 @@ impl<S: System> Core<S> {
             Some(Ok(false)) => {}
             Some(Ok(true)) => {
                 self.trace.exercised.failover.get_or_insert(waited * self.trace.timing.speed);
-                self.failover.asks_again = !has_noticed;
+                (self.failover.asks_again, self.failover.asks_all) = (!has_noticed, has_noticed);
                 return has_noticed;
             }
             Some(Err(seen)) => {

@@ -12,6 +12,10 @@ pub(crate) struct Failover {
     pub away: ReplicaSet,
     /// Whether the core has served too early, and gets further requests.
     pub asks_again: bool,
+    /// Whether the core has served, so that all replicas get new requests once they have converged.
+    pub asks_all: bool,
+    /// Until when they may answer those.
+    pub last_deadline: Time,
     pub since: Time,
     pub deadline: Time,
     /// Whether the core has served, by the word of a deployment without clients. An error says what is missing.

@@ -391,6 +391,7 @@ impl<S: System> World<S> {
                 self.watch_failover(check);
             } else if self.core.clients_finished()
                 && self.core.checkers.converged(&self.core.cluster_view)
+                && !self.core.ask_all()
                 && self.core.phase_ends()
             {
                 break;

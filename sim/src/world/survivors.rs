@@ -4,6 +4,7 @@ use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::random::Domain;
 use crate::config::membership::lacking;
 use crate::protocol::observation::Status;
+use crate::protocol::profile::Feature;
 use crate::world::core::Core;
 use crate::world::system::System;
 
@@ -24,9 +25,13 @@ impl<S: System> Core<S> {
                 && (!S::FOUNDED || core.has(ReplicaId(0)) || state.commit > 0)
         };
         let is_settled = view.asked.is_empty() && !view.decided.is_joint() && !view.has_open_change();
+        let is_quorum = if S::PROFILE.has(Feature::Bft) {
+            self.bears(away)
+        } else {
+            lacking(cluster, &view.decided, core, cluster.replication_quorum.max(cluster.view_change_quorum)).is_none()
+        };
         is_settled
-            && lacking(cluster, &view.decided, core, cluster.replication_quorum.max(cluster.view_change_quorum))
-                .is_none()
+            && is_quorum
             && core.and(self.liars.or(self.damage_budget.hit())).is_empty()
             && core.iter().all(is_ready)
     }

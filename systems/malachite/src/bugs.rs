@@ -37,6 +37,8 @@ planted! {
         caught by ["property"] in "bft_equivocation";
     QueueUnbounded "queue-unbounded": "all votes for a later height are kept", caught by ["property"] in "bft_flood";
     SkipsOnAnyVote "skips-on-any-vote": "one vote takes a validator into a later round", caught by ["certificate"] in "bft_twins";
+    ProposerAwaited "proposer-awaited": "a validator waits for a proposal without a timeout",
+        caught by ["progress", "liveness"] in "bft_withheld_proposals";
 }
 
 impl Planted {

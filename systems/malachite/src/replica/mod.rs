@@ -22,7 +22,7 @@ use vopr::{
 };
 
 use crate::bugs::{BUGS, Planted};
-use crate::consensus::{Consensus, Input, Judged, Output, Outputs, QUEUED_MAX, Setup, proposer};
+use crate::consensus::{Consensus, Input, Judged, Output, Outputs, QUEUED_MAX, Setup, Wait, proposer};
 use crate::message::{Decision, Message, Proposal, Signature, Statement};
 use catch_up::CatchUp;
 use duties::Duties;
@@ -290,6 +290,7 @@ impl<C: Consensus> Replica<C> {
                 env.observe(Observation::Accused { culprit, height });
             }
             Output::Observe(what) => env.observe(what),
+            Output::Schedule(Wait::Propose, _) if Planted::ProposerAwaited.is_in(bugs) => {}
             Output::Schedule(wait, round) => {
                 self.timers.start(Timer::Core(wait, round), env.monotonic(), &self.cluster);
             }
