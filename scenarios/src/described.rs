@@ -59,6 +59,12 @@ pub trait Description: Debug + Send + Sync {
     fn resolved(&self, _machines: u8) -> Result<sim::history::Value, String> {
         Err("this kind of system".into())
     }
+    /// The failure that no fault excuses in the output of a trial on real Linux, or in the last lines and the status of
+    /// one server. This method is no API.
+    #[doc(hidden)]
+    fn inexcusable(&self, _lines: &[String], _status: Option<i32>) -> Option<String> {
+        None
+    }
     /// The time that its latest recorded run has reached. Another thread may ask. This method is no API.
     #[doc(hidden)]
     fn time_recorded(&self) -> sim::Time {

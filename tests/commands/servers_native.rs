@@ -85,7 +85,22 @@ fn only_the_same_failure_counts_and_only_if_no_control_has_it() {
     fs::set_permissions(here.join("python3"), fs::Permissions::from_mode(0o755)).expect("a file");
     let exit = |status: i32, line: &str| ("exits", json!([{ "status": status, "lines": [line] }]));
     let (same, fine) = (exit(1, locked), ("missed", json!([])));
+    let excused = |status: i32, line: &str| ("exits", json!([{ "status": status, "lines": [line], "may_exit": true }]));
+    let race = ("log", json!("0.100  n0      SUMMARY: ThreadSanitizer: data race a.c:3 in save\n"));
     for (trials, control, code, words) in [
+        (
+            [&excused(-11, ""), &excused(-6, "free(): invalid pointer")],
+            &excused(1, locked),
+            6,
+            "2 with another failure",
+        ),
+        ([&race, &excused(2, "[signal SIGSEGV: segmentation violation]")], &fine, 6, "2 with another failure"),
+        (
+            [&excused(1, locked), &excused(1, "malloc(): out of memory")],
+            &fine,
+            6,
+            "the failure; 2 of 2 controls passed",
+        ),
         (
             [&same, &exit(-9, locked)],
             &fine,
@@ -105,6 +120,7 @@ fn only_the_same_failure_counts_and_only_if_no_control_has_it() {
             let mut result = json!({ "missed": [], "exits": [], "unanswered": [], "remarks": [] });
             result[key] = value.clone();
             fs::create_dir_all(folder).and_then(|()| fs::write(folder.join("history.json"), "")).expect("a file");
+            fs::write(folder.join("log.txt"), result["log"].as_str().unwrap_or_default()).expect("a file");
             fs::write(folder.join("result.json"), result.to_string()).expect("a file");
         }
         let text = stdout(vopr(here, REPORT).arg("--native=2").env("PATH", here), code);

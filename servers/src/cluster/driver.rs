@@ -7,8 +7,8 @@ use sim::invariants::process::no_panic;
 use sim::{Invariant, Time};
 
 use super::chores::AWAY;
-use super::failures::is_of_input_or_output;
 use super::invariants::DriverAssertions;
+use super::io_errors::is_of_input_or_output;
 use super::node::{Ended, Exit, Purpose};
 use super::replica::{Chore, Servers, World};
 use super::{rehearsal, statements};

@@ -7,8 +7,9 @@ use sim::base::name::Name;
 use sim::invariants::process::no_panic;
 use sim::{Invariant, Time};
 
-use super::failures::{Failure, is_of_input_or_output};
+use super::failures::Failure;
 use super::invariants::{ExpectedErrors, report_exit, rule_of};
+use super::io_errors::is_of_input_or_output;
 use super::node::{Ended, Exit};
 use super::replica::{Servers, World};
 use crate::kernel::Ending;

@@ -8,13 +8,26 @@ use sim::invariants::{diagnosis, ignored};
 
 use super::chores::AWAY;
 use super::invariants::{rule_of, words_of_exit};
+use super::memory_reports::MemoryReport;
 use super::node::{Ended, Exit};
 use super::replica::{Chore, Servers, World};
-use super::statements;
+use super::{sanitizer_reports, statements};
 use crate::kernel::{Crash, Ending};
 
 /// A failure file has no room for a longer rule.
 const RULE_BYTES_MAX: usize = 256;
+
+/// What nothing excuses in the output of real processes: a sanitizer's report, or the memory fault of a server that has
+/// ended with this status. That is an exit code or a negated signal.
+pub(super) fn inexcusable(lines: &[String], status: Option<i32>) -> Option<String> {
+    // A shell adds 128 to the signal of its child.
+    let of_ending = status.and_then(|status| {
+        let crash = Crash { signal: if status < 0 { status.saturating_neg() } else { status - 128 }, function: None };
+        let mut reports = lines.iter().filter_map(|line| MemoryReport::begun_by(line, 0));
+        (crash.is_fault() || reports.any(|report| report.counts(crash.signal == SIGABRT))).then_some("a memory fault")
+    });
+    lines.iter().find_map(|line| sanitizer_reports::report_in(line)).or(of_ending.map(Into::into))
+}
 
 impl Servers {
     /// A server that ends by itself is a finding, unless the disk has failed a call since it started, its files are damaged, it is
@@ -57,7 +70,7 @@ impl Servers {
     fn crash_behind(&mut self, env: &mut World<'_>, ended: &Ended) -> (bool, Option<String>) {
         let (now, crash) = (self.now(env), self.node.machine.take_crash(true));
         let has_aborted = crash.as_ref().is_some_and(|crash| crash.signal == SIGABRT);
-        let report = ended.printed.memory_report(now).filter(|report| has_aborted || !report.needs_abort);
+        let report = ended.printed.memory_report(now).filter(|report| report.counts(has_aborted));
         let fault = crash.as_ref().filter(|crash| crash.is_fault()).map(|crash| Ending::Signaled(crash.signal));
         if let Some(signal) = fault.filter(|signal| ended.how != Exit::Own(*signal)) {
             self.print(env, &format!("vopr: a process has crashed with {signal}"));

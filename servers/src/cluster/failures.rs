@@ -61,33 +61,6 @@ pub(super) fn is_assertion(error: &str) -> bool {
     error.split([':', ' ']).next().is_some_and(|class| CLASSES.iter().any(|end| class.ends_with(end)))
 }
 
-/// Whether an error is one of input or output, or that of a server which cannot serve now. In an exception that the
-/// program may have raised itself, ordinary words count for nothing: only names of types, codes and fixed messages do.
-pub(super) fn is_of_input_or_output(error: &str) -> bool {
-    static OWN: LazyLock<Regex> = LazyLock::new(|| any_of(&[r"^(?:java\.lang\.|__main__\.)?[A-Z]\w*: ", "^FAIL"]));
-    static FIXED: LazyLock<Regex> = LazyLock::new(|| {
-        any_of(&[
-            "(?i:connection (is |was )?(refused|reset|closed|aborted|lost|terminated)|timed out|timeout$|deadline exceeded\
-             |broken pipe|is unreachable|no space left|input/output error|read-only file system|(errno|os error) \\d\
-             |service unavailable|socket (hang up|closed)|fetch failed|end of (file|stream|json)|(no|not( the)?) leader)",
-        ])
-    });
-    static WORDS: LazyLock<Regex> = LazyLock::new(|| {
-        let words = "(?i:conn|time.?out|timed.out|deadline|socket|network|unreachable|unavailable|refused|reset|closed\
-            |broken.?pipe|errno|os.?error|input/output|i/o|no space|read.?only|leader|primary|quorum|loading|busy\
-            |try.?again|retr[yi]|shut.*down|incomplete|operational|interface.?error|transport|rpc|http|urlerror\
-            |fetch failed|end of (file|stream|json))|IO(Error|Exception)|EOF|JSONDecode|\\bE(PIPE|IO|NOSPC|\\w+UNREACH)";
-        Regex::new(words).expect("the pattern is valid")
-    });
-    if !OWN.is_match(error) {
-        return WORDS.is_match(error);
-    }
-    let words = error.split(|it: char| !it.is_alphanumeric());
-    let mut names =
-        words.enumerate().filter(|(place, word)| *place == 0 || word.chars().skip(1).any(char::is_uppercase));
-    FIXED.is_match(error) || names.any(|(_, name)| WORDS.is_match(name))
-}
-
 fn any_of(patterns: &[&str]) -> Regex {
     Regex::new(&patterns.join("|")).expect("the patterns are valid")
 }

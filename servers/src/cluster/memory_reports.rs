@@ -17,7 +17,7 @@ pub(super) struct MemoryReport {
     pub at: Time,
     pub function: Option<String>,
     /// Whether it counts only if the process aborts. A program may print `malloc(): out of memory` itself.
-    pub needs_abort: bool,
+    needs_abort: bool,
     /// In a report of Go, how many stacks have begun. The first is that of the fault.
     stacks: Option<u8>,
 }
@@ -34,6 +34,10 @@ impl MemoryReport {
             return (!summary.contains(" leaked in ")).then_some(MemoryReport { function, ..report });
         }
         OF_GLIBC.iter().any(|start| line.starts_with(start)).then_some(MemoryReport { needs_abort: true, ..report })
+    }
+
+    pub fn counts(&self, has_aborted: bool) -> bool {
+        has_aborted || !self.needs_abort
     }
 
     /// Reads a later line.

@@ -35,6 +35,7 @@ mod hang;
 mod holds;
 mod inspection;
 mod invariants;
+mod io_errors;
 mod last_words;
 mod lasting;
 mod leader;
@@ -140,6 +141,9 @@ impl Description for Cluster {
     }
     fn resolved(&self, machines: u8) -> Result<serde_json::Value, String> {
         Cluster::resolved(self, machines)
+    }
+    fn inexcusable(&self, lines: &[String], status: Option<i32>) -> Option<String> {
+        exits::inexcusable(lines, status)
     }
     fn time_recorded(&self) -> sim::Time {
         self.used().time_recorded

@@ -14,10 +14,14 @@ fn undefined_behaviour(line: &str) -> Option<String> {
     Some(format!("UndefinedBehaviorSanitizer: {} in {}", error.split(':').next()?, path.rsplit(['/', ' ']).next()?))
 }
 
+pub(super) fn report_in(line: &str) -> Option<String> {
+    let summary = line.find("SUMMARY: ").and_then(|start| sanitizer_report(&line[start..]));
+    summary.or_else(|| undefined_behaviour(line))
+}
+
 impl Servers {
     pub(super) fn look_for_sanitizer_report(&self, line: &str) {
-        let summary = line.find("SUMMARY: ").and_then(|start| sanitizer_report(&line[start..]));
-        if let Some(report) = summary.or_else(|| undefined_behaviour(line)) {
+        if let Some(report) = report_in(line) {
             self.site.run().sanitizer_reports.entry(self.id).or_insert(report);
         }
     }

@@ -8,9 +8,10 @@ use sim::base::words::time;
 use sim::world::deployment::Deployment;
 use sim::{Invariant, Time};
 
-use super::failures::{Failure, is_of_input_or_output};
+use super::failures::Failure;
 use super::file::Work;
 use super::invariants::{TestPasses, report_test_pass, rule_of};
+use super::io_errors::is_of_input_or_output;
 use super::node::{Ended, Exit, Purpose};
 use super::replica::{Chore, Servers, World};
 use super::window::{Test, TestState};

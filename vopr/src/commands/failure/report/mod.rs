@@ -76,9 +76,11 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let Some(count) = arguments.native.filter(|_| code == exit::CLEAN && common.here.is_none()) else {
         return Ok(code);
     };
-    let folder = arguments.folder(&read_kmb(&arguments.file)?);
+    let kmb = read_kmb(&arguments.file)?;
+    let (folder, system) = (arguments.folder(&kmb), SystemEntry::find(&kmb.case.system)?);
+    let servers = system.description().expect("the report has refused a library");
     let cluster = Described { file: system_file::named().unwrap_or_default(), programs: Vec::new() };
-    let results = native::trials::run(&folder, &cluster.folder(), count)?;
+    let results = native::trials::run(&folder, &cluster.folder(), servers, count)?;
     let printed = match common.format {
         Format::Json => terminal::print_json(&json!({
             "version": terminal::JSON_VERSION, "command": "report", "folder": folder.to_string_lossy(), "native": results,

@@ -8,6 +8,7 @@ use engine::__private::{Check, Doubt};
 use engine::analysis::check;
 use engine::base::error::Error;
 use engine::base::{files, format};
+use scenarios::described::Description;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use sim::history::Verdict;
@@ -20,7 +21,7 @@ use crate::commands::failure::explain::escaped;
 struct Facts {
     /// The faults whose site did not come, or whose call did not fail.
     missed: Vec<usize>,
-    /// The servers that have ended without an excuse.
+    /// The servers that have ended by themselves.
     exits: Vec<Exit>,
     unanswered: Vec<Value>,
     remarks: Vec<String>,
@@ -31,6 +32,9 @@ struct Exit {
     /// The exit code, or the negated signal.
     status: i32,
     lines: Vec<String>,
+    /// Whether its disk had failed, or its file allows restarts.
+    #[serde(default)]
+    may_exit: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
@@ -56,7 +60,7 @@ pub(crate) struct Results {
 }
 
 /// Runs so many trials and controls, with `here` as the folder of the cluster file. Adds the results to the report.
-pub(crate) fn run(report: &Path, here: &Path, count: u16) -> Result<Results, Error> {
+pub(crate) fn run(report: &Path, here: &Path, servers: &dyn Description, count: u16) -> Result<Results, Error> {
     let unusable = |error| Error::io("write", report, &error, "choose another folder with --output");
     let folder = std::path::absolute(report.join(FOLDER)).map_err(unusable)?;
     let (plan, output): (Value, _) = (read(&folder.join(PLAN))?, folder.join("trials"));
@@ -73,9 +77,9 @@ pub(crate) fn run(report: &Path, here: &Path, count: u16) -> Result<Results, Err
         return Err(Error::usage(format!("{} is written, but has no result from real Linux", format::path(report))));
     }
     for number in 1..=count {
-        results.trials.push(judge(&plan, &output.join(format!("trial-{number}")))?);
+        results.trials.push(judge(&plan, servers, &output.join(format!("trial-{number}")))?);
         if !items(&plan["faults"]).is_empty() {
-            results.controls.push(judge(&plan, &output.join(format!("control-{number}")))?);
+            results.controls.push(judge(&plan, servers, &output.join(format!("control-{number}")))?);
         }
     }
     let readme = report.join("README.md");
@@ -88,10 +92,14 @@ pub(crate) fn run(report: &Path, here: &Path, count: u16) -> Result<Results, Err
 
 fn read<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T, Error> {
     let read = std::fs::read(path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
-    read.map_err(|error| Error::io("read", path, &error, "write the report again"))
+    read.map_err(unreadable(path))
 }
 
-fn judge(plan: &Value, folder: &Path) -> Result<Trial, Error> {
+fn unreadable(path: &Path) -> impl Fn(std::io::Error) -> Error {
+    move |error| Error::io("read", path, &error, "write the report again")
+}
+
+fn judge(plan: &Value, servers: &dyn Description, folder: &Path) -> Result<Trial, Error> {
     let (facts, cluster): (Facts, _) = (read(&folder.join("result.json"))?, &plan["cluster"]);
     let workload =
         sim::workloads::named(cluster["workload"].as_str().unwrap_or_default(), cluster["consistency"].as_str());
@@ -116,10 +124,16 @@ fn judge(plan: &Value, folder: &Path) -> Result<Trial, Error> {
         }
         _ => {}
     }
-    for exit in &facts.exits {
-        let is_same = is_expected(NO_PANIC) && exit.is_like(plan["expected"]["seen"].as_str().unwrap_or_default());
+    let seen = plan["expected"]["seen"].as_str().unwrap_or_default();
+    let is_failure = |exit: &&Exit| !exit.may_exit || servers.inexcusable(&exit.lines, Some(exit.status)).is_some();
+    for exit in facts.exits.iter().filter(is_failure) {
+        let is_same = is_expected(NO_PANIC) && exit.is_like(seen);
         let (status, last) = (exit.status, exit.lines.last().map_or("", String::as_str));
         shown.push(failure(is_same, format!("{NO_PANIC}: a server ended with status {status} after `{last:.200}`")));
+    }
+    let log = std::fs::read_to_string(folder.join("log.txt")).map_err(unreadable(&folder.join("log.txt")))?;
+    if let Some(report) = servers.inexcusable(&log.lines().map(String::from).collect::<Vec<_>>(), None) {
+        shown.push(failure(is_expected(NO_PANIC) && seen.contains(&report), format!("{NO_PANIC}: {report}")));
     }
     for request in &facts.unanswered {
         shown.push(failure(is_expected(LIVENESS), format!("{LIVENESS}: `{request}` is not answered")));

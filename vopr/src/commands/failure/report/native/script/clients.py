@@ -3,6 +3,7 @@
 import asyncio
 import json
 import re
+from collections.abc import Callable
 from typing import Any
 
 from linux import Json
@@ -17,8 +18,8 @@ UNKNOWN: Json = {"type": "error", "code": 13, "text": "the client has not replie
 class Client:
     """A process that reads a request in each line, and prints a reply."""
 
-    def __init__(self, process: Process) -> None:
-        self.process, self.unfinished = process, ""
+    def __init__(self, process: Process, log: Callable[[str], None]) -> None:
+        self.process, self.log, self.unfinished = process, log, ""
         self.reply: asyncio.Future[Json] | None = None
         self.errors = 0
         process.on_line = self.hear
@@ -28,6 +29,7 @@ class Client:
 
     def hear(self, stream: int, line: str) -> None:
         if stream != 1:
+            self.log(line)
             return
         text, self.unfinished = (self.unfinished + line.lstrip("\ufeff")).strip(), ""
         try:

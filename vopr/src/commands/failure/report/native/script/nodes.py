@@ -80,7 +80,7 @@ class Node:
 
     def client(self, number: int) -> Client:
         if number not in self.clients or not self.clients[number].is_free():
-            self.clients[number] = Client(self.machine.run(self.keys["client"]))
+            self.clients[number] = Client(self.machine.run(self.keys["client"]), partial(self.record.log, "client"))
         return self.clients[number]
 
     async def prepare(self) -> None:
@@ -129,15 +129,14 @@ class Node:
         if server.is_stopped_on_purpose or self.is_down:
             return
         self.record.log("script", f"a server of {self.name} has ended with status {status}")
-        # Nothing excuses a memory fault. A shell adds 128 to the signal of its child.
-        faults = (signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGFPE)
-        has_crashed = any(status in (-it, 128 + it) for it in faults)
-        if (self.may_exit or self.cluster["restarts"]) and not has_crashed:
+        may_exit = self.may_exit or self.cluster["restarts"]
+        lines = list(server.last_lines)
+        self.record.exits.append({"node": self.name, "status": status, "lines": lines, "may_exit": may_exit})
+        if may_exit:
             self.is_returning = True
             await asyncio.sleep(self.record.plan["restart_after"])
             await self.start(unless_down=True)
         else:
-            self.record.exits.append({"node": self.name, "status": status, "lines": list(server.last_lines)})
             self.record.end()
 
     async def stop(self, how: str) -> None:

@@ -23,6 +23,8 @@ from trial import Trial
 
 FOLDER = Path(__file__).resolve().parent
 TOOLS = {"ip": "iproute2", "mkfs.ext4": "e2fsprogs", "mount": "mount", "nsenter": "util-linux", "unshare": "util-linux"}
+# A server on a full disk may end again and again. result.json has all endings.
+EXITS_SHOWN = 3
 
 
 def printable(text: str) -> str:
@@ -66,7 +68,8 @@ def run(plan: Json, here: Path, folder: Path, is_control: bool) -> None:
         fail(f"{result['error']}; see {folder / 'log.txt'}")
     facts = [f"{sum(entry['type'] == 'ok' for entry in history)} requests succeeded", *result["remarks"]]
     facts += [f"fault {number} did not come" for number in result["missed"]]
-    facts += [f"{it['node']} ended with status {it['status']} after {it['lines'][-1:]}" for it in result["exits"]]
+    exits = [f"{it['node']} ended with status {it['status']} after {it['lines'][-1:]}" for it in result["exits"]]
+    facts += list(dict.fromkeys(exits))[-EXITS_SHOWN:]
     facts += [f"{json.dumps(request)} is not answered after the faults" for request in result["unanswered"]]
     print(printable(f"{folder.name}: {'; '.join(facts)}"), file=sys.stderr)
 

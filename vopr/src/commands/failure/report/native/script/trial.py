@@ -42,7 +42,7 @@ class Trial:
         self.record.spawn(self.run())
         error = await self.record.over
         if not error and not self.is_ready:
-            error = SetupError(f"a server has ended before any fault: {' '.join(self.record.exits[0]['lines'][-1:])}")
+            error = SetupError(f"a server has ended before any fault: {' '.join(self.record.exits[-1]['lines'][-1:])}")
         return {
             "error": error and (str(error) if isinstance(error, SetupError) else repr(error)),
             "missed": [number for number, fault in self.faults.all.items() if not fault.has_hit],
