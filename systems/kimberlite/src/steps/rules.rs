@@ -314,7 +314,9 @@ impl Invariant for Steps {
         }
         let after = format!("view {view}, op number {op}, commit number {commit}, and {entries} entries");
         let expected = format!("{} {}", context.id, rule.expected);
-        context.violation(rule.invariant, words, expected, format!("it did not; after the step it has {after}"))
+        let subject =
+            if words.starts_with("its ") || words.starts_with("a ") || words.starts_with("the ") { "" } else { "it " };
+        context.violation(rule.invariant, words, expected, format!("{subject}{words}; it then has {after}"))
     }
 }
 
