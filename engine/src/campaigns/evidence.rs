@@ -43,7 +43,8 @@ impl Failovers {
 impl Evidence {
     /// Adds the last run of an engine, which has passed.
     pub(crate) fn add(&mut self, engine: &Engine, is_slow: bool) {
-        self.slow += u64::from(is_slow);
+        let roster = engine.system().description().and_then(|it| it.roster());
+        self.slow += u64::from(is_slow && roster.is_none_or(|it| !it.has_deadline));
         if let Some(waited) = engine.exercised().failover.map(|waited| waited.div_ceil(MILLISECOND)) {
             self.failovers.merge(Failovers { runs: 1, total_milliseconds: waited, longest_milliseconds: waited });
         }

@@ -55,8 +55,8 @@ pub(super) struct Proof {
     pub driver_error: Option<(String, Time)>,
     /// How many packets it had sent a while after the faults.
     pub driver_sent: u64,
-    /// Whether vopr has replaced a driver that should have recovered by itself.
-    pub has_helped_driver: bool,
+    /// How long after the faults vopr has replaced a driver that should have recovered by itself.
+    pub helped_driver_after: Option<Time>,
     /// Whether checks count for the core of the failover phase, and whether a test has run against that core.
     pub has_asked_core: bool,
     pub has_tested_core: bool,

@@ -3,6 +3,7 @@
 
 use scenarios::__private::without_ids;
 use sim::__private::{begin_plan, faults_so_far};
+use sim::base::words::time;
 use sim::invariants::process::no_panic;
 use sim::{Invariant, Time};
 
@@ -72,8 +73,10 @@ impl Servers {
         } else if self.site.run().ending.waits_longer {
             return;
         } else {
-            self.site.run().proof.has_helped_driver = true;
+            self.site.run().proof.helped_driver_after = Some(waited);
+            self.note_waits();
         }
+        self.print(env, &format!("vopr: the driver is replaced, {} after the faults", time(waited)));
         self.stop_driver(env);
         self.schedule(env, Chore::Drive, 0);
     }

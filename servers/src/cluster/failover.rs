@@ -2,7 +2,9 @@
 
 use sim::__private::end_failover;
 use sim::Time;
+use sim::invariants::liveness;
 
+use super::proof::NEEDS_RESTART;
 use super::replica::{Servers, World};
 use super::window::TestState;
 
@@ -25,6 +27,11 @@ impl Servers {
             (!is_running).then_some(Ok(proof.has_tested_core))
         } else {
             let checked = self.judge_checks(env, waited);
+            // The core has served a new driver, so the failure is that of the old one.
+            if let Some(Err((NEEDS_RESTART, seen))) = checked {
+                let expected = "a driver that recovers while nodes stay away".into();
+                return env.violate((liveness::NAME, NEEDS_RESTART), expected, seen);
+            }
             let has_held = self.site.run().proof.machines.iter().any(|checks| checks.has_held_again);
             checked.map(|checked| checked.map(|()| has_held).map_err(|(_, seen)| seen))
         };
@@ -37,7 +44,7 @@ impl Servers {
             let mut run = self.site.run();
             run.healed_at = env.monotonic();
             // If the core has served no new driver either, the old one was not to blame.
-            run.proof.has_helped_driver = false;
+            run.proof.helped_driver_after = None;
             // The return of a node can break a cluster as its restart can.
             let repeats = run.proof.has_tested_core && self.site.cluster.keys.expected_errors.is_some();
             if let Some(test) = run.test.as_mut().filter(|test| repeats && test.has_passed) {

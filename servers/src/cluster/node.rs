@@ -179,7 +179,6 @@ pub(super) struct Node {
     test: Option<Id>,
     /// What the machine has done since it last started the driver or the test, and when that was.
     work: Work,
-    work_began: Time,
 }
 
 impl Disk {
@@ -244,7 +243,6 @@ impl Node {
             has_phases,
             test: None,
             work: Work::default(),
-            work_began: 0,
         }
     }
 
@@ -326,7 +324,7 @@ impl Node {
 
     /// Counts its [work](Node::work) from now on.
     pub fn begin_work(&mut self) {
-        (self.work, self.work_began) = (Work::default(), self.now);
+        self.work = Work::default();
     }
 
     /// Starts the driver or the test.
@@ -344,7 +342,7 @@ impl Node {
     }
 
     pub fn work(&self) -> Work {
-        Work { duration: self.now - self.work_began, ..self.work }
+        self.work
     }
 
     fn start(&mut self, command: &'static Command, place: Place, job: Job) -> Result<Id, String> {
@@ -520,7 +518,7 @@ impl Node {
             match effect {
                 Effect::Send(target, packet) => {
                     self.sent += u64::from(packet.is_traffic() && target != self.place.id);
-                    self.work.send(target, &packet);
+                    self.work.send(target, &packet, self.now);
                     events.push(Event::Send(target, Message::Packet(packet)));
                 }
                 Effect::Line(id, stream, line) => has_more |= self.printed(id, stream, line, events)?,

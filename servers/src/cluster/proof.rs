@@ -24,7 +24,7 @@ const TIMER_MAX: u32 = 600;
 /// A recovery that takes this much of the world's time is mostly over only after the faults.
 const SLOW: Time = 2 * SECOND;
 
-const NEEDS_RESTART: &str = "the driver works again only after a restart";
+pub(super) const NEEDS_RESTART: &str = "the driver works again only after a restart";
 
 /// What a run still has to show.
 enum Debt {
@@ -126,11 +126,11 @@ impl Servers {
     ) -> Option<Result<(), (&'static str, String)>> {
         let cluster = self.site.cluster;
         let Some(debt) = self.debt(env, waited).filter(|_| self.site.owes_service()) else {
-            let has_helped = std::mem::take(&mut self.site.run().proof.has_helped_driver);
-            let seen = || {
-                format!("the driver had not resumed its checks, but a new one did, {} after the faults", time(waited))
-            };
-            return Some(if has_helped && self.site.owes_service() { Err((NEEDS_RESTART, seen())) } else { Ok(()) });
+            let helped = self.site.run().proof.helped_driver_after.take();
+            return Some(helped.filter(|_| self.site.owes_service()).map_or(Ok(()), |after| {
+                let after = time(after);
+                Err((NEEDS_RESTART, format!("the driver stated no check for {after}, and then a new one did")))
+            }));
         };
         let patience = if self.site.has_deadline() { 1 } else { self.site.run().ending.patience() };
         let limit = (cluster.recovery() + self.longest_timer(env)) * patience;

@@ -116,7 +116,7 @@ fn unreached(cluster: &Cluster, setup: &mut Setup, work: Work, has_passed: bool)
         }
         _ if !listens(setup) => return None,
         Some(target) => format!(
-            "it connects to {target}\nhint: `localhost` is the test's own machine; give it the name or the address of a server"
+            "its last connection goes to {target}\nhint: `localhost` is the test's own machine; give it the name or the address of a server"
         ),
         None => {
             "it exits with 0, and opens no connection\nhint: check that it runs any test, and the server's name".into()

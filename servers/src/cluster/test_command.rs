@@ -207,7 +207,8 @@ impl Servers {
             let advice = "\nhint: after an expected error, the test runs again; let it begin with data of its own";
             env.cut_off(self.failure("even without faults, the test cannot run twice: it", ended) + advice);
         } else if let Some(error) = excuse {
-            let seen = format!("{} after the faults, it still failed with `{error}`", time(now - since));
+            let (waited, failures) = (time(now - since), ended.failures(now));
+            let seen = format!("{waited} after the faults, it still failed with `{}`", failures[0].error());
             let rule = rule_of(&format!("the test still fails after the faults: {error}"));
             env.violate((TestPasses::NAME, rule), "a test that passes once the faults have ended".into(), seen);
         } else {

@@ -2,7 +2,7 @@
 //! has it, too.
 
 use sim::base::time::SECOND;
-use sim::{ReplicaId, ReplicaSet};
+use sim::{ReplicaId, ReplicaSet, Time};
 
 use super::file::{Cluster, Work};
 use crate::model::network::{Body, Packet};
@@ -14,8 +14,9 @@ pub(super) const SKIPPED: &str = "vopr skipped";
 const SHRINKAGE: u64 = 3;
 
 impl Work {
-    pub(super) fn send(&mut self, target: u8, packet: &Packet) {
+    pub(super) fn send(&mut self, target: u8, packet: &Packet, now: Time) {
         if packet.is_traffic() {
+            (self.first, self.last) = (if self.requests == 0 { now } else { self.first }, now);
             self.asked |= 1 << target;
             self.requests += 1;
         }
@@ -38,9 +39,10 @@ impl Work {
             let peers: u8 = (0..nodes).filter(|it| cluster.role(*it, nodes).name == *role).map(|it| 1 << it).sum();
             rehearsed.answered & peers != 0 && self.answered & peers == 0 && (!away.has(*id) || self.answered == 0)
         };
-        // A test that works for a fixed time makes fewer requests on a slower network.
-        let usual = rehearsed.duration;
-        let is_timed = usual >= SECOND / 20 && (usual * 9 / 10..usual * 2).contains(&self.duration);
+        // A test that works for a fixed time makes fewer requests on a slower network. Its start and its end take as long
+        // if it skips itself, so they do not count.
+        let usual = rehearsed.last - rehearsed.first;
+        let is_timed = usual >= SECOND / 20 && (usual * 4 / 5..usual * 2).contains(&(self.last - self.first));
         if let Some(id) = ReplicaSet(self.asked).and(ReplicaSet::first(nodes)).iter().find(is_silent) {
             Some(format!("got no answer from {}", cluster.roster.name(id.0)))
         } else if self.skipped > rehearsed.skipped {

@@ -147,10 +147,26 @@ fn a_core_that_serves_no_driver_is_not_blamed_on_the_first_one() {
 }
 
 #[test]
+fn a_driver_that_stays_with_a_dead_server_is_not_blamed_on_the_core() {
+    let (lab, keys) = (Lab::new(), "nodes = 3\nsurvives = 1\nenvironment.SERVERS = '3'");
+    lab.shows(
+        &with_driver("clings").replace("nodes = 1", keys),
+        CRASH,
+        1,
+        "the driver works again only after a restart",
+    );
+    let file = &kmb_files(&lab.0.path().join("failures"))[0];
+    let story = stdout(vopr(lab.0.path(), "explain --system cluster.toml").arg(file), 0);
+    assert!(story.contains("the driver is replaced, "), "{story}");
+}
+
+#[test]
 fn a_late_recovery_is_slow_unless_the_file_states_a_deadline() {
     let lab = Lab::new();
     lab.shows(&with_driver("dawdles"), KILL, 0, "slow: 1 run recovered only after");
     lab.shows(&(with_driver("dawdles") + "recovery = '60s'"), KILL, 1, "liveness");
+    lab.shows(&(with_driver("dawdles") + "recovery = '150s'"), KILL, 0, "1 run: 1 passed");
+    assert!(!stdout(&mut vopr(lab.0.path(), RUN), 0).contains("slow:"));
 }
 
 #[test]

@@ -79,10 +79,12 @@ fn no_kind_of_check_passes_a_shop_that_has_stopped_working() {
         (format!("driver = '{PYTHON} -S {{here}}/orders.py steps'"), stopped),
         ("templates = 'template'".into(), stopped),
         (format!("test = '{PYTHON} -S {{here}}/test_orders.py'\n{EXPECTED}"), "does not do its work"),
+        (format!("test = '{PYTHON} -S {{here}}/test_orders.py && sleep 20'\n{EXPECTED}"), "does not do its work"),
     ] {
         lab.shows(&shop(&check, "none"), OUTAGE, 0, "1 run: 1 passed");
-        lab.shows(&shop(&check, "never-reconnects"), OUTAGE, 1, words);
-        lab.shows(&shop(&check, "stale-lock"), OUTAGE, 1, words);
+        for defect in ["never-reconnects", "stale-lock", "hangs", "hangs-up"] {
+            lab.shows(&shop(&check, defect), OUTAGE, 1, words);
+        }
     }
 }
 
@@ -127,7 +129,7 @@ fn each_result_of_pytest_is_read_whole() {
 fn a_test_that_reaches_no_server_is_a_mistake_of_the_set_up() {
     let lab = Lab::new().compile("shop", "");
     let cluster = shop(&format!("test = '{PYTHON} -S {{here}}/test_orders.py'"), "none");
-    lab.shows(&cluster.replace("{api.address}", "localhost"), OUTAGE, 2, "it connects to 127.0.0.1:80");
+    lab.shows(&cluster.replace("{api.address}", "localhost"), OUTAGE, 2, "its last connection goes to 127.0.0.1:80");
     let late = cluster.replace("./shop api", "sleep 5; exec {here}/shop api").replace("SKIP", "OTHER");
     lab.says(&late, "run --scenario baseline -n 1 --seed 1", 0, "1 run: 1 passed");
     lab.shows(&cluster.replace("./shop api {db.address} none", "sleep 9999"), OUTAGE, 2, "nothing listened at 10.0.0.");

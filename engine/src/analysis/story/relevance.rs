@@ -37,12 +37,15 @@ pub(super) fn weigh(entries: &mut [Entry], engine: &Engine, violation: Option<&V
         }
         fade(after.iter_mut(), seen.who.replica(), AT_FAULT);
     }
-    fade(entries.iter_mut().rev(), None, AT_END);
+    // What a stuck driver did says more than the traffic of its successor.
+    let end = entries.iter().rposition(|it| it.kind == Kind::Remark && it.text.starts_with("the driver is replaced"));
+    let end = end.unwrap_or(entries.len());
+    fade(entries[..end].iter_mut().rev(), None, AT_END);
     if let Some(violation) = violation.filter(|_| engine.witness().is_none()) {
         // What the machine was last sent, and what it last logged.
         for machine in violation.replicas.iter() {
             let is_input = |entry: &&mut Entry| entry.packet().is_none_or(|packet| packet.to == machine);
-            fade(entries.iter_mut().rev().filter(is_input), Some(machine), AT_VIOLATION);
+            fade(entries[..end].iter_mut().rev().filter(is_input), Some(machine), AT_VIOLATION);
         }
         follow_ids(entries, &violation.seen);
     }

@@ -95,6 +95,7 @@ impl Cluster {
             has_leader: keys.leader.is_some() || keys.observations.leads.is_some(),
             has_test: keys.has_test(),
             has_connections: !keys.maelstrom,
+            has_deadline: keys.recovery.is_some(),
             has_failover: keys.survives > 0 || self.roles.iter().any(|role| role.survives > 0),
             has_replicas: of_roles(true).any(|nodes| nodes.len() > 1) && keys.templates.is_none(),
             has_new_addresses: keys.new_addresses,

@@ -75,7 +75,9 @@ pub(crate) struct Rehearsal {
 /// What one attempt of a test or a driver has done.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Work {
-    pub duration: Time,
+    /// The times of its first and its last request.
+    pub first: Time,
+    pub last: Time,
     /// The machines to which it has sent requests, and those that have sent it data, as sets of bits.
     pub asked: u8,
     pub answered: u8,
