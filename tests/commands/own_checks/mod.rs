@@ -82,9 +82,11 @@ fn no_kind_of_check_passes_a_shop_that_has_stopped_working() {
         (format!("test = '{PYTHON} -S {{here}}/test_orders.py && sleep 20'\n{EXPECTED}"), "does not do its work"),
     ] {
         lab.shows(&shop(&check, "none"), OUTAGE, 0, "1 run: 1 passed");
-        for defect in ["never-reconnects", "stale-lock", "hangs", "hangs-up"] {
+        for defect in ["never-reconnects", "stale-lock", "hangs-up"] {
             lab.shows(&shop(&check, defect), OUTAGE, 1, words);
         }
+        // A check that waits for each timeout may not even reach its end.
+        lab.shows(&shop(&check, "hangs"), OUTAGE, 1, "1 failed");
     }
 }
 

@@ -68,7 +68,6 @@ pub(super) fn details(results: &Results, campaign: &Campaign, summary: &Summary,
     }
     text.extend(results.parts.iter().map(|part| part.remarks.as_str()));
     text.push_str(&results.evidence_text());
-    text.push_str(results.whose_code());
     text
 }
 

@@ -11,12 +11,10 @@ use crate::suites::share;
 use crate::width;
 use engine::__private::Rows;
 use engine::base::terminal::{DOUBTFUL, count, styled};
-use engine::base::{format, text};
-use engine::cases::crash;
 use engine::search::summary::Tally;
-use engine::systems::default_system;
 
 mod fuzz;
+mod next;
 mod run;
 
 /// The text.
@@ -30,7 +28,7 @@ pub(super) fn text(results: &Results, verbose: bool) -> String {
         }
     };
     let tally = results.tally();
-    let mut text = format!("{verdict}{}\n", Rows::from(&tally));
+    let mut text = format!("{verdict}{}\n{}", Rows::from(&tally), results.whose_code());
     for gap in gaps(&tally).into_iter().filter(|_| results.check.is_green() || tally.passed == tally.runs) {
         let _ = writeln!(text, "{} {gap}", styled(DOUBTFUL, "little was tested:"));
     }
@@ -39,7 +37,7 @@ pub(super) fn text(results: &Results, verbose: bool) -> String {
     if share::own().is_some() && results.command == "run" && tally.violated == 0 {
         text = width::wrapped(&text);
     }
-    text + &next(results).or_else(|| search_on(results).filter(|_| gaps(&tally).is_empty())).unwrap_or_default()
+    text + &next::line(results)
 }
 
 /// Why most runs of a green result have shown little.
@@ -50,7 +48,7 @@ fn gaps(tally: &Tally) -> Vec<String> {
         (remarked(&["a fixture failed"]), "stopped in a fixture; run fewer tests, or set the fixture up only once"),
         (
             remarked(&[BEFORE_ANY_FAULT, "the test passed, but no fault met"]),
-            "had no fault during the test's traffic; use a longer test",
+            "had no fault during the test's traffic; use a scenario with faults, or a longer test",
         ),
         (
             remarked(&["the driver stated no check after", "nothing checked "]),
@@ -59,35 +57,4 @@ fn gaps(tally: &Tally) -> Vec<String> {
     ];
     let all = count(tally.runs as usize, "run", "runs");
     gaps.iter().filter(|(runs, _)| 2 * runs > tally.runs).map(|(runs, why)| format!("{runs} of {all} {why}")).collect()
-}
-
-/// The command that shows the first failure, or else a known bug.
-fn next(results: &Results) -> Option<String> {
-    let (purpose, command) = if let Some(found) = results.parts.iter().flat_map(|part| &part.findings).next() {
-        match &found.file {
-            Some(file) => ("see the failure step by step", format::about("explain", file)),
-            None => ("save and minimize the failure", format!("{} --save-failures", found.replay)),
-        }
-    } else {
-        // `explain` needs a run that ends with a violation, and not with a crash of the process.
-        let mut known = results.known.iter().filter(|it| !it.entry.rule.starts_with(crash::NAME));
-        let file = known.find_map(|it| it.file.as_deref()).filter(|_| results.check.is_green())?;
-        ("see a known bug step by step", format::about("explain", file))
-    };
-    Some(format!("Next, to {purpose}: {command}\n"))
-}
-
-/// What follows a pass.
-fn search_on(results: &Results) -> Option<String> {
-    let name = results.system.0;
-    let system =
-        text::system_file_option().or_else(|| (name != default_system().name).then(|| format!(" --system {name}")));
-    let advice = match results.own {
-        Own::Run { .. } => {
-            let list = if results.known.is_empty() { "" } else { ", with the same list of known causes" };
-            format!("for rarer bugs{list}: {} fuzz{} --time 10m", text::program(), system.unwrap_or_default())
-        }
-        Own::Fuzz { .. } => "on from here: repeat this command for longer, and without --seed".into(),
-    };
-    (results.check.is_green() && share::own().is_none()).then(|| format!("Next, to search {advice}\n"))
 }

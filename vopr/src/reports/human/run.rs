@@ -64,7 +64,6 @@ pub(super) fn details(
     }
     text.push_str(&results.unchecked_text());
     text.push_str(&results.evidence_text());
-    text.push_str(results.whose_code());
     if verdict == ScenarioVerdict::NotRun {
         text.push_str("no scenario was run, so nothing is proved\n");
     }
