@@ -85,7 +85,8 @@ fn only_the_same_failure_counts_and_only_if_no_control_has_it() {
     fs::set_permissions(here.join("python3"), fs::Permissions::from_mode(0o755)).expect("a file");
     let exit = |status: i32, line: &str| ("exits", json!([{ "status": status, "lines": [line] }]));
     let (same, fine) = (exit(1, locked), ("missed", json!([])));
-    let excused = |status: i32, line: &str| ("exits", json!([{ "status": status, "lines": [line], "may_exit": true }]));
+    let excused =
+        |status: i32, line: &str| ("exits", json!([{ "status": status, "lines": [line], "has_excuse": true }]));
     let race = ("log", json!("0.100  n0      SUMMARY: ThreadSanitizer: data race a.c:3 in save\n"));
     for (trials, control, code, words) in [
         (

@@ -34,7 +34,7 @@ struct Exit {
     lines: Vec<String>,
     /// Whether its disk had failed, or its file allows restarts.
     #[serde(default)]
-    may_exit: bool,
+    has_excuse: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
@@ -125,7 +125,7 @@ fn judge(plan: &Value, servers: &dyn Description, folder: &Path) -> Result<Trial
         _ => {}
     }
     let seen = plan["expected"]["seen"].as_str().unwrap_or_default();
-    let is_failure = |exit: &&Exit| !exit.may_exit || servers.inexcusable(&exit.lines, Some(exit.status)).is_some();
+    let is_failure = |exit: &&Exit| !exit.has_excuse || servers.inexcusable(&exit.lines, Some(exit.status)).is_some();
     for exit in facts.exits.iter().filter(is_failure) {
         let is_same = is_expected(NO_PANIC) && exit.is_like(seen);
         let (status, last) = (exit.status, exit.lines.last().map_or("", String::as_str));

@@ -131,7 +131,7 @@ class Node:
         self.record.log("script", f"a server of {self.name} has ended with status {status}")
         may_exit = self.may_exit or self.cluster["restarts"]
         lines = list(server.last_lines)
-        self.record.exits.append({"node": self.name, "status": status, "lines": lines, "may_exit": may_exit})
+        self.record.exits.append({"node": self.name, "status": status, "lines": lines, "has_excuse": may_exit})
         if may_exit:
             self.is_returning = True
             await asyncio.sleep(self.record.plan["restart_after"])
