@@ -77,9 +77,11 @@ impl Results<'_> {
         known::share(&self.known, self.parts.iter().map(|part| part.runs).sum())
     }
 
-    /// The lines about what was left unchecked. After a violation, it is no news that some invariants saw no data.
+    /// The lines about what was left unchecked. After a violation, or if all runs end at known ones, it is no news that
+    /// some invariants saw no data.
     pub fn unchecked_text(&self) -> String {
-        if self.parts.iter().all(|part| part.findings.is_empty()) {
+        let are_all_known = self.check.is_green() && self.unchecked.checked.is_empty();
+        if !are_all_known && self.parts.iter().all(|part| part.findings.is_empty()) {
             self.unchecked.text(self.system.0)
         } else {
             self.unchecked.cut_off_text()
