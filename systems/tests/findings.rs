@@ -235,6 +235,9 @@ fn rare_symptoms_have_the_diagnosis_of_their_known_bug() {
             "openraft" => (run::<OpenRaft>(&kmb), include_str!("../openraft/known.toml")),
             "malachite" => (run::<Malachite>(&kmb), include_str!("../malachite/known.toml")),
             "raftbare" => (run::<Raftbare>(&kmb), include_str!("../raftbare/known.toml")),
+            "kimberlite" => {
+                (kimberlite::world().run(&kmb.case, None, false).verdict, include_str!("../kimberlite/known.toml"))
+            }
             "kimberlite+parts" => (
                 kimberlite::parts_world().run(&kmb.case, None, false).verdict,
                 include_str!("../kimberlite/known-parts.toml"),

@@ -30,6 +30,7 @@ const FINDING_32: &str = "a leader stops committing before an op that has its qu
 const FINDING_37: &str = "a leader counts any replicas for the quorums of a change of the members";
 
 const UNANSWERED: &str = "liveness: requests are not answered";
+const NO_FAILOVER: &str = "liveness: a quorum does not serve without the others";
 const LOGS_DIFFER: &str = "liveness: replicas differ in their logs";
 const VIEWS_DIFFER: &str = "liveness: replicas are in different views";
 const VIEW_LOG: &str = "view_log: ";
@@ -186,7 +187,7 @@ static FINDINGS: &[Finding] = &[
         it.broken.is_some_and(|rule| rule.is(&rules::JOINT_QUORUM))
             || before.members != after.members && after.commit > before.commit
     }),
-    finding(FINDING_16, Lasts::Standstill, &[UNANSWERED, LOGS_DIFFER], |it| {
+    finding(FINDING_16, Lasts::Standstill, &[UNANSWERED, NO_FAILOVER, LOGS_DIFFER], |it| {
         gets!(it, Prepare) && it.duties.is_repeated() && is_unanswered_in_its_view(it)
     })
     .spreading(),
@@ -194,10 +195,10 @@ static FINDINGS: &[Finding] = &[
         matches!(it.step.payload(), Some(Payload::Heartbeat(beat)) if beat.commit_number.as_u64() > it.step.after.op)
             && is_unanswered_in_its_view(it)
     }),
-    finding(FINDING_21, Lasts::View, &[VIEWS_DIFFER, UNANSWERED], |it| {
-        gets!(it, Heartbeat) && it.step.sends(|sent| matches!(sent, Payload::StateTransferRequest(_)))
-    }),
-    finding(FINDING_32, Lasts::Standstill, &[UNANSWERED, LOGS_DIFFER], |it| {
+    finding(FINDING_21, Lasts::View, &[VIEWS_DIFFER, UNANSWERED], asks_for_state),
+    // That rule names the replicas that stay away, and not those of the core.
+    finding(FINDING_21, Lasts::View, &[NO_FAILOVER], asks_for_state).spreading(),
+    finding(FINDING_32, Lasts::Standstill, &[UNANSWERED, NO_FAILOVER, LOGS_DIFFER], |it| {
         let Step { before, after, .. } = *it.step;
         matches!(it.step.payload(), Some(Payload::PrepareOk(ok)) if ok.op_number.as_u64() == after.commit)
             && after.commit > before.commit
@@ -212,6 +213,10 @@ static FALSE_ANSWER: Finding = finding(FINDING_22, Lasts::View, &["merge: commit
 
 fn starts_view(facts: &Facts<'_>) -> bool {
     gets!(facts, DoViewChange | StartView) && (facts.step.enters_view() || facts.step.changes_log())
+}
+
+fn asks_for_state(facts: &Facts<'_>) -> bool {
+    gets!(facts, Heartbeat) && facts.step.sends(|sent| matches!(sent, Payload::StateTransferRequest(_)))
 }
 
 fn has_own_entries(facts: &Facts<'_>) -> bool {
