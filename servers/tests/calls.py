@@ -1,5 +1,6 @@
 """System calls whose results Linux and the model must agree on: calls.py GROUP. Each prints a line; sockets stay on loopback."""
 
+import contextlib
 import ctypes
 import errno
 import fcntl
@@ -497,11 +498,19 @@ def ipv6() -> None:
             made.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
         return made
 
+    def unused_port() -> int:
+        """Port 0 is free only for one family, and other tests take such ports at any time."""
+        for port in range(20_000, 21_000):
+            with new("::") as both, contextlib.suppress(OSError):
+                both.bind(("::", port))
+                return port
+        raise RuntimeError("no port is free")
+
     loopbacks = ["127.0.0.1", "::1", "::ffff:127.0.0.1"]
     bindings = [(host, 0) for host in [*loopbacks, "0.0.0.0", "::"]] + [("::", 1)]
     for host, only in bindings:
         first = new(host, only)
-        first.bind((host, 0))
+        first.bind((host, unused_port()))
         print(first.getsockname()[0], first.getsockopt(socket.SOL_SOCKET, socket.SO_DOMAIN))
         show(first.setsockopt, socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
         for other in [*bindings, (loopbacks[2], 1), ("2001:db8::1", 0)]:
