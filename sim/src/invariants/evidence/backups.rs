@@ -27,13 +27,15 @@ pub(super) struct Backups {
     /// `None` if it is not owed.
     bound: Option<Time>,
     goals: [Option<Goal>; REPLICAS_MAX],
+    /// The op of each replica's last installed state. Raft need not raise its commit index to that (thesis, figure 5.3).
+    installed: [u64; REPLICAS_MAX],
 }
 
 impl Backups {
     pub fn new(config: &Config) -> Self {
         let bound = config.cluster.view_change_timeout;
         let owed = config.network.loss == 0 && 8 * config.sync_max() <= bound;
-        Backups { bound: owed.then_some(bound), goals: [None; REPLICAS_MAX] }
+        Backups { bound: owed.then_some(bound), goals: [None; REPLICAS_MAX], installed: [0; REPLICAS_MAX] }
     }
 
     pub fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
@@ -43,6 +45,10 @@ impl Backups {
             Observation::Acknowledged { view, op, .. } if me.sound && !me.primary => (view, op),
             Observation::Conditions { .. } | Observation::Paused => {
                 *goal = None;
+                return None;
+            }
+            Observation::StateInstalled { op, .. } => {
+                self.installed[id.index()] = op;
                 return None;
             }
             // A primary that restarts may know of fewer commits.
@@ -56,7 +62,8 @@ impl Backups {
         let Some(open) = goal.as_mut().filter(|goal| goal.view == view && goal.commit > me.commit) else {
             let leader = &cluster_view.replicas[primary.index()];
             let leads = leader.up && leader.primary && leader.view == view;
-            *goal = leads.then(|| Goal { view, commit: leader.commit, op: leader.op(), told: None });
+            let has_committed = leader.commit > self.installed[primary.index()];
+            *goal = (leads && has_committed).then(|| Goal { view, commit: leader.commit, op: leader.op(), told: None });
             return None;
         };
         open.told = open.told.or((op > open.op).then_some(seen.at));
