@@ -145,8 +145,10 @@ pub struct Evidence {
     votes: Vec<(ReplicaId, DoViewChange, Broken)>,
     /// The nonces of its requests.
     nonces: Vec<Nonce>,
-    /// The answers to its recovery: the senders, and their views.
-    answers: Vec<(ReplicaId, u64)>,
+    /// The answers to its recovery: the senders, their views, and the nonces.
+    answers: Vec<(ReplicaId, u64, Nonce)>,
+    /// The nonce of its last request for a recovery.
+    recovery: Option<Nonce>,
     /// The change of the members that it has proposed as a leader: the view, the op, and the new members.
     proposed: Option<(u64, u64, ReplicaSet)>,
 }
@@ -192,7 +194,7 @@ impl Evidence {
         if let (Payload::RecoveryResponse(answer), Some(flaw)) = (&message.payload, flaw)
             && flaw.is(&rules::COMMIT_PAST_OP)
         {
-            self.answers.push((from, answer.view.as_u64()));
+            self.answers.push((from, answer.view.as_u64(), answer.nonce));
             return None;
         }
         if flaw.is_some() {
@@ -218,7 +220,7 @@ impl Evidence {
             Payload::StartViewChange(_) | Payload::DoViewChange(_) => {
                 self.wanted[from.index()] = self.wanted[from.index()].max(view);
             }
-            Payload::RecoveryResponse(_) => self.answers.push((from, view)),
+            Payload::RecoveryResponse(answer) => self.answers.push((from, view, answer.nonce)),
             _ => {}
         }
         None
@@ -226,7 +228,10 @@ impl Evidence {
 
     fn send(&mut self, step: &Step<'_>, payload: &Payload) {
         match payload {
-            Payload::RecoveryRequest(asked) => self.nonces.push(asked.nonce),
+            Payload::RecoveryRequest(asked) => {
+                self.nonces.push(asked.nonce);
+                self.recovery = Some(asked.nonce);
+            }
             Payload::RepairRequest(asked) => self.nonces.push(asked.nonce),
             Payload::StateTransferRequest(asked) => self.nonces.push(asked.nonce),
             Payload::Prepare(prepare) if step.after.op > step.before.op => {
@@ -249,15 +254,18 @@ impl Evidence {
         }
         let leaders = (ReplicaId(step.state.leader().as_u8()), step.after.view);
         let by_answer = step.after.is_normal() && matches!(step.payload(), Some(Payload::RecoveryResponse(_)));
+        // A replica that stops waiting for answers has taken over none of those to its earlier requests.
+        let counted = self.answers.iter().filter(|(.., nonce)| by_answer || Some(*nonce) == self.recovery);
         // An answer has its effect together with others, so the flawed one may have arrived earlier.
         if step.after.commit > step.after.op {
             Some(&rules::COMMIT_PAST_OP)
-        } else if members::set(self.answers.iter().map(|(from, _)| *from)).len() < step.majority() {
+        } else if members::set(counted.map(|(from, ..)| *from)).len() < step.majority() {
             Some(&rules::FEW_ANSWERS)
         } else if step.state.is_acting_leader() {
             Some(&rules::RECOVERED_LEADER)
         } else {
-            (by_answer && !self.answers.contains(&leaders)).then_some(&rules::NO_LEADERS_ANSWER)
+            let has_leaders = self.answers.iter().any(|(from, view, _)| (*from, *view) == leaders);
+            (by_answer && !has_leaders).then_some(&rules::NO_LEADERS_ANSWER)
         }
     }
 
