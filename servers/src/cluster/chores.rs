@@ -1,7 +1,7 @@
 //! What a machine does besides serving: it restarts its servers, and runs the commands of the operator, the command that names
 //! the leader, the driver and the final check.
 
-use sim::__private::give_up_preempted;
+use sim::__private::{give_up_preempted, stays_dead};
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::world::deployment::{Deployment, Period};
 use sim::{Observation, ReplicaSet, Time};
@@ -94,6 +94,9 @@ impl Servers {
             self.obey(env, order);
         }
         self.notice(env, period);
+        if !stays_dead(env) && std::mem::take(&mut self.is_restart_held) {
+            self.agenda.insert(Chore::Restart, now);
+        }
         self.follow_composer()?;
         let is_operating = [Chore::Operate, Chore::AbortOperation].iter().any(|chore| self.agenda.contains_key(chore));
         if let Some(step) = step.filter(|step| step.machine == self.id.0 && !is_operating) {
@@ -134,6 +137,10 @@ impl Servers {
     fn perform(&mut self, env: &mut World<'_>, chore: Chore) -> Result<(), String> {
         let cluster = self.site.cluster;
         let (command, purpose) = match chore {
+            Chore::Restart if stays_dead(env) => {
+                self.is_restart_held = true;
+                return Ok(());
+            }
             Chore::Restart => return self.start_servers(env),
             Chore::Thaw | Chore::Attend | Chore::Remount | Chore::Step => return Ok(()),
             Chore::EndGrace => {

@@ -7,6 +7,7 @@
 use crate::base::ids::{ClientId, ReplicaSet};
 use crate::base::words::time;
 use crate::invariants::{Violation, liveness};
+use crate::plan::named::Named;
 use crate::plan::{ActionKind, Target};
 use crate::protocol::custom::CustomKind;
 use crate::protocol::observation::{Observation, Seen, Who};
@@ -31,6 +32,11 @@ pub fn staying_away(seen: &Seen) -> Option<ReplicaSet> {
 /// The replicas that stay away for now or for good, and whether the failover phase is running.
 pub fn absent<S: System>(env: &Env<'_, S>) -> (ReplicaSet, bool) {
     (env.core.lasting_faults(), env.core.failover.is_running)
+}
+
+/// Whether the dead servers of this machine must not be restarted yet.
+pub fn stays_dead<S: System>(env: &Env<'_, S>) -> bool {
+    env.core.failover.is_running && env.core.failover.dead.has(env.id)
 }
 
 /// Ends the phase after this event. `Ok(false)` means that nothing has asked the core for service.
@@ -58,13 +64,27 @@ impl<S: System> Core<S> {
             let (away, deadline) = (self.choose_away(), self.now + self.config.heal_max / 8);
             self.failover =
                 Failover { is_running: is_library || !away.is_empty(), away, deadline, ..Failover::default() };
+            for id in away.without(self.cut_off()).iter() {
+                let node = &self.nodes[id.index()];
+                if self.deployment().is_none() || !node.up || node.paused {
+                    continue;
+                } else if !self.cluster_view.replicas[id.index()].up {
+                    self.failover.dead.insert(id);
+                } else if self.faults.suspends(id) {
+                    self.failover.suspended.insert(id);
+                }
+            }
         }
     }
 
-    /// Keeps the replicas outside of the core paused or cut off.
+    /// Keeps the replicas outside of the core as they are, and cuts off those that could serve.
     pub(super) fn keep_away(&mut self) {
-        for id in self.failover.away.iter() {
+        for id in self.failover.away.without(self.failover.dead).iter() {
             let (target, duration) = (Target::Replica(id), 0);
+            if self.failover.suspended.has(id) {
+                self.faults.begin(u16::MAX, Named::Suspend { target, duration }.into(), id);
+                continue;
+            }
             self.faults.begin(u16::MAX, ActionKind::Isolate { target, duration }, id);
             if self.nodes[id.index()].paused {
                 self.faults.begin(u16::MAX, ActionKind::Pause { target, duration }, id);

@@ -10,6 +10,9 @@ pub(crate) struct Failover {
     pub is_running: bool,
     /// The replicas outside of the core; none while there is no core.
     pub away: ReplicaSet,
+    /// Those of them whose servers are suspended, and those whose servers are dead. Their kernels still answer.
+    pub suspended: ReplicaSet,
+    pub dead: ReplicaSet,
     /// Whether the core has served too early, and gets further requests.
     pub asks_again: bool,
     /// Whether the core has served, so that all replicas get new requests once they have converged.

@@ -18,7 +18,7 @@ static void server(void) {
     int listener = socket(AF_INET, SOCK_STREAM, 0), sum = 0;
     setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
     bind(listener, (void *)&(struct sockaddr_in){AF_INET, htons(7000)}, sizeof(struct sockaddr_in));
-    listen(listener, 64);
+    listen(listener, 1000);
     struct pollfd all[1000] = {{listener, POLLIN}};
     for (int count = 1; poll(all, count, -1);)
         for (int i = count - 1; i >= 0; i--) {
@@ -53,15 +53,20 @@ static int add(int delta, int servers) {
         wire = socket(AF_INET, SOCK_STREAM, 0);
         setsockopt(wire, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
         setsockopt(wire, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
-        if (connect(wire, found->ai_addr, found->ai_addrlen)) return hang_up();
+        if (connect(wire, found->ai_addr, found->ai_addrlen)) {
+            turn -= has("retries-refusals") && errno == ECONNREFUSED;
+            return hang_up();
+        }
         if ((length = read(wire, &greeting, 1)) < 1) {
             has_given_up = has("late-greeting") && length < 0 && errno == EAGAIN;
+            turn -= has("awaits-greeting") && length < 0 && errno == EAGAIN;
             return hang_up();
         }
     }
     write(wire, &delta, sizeof delta);
     if ((length = recv(wire, &sum, sizeof sum, MSG_WAITALL)) == sizeof sum) return sum;
     if (has("clings") && length < 0 && errno == EAGAIN) return -1;
+    turn -= has("retries-refusals") || has("awaits-greeting");
     if (has("sulks")) return has_given_up = 1, -1;
     has_given_up = has("gives-up");
     if (has("dawdles")) hang_up(), sleep(100);

@@ -71,6 +71,21 @@ fn a_client_has_to_leave_a_dead_server_if_the_file_promises_that() {
 }
 
 #[test]
+fn a_node_stays_away_as_its_last_fault_has_left_it() {
+    let (lab, app) = (Lab::new(), |mistake| with_app(3, "survives = 1", mistake));
+    // The faults end while the server is dead.
+    let kill = format!("{KILL} }}\n[[actions]]\nwhat = 'Heal'\nwhen = {{ At = '501ms'");
+    let pause = "Pause = { target = { Replica = 0 }, duration = '60s' }";
+    for (fault, caught, unnoticed) in
+        [(&*kill, "retries-refusals", "awaits-greeting"), (pause, "awaits-greeting", "retries-refusals")]
+    {
+        lab.shows(&app(caught), fault, 1, NO_FAILOVER);
+        lab.shows(&app(unnoticed), fault, 0, "failover: in 1 run,");
+        lab.shows(&app(caught), CRASH, 0, "failover: in 1 run,");
+    }
+}
+
+#[test]
 fn the_key_at_the_top_counts_the_nodes_of_all_roles() {
     Lab::new().shows(&format!("survives = 1\n{}", with_app(3, "", "clings")), CRASH, 1, NO_FAILOVER);
 }
@@ -183,6 +198,8 @@ fn a_search_finds_the_mistakes_that_need_a_lasting_fault() {
         (with_app(1, "", "clings"), STOPPED),
         (moving(with_app(1, "", "old-address")), STOPPED),
         (with_app(1, "", "late-greeting"), STOPPED),
+        (with_app(3, "survives = 1", "retries-refusals"), NO_FAILOVER),
+        (with_app(3, "survives = 1", "awaits-greeting"), NO_FAILOVER),
         ("node = './stall 50'\ndisk_errors = false".into(), "a job has one owner"),
     ] {
         Lab::new().says(&cluster, &format!("{search} 200"), 1, words);

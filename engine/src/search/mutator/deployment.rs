@@ -185,7 +185,8 @@ impl Mutator {
             let mut draw = Draw::new(seed.into(), "classics");
             let mut plans: Vec<_> = Scenario::classics(&mut draw).into_iter().filter_map(plan).collect();
             let early = plans.len().min(2);
-            plans.splice(early..early, long_faults::endless(choice, &mut draw));
+            let lasting = [long_faults::endless(choice, &mut draw), long_faults::losses(choice, &mut draw)];
+            plans.splice(early..early, lasting.concat());
             plans.into_iter().rev().collect()
         };
         let left = self.servers.classics.get_or_insert_with(all);

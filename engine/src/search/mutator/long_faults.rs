@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use scenarios::__private::{admits, nodes_of, roster_of};
-use scenarios::{Choice, Draw, FAILOVER};
+use scenarios::{Choice, Draw, FAILOVER, Scenario};
 use sim::__private::{Named, Timing};
 use sim::plan::detail::TIME_UNIT;
-use sim::{Action, ActionKind, Plan, ReplicaId, Target};
+use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time};
 
 use super::at;
 use super::pairs::menu::long;
@@ -79,20 +79,42 @@ impl LongFaults {
 /// Plans with one fault that lasts for good, for the start of a campaign.
 pub(super) fn endless(choice: &Choice, draw: &mut Draw) -> Vec<Plan> {
     let target = any_target(choice, draw);
-    let plan = |what: Named| {
-        let index = choice.scenarios().iter().position(|it| it.file.is_none() && admits(it, &what.into()))?;
-        let actions = vec![at(draw.between(FAILOVER / 2, 2 * FAILOVER), what), at(4 * FAILOVER, ActionKind::Heal)];
-        Some(Plan { scenario: choice.byte(index), seed: super::any_seed(draw), bare: true, actions, ..Plan::default() })
-    };
+    let plan = |what| alone(choice, what, 3 * FAILOVER, draw);
     [Named::SilenceConnection { target }, Named::NewAddress { target }].into_iter().filter_map(plan).collect()
+}
+
+/// Plans that kill or suspend each node just as the faults end, so that the failover phase keeps it so. Nothing says which
+/// node a driver depends on. A workload gets probes instead.
+pub(super) fn losses(choice: &Choice, draw: &mut Draw) -> Vec<Plan> {
+    let first = &choice.scenarios()[0];
+    let has_workload = choice.scenarios().iter().any(|it| admits(it, &Named::Clients { count: 1 }.into()));
+    if has_workload || !roster_of(first).is_some_and(|roster| roster.has_failover) {
+        return Vec::new();
+    }
+    let ways = |target| [Named::Restart { target }, Named::Suspend { target, duration: FAILOVER }];
+    let faults = targets(first).into_iter().map(Target::Replica).flat_map(ways);
+    faults.filter_map(|what| alone(choice, what, 2 * TIME_UNIT, draw)).collect()
+}
+
+/// A plan whose only fault comes this long before the end of the faults.
+fn alone(choice: &Choice, what: Named, span: Time, draw: &mut Draw) -> Option<Plan> {
+    let index = choice.scenarios().iter().position(|it| it.file.is_none() && admits(it, &what.into()))?;
+    let begin = draw.between(FAILOVER / 2, 2 * FAILOVER);
+    let actions = vec![at(begin, what), at(begin + span, ActionKind::Heal)];
+    Some(Plan { scenario: choice.byte(index), seed: super::any_seed(draw), bare: true, actions, ..Plan::default() })
+}
+
+/// The nodes that faults may hit.
+fn targets(scenario: &Scenario) -> Vec<ReplicaId> {
+    let exempt = roster_of(scenario).map(|roster| roster.exempt).unwrap_or_default();
+    (0..nodes_of(scenario)).map(ReplicaId).filter(|id| !exempt.has(*id)).collect()
 }
 
 /// The leader, or any node that faults may hit.
 fn any_target(choice: &Choice, draw: &mut Draw) -> Target {
     let first = &choice.scenarios()[0];
-    let exempt = roster_of(first).map(|roster| roster.exempt).unwrap_or_default();
-    let nodes: Vec<_> = (0..nodes_of(first)).map(ReplicaId).filter(|id| !exempt.has(*id)).collect();
-    let knows_leader = exempt.is_empty() || roster_of(first).is_some_and(|roster| roster.has_leader);
+    let nodes = targets(first);
+    let knows_leader = roster_of(first).is_none_or(|roster| roster.exempt.is_empty() || roster.has_leader);
     if knows_leader && draw.chance(50) { Target::Primary } else { Target::Replica(draw.pick(&nodes)) }
 }
 

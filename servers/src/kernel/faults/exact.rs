@@ -69,8 +69,9 @@ impl Machine {
     }
 
     pub(crate) fn end_exact_faults(&mut self) {
-        // A read-only disk needs `remount`.
-        let left = ExactFaults { is_read_only: self.exact.is_read_only, ..ExactFaults::default() };
+        // A read-only disk needs `remount`, and suspended servers may stay away for the failover phase.
+        let suspended = std::mem::take(&mut self.exact.suspended);
+        let left = ExactFaults { is_read_only: self.exact.is_read_only, suspended, ..ExactFaults::default() };
         for id in std::mem::replace(&mut self.exact, left).held {
             self.threads.entry(id).and_modify(|thread| thread.held_until = 0);
         }

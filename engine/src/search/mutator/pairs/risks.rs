@@ -69,7 +69,7 @@ pub(super) fn weight(column: &Column, site: &Site) -> u64 {
         "power failure" | "power failure of all" if is_of_file || is_send => 2,
         // A serving node logs what it has just finished, which may not be durable yet.
         "power failure" if site.deed == Deed::Line => 24,
-        "kill" if is_of_file => 1,
+        "kill" if is_of_file || is_send => 1,
         "isolation" | "pause" if is_send => 1,
         _ => 0,
     }
