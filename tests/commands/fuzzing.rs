@@ -135,7 +135,7 @@ fn several_targets_take_turns_and_share_the_budget() {
     assert_eq!(shares, [(Some("clock"), Some(31)), (Some("gray_network"), Some(30))]);
     assert!(targets.iter().all(|target| target["states"].as_u64() > Some(1) && target["turns"] == 1));
     assert!(here.path().join("failures/corpus/gray_network").is_dir());
-    let text = stdout(&mut vopr(here.path(), "fuzz --targets clock,gray_network --time 2s"), 0);
+    let text = stdout(&mut vopr(here.path(), "fuzz --targets clock,gray_network --time 2s --verbose"), 0);
     assert!(text.contains("turns") && text.contains("gray_network") && text.contains("nothing found"), "{text}");
     let error = vopr(here.path(), "fuzz --targets clock,nonsense").assert().code(2);
     let error = String::from_utf8_lossy(&error.get_output().stderr).to_string();

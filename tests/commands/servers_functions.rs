@@ -93,14 +93,14 @@ fn stats_names_the_functions_that_no_run_has_reached_until_the_program_changes()
     compile(here.path(), &[]);
     cluster(here.path(), "correct", "");
     fix_runs(here.path(), "kill", 3);
-    assert!(run(&format!("{FUZZ} --jobs 2")).contains("/store: 11 of 16 functions reached"));
+    assert!(run(&format!("{FUZZ} --jobs 2 -v")).contains("/store: 11 of 16 functions reached"));
     assert!(run("stats --functions").contains("not reached in store:\n    after_exec\n"));
     assert!(run("stats").contains("11 of 16 functions") && !run("stats").contains("never_called"));
     assert_eq!(unreached(), json!(["after_exec", "in_child", "look_around", "never_called", "on_signal"]));
     let idle = "name = 'idle'\ndescription = 'd'\nheal_at = '100ms'\nworkload = { clients = 1, requests = 2 }";
     fs::write(here.path().join("idle.toml"), idle).expect("a file");
     fix_runs(here.path(), "idle", 1);
-    let briefly = "fuzz --system cluster.toml --scenario-file idle.toml --seed 1 --runs 1";
+    let briefly = "fuzz --system cluster.toml --scenario-file idle.toml --seed 1 --runs 1 -v";
     assert!(run(briefly).contains("11 of 16"), "what earlier campaigns have reached still counts");
 
     compile(here.path(), &["-Dnever_called=renamed"]);

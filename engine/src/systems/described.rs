@@ -47,7 +47,7 @@ impl SystemEntry {
             terminal::tell(&text::printable(line));
         }
         let hint = hints.first().copied().unwrap_or("see docs/guides/servers.md");
-        Err(Error::usage(format!("these {} cannot be run: {first}; {hint}", self.name)))
+        Err(Error::usage(format!("these {} cannot be tested: {first}; {hint}", self.name)))
     }
 }
 

@@ -20,7 +20,12 @@ use sim::observers::coverage::{GOAL, MET};
 
 /// All but the verdict.
 pub(super) fn details(results: &Results, campaign: &Campaign, summary: &Summary, verbose: bool) -> String {
-    let mut text = heading(campaign, summary);
+    let mut text = if verbose { progress(campaign, summary) } else { heading(campaign, summary) };
+    let shares = campaign.targets.iter().zip(&summary.shares);
+    let idle: Vec<_> = shares.filter(|(_, share)| share.turns == 0).map(|(target, _)| &*target.name).collect();
+    if !idle.is_empty() && campaign.targets.len() > 1 {
+        let _ = writeln!(text, "without a turn, for lack of time: {}", idle.join(", "));
+    }
     if summary.interrupted {
         text.push_str("interrupted: the corpus and all findings are kept\n");
     }
@@ -34,7 +39,8 @@ pub(super) fn details(results: &Results, campaign: &Campaign, summary: &Summary,
         text.push_str(&goal(target, share));
     }
     if campaign.system.is_described() {
-        text.extend(ProgramReach::read(&campaign.output_directory).iter().map(functions::line));
+        let programs = ProgramReach::read(&campaign.output_directory);
+        text.extend(programs.iter().filter(|it| verbose || it.problem.is_some()).map(functions::line));
     }
     text.push_str(&notes::ignored(
         &ignored,
@@ -46,7 +52,7 @@ pub(super) fn details(results: &Results, campaign: &Campaign, summary: &Summary,
     text.push_str(&known::text(&results.known, campaign.system.wording(), verbose));
     let groups = summary.groups();
     for group in &groups {
-        found(summary, group, campaign.system.wording(), &mut text);
+        found(summary, group, campaign.system.wording(), verbose, &mut text);
     }
     for again @ Known { file, .. } in &summary.again {
         let cause = campaign.system.wording().cause(&summary.cause_again(again));
@@ -118,7 +124,7 @@ fn goal(target: &Target, share: &Share) -> String {
 }
 
 /// The findings of one cause.
-fn found(summary: &Summary, group: &Group, wording: Wording, text: &mut String) {
+fn found(summary: &Summary, group: &Group, wording: Wording, verbose: bool, text: &mut String) {
     let findings = &summary.findings;
     for (place, finding) in group.iter().map(|number| &findings[*number]).enumerate() {
         let Finding { rule: BrokenRule { invariant, .. }, scenario, file, .. } = finding;
@@ -131,7 +137,9 @@ fn found(summary: &Summary, group: &Group, wording: Wording, text: &mut String) 
             writeln!(text, "    likewise in {scenario}{again}")
         };
         if let Some(found) = Found::saved(file, finding.minimized.as_ref()).filter(|_| place == 0) {
-            let _ = writeln!(text, "    seen: {}", format::clipped(&found.wording.violation(&found.violation).seen));
+            let seen = found.wording.violation(&found.violation).seen;
+            let _ =
+                writeln!(text, "    seen: {}", if verbose { format::printable(&seen) } else { format::clipped(&seen) });
         }
         let _ = writeln!(text, "    {}", format::replay(file));
         if let Some(Smaller { file, actions, actions_before }) = &finding.minimized {
@@ -146,8 +154,17 @@ fn found(summary: &Summary, group: &Group, wording: Wording, text: &mut String) 
     }
 }
 
-/// The runs that were done: a sentence for one target, a table for several.
+/// What repeats the campaign.
 fn heading(campaign: &Campaign, summary: &Summary) -> String {
+    let targets = match &campaign.targets[..] {
+        [target] => format!("target {}", target.name),
+        all => count(all.len(), "target", "targets"),
+    };
+    format!("{targets}, seed {}, {:.1} s\n", campaign.seed, summary.elapsed.as_secs_f64())
+}
+
+/// How fast and how far the search got: a sentence for one target, a table for several.
+fn progress(campaign: &Campaign, summary: &Summary) -> String {
     let (corpus, seed) = (format::path(&campaign.corpus), campaign.seed);
     if let ([target], [share]) = (&campaign.targets[..], &summary.shares[..]) {
         return format!(
@@ -184,10 +201,6 @@ fn heading(campaign: &Campaign, summary: &Summary) -> String {
     let saturated: Vec<_> = targets().filter(|(_, share)| share.saturated()).map(|(target, _)| &*target.name).collect();
     if !saturated.is_empty() {
         let _ = writeln!(text, "saturated, no new state in the last turn: {}", saturated.join(", "));
-    }
-    let idle: Vec<_> = targets().filter(|(_, share)| share.turns == 0).map(|(target, _)| &*target.name).collect();
-    if !idle.is_empty() {
-        let _ = writeln!(text, "without a turn, for lack of time: {}", idle.join(", "));
     }
     text
 }

@@ -30,7 +30,7 @@ pub(super) fn details(
     if !results.bugs.is_empty() {
         let _ = write!(text, ", planted bugs: {}", results.bugs.join(", "));
     }
-    let table = table(scenarios, &total, wording(results.system.0));
+    let table = table(scenarios, &total, wording(results.system.0), verbose);
     let is_suite = share::own().is_some();
     let _ = if is_suite { writeln!(text, "\n{table:0$}", width::of_table()) } else { writeln!(text, "\n{table}") };
     text.push_str(&lacks(scenarios));
@@ -154,15 +154,15 @@ fn found(results: &Results, text: &mut String) {
 }
 
 /// A table of the scenarios that are applicable to the system.
-fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording) -> Table {
+fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording, verbose: bool) -> Table {
     let coverage = scenarios.iter().any(|scenario| scenario.states.is_some());
     let known = !total.known.is_empty();
     let mut headers = vec!["scenario", "runs", "vacuous", "violations", "beyond"];
     headers.extend(["known", "reached"].into_iter().filter(|_| known));
     // vopr does not see the requests of a test or a driver.
-    let has_requests = total.service.latencies.percentile(99) > 0;
+    let has_requests = verbose && total.service.latencies.percentile(99) > 0;
     headers.extend(["requests/s", "p50", "p99", "outage"].into_iter().filter(|_| has_requests));
-    headers.push("runs/s");
+    headers.extend(verbose.then_some("runs/s"));
     headers.extend(coverage.then_some("states"));
     headers.extend(share::own().map(|_| "ran on"));
     headers.push("verdict");
@@ -183,7 +183,7 @@ fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording) -> Table
             milliseconds(tally.service.outages.percentile(50)),
         ];
         row.extend(service.into_iter().filter(|_| has_requests));
-        row.push(shown_rate(tally.runs, *elapsed));
+        row.extend(verbose.then(|| shown_rate(tally.runs, *elapsed)));
         row.extend(coverage.then(|| grouped(states.unwrap_or(0) as u64)));
         row.extend(report.suite.map(|name| if report.lacks.is_empty() { name.into() } else { format!("{name}*") }));
         row.push(report.word().to_string());
