@@ -192,6 +192,13 @@ fn the_workflow_replays_fixed_failures_and_seeds_what_judges_a_change() {
     }
     assert!(step("cache/save").contains("always()") && step("an hour").contains("-- fuzz --time 1h"));
 
+    let list = step("List the crates").split_once("run: |\n").expect("its script").1;
+    let tree =
+        "printf '%s\\n' 'mine v0.1.0 (/w)' 'a-b v1.0.0 (/w/a)' 'vopr v1.0.0 (https://v)' 'a-b v1.0.0 (/w/a) (*)'";
+    let list = format!("cargo() {{ {tree}; }}; GITHUB_WORKSPACE=/w GITHUB_OUTPUT=output\n{list}\ncat output");
+    command(Path::new("bash"), &project, "-e -c").arg(list).assert().stdout("own=a-b,mine\n");
+    assert!(step("an hour").contains("workspace }}/.cargo/edges\n") && project.join(".cargo/edges").is_file());
+
     // This program and its system stand in for the project's.
     fs::remove_file(project.join("vopr.toml")).expect("removed");
     let script = step("Replay").split_once("run: |\n").expect("its script").1.replace("cargo run --", "\"$0\"");

@@ -58,12 +58,14 @@ impl Scaffold {
         let Scaffold { command, program, fuzz, setup, .. } = self;
         let (known, regressions) = (self.known(), within(program, "regressions"));
         let system = self.system.as_ref().map_or(String::new(), |system| format!("system = {}\n", string(system)));
+        let wrapper = within(self.wrapped, ".cargo/edges");
         let places = [
             ("@COMMAND@", command.as_str()),
             ("@KNOWN@", &known),
             ("@FUZZ@", fuzz),
             ("@PROGRAM@", program),
             ("@REGRESSIONS@", &regressions),
+            ("@WRAPPER@", &wrapper),
         ];
         let filled = |text: &str| places.iter().fold(text.to_string(), |text, (place, with)| text.replace(place, with));
         let project = format!(

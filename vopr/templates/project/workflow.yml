@@ -53,11 +53,28 @@ jobs:
           path: failures
           key: vopr-corpus-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: vopr-corpus-
+      - name: List the crates of this repository
+        id: crates
+        if: ${{ !cancelled() && steps.restore.outcome == 'success' }}
+        working-directory: @PROGRAM@
+        run: |
+          all=$(cargo tree --edges normal,no-proc-macro --prefix none)
+          own=$(awk -v root="($GITHUB_WORKSPACE" 'index($0, root) { print $1 }' <<< "$all")
+          echo "own=$(sort -u <<< "$own" | paste -sd ,)" >> "$GITHUB_OUTPUT"
       - name: Search for an hour
         id: search
         if: ${{ !cancelled() && steps.restore.outcome == 'success' }}
+        env:
+          # With the branches of these crates, the night keeps inputs that take each of them.
+          CARGO_BUILD_RUSTFLAGS: --vopr-edges=${{ steps.crates.outputs.own }}
+          RUSTC_WRAPPER: ${{ github.workspace }}/@WRAPPER@
+          CARGO_TARGET_DIR: ${{ runner.temp }}/edges
         run: |
           mkdir -p failures
+          if ! @COMMAND@ bugs > /dev/null; then
+            echo "::warning::The build with --vopr-edges has failed, so only states guide this search."
+            unset CARGO_BUILD_RUSTFLAGS RUSTC_WRAPPER CARGO_TARGET_DIR
+          fi
           code=0
           @COMMAND@ fuzz --time 1h --jobs 4 || code=$?
           [ $code = 1 ] || exit $code
@@ -145,6 +162,12 @@ jobs:
           language: rust
           sanitizer: address
           github-token: ${{ secrets.GITHUB_TOKEN }}
+      - name: Restore the best inputs of the night
+        uses: actions/cache/restore@v5
+        with:
+          path: failures/heads
+          key: vopr-head-
+          restore-keys: vopr-head-
       - uses: google/clusterfuzzlite/actions/run_fuzzers@v1
         with:
           github-token: ${{ secrets.GITHUB_TOKEN }}
@@ -156,4 +179,6 @@ jobs:
         env:
           # Not every `v1` of the action has an input for this.
           REPORT_TIMEOUTS: "True"
+          # The workspace, as the action's container sees it.
+          VOPR_DATA_DIR: /github/workspace/failures
           VOPR_REPLAY_SECONDS: ${{ steps.day.outputs.mode == 'prune' && 1200 || 450 }}

@@ -9,6 +9,8 @@ use super::{Setup, opening::Opening, pace, run, start, test, verdict, with_entry
 use crate::base::error::Error;
 use crate::base::{exit, terminal};
 use crate::search::counters;
+use crate::search::ranking::head_file;
+use crate::stored::by_system::system_folder;
 
 // SAFETY: these are the signatures of the C library, and neither function has a condition on its argument.
 unsafe extern "C" {
@@ -48,7 +50,8 @@ pub unsafe fn initialize(target: &str, setup: Setup, count: *mut c_int, argument
     let opening = Opening::of(target, std::env::args_os());
     or_exit(opening.and_then(|opening| with_entry(target, |entry| entry.opening = opening)));
     let mut flags = FLAGS.to_vec();
-    if or_exit(pace::begin()) {
+    let head = or_exit(with_entry(target, |entry| head_file(&system_folder(&entry.settings.directory), target)));
+    if or_exit(pace::begin(&head)) {
         // libFuzzer would take the skipped inputs for those of another process, and run them after all.
         flags.push(c"-reload=0");
     }

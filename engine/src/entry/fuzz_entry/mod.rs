@@ -153,9 +153,11 @@ pub fn mutate(target: &str, data: &mut [u8], size: usize, max_size: usize, seed:
         if let Some((input, _)) = &entry.minimized {
             return shrinking::shorter(input, data, max_size, seed);
         }
-        if !entry.is_searching && pace::end() {
-            // The corpus has grown from the seeds, and there is no time for more old inputs.
-            entry.opening.skip_seeds();
+        if !entry.is_searching
+            && let Some(head) = pace::end()
+        {
+            // The corpus has grown from the seeds, and there is time only for the best old inputs.
+            entry.opening.replace_seeds(head);
         }
         entry.is_searching = true;
         let max_size = if entry.mutator.has_steps() { max_size } else { entry.opening.limit(max_size) };

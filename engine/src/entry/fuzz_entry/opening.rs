@@ -1,7 +1,7 @@
 //! How a target of cargo-fuzz begins: its first mutations are the seeds of `vopr fuzz`, and libFuzzer keeps those that add to its
 //! corpus. So no file is needed, and whatever mutates nothing, such as a replay or a merge, gets no seeds.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::ffi::OsString;
 
 use crate::base::error::Error;
@@ -11,6 +11,8 @@ use crate::search::fuzzing::{INPUT_BYTES_MAX, seed_corpus};
 #[derive(Default)]
 pub(super) struct Opening {
     seeds: BTreeSet<Vec<u8>>,
+    /// The inputs that come in the place of the seeds, the best first.
+    head: VecDeque<Vec<u8>>,
     /// The limit of new inputs, if the user sets none. As a flag, it would also cut the inputs that are replayed or merged.
     bytes_max: Option<usize>,
 }
@@ -22,7 +24,7 @@ impl Opening {
         let has_limit = arguments.any(|argument| argument.as_encoded_bytes().starts_with(b"-max_len="));
         // libFuzzer accepts no empty mutation.
         let seeds = seeds.filter(|seed| !seed.is_empty()).collect();
-        Ok(Opening { seeds, bytes_max: (!has_limit).then_some(INPUT_BYTES_MAX) })
+        Ok(Opening { seeds, head: VecDeque::new(), bytes_max: (!has_limit).then_some(INPUT_BYTES_MAX) })
     }
 
     /// An input has run, so it is not needed as a seed.
@@ -30,9 +32,10 @@ impl Opening {
         self.seeds.remove(input);
     }
 
-    /// Gives no more seeds.
-    pub fn skip_seeds(&mut self) {
+    /// Gives these inputs, and no more seeds.
+    pub fn replace_seeds(&mut self, head: Vec<Vec<u8>>) {
         self.seeds.clear();
+        self.head = head.into_iter().filter(|input| !input.is_empty()).collect();
     }
 
     /// The longest that a new input may be, if libFuzzer has room for so many bytes.
@@ -42,7 +45,7 @@ impl Opening {
 
     /// Writes the next seed to `data`, as far as it fits, and returns its length.
     pub fn next(&mut self, data: &mut [u8]) -> Option<usize> {
-        let seed = self.seeds.pop_first()?;
+        let seed = self.seeds.pop_first().or_else(|| self.head.pop_front())?;
         let length = seed.len().min(data.len());
         data[..length].copy_from_slice(&seed[..length]);
         Some(length)
@@ -64,6 +67,13 @@ mod tests {
         opening.ran(&seeds.pop_last().unwrap());
         let given: Vec<_> = std::iter::from_fn(|| opening.next(&mut data).map(|size| data[..size].to_vec())).collect();
         assert_eq!(given, Vec::from_iter(seeds));
+    }
+
+    #[test]
+    fn a_head_replaces_the_seeds_and_keeps_its_order() {
+        let (mut opening, mut data) = (opening("clock", ""), [0; 8]);
+        opening.replace_seeds(vec![vec![9], vec![], vec![2]]);
+        assert_eq!(Vec::from_iter(std::iter::from_fn(|| opening.next(&mut data).map(|_| data[0]))), [9, 2]);
     }
 
     #[test]
