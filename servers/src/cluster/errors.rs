@@ -57,8 +57,8 @@ impl Servers {
         let expected = self.site.cluster.keys.expected_errors.as_ref();
         let failures = ended.failures(now).into_iter().take_while(|it| !it.is_of_fixture || it.assertion().is_some());
         let is_expected = |it: &Failure| {
-            expected.is_some_and(|expected| match it.assertion() {
-                Some(assertion) => expected.has_assertion(assertion),
+            expected.is_some_and(|expected| match it.stated() {
+                Some(texts) => texts.into_iter().any(|text| expected.has_assertion(text)),
                 None => it.is(|error| expected.has(error)),
             })
         };

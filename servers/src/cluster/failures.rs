@@ -83,6 +83,9 @@ pub(super) struct Failure {
     /// Whether its report is still to come.
     #[serde(skip)]
     is_listed: bool,
+    /// Whether it is an assertion of Perl, whose name is its message.
+    #[serde(skip)]
+    is_of_perl: bool,
 }
 
 impl Failure {
@@ -93,6 +96,14 @@ impl Failure {
     pub fn assertion(&self) -> Option<&str> {
         let is_of_pytest = |error: &str| error.starts_with("assert ") || error.split(':').next() == Some("Failed");
         self.errors.iter().map(|it| &**it).find(|it| is_assertion(it) || is_of_pytest(it))
+    }
+
+    /// The texts of a failed assertion, one of which an expected error has to spell out. `None` for other errors.
+    pub fn stated(&self) -> Option<Vec<&str>> {
+        if self.is_of_perl && !self.error().starts_with("died: ") {
+            return Some(vec![&self.name, self.error()]);
+        }
+        self.assertion().map(|assertion| vec![assertion])
     }
 
     /// The error that names it. An assertion says more than an error of the clean-up that follows it.
@@ -192,6 +203,7 @@ impl Failures {
             self.loose.clear();
         } else if let Some(name) = group(&HEADING, line) {
             self.begin_report(name.trim(), text.starts_with("--- FAIL"));
+            self.printed.last_mut().into_iter().for_each(|it| it.is_of_perl = text.starts_with("#   Failed test"));
         } else if let Some(error) = group(&ERROR, line) {
             self.is_chained |= text.starts_with("Caused by:");
             self.add_error(error);

@@ -145,8 +145,12 @@ fn finish_test(setup: &mut Setup, mut steps: Option<Vec<InputStep>>) -> Result<b
             }
         }
     }
+    let hint = match last_work(setup) {
+        Work { refused: 1.., reached: 0, .. } => "the servers have refused all its connections; check the port",
+        _ => "a command that never ends is a `driver`",
+    };
     Err(format!(
-        "without any fault, the test has not ended after {}{}\nhint: a command that never ends is a `driver`",
+        "without any fault, the test has not ended after {}{}\nhint: {hint}",
         time(TEST_MAX),
         setup.diagnosis()
     ))

@@ -103,6 +103,25 @@ fn no_word_excuses_a_stated_failure() {
 }
 
 #[test]
+fn an_assertion_of_perl_is_expected_only_by_its_own_words() {
+    let lab = Lab::new();
+    lab.write("set.t", "use Test::More; is(undef, 'a', 'set key1'); done_testing;");
+    let failing = |pattern| format!("{IDLE}test = '/usr/bin/perl {{here}}/set.t'\nexpected_errors = ['{pattern}']");
+    lab.shows(&failing("[a-z]+:"), RESTART, 1, "`set key1` failed with");
+    for pattern in ["(set|get) key", "got: undef"] {
+        lab.shows(&failing(pattern), RESTART, 2, "without any fault");
+    }
+}
+
+#[test]
+fn a_test_that_keeps_trying_a_wrong_port_is_told_so() {
+    let script = "import _socket, time\nwhile _socket.socket().connect_ex(('10.0.0.1', 9)): time.sleep(20)";
+    let lab = Lab::new();
+    lab.write("retry.py", script);
+    lab.shows(&format!("{IDLE}test = '{PYTHON} -S {{here}}/retry.py'"), RESTART, 2, "check the port");
+}
+
+#[test]
 fn a_quiet_grep_is_a_check() {
     let (lab, script) = (Lab::new(), |options| format!("{IDLE}test = 'echo ill | grep {options} well; echo done'"));
     lab.shows(&script("-q"), RESTART, 1, "test: ");
