@@ -29,6 +29,7 @@ fn a_scenario_that_known_bugs_keep_from_its_situation_is_named() {
     let text = stdout(&mut vopr(directory().path(), run), 1);
     assert!(text.contains("not tested: commit_stall_detection: known bugs are in the way"), "{text}");
     assert!(text.lines().next().unwrap().ends_with("; 1 scenario not tested"), "{text}");
+    assert!(text.lines().last().unwrap().starts_with("Next, to "), "{text}");
 }
 
 #[test]

@@ -10,6 +10,8 @@ fn the_baseline_passes_and_says_so_in_each_format() {
     let run = "run --scenario baseline --iterations 20 --seed 7";
     let human = stdout(&mut vopr(here.path(), run), 0);
     assert!(human.contains("baseline") && human.contains("passed") && human.contains("base seed 7"), "{human}");
+    assert!(human.contains("no passing run had a fault") && !human.contains("runs/s"), "{human}");
+    assert!(stdout(&mut vopr(here.path(), &format!("{run} --verbose")), 0).contains("runs/s"));
     let compact = stdout(&mut vopr(here.path(), &format!("{run} --format compact")), 0);
     assert!(compact.starts_with("baseline 20 ") && compact.trim_end().ends_with("passed"), "{compact}");
     assert_eq!(compact.lines().count(), 1);

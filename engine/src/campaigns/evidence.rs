@@ -68,6 +68,11 @@ impl Evidence {
         self.runs == 0
     }
 
+    /// Whether runs have passed, and none of them had a fault.
+    pub fn lacks_faults(&self) -> bool {
+        self.runs > 0 && self.faults == 0
+    }
+
     /// A line on failovers, unless the system has no replicas, and one on slow runs, if there were any.
     pub fn recoveries(&self, system: &str) -> String {
         let roster = SystemEntry::find(system).ok().and_then(|system| system.description()?.roster());

@@ -129,6 +129,10 @@ fn last_work(setup: &Setup) -> Work {
     setup.stage.nodes.last().expect("a cluster has a machine").work()
 }
 
+fn is_refused(setup: &Setup) -> bool {
+    matches!(last_work(setup), Work { refused: 1.., reached: 0, .. })
+}
+
 /// Returns whether the test has passed. Its failure shows in the runs, too, where it is a finding. If it asks for steps, it
 /// gets these. With `None`, the rehearsal ends there.
 fn finish_test(setup: &mut Setup, mut steps: Option<Vec<InputStep>>) -> Result<bool, String> {
@@ -138,6 +142,11 @@ fn finish_test(setup: &mut Setup, mut steps: Option<Vec<InputStep>>) -> Result<b
             let Some(step) = steps.as_mut().map(Vec::pop) else { return Ok(false) };
             setup.stage.node(last as u8).give_step(test, step.as_ref().map_or(&[], |step| &step.bytes));
         }
+        setup.stage.progress.awaited = if is_refused(setup) {
+            "the end of the test; the servers have refused all its connections so far"
+        } else {
+            "the end of the test"
+        };
         let Ok(events) = setup.step(limit) else { return Ok(false) };
         for (_, event) in events {
             if let Event::CommandEnded(Purpose::Test | Purpose::Driver, ended) = event {
@@ -145,9 +154,10 @@ fn finish_test(setup: &mut Setup, mut steps: Option<Vec<InputStep>>) -> Result<b
             }
         }
     }
-    let hint = match last_work(setup) {
-        Work { refused: 1.., reached: 0, .. } => "the servers have refused all its connections; check the port",
-        _ => "a command that never ends is a `driver`",
+    let hint = if is_refused(setup) {
+        "the servers have refused all its connections; check the port"
+    } else {
+        "a command that never ends is a `driver`"
     };
     Err(format!(
         "without any fault, the test has not ended after {}{}\nhint: {hint}",

@@ -35,7 +35,9 @@ pub(super) fn details(results: &Results, campaign: &Campaign, summary: &Summary,
         counts::add(&mut reached, &share.properties);
     }
     for (target, share) in campaign.targets.iter().zip(&summary.shares) {
-        text.push_str(&pairs::line(&target.name, &Ledger::read(&campaign.output_directory, &target.name)));
+        if verbose || summary.findings.is_empty() {
+            text.push_str(&pairs::line(&target.name, &Ledger::read(&campaign.output_directory, &target.name)));
+        }
         text.push_str(&goal(target, share));
     }
     if campaign.system.is_described() {
@@ -52,7 +54,7 @@ pub(super) fn details(results: &Results, campaign: &Campaign, summary: &Summary,
     text.push_str(&known::text(&results.known, campaign.system.wording(), verbose));
     let groups = summary.groups();
     for group in &groups {
-        found(summary, group, campaign.system.wording(), verbose, &mut text);
+        found(summary, group, campaign.system.wording(), &mut text);
     }
     for again @ Known { file, .. } in &summary.again {
         let cause = campaign.system.wording().cause(&summary.cause_again(again));
@@ -124,7 +126,7 @@ fn goal(target: &Target, share: &Share) -> String {
 }
 
 /// The findings of one cause.
-fn found(summary: &Summary, group: &Group, wording: Wording, verbose: bool, text: &mut String) {
+fn found(summary: &Summary, group: &Group, wording: Wording, text: &mut String) {
     let findings = &summary.findings;
     for (place, finding) in group.iter().map(|number| &findings[*number]).enumerate() {
         let Finding { rule: BrokenRule { invariant, .. }, scenario, file, .. } = finding;
@@ -137,9 +139,7 @@ fn found(summary: &Summary, group: &Group, wording: Wording, verbose: bool, text
             writeln!(text, "    likewise in {scenario}{again}")
         };
         if let Some(found) = Found::saved(file, finding.minimized.as_ref()).filter(|_| place == 0) {
-            let seen = found.wording.violation(&found.violation).seen;
-            let _ =
-                writeln!(text, "    seen: {}", if verbose { format::printable(&seen) } else { format::clipped(&seen) });
+            let _ = writeln!(text, "    seen: {}", format::printable(&found.wording.violation(&found.violation).seen));
         }
         let _ = writeln!(text, "    {}", format::replay(file));
         if let Some(Smaller { file, actions, actions_before }) = &finding.minimized {
@@ -160,7 +160,9 @@ fn heading(campaign: &Campaign, summary: &Summary) -> String {
         [target] => format!("target {}", target.name),
         all => count(all.len(), "target", "targets"),
     };
-    format!("{targets}, seed {}, {:.1} s\n", campaign.seed, summary.elapsed.as_secs_f64())
+    let bugs =
+        if campaign.bugs.is_empty() { String::new() } else { format!(", planted bugs: {}", campaign.bugs.join(", ")) };
+    format!("{targets}, seed {}, {:.1} s{bugs}\n", campaign.seed, summary.elapsed.as_secs_f64())
 }
 
 /// How fast and how far the search got: a sentence for one target, a table for several.

@@ -29,7 +29,11 @@ pub(super) fn text(results: &Results, verbose: bool) -> String {
     };
     let tally = results.tally();
     let mut text = format!("{verdict}{}\n{}", Rows::from(&tally), results.whose_code());
-    for gap in gaps(&tally).into_iter().filter(|_| results.check.is_green() || tally.passed == tally.runs) {
+    let mut gaps = gaps(&tally);
+    if gaps.is_empty() && results.unchecked.checked.lacks_faults() {
+        gaps.push("no passing run had a fault; name a scenario with faults".into());
+    }
+    for gap in gaps.into_iter().filter(|_| results.check.is_green() || tally.passed == tally.runs) {
         let _ = writeln!(text, "{} {gap}", styled(DOUBTFUL, "little was tested:"));
     }
     text.extend(["\n", &details]);

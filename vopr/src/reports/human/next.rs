@@ -10,6 +10,7 @@ use engine::systems::default_system;
 
 /// The options that end a campaign, or make it repeat itself.
 const LIMITS: [&str; 3] = ["--runs", "--time", "--seed"];
+const SAVE: &str = "--save-failures";
 
 pub(super) fn line(results: &Results) -> String {
     let next = show(results).or_else(|| search_on(results).filter(|_| share::own().is_none()));
@@ -28,8 +29,25 @@ fn show(results: &Results) -> Option<(&'static str, String)> {
     }
     // `explain` needs a run that ends with a violation, and not with a crash of the process.
     let mut known = results.known.iter().filter(|it| !it.entry.rule.starts_with(crash::NAME));
-    let file = known.find_map(|it| it.file.as_deref()).filter(|_| results.check.is_green())?;
-    Some(("see a known bug step by step", format::about("explain", file)))
+    let is_blocked = !results.check.is_green() && results.known.iter().any(|it| it.runs > 0);
+    match known.find_map(|it| it.file.as_deref()) {
+        Some(file) if is_blocked || results.check.is_green() => {
+            Some(("see a known bug step by step", format::about("explain", file)))
+        }
+        None if is_blocked
+            && results.command == "run"
+            && share::own().is_none()
+            && !typed().any(|word| word == SAVE) =>
+        {
+            let words: Vec<_> = typed().map(|word| text::quoted(&word)).collect();
+            Some(("save the known bugs that are in the way", format!("{} {} {SAVE}", text::program(), words.join(" "))))
+        }
+        _ => None,
+    }
+}
+
+fn typed() -> impl Iterator<Item = String> {
+    std::env::args_os().skip(1).map(|it| it.to_string_lossy().into_owned())
 }
 
 /// What follows a pass, or a campaign that was too short for one run.
@@ -47,8 +65,7 @@ fn search_on(results: &Results) -> Option<(&'static str, String)> {
         return is_green.then(|| (purpose, format!("{} fuzz{system} --time 10m", text::program())));
     };
     let is_unfinished = results.unchecked.cut_off.iter().any(|it| it.runs.kind == "unfinished");
-    let typed = std::env::args_os().skip(1).map(|it| it.to_string_lossy().into_owned());
-    (is_green || is_unfinished).then(|| ("search for longer", longer(typed, summary.elapsed)))
+    (is_green || is_unfinished).then(|| ("search for longer", longer(typed(), summary.elapsed)))
 }
 
 /// The typed command with more time, and with a fresh seed.
