@@ -130,6 +130,8 @@ pub(super) struct Run {
     /// How a server has last ended after the faults, and what the processes waited for at the end of the run.
     pub last_ending: Option<String>,
     pub waits: Vec<(u8, Waiting)>,
+    /// Whether the waits of one machine are from an earlier moment than those of the others.
+    pub has_early_waits: bool,
     /// The properties that the run lists without an observation, each with whether it counts as reached.
     pub listed: Vec<(&'static Property, bool)>,
     /// How many bytes were printed, and how often a machine has spun.

@@ -74,6 +74,7 @@ impl Servers {
             return;
         } else {
             self.site.run().proof.helped_driver_after = Some(waited);
+            self.site.run().has_early_waits = true;
             self.note_waits();
         }
         self.print(env, &format!("vopr: the driver is replaced, {} after the faults", time(waited)));

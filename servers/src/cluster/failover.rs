@@ -37,6 +37,7 @@ impl Servers {
         };
         if let Some(verdict) = verdict {
             if verdict.is_err() {
+                self.site.run().has_early_waits = true;
                 self.note_waits();
             }
             end_failover(env, verdict);

@@ -14,8 +14,8 @@ pub(super) const DOES_NOT_END: &str = "does not end";
 const PROCESSES_MAX: usize = 12;
 const CONNECTIONS_MAX: usize = 3;
 
-/// `all` has the processes at the end of the run, each with its machine.
-pub(super) fn explain(violation: &mut Violation, cluster: &Cluster, all: &[(u8, Waiting)]) {
+/// `all` has the processes, each with its machine. Only those of one moment show which connections are half open.
+pub(super) fn explain(violation: &mut Violation, cluster: &Cluster, all: &[(u8, Waiting)], is_one_moment: bool) {
     let is_of_test = violation.invariant == TestPasses::NAME && violation.rule.ends_with(DOES_NOT_END);
     if !is_of_test && violation.invariant != liveness::NAME {
         return;
@@ -24,7 +24,9 @@ pub(super) fn explain(violation: &mut Violation, cluster: &Cluster, all: &[(u8, 
         let machine = (0..REPLICAS_MAX as u8).find(|id| address_of(*id) == *link.peer.ip());
         let host = machine.map_or_else(|| link.peer.ip().to_string(), |id| cluster.host_name(id));
         let mut ends = all.iter().flat_map(|(_, process)| &process.connections);
-        let is_held = ends.any(|other| (other.local, other.peer) == (link.peer, link.local));
+        // A machine with a new address has two.
+        let is_other_end = |other: &Link| (other.local.port(), other.peer) == (link.peer.port(), link.local);
+        let is_held = !is_one_moment || ends.any(is_other_end);
         format!("{host}:{}{}", link.peer.port(), if is_held { "" } else { " (no process has the other end)" })
     };
     let line = |(id, Waiting { program, calls, connections, .. }): &(u8, Waiting)| {

@@ -51,7 +51,8 @@ impl Runner for ClusterRunner {
         self.site.is_recorded.set(record);
         let mut outcome = self.world.run_input(input, branch, record);
         if let Verdict::Violated(violation) = &mut outcome.verdict {
-            hang::explain(violation, self.site.cluster, &self.site.run().waits);
+            let run = self.site.run();
+            hang::explain(violation, self.site.cluster, &run.waits, !run.has_early_waits);
         }
         self.properties = self.world.properties().to_vec();
         for &(property, reached) in &self.site.run().listed {

@@ -65,7 +65,7 @@ macro_rules! with_named_actions {
             /// From now on, half of the requests ask their client to pad the value to this size.
             17 LargeValues { bytes: u32 } => Burst, "pad values to {bytes} bytes";
             /// So many seconds pass on the machines' clocks. Faults last that much longer, clients are silent, and the plan waits.
-            18 Linger { seconds: u32 } => Pause, "let {seconds} s pass, in which the faults go on and no request is sent";
+            18 Linger { seconds: u32 } => Pause, "let {seconds} s pass, in which the faults go on, and a workload is silent";
             /// The target's next read of a file or listing of a folder fails with `EIO`.
             19 ReadError { target: Target } => DiskError, "fail the next read of {target} with EIO";
             /// The target's next opening of a file fails with `EMFILE`.

@@ -172,7 +172,7 @@ fn a_driver_that_stays_with_a_dead_server_is_not_blamed_on_the_core() {
     );
     let file = &kmb_files(&lab.0.path().join("failures"))[0];
     let story = stdout(vopr(lab.0.path(), "explain --system cluster.toml").arg(file), 0);
-    assert!(story.contains("the driver is replaced, "), "{story}");
+    assert!(story.contains("the driver is replaced, ") && !story.contains("has the other end"), "{story}");
 }
 
 #[test]

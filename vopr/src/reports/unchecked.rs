@@ -107,7 +107,9 @@ impl UncheckedReport {
                 description.and_then(|it| it.why_no_data(invariant)).map_or(String::new(), |why| format!(" ({why})"));
             format::printable(&wording(system).name(invariant)) + &why
         };
-        let names: Vec<_> = self.without_data.iter().map(name).collect();
+        // A driver that states its checks needs no plain assertions.
+        let has_stated = description.is_some() && !self.without_data.iter().any(|it| it == "property");
+        let names: Vec<_> = self.without_data.iter().filter(|it| !has_stated || *it != "driver").map(name).collect();
         (!names.is_empty()).then(|| format!("these checks saw no data: {}", names.join(", ")))
     }
 
