@@ -94,7 +94,9 @@ impl Servers {
             self.obey(env, order);
         }
         self.notice(env, period);
-        if !stays_dead(env) && std::mem::take(&mut self.is_restart_held) {
+        let held = site.run().lasting.held_restarts;
+        if held.has(self.id) && !stays_dead(env) {
+            site.run().lasting.held_restarts = held.without(ReplicaSet(1 << self.id.0));
             self.agenda.insert(Chore::Restart, now);
         }
         self.follow_composer()?;
@@ -138,7 +140,7 @@ impl Servers {
         let cluster = self.site.cluster;
         let (command, purpose) = match chore {
             Chore::Restart if stays_dead(env) => {
-                self.is_restart_held = true;
+                self.site.run().lasting.held_restarts.insert(self.id);
                 return Ok(());
             }
             Chore::Restart => return self.start_servers(env),

@@ -15,6 +15,8 @@ pub(super) struct Lasting {
     /// The machines whose next data silences its connection, and the connections that are silent.
     pub silencing: ReplicaSet,
     pub silent: BTreeSet<u64>,
+    /// The machines whose servers are restarted at the end of the failover phase.
+    pub held_restarts: ReplicaSet,
     /// The machines that have their second address.
     pub moved: ReplicaSet,
     /// Whether a node may be cut off for good.

@@ -81,8 +81,6 @@ pub struct Servers {
     /// Those that return unless the disk stalls, each with whether it succeeds.
     pub(super) finished_syncs: Vec<(IoId, bool)>,
     pub(super) is_suspended: bool,
-    /// Whether the restart of the servers waits for the end of the failover phase.
-    pub(super) is_restart_held: bool,
     /// Whether the disk has failed a call since its servers started.
     pub(super) has_failed_call: bool,
     /// The servers that have got `SIGTERM`, until all their processes have ended.
@@ -169,7 +167,6 @@ impl System for Servers {
             steps_taken: 0,
             finished_syncs: Vec::new(),
             is_suspended: false,
-            is_restart_held: false,
             terminating: Vec::new(),
             deferred: Vec::new(),
         };

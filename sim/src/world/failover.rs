@@ -68,7 +68,8 @@ impl<S: System> Core<S> {
                 let node = &self.nodes[id.index()];
                 if self.deployment().is_none() || !node.up || node.paused {
                     continue;
-                } else if !self.cluster_view.replicas[id.index()].up {
+                }
+                if !self.cluster_view.replicas[id.index()].up {
                     self.failover.dead.insert(id);
                 } else if self.faults.suspends(id) {
                     self.failover.suspended.insert(id);

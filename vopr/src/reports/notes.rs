@@ -86,7 +86,7 @@ fn without_remarks(reached: &Counts) -> (Counts, String) {
     for (name, runs) in reached {
         match remark_in(name) {
             Some(remark) => {
-                let is_expected = remark.contains("failed with an expected error");
+                let is_expected = remark.starts_with("the test failed with an expected error");
                 let why = if is_expected { "; `expected_errors` allows that only during the faults" } else { "" };
                 _ = writeln!(lines, "in {}, {}{why}", count(*runs as usize, "run", "runs"), format::printable(remark));
             }

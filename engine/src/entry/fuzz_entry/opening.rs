@@ -73,7 +73,8 @@ mod tests {
     fn a_head_replaces_the_seeds_and_keeps_its_order() {
         let (mut opening, mut data) = (opening("clock", ""), [0; 8]);
         opening.replace_seeds(vec![vec![9], vec![], vec![2]]);
-        assert_eq!(Vec::from_iter(std::iter::from_fn(|| opening.next(&mut data).map(|_| data[0]))), [9, 2]);
+        let given: Vec<_> = std::iter::from_fn(|| opening.next(&mut data).map(|_| data[0])).collect();
+        assert_eq!(given, [9, 2]);
     }
 
     #[test]
