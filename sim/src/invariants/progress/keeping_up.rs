@@ -32,6 +32,8 @@ struct Goal {
     view: u64,
     commit: u64,
     within: Time,
+    /// The replica's last op at that time.
+    held: u64,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -103,8 +105,8 @@ impl Invariant for KeepingUp {
             let stray = (state.commit + 1..=state.op()).rev().take_while(differs).count() as u64;
             let within =
                 self.bound + op.saturating_sub(state.commit) / self.round.0 * self.round.1 + stray * self.round_trip;
-            let next = Goal { since: now, view: me.view, commit: op, within };
-            let Some(Goal { since, view, commit, within }) = self.goals[other.index()] else {
+            let next = Goal { since: now, view: me.view, commit: op, within, held: state.op() };
+            let Some(Goal { since, view, commit, within, held }) = self.goals[other.index()] else {
                 let able = self.well(other, state, now) && cluster_view.linked(id, other);
                 self.goals[other.index()] = able.then_some(next);
                 continue;
@@ -112,6 +114,11 @@ impl Invariant for KeepingUp {
             if state.view > view || state.view == view && state.status == Status::Normal && state.commit >= commit {
                 self.goals[other.index()] = Some(next);
             } else if context.nearness.exceeds(Waypoint::KeepingUp, now - since, within) {
+                // A follower of Raft counts as normal only once it has the log with which its leader began.
+                if state.view == view && state.status != Status::Normal && state.op() > held && stray == 0 {
+                    self.goals[other.index()] = Some(next);
+                    continue;
+                }
                 return context.violation_with(
                     other,
                     NAME,
