@@ -9,11 +9,15 @@ use sim::observers::coverage::edges::{self, Edges};
 use super::Engine;
 use crate::base::error::Error;
 
-/// So many flags are compared at once. Most calls of a replica set none.
-const BLOCK: usize = 512;
+/// So many flags are compared at once, and then so many of a block that has changed. Most calls of a replica set none.
+const BLOCK: usize = 1_024;
+const PART: usize = 32;
+/// Comparing so many flags takes about a tenth of the time of an event.
+const FLAGS_PER_EVENT: usize = 4_096;
 
 struct Flags {
     start: *mut u8,
+    count: usize,
     /// What they were when they were last read.
     known: Mutex<Vec<u8>>,
 }
@@ -28,7 +32,8 @@ static FLAGS: OnceLock<Flags> = OnceLock::new();
 /// Instrumented code calls this before `main`, with the flags of the whole program.
 #[unsafe(no_mangle)]
 extern "C" fn __sanitizer_cov_bool_flag_init(start: *mut u8, stop: *mut u8) {
-    edges::count(FLAGS.get_or_init(|| Flags { start, known: Mutex::new(vec![0; stop.addr() - start.addr()]) }));
+    let count = stop.addr() - start.addr();
+    edges::count(FLAGS.get_or_init(|| Flags { start, count, known: Mutex::new(vec![0; count]) }));
 }
 
 impl Edges for Flags {
@@ -37,16 +42,22 @@ impl Edges for Flags {
         // SAFETY: there are so many flags, and no other run sets one during this turn. A thread that calls a chosen crate
         // outside of a run still may; at worst, that counts as an edge of this run.
         let flags = unsafe { std::slice::from_raw_parts(self.start, known.len()) };
-        if *flags == **known {
-            return;
-        }
         for (block, (flags, known)) in flags.chunks(BLOCK).zip(known.chunks_mut(BLOCK)).enumerate() {
-            if flags != known {
-                let is_new = |index: &usize| flags[*index] != known[*index];
-                (0..flags.len()).filter(is_new).for_each(|index| taken((block * BLOCK + index) as u32));
-                known.copy_from_slice(flags);
+            if flags == known {
+                continue;
             }
+            for (part, (flags, known)) in flags.chunks(PART).zip(known.chunks(PART)).enumerate() {
+                if flags != known {
+                    let new = (0..flags.len()).filter(|index| flags[*index] != known[*index]);
+                    new.for_each(|index| taken((block * BLOCK + part * PART + index) as u32));
+                }
+            }
+            known.copy_from_slice(flags);
         }
+    }
+
+    fn interval(&self) -> u64 {
+        self.count.div_ceil(FLAGS_PER_EVENT).max(1) as u64
     }
 
     fn forget(&self) {

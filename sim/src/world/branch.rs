@@ -249,6 +249,8 @@ impl<S: System> World<S> {
         {
             return;
         }
+        #[cfg(vopr_edges)]
+        self.core.coverage.count_edges();
         let oldest = self.snapshots.make_room(bytes);
         let (core, mut replicas, mut left) =
             oldest.map(|oldest| (Some(oldest.core), oldest.replicas, oldest.left)).unwrap_or_default();

@@ -26,7 +26,7 @@ impl<S: System> Core<S> {
         let result = code(self);
         self.take_output();
         #[cfg(vopr_edges)]
-        self.coverage.edges_taken(id, self.now);
+        self.coverage.edges_taken(id, self.now, self.event);
         self.running = None;
         if simulation::end() {
             self.judge_properties(id);

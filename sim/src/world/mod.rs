@@ -193,6 +193,8 @@ impl<S: System> World<S> {
             }
             break;
         }
+        #[cfg(vopr_edges)]
+        self.core.coverage.count_edges();
         self.core.report_failover();
         self.visit(Visit::End);
         let outcome = self.outcome();

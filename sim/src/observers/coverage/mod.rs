@@ -175,6 +175,9 @@ pub struct Coverage {
     /// The derived lies, by the numbers of their messages; and the last event that delivered a liar's message, with its number.
     derived: Vec<(u32, u64)>,
     lied_to: (u64, u32),
+    /// When a replica was last called, and which.
+    #[cfg(vopr_edges)]
+    last_call: (crate::base::time::Time, crate::base::ids::ReplicaId),
 }
 
 impl Default for Coverage {
@@ -208,6 +211,8 @@ impl Default for Coverage {
             crashes_in_a_row: [0; REPLICAS_MAX],
             derived: Vec::new(),
             lied_to: (0, 0),
+            #[cfg(vopr_edges)]
+            last_call: Default::default(),
         }
     }
 }
