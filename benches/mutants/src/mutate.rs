@@ -1,20 +1,15 @@
-//! Writes a copy of the reference protocol in which each mutant is a switch, and the list of their names.
+//! Rewrites the source files in its arguments so that each mutant is a switch, and prints their names in their order.
 //!
 //! A mutant leaves out a statement, a condition or one part of a condition, or moves the bound of a comparison by one.
 //! cargo-mutants has few of these, and cannot tell in which runs a mutant would act.
 
-use std::path::{Path, PathBuf};
-
-use quote::{ToTokens, quote};
+use quote::ToTokens;
 use syn::visit_mut::{self, VisitMut};
 use syn::{BinOp, Block, Expr, ImplItemFn, Item, ItemFn, Signature, Stmt, parse_quote};
 
-/// The planted bugs, the lies and the encodings are no part of the protocol.
-const LEFT_OUT: [&str; 4] = ["bugs", "byzantine", "wire", "layout"];
-
 #[derive(Default)]
 struct Mutants {
-    module: String,
+    file: String,
     /// `None` where nothing is changed.
     function: Option<String>,
     names: Vec<String>,
@@ -25,32 +20,8 @@ fn text(code: &impl ToTokens) -> String {
 }
 
 impl Mutants {
-    /// Puts the files of modules in the place of their declarations, and changes all functions.
-    fn inline(&mut self, file: &Path, module: &str) -> Vec<Item> {
-        let source = std::fs::read_to_string(file).expect("a source file").replace("crate::", "crate::vsr::");
-        let mut items = syn::parse_file(&source).expect("Rust").items;
-        items
-            .retain(|item| !matches!(item, Item::Mod(it) if it.attrs.iter().any(|it| text(it).contains("cfg (test)"))));
-        for item in &mut items {
-            match item {
-                Item::Mod(inner) if inner.content.is_none() => {
-                    let path = file.with_file_name(inner.ident.to_string());
-                    let path = if path.is_dir() { path.join("mod.rs") } else { path.with_extension("rs") };
-                    let items = self.inline(&path, &format!("{module}{}::", inner.ident));
-                    inner.content = Some((syn::token::Brace::default(), items));
-                }
-                _ if LEFT_OUT.iter().any(|name| module.contains(name)) => {}
-                _ => {
-                    self.module = module.into();
-                    self.visit_item_mut(item);
-                }
-            }
-        }
-        items
-    }
-
     fn change(&mut self, signature: &Signature, body: &mut Block) {
-        let name = signature.constness.is_none().then(|| format!("{}{}", self.module, signature.ident));
+        let name = signature.constness.is_none().then(|| format!("{}:{}", self.file, signature.ident));
         let outer = std::mem::replace(&mut self.function, name);
         self.visit_block_mut(body);
         self.function = outer;
@@ -71,7 +42,7 @@ impl Mutants {
             values.iter().filter_map(|it| Some((self.switch(&it.to_string(), condition)?, it))).collect();
         self.visit_expr_mut(condition);
         for (switch, value) in switches {
-            *condition = parse_quote!(crate::switches::fixed(#switch, #condition, #value));
+            *condition = parse_quote!(::switches::fixed(#switch, #condition, #value));
         }
     }
 }
@@ -98,7 +69,7 @@ impl VisitMut for Mutants {
         let switch = has_effect.then(|| self.switch("without", statement)).flatten();
         visit_mut::visit_stmt_mut(self, statement);
         if let Some(switch) = switch {
-            *statement = parse_quote!(if !crate::switches::acts(#switch, true) { #statement });
+            *statement = parse_quote!(if !::switches::acts(#switch, true) { #statement });
         }
     }
 
@@ -123,13 +94,9 @@ impl VisitMut for Mutants {
                 if let Some(switch) = switch {
                     let (left, op, right) = (&it.left, it.op, &it.right);
                     *expression = parse_quote!((match (&(#left), &(#right)) {
-                        (left, right) => (*left #op *right) ^ crate::switches::acts(#switch, *left == *right),
+                        (left, right) => (*left #op *right) ^ ::switches::acts(#switch, *left == *right),
                     }));
                 }
-            }
-            Expr::MethodCall(it) if it.method == "resize" => {
-                let length = &it.args[0];
-                it.args[0] = parse_quote!(crate::switches::bounded(#length));
             }
             _ => visit_mut::visit_expr_mut(self, expression),
         }
@@ -137,12 +104,14 @@ impl VisitMut for Mutants {
 }
 
 fn main() {
-    let sources = Path::new("../../systems/vsr/src");
-    println!("cargo::rerun-if-changed={}", sources.display());
-    println!("cargo::rustc-check-cfg=cfg(feature, values(\"planted-bugs\"))");
     let mut mutants = Mutants::default();
-    let (items, names) = (mutants.inline(&sources.join("lib.rs"), ""), &mutants.names);
-    let code = quote!(pub const MUTANTS: &[&str] = &[#(#names),*]; #(#items)*);
-    let output = PathBuf::from(std::env::var_os("OUT_DIR").expect("Cargo sets it"));
-    std::fs::write(output.join("vsr.rs"), code.to_string()).expect("a writable folder");
+    for file in std::env::args().skip(1) {
+        let mut code = syn::parse_file(&std::fs::read_to_string(&file).expect("a source file")).expect("Rust");
+        code.items
+            .retain(|it| !matches!(it, Item::Mod(it) if it.attrs.iter().any(|it| text(it).contains("cfg (test)"))));
+        mutants.file.clone_from(&file);
+        mutants.visit_file_mut(&mut code);
+        std::fs::write(&file, text(&code)).expect("a writable file");
+    }
+    mutants.names.iter().for_each(|name| println!("{}", name.replace('\n', " ")));
 }
