@@ -2,8 +2,9 @@
 
 use std::cell::Cell;
 
-use engine::__private::{patient_verdict, patient_verdict_among};
+use engine::__private::{Control, patient_verdict, patient_verdict_among};
 use engine::search::explore::Exploration;
+use engine::search::targets::Target;
 use engine::stored::kmb::Kmb;
 use engine::stored::known::Known;
 use engine::systems::{Engine, SystemEntry};
@@ -158,6 +159,15 @@ fn a_cluster_survives_a_failure_after_its_members_have_changed() {
 }
 
 #[test]
+fn the_random_plans_of_a_search_find_a_failover_that_a_change_of_members_has_broken() {
+    let target = Target::find(&FRAIL, "swarm", None).unwrap();
+    let mut control = Control::new(&target.choice, 1);
+    let mut cases = (0..600).map(|_| target.case(&[], &control.next(1_000)));
+    let found = cases.find(|case| result("needs-all-after-a-change", case) == NO_FAILOVER).expect("a failure");
+    assert_eq!(result("", &found), "passed");
+}
+
+#[test]
 fn the_cluster_gets_new_requests_after_a_replica_has_returned() {
     let case = case("late-return");
     assert_eq!(result("", &case), "passed");
@@ -215,4 +225,14 @@ fn waiting_clears_a_row_of_split_votes_but_not_an_outage_that_ends_only_with_its
     assert_eq!(rule(patient_verdict(engine(), &unlucky)), "passed");
     BUG.set("waits-for-zero");
     assert_eq!(rule(patient_verdict(Engine::new(&FRAIL), &case("no-zero"))), OUTAGE);
+}
+
+#[test]
+fn a_core_owes_nothing_once_a_refused_change_of_the_members_takes_its_quorum() {
+    let files: [&[u8]; 2] =
+        [include_bytes!("libraries/raft-refused-change.kmb"), include_bytes!("libraries/raft-inherited-change.kmb")];
+    for case in files.map(|file| Kmb::decode(file).unwrap().case) {
+        let mut engine = Engine::new(const { &SystemEntry::of::<raft_system::Raft>() });
+        assert_eq!(rule(engine.run(&case, false).verdict), "passed");
+    }
 }

@@ -130,6 +130,7 @@ impl<S: System> Core<S> {
                 (self.failover.asks_again, self.failover.asks_all) = (!has_noticed, has_noticed);
                 return has_noticed;
             }
+            Some(Err(_)) if self.has_lost_its_quorum(self.failover.away) => self.trace.exercised.failover = None,
             Some(Err(seen)) => {
                 self.trace.exercised.failover = None;
                 self.hold_failure(seen);

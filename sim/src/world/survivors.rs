@@ -36,6 +36,17 @@ impl<S: System> Core<S> {
             && core.iter().all(is_ready)
     }
 
+    /// Whether the members have changed since the core was chosen, so that it is no quorum. One leader may have begun a
+    /// change that another has refused, and some libraries report a change only when they apply it.
+    pub(super) fn has_lost_its_quorum(&self, away: ReplicaSet) -> bool {
+        let (cluster, view) = (&self.config.cluster, &self.cluster_view);
+        let core = ReplicaSet::first(self.replicas()).without(away);
+        let quorum = cluster.replication_quorum.max(cluster.view_change_quorum);
+        let held = view.replicas.iter().map(|replica| view.configuration(replica));
+        let mut in_force = held.chain([view.decided]).filter(|it| it.op > 0 && it.op >= view.decided.op);
+        in_force.any(|configuration| lacking(cluster, &configuration, core, quorum).is_some())
+    }
+
     /// The replicas that exchange messages with no majority.
     pub(super) fn cut_off(&self) -> ReplicaSet {
         let (all, cut) = (ReplicaSet::first(self.replicas()), &self.faults.effects().cut);
