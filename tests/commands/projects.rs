@@ -309,7 +309,8 @@ fn a_checkout_with_the_server_gets_its_test_on_the_checkouts_own_crates() {
     }
     let workflow = read(".github/workflows/vopr.yml");
     assert!(workflow.contains("--runs 0 --inputs 0") && !workflow.contains("fuzz combined"), "{workflow}");
-    for part in ["vopr/corrected run", "system: vopr/server/gate.toml", "$commit:vopr/server/gate.toml"] {
+    for part in ["vopr/corrected run", "system: vopr/server/gate.toml", "$commit:vopr/server/gate.toml", "--inputs 300"]
+    {
         assert!(workflow.contains(part), "{part}");
     }
 }
