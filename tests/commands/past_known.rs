@@ -6,7 +6,7 @@ use predicates::prelude::*;
 use predicates::str::contains;
 
 use crate::repository::tidy::root;
-use crate::support::{directory, fix_runs, json, stdout, vopr};
+use crate::support::{directory, fix_runs, json, kmb_files, stdout, vopr};
 
 const RUN: &str = "run --system kimberlite --scenario byzantine_invalid_metadata --seed 1";
 
@@ -168,4 +168,37 @@ fn a_false_commit_number_in_a_recovery_is_a_known_bug_in_every_build() {
     let here = directory();
     let file = root().join("systems/kimberlite/tests/recovery-with-a-false-commit-number.kmb");
     vopr(here.path(), "repro --known built-in").arg(file).assert().code(0).stdout(contains("finding 22:"));
+}
+
+#[test]
+fn runs_that_end_at_known_bugs_have_a_row_of_their_own() {
+    let line = "fuzz gray_network --system kimberlite --known built-in --runs 20 --seed 1 --format json";
+    let rows = json(&mut vopr(directory().path(), line), 0)["rows"].clone();
+    let sum: u64 = rows.as_object().unwrap().values().map(|runs| runs.as_u64().unwrap()).sum();
+    assert!(sum == 20 && rows["known"] != 0 && rows["unreported"] == 0, "{rows}");
+}
+
+#[test]
+fn an_explanation_names_no_quorum_that_kimberlite_does_not_use() {
+    for (system, names_quorums) in [("--system kimberlite", false), ("--bug start-view-commit-past-log", true)] {
+        let (here, options) = (directory(), "--scenario byzantine_commit_desync -n 4 --seed 1 --save-failures");
+        vopr(here.path(), &format!("run {system} {options} --no-minimize")).assert().code(1);
+        let file = kmb_files(&here.path().join("failures")).remove(0);
+        let text = stdout(vopr(here.path(), "explain").arg(file), 0);
+        assert_eq!(text.contains("a view change quorum"), names_quorums, "{text}");
+    }
+}
+
+#[test]
+fn a_known_panic_stays_known_when_its_message_is_reworded() {
+    const MESSAGE: &str = "VSR RecoveryPreservesCommits violated: best_response.commit=# < pre_recovery.commit=#";
+    let here = directory();
+    let repro = |message: &str| {
+        let rule = format!("no_panic: panicked at kimberlite-vsr/src/replica/recovery.rs: {message}");
+        fs::write(here.path().join("known.toml"), format!("[[known]]\nrule = '{rule}'\nreason = 'old'")).unwrap();
+        let file = root().join("results/findings/kimberlite-vsr-0.9.1/recovery-panics.kmb");
+        vopr(here.path(), "repro --known known.toml").arg(file).assert()
+    };
+    repro(&MESSAGE.replace("violated", "breached")).code(0).stderr(contains(format!("{MESSAGE}`; update its entry")));
+    repro("index out of bounds").code(1);
 }

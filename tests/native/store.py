@@ -18,6 +18,8 @@ def add(journal: int, element: bytes) -> None:
         if mistake != "unsynced":
             os.fdatasync(journal)
     except OSError:
+        if mistake == "crashes":
+            os.kill(os.getpid(), 11)
         if mistake != "careless":
             raise
     print("Jan 1: added element", element.decode(), flush=True)

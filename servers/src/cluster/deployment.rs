@@ -382,7 +382,7 @@ impl Deployment for Site {
         }
         let run = self.run();
         match (self.cluster.keys.file_system, run.needs_posix) {
-            (FileSystem::Ext4, _) if run.has_repeated_draws => {
+            (FileSystem::Ext4, _) | (_, false) if run.has_repeated_draws => {
                 " (vopr repeated some random choices of the SDK; make ids that must be unique from a whole `get_random`)"
             }
             (FileSystem::Ext4, _) => "",

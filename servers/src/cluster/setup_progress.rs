@@ -24,9 +24,13 @@ pub(super) struct SetupProgress {
 
 impl SetupProgress {
     pub fn start() -> Self {
+        SetupProgress::telling(Duration::from_secs(if stderr().is_terminal() { 3 } else { 10 }), tell)
+    }
+
+    fn telling(interval: Duration, tell: impl Fn(&str) + Send + 'static) -> Self {
         let awaited = "the commands of `prepare` and the start of the nodes";
         let (shown, (running, end)) = (Arc::new(Mutex::new((0, awaited))), channel());
-        let (state, interval) = (shown.clone(), Duration::from_secs(if stderr().is_terminal() { 3 } else { 10 }));
+        let state = shown.clone();
         // Without the thread, the set-up is only silent.
         let _ = std::thread::Builder::new().spawn(move || {
             while end.recv_timeout(interval) == Err(RecvTimeoutError::Timeout) {
@@ -39,5 +43,23 @@ impl SetupProgress {
 
     pub fn update(&self, now: Time) {
         *self.shown.lock().unwrap_or_else(PoisonError::into_inner) = (now, self.awaited);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_set_up_keeps_saying_what_it_waits_for_until_it_ends() {
+        let (sender, lines) = channel();
+        let mut progress = SetupProgress::telling(Duration::from_millis(1), move |it| _ = sender.send(it.to_string()));
+        assert!(lines.recv().unwrap().ends_with("waiting for the commands of `prepare` and the start of the nodes"));
+        progress.awaited = "an answer";
+        progress.update(2 * sim::base::time::SECOND);
+        let later = lines.iter().take(100_000).find(|line| line.ends_with("an answer"));
+        assert_eq!(later.unwrap(), "at 2 s of simulated time, waiting for an answer");
+        drop(progress);
+        assert!(lines.iter().take(100_000).count() < 100_000, "the thread ends");
     }
 }

@@ -114,13 +114,17 @@ pub fn beside_within(file: &Path, jobs: usize, time: Duration, stop: &AtomicBool
     let Ending::Exited(exit::CLEAN, output) = subprocess::wait(child, limits, stop).ok()? else { return None };
     let value: serde_json::Value = serde_json::from_slice(&output).ok()?;
     let actions = |side: &str| value[side]["actions"].as_u64().map(|actions| actions as usize);
-    if value["minimal"] == false && (actions("after")? > READABLE || actions("after") == actions("before")) {
-        let command = crate::base::format::about("minimize", &smaller);
-        terminal::tell(&format!(
-            "the time for minimizing ran out, so the failure may not need all of its faults; to go on: {command}"
-        ));
-    }
-    Some(Smaller { file: smaller, actions: actions("after")?, actions_before: actions("before")? })
+    let smaller = Smaller { file: smaller, actions: actions("after")?, actions_before: actions("before")? };
+    note_on_time(&smaller, value["minimal"] != false).iter().for_each(|note| terminal::tell(note));
+    Some(smaller)
+}
+
+/// What to say if a minimization has not finished, and its result is long or no shorter.
+fn note_on_time(smaller: &Smaller, is_minimal: bool) -> Option<String> {
+    (!is_minimal && (smaller.actions > READABLE || smaller.actions == smaller.actions_before)).then(|| {
+        let command = crate::base::format::about("minimize", &smaller.file);
+        format!("the time for minimizing ran out, so the failure may not need all of its faults; to go on: {command}")
+    })
 }
 
 /// The limits of the search when no action can be removed: this number of similar cases,
@@ -319,6 +323,15 @@ mod tests {
     use sim::{Verdict, When};
 
     use crate::cases::cause::Cause;
+
+    #[test]
+    fn an_unfinished_minimization_says_how_to_go_on_unless_its_result_is_short() {
+        let note = |actions, is_minimal| {
+            note_on_time(&Smaller { file: "a.min.kmb".into(), actions, actions_before: 5 }, is_minimal)
+        };
+        assert!(note(5, false).is_some_and(|it| it.contains("ran out") && it.ends_with("minimize a.min.kmb")));
+        assert_eq!([note(5, true), note(2, false)], [None, None]);
+    }
 
     /// What a case breaks.
     fn broken(engine: &mut Engine, case: &Case) -> Option<Cause> {
