@@ -17,6 +17,8 @@ use switches::{acting, choose, setting};
 const RANDOM_RUNS: u64 = 1_000;
 /// A mutant that acts in more of them is left out: it is either shallow or harmless, and would be tried in most runs.
 const ACTING_MAX: usize = 40;
+/// A mutant that has passed so many runs in which it acts is taken for harmless. Such mutants would take most of the time.
+const TRIES_MAX: usize = 2_000;
 
 fn number(name: &str) -> Option<usize> {
     setting(name).map(|it| it.parse().expect("a number"))
@@ -105,7 +107,7 @@ fn common(mut judge: Judge) {
 /// Repeats each case with each of the listed mutants that would act in it, until that one has failed.
 fn count(mut judge: Judge, source: &str) {
     let list = setting("LEFT").unwrap_or_default();
-    let mut left: Vec<usize> = list.split(' ').filter_map(|it| it.parse().ok()).collect();
+    let mut left: Vec<(usize, usize)> = list.split(' ').filter_map(|it| Some((it.parse().ok()?, TRIES_MAX))).collect();
     let log = setting("LOG").map(|path| std::fs::read(path).expect("a log")).unwrap_or_default();
     let mut rest = &log[..];
     let logged = std::iter::from_fn(|| {
@@ -126,7 +128,11 @@ fn count(mut judge: Judge, source: &str) {
             },
         };
         let acting = judge.acting(&case);
-        left.retain(|it| acting.binary_search(it).is_err() || !judge.fails(&case, place, *it));
+        left.retain_mut(|(mutant, tries)| {
+            let acts = acting.binary_search(mutant).is_ok();
+            *tries -= usize::from(acts);
+            !(acts && judge.fails(&case, place, *mutant)) && *tries > 0
+        });
     }
 }
 
