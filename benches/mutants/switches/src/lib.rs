@@ -39,7 +39,7 @@ pub fn fixed(mutant: usize, condition: bool, value: bool) -> bool {
     condition ^ acts(mutant, condition != value)
 }
 
-/// Whether the harmless change is on that shifts every run.
+/// Whether runs get another seed, which stands for a change that shifts every run.
 pub fn shifts() -> bool {
     static SHIFTS: LazyLock<bool> = LazyLock::new(|| setting("SHIFT").is_some());
     *SHIFTS
