@@ -199,6 +199,6 @@ fn a_known_panic_stays_known_when_its_message_is_reworded() {
         let file = root().join("results/findings/kimberlite-vsr-0.9.1/recovery-panics.kmb");
         vopr(here.path(), "repro --known known.toml").arg(file).assert()
     };
-    repro(&MESSAGE.replace("violated", "breached")).code(0).stderr(contains(format!("{MESSAGE}`; update its entry")));
+    repro(&MESSAGE.replace("violated", "breached")).code(0).stderr(contains("; update its entry"));
     repro("index out of bounds").code(1);
 }

@@ -56,8 +56,6 @@ struct Slot {
     faults: u16,
     /// The index of its place in its trail.
     place: Option<u16>,
-    /// That of its region.
-    weight: u8,
     /// Whether the run of its place ended at a known cause, which it may be unable to avoid from there.
     doomed: bool,
     /// The same for all runs that have reached it.
@@ -142,7 +140,7 @@ impl Frontier {
                 if let Some(index) = slot.place {
                     places[usize::from(index)].1 = place;
                 } else {
-                    (slot.place, slot.weight) = (Some(places.len() as u16), weight_of(trail(number)));
+                    slot.place = Some(places.len() as u16);
                     places.push((number, place));
                 }
                 (slot.faults, slot.doomed) = (moment.faults, doomed);
@@ -203,22 +201,6 @@ impl Frontier {
         Some(place)
     }
 
-    /// Forgets the places, except those of waypoints and properties, which mark progress. The visits stay.
-    pub fn forget(&mut self) {
-        self.current = None;
-        for (trail, _) in self.trails.iter_mut().zip(REGIONS).filter(|(_, region)| region.name != "properties") {
-            for (slot, _) in std::mem::take(trail).places {
-                self.slots[slot as usize].place = None;
-            }
-        }
-    }
-
-    /// The sum of how rare these slots are.
-    pub fn rarity(&self, reached: &[u32]) -> u64 {
-        let slots = reached.iter().map(|slot| self.slots[*slot as usize]);
-        slots.map(|slot| u64::from(slot.weight) * u64::from(u32::MAX / slot.visits.saturating_add(2))).sum()
-    }
-
     /// How many runs have reached a slot, or gone on from it.
     pub fn visits(&self, slot: u32) -> u64 {
         self.slots[slot as usize].visits.into()
@@ -262,17 +244,6 @@ mod tests {
     fn a_slot_is_new_once() {
         let mut frontier = Frontier::default();
         assert_eq!([(); 2].map(|()| saw(&mut frontier, b"", &[5], &[0])), [true, false]);
-    }
-
-    #[test]
-    fn a_forgotten_slot_gets_the_next_place_and_is_not_new_again() {
-        let mut frontier = Frontier::default();
-        saw(&mut frontier, b"first", &[5, slots(0)], &[1, 2]);
-        frontier.forget();
-        assert_eq!(frontier.pick(|_| 0).expect("the waypoint stays").moment.at, 2);
-        frontier.forget();
-        assert!(!saw(&mut frontier, b"next", &[5], &[3]));
-        assert_eq!(*frontier.pick(|_| 0).expect("a place").input, *b"next");
     }
 
     #[test]

@@ -7,8 +7,8 @@
 //! replaced before it is changed, so that a small step remains small.
 //!
 //! Mutations search close to known inputs. Most bugs are far from those, but common: a fresh plan of random actions (`fresh.rs`)
-//! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), change plans that
-//! reached rare states (`population.rs`), or are libFuzzer's own. `ways.rs` has their shares.
+//! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), or are libFuzzer's
+//! own. `ways.rs` has their shares. Small changes of a whole plan (`changed.rs`) serve `regress`.
 //! In the target `swarm`, fresh plans have a cluster and settings of their own, and consist of standing rules (`rules.rs`).
 //! Plans for servers come from a table of sites and faults (`pairs`). `strategy.rs` lists what each system uses.
 //! `vopr bench --without` measures what a part gains.
@@ -32,7 +32,6 @@ use focus::Focus;
 use frontier::Frontier;
 use pairs::Pairs;
 pub(crate) use pairs::drop_waiting;
-use population::Population;
 use stage::Stage;
 use strategy::{LIBRARIES, SERVERS, Search, Strategy, Turn};
 use ways::Ways;
@@ -49,7 +48,6 @@ mod frontier;
 mod long_faults;
 mod lying;
 mod pairs;
-mod population;
 mod races;
 mod resumed;
 mod rules;
@@ -105,7 +103,9 @@ changes! {
     Heal = "heal",
     /// libFuzzer's own mutations of bytes.
     Bytes = "bytes",
-    /// Take some actions of another plan.
+    /// Not a part of the mutator; switching it off changes nothing.
+    #[doc(hidden)]
+    #[cfg_attr(feature = "clap", value(hide = true))]
     Cross = "cross",
     /// Change the seed together with another mutation.
     Reseed = "reseed",
@@ -133,12 +133,6 @@ changes! {
 
 /// The percentage of fresh plans whose faults are aimed.
 const AIMED_FRESH: u64 = 50;
-/// The percentage of changes that start from the population, and the percentage of those that cross two plans.
-const BRED: u64 = 85;
-const CROSSED: u64 = 70;
-/// After so many plans, the search starts from other runs. Otherwise, the descendants of a few early ones get most of
-/// its time.
-const ERA: u64 = 6_000;
 /// The most actions of a plan that resumes a run of servers. Otherwise, plans would grow until the
 /// cluster does no work.
 const BRANCHED_MAX: usize = 16;
@@ -160,11 +154,6 @@ pub struct Mutator {
     frontier: Frontier,
     /// The table of sites and faults, if the system has sites.
     pairs: Option<Pairs>,
-    /// The inputs that reached a new state, in the order in which they were found.
-    inputs: Vec<Rc<[u8]>>,
-    population: Population,
-    /// The number of plans that were made.
-    plans: u64,
     was_new: bool,
     /// The last plan, healed while its run stalled.
     stalled: Option<Plan>,
@@ -189,9 +178,6 @@ impl Mutator {
             ways: Ways::new(swarm.is_some()),
             frontier: (search.frontier)(),
             pairs: Pairs::new(choice),
-            inputs: Vec::new(),
-            population: Population::default(),
-            plans: 0,
             was_new: false,
             stalled: None,
             runs: 0,
@@ -277,18 +263,15 @@ impl Mutator {
 
     /// Records that an input was run and reached these slots of the coverage map at these moments. `events` were simulated.
     pub fn saw(&mut self, input: &[u8], reached: &[u32], moments: &[Moment], events: u64) {
-        let input = Rc::from(input);
-        self.was_new = self.frontier.saw(&input, reached, moments);
-        self.ways.led(self.was_new, events);
-        self.population.add(&input, || self.frontier.rarity(reached), events);
-        self.inputs.extend(self.was_new.then_some(input));
+        self.was_new = self.frontier.saw(&Rc::from(input), reached, moments);
+        self.ways.charge(events);
     }
 
     /// The same for a run that ended at a known cause. The search goes on from the states that it reached, but spends its time on
     /// inputs that get past known causes: most changes of this one would end where it did.
     pub fn saw_known(&mut self, input: &[u8], reached: &[u32], moments: &[Moment], events: u64) {
         self.was_new = self.frontier.saw_known(&Rc::from(input), reached, moments);
-        self.ways.led(false, events);
+        self.ways.charge(events);
     }
 
     /// Whether the system has asked for steps.
@@ -304,7 +287,7 @@ impl Mutator {
     /// Records only that a run has taken so many events, for a search without feedback.
     pub(crate) fn saw_length(&mut self, events: u64) {
         self.runs += 1;
-        self.ways.led(false, events);
+        self.ways.charge(events);
     }
 
     /// Whether the last input was the first to reach some slot. libFuzzer need not read the counters of any other.
@@ -312,23 +295,9 @@ impl Mutator {
         self.was_new
     }
 
-    /// The plan to change: from the population, or of an input that reached a new state, mostly one of the newest.
-    fn parent(&self, chosen: &[u8], draw: &mut Draw) -> Plan {
-        let Some(mut plan) = self.population.pick(draw).filter(|_| draw.chance(BRED)) else {
-            let count = self.inputs.len().max(1) as u64;
-            let place = draw.below(count).max(draw.below(count));
-            return open_ended(self.inputs.get(place as usize).map_or(chosen, |input| input));
-        };
-        if let Some(other) = self.population.pick(draw).filter(|_| self.makes(Change::Cross) && draw.chance(CROSSED)) {
-            let stage = Stage::of(self.choice.pick(plan.scenario), &plan);
-            plan.actions = population::crossed(&plan.actions, &other.actions, &stage, draw);
-        }
-        plan
-    }
-
     /// Implements libFuzzer's `LLVMFuzzerCustomMutator`: writes another input of at most `max_size` bytes to `data`, and returns
     /// its length. `data[..size]` is the input that libFuzzer chose. Only its own mutations, which `bytes` runs, change that one,
-    /// and all others as long as no input is known.
+    /// and vopr's if no other strategy has a plan.
     pub fn mutate(
         &mut self,
         data: &mut [u8],
@@ -369,17 +338,12 @@ impl Mutator {
             return bytes.map_or(size, |bytes| bytes(data, size, max_size));
         };
         let request = &mut Request { data, size, max_size, actions_max, seed, bytes };
-        self.plans += 1;
-        if self.plans.is_multiple_of(ERA) {
-            self.frontier.forget();
-            self.population = Population::default();
-        }
         let made = self.search.turns.iter().find_map(|turn| {
             let is_on = |it: Strategy| !self.without.contains(&it.name()) && (it != Strategy::Bytes || bytes.is_some());
             let strategy = match turn {
                 Turn::Only(strategy) => *strategy,
                 Turn::Budgeted(_) => return self.by_budget(request, &mut draw),
-                Turn::Adaptive => self.ways.pick(is_on, self.frontier.has_goal(), &mut draw),
+                Turn::Shared => self.ways.pick(is_on, self.frontier.has_goal(), &mut draw),
             };
             is_on(strategy).then(|| strategy.next(self, request, &mut draw))?
         });

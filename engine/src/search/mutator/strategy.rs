@@ -40,13 +40,13 @@ pub(super) enum Turn {
     Only(Strategy),
     /// The one that is furthest below its share (`budget.rs`).
     Budgeted(&'static [Strategy]),
-    /// The weights follow how often fresh plans still lead to new states (`ways.rs`).
-    Adaptive,
+    /// A random one, by fixed shares of the events (`ways.rs`).
+    Shared,
 }
-use Turn::{Adaptive, Budgeted, Only};
+use Turn::{Budgeted, Only, Shared};
 
-/// The strategies of an adaptive turn.
-pub(super) const WAYS: [Strategy; 5] = [Fresh, Continue, Bytes, Change, Script];
+/// The strategies of a shared turn.
+pub(super) const WAYS: [Strategy; 4] = [Fresh, Continue, Bytes, Script];
 
 /// The search of one kind of system.
 pub(super) struct Search {
@@ -60,7 +60,7 @@ pub(super) struct Search {
 }
 
 pub(super) const LIBRARIES: Search = Search {
-    turns: &[Only(Opening), Only(Stall), Adaptive],
+    turns: &[Only(Opening), Only(Stall), Shared],
     last_resort: Change,
     frontier: Frontier::default,
     further_max: usize::MAX,
@@ -95,8 +95,11 @@ impl Search {
             match turn {
                 Only(strategy) => all.push(*strategy),
                 Budgeted(strategies) => all.extend(*strategies),
-                Adaptive => all.extend(WAYS),
+                Shared => all.extend(WAYS),
             }
+        }
+        if !all.contains(&self.last_resort) {
+            all.push(self.last_resort);
         }
         all
     }
@@ -135,7 +138,7 @@ impl Strategy {
                 Some(place) => mutator.continued(&place, actions_max, draw),
                 None => mutator.changed(super::open_ended(chosen), actions_max, draw),
             },
-            Change => mutator.changed(mutator.parent(chosen, draw), actions_max, draw),
+            Change => mutator.changed(super::open_ended(chosen), actions_max, draw),
             Bytes => return Some(request.bytes?(request.data, size, max_size)),
             Pair => mutator.pair(draw)?,
             Classic => mutator.next_classic(request.seed)?,

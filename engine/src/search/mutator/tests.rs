@@ -171,24 +171,6 @@ fn a_step_in_time_is_mostly_small() {
 }
 
 #[test]
-fn without_a_population_changes_start_from_known_inputs_and_mostly_from_new_ones() {
-    let inputs = [input(1, 2), input(2, 2), input(3, 2)];
-    let without = [Change::Fresh, Change::Continue, Change::Bytes, Change::Reseed, Change::Seed];
-    let mut mutator = Mutator::new(&choice()).without(&without);
-    for (slot, input) in inputs.iter().enumerate() {
-        mutator.saw(input, &[slot as u32], &[Moment::default()], 1);
-        mutator.saw(b"nothing new", &[slot as u32], &[Moment::default()], 1);
-    }
-    mutator.population = Population::default();
-    let seeds: Vec<u32> =
-        (0..900).map(|seed| codec::decode(&mutated(&mut mutator, &input(4, 2), 2048, seed)).seed).collect();
-    let count = |input: &[u8]| seeds.iter().filter(|seed| **seed == codec::decode(input).seed).count();
-    let counts = inputs.each_ref().map(|input| count(input));
-    assert_eq!(counts.iter().sum::<usize>(), 900);
-    assert!(50 < counts[0] && counts[0] < counts[1] && counts[1] < counts[2], "{counts:?}");
-}
-
-#[test]
 fn a_plan_goes_on_from_its_place_and_not_from_a_later_branch_or_heal_phase() {
     let at = |time, what| Action { when: When::At(time * MILLISECOND), what };
     let branch = |time| at(time, ActionKind::Branch { draws: 1 });
