@@ -41,7 +41,7 @@ fn only_the_correct_system_passes(here: &Path, program: &Path, system: &str, wor
             for search in ["run", "fuzz --stop-on-first --no-minimize"] {
                 let line = format!(
                     "{search} --runs {runs} --system {system} --scenario-file scenario.toml --known unrelated.toml \
-                     --seed 2 --jobs 1 --output-dir {workload}-{sabotage}"
+                     --seed 1 --jobs 1 --output-dir {workload}-{sabotage}"
                 );
                 let mut command = command(program, here, &line);
                 command
