@@ -115,7 +115,9 @@ pub fn beside_within(file: &Path, jobs: usize, time: Duration, stop: &AtomicBool
     let value: serde_json::Value = serde_json::from_slice(&output).ok()?;
     let actions = |side: &str| value[side]["actions"].as_u64().map(|actions| actions as usize);
     let smaller = Smaller { file: smaller, actions: actions("after")?, actions_before: actions("before")? };
-    note_on_time(&smaller, value["minimal"] != false).iter().for_each(|note| terminal::tell(note));
+    if let Some(note) = note_on_time(&smaller, value["minimal"] != false) {
+        terminal::tell(&note);
+    }
     Some(smaller)
 }
 
