@@ -183,7 +183,7 @@ for _ in range(16):
 
 #[test]
 fn a_failure_says_that_vopr_has_repeated_choices_of_the_sdk() {
-    let program = r#"import ctypes
+    let program = r"import ctypes
 library, drawn = ctypes.CDLL('/usr/lib/libvoidstar.so'), set()
 library.fuzz_get_random.restype = ctypes.c_uint64
 say('setup_complete')
@@ -192,7 +192,7 @@ for _ in range(60):
     number = library.fuzz_get_random()
     # Such numbers make the same choices.
     assert drawn.isdisjoint([number - 16 * 720720, number - 32 * 720720])
-    drawn.add(number)"#;
+    drawn.add(number)";
     for file_system in ["ext4", "posix"] {
         let keys = format!("{IDLE}\nfile_system = '{file_system}'\ntest = 'OWN'");
         with_program(directory().path(), (&keys, program), "--scenario baseline -n 12", 1, "vopr repeated some random");
