@@ -183,11 +183,11 @@ impl<'a> Report<'a> {
         match self.explanation.left_out {
             0 => None,
             1 => Some(format!(
-                "One less relevant step is left out; {} prints every event.",
+                "One less relevant line is left out; {} prints every event.",
                 format::command("show --events")
             )),
             count => Some(format!(
-                "{count} less relevant steps are left out; {} prints every event.",
+                "{count} less relevant lines are left out; {} prints every event.",
                 format::command("show --events")
             )),
         }

@@ -253,7 +253,7 @@ fn explained(explanation: &Explanation, clock: Clock) -> Markup {
             }
         }
         @if explanation.left_out > 0 {
-            p.muted { (count(explanation.left_out, "less relevant step is", "less relevant steps are")) " left out." }
+            p.muted { (count(explanation.left_out, "less relevant line is", "less relevant lines are")) " left out." }
         }
     }
 }
