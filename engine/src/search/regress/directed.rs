@@ -3,6 +3,7 @@
 //!
 //! Without a parent, the inputs are random plans. So they are if most runs differ, since a difference then points nowhere.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use scenarios::Draw;
@@ -15,7 +16,7 @@ use crate::search::fuzzing::INPUT_BYTES_MAX;
 use crate::search::mutator::Mutator;
 use crate::search::targets::Target;
 
-/// Finding the first difference costs several runs, so a parent gets so many children in a row.
+/// The children of a parent resume from its snapshots, so it gets so many in a row.
 const CHILDREN: u32 = 12;
 
 struct Parent<'a> {
@@ -23,6 +24,8 @@ struct Parent<'a> {
     input: Vec<u8>,
     /// The events of its children. Of two parents, the one with fewer is taken.
     spent: u64,
+    /// Its first difference, once that has been looked for.
+    moment: OnceCell<Option<Moment>>,
 }
 
 pub(super) struct Directed<'a> {
@@ -47,15 +50,29 @@ impl<'a> Directed<'a> {
     /// Takes in the runs of an input.
     pub fn saw(&mut self, target: &'a Target, input: &[u8], [before, now]: &[Answer; 2]) {
         self.can_trace |= before.course.is_some();
-        match self.current {
-            Some((parent, ..)) => self.parents[parent].spent += now.judged.events,
-            None => self.mutators.get_mut(&*target.name).into_iter().for_each(|it| it.saw_length(now.judged.events)),
-        }
+        self.charge(target, now.judged.events);
         if before.judged.digest != now.judged.digest && !self.is_branch && !matches!(now.judged.ended, Ended::Died(_)) {
             // Only a case that the earlier build passes can flip.
             let spent = now.judged.events * if before.judged.is_clean { 1 } else { 100 };
-            self.parents.push(Parent { target, input: input.to_vec(), spent });
+            self.parents.push(Parent { target, input: input.to_vec(), spent, moment: OnceCell::new() });
         }
+    }
+
+    /// Takes in the length of the last input's run.
+    pub fn charge(&mut self, target: &Target, events: u64) {
+        match self.current {
+            Some((parent, ..)) => self.parents[parent].spent += events,
+            None => self.mutators.get_mut(&*target.name).into_iter().for_each(|it| it.saw_length(events)),
+        }
+    }
+
+    pub fn has_parents(&self) -> bool {
+        !self.parents.is_empty()
+    }
+
+    /// Whether the last input repeats the difference of its parent.
+    pub fn is_branch(&self) -> bool {
+        self.is_branch
     }
 
     /// Whether the last input came from a parent.
@@ -67,7 +84,7 @@ impl<'a> Directed<'a> {
     pub fn next(&mut self, builds: &mut Builds<'_>, follows: bool) -> Result<(&'a Target, Vec<u8>), Error> {
         self.current = match self.current {
             Some((parent, moment, left @ 1..)) => Some((parent, moment, left - 1)),
-            _ if follows && !self.parents.is_empty() => {
+            _ if follows && self.has_parents() => {
                 let [one, other] = [(); 2].map(|()| self.draw.below(self.parents.len() as u64) as usize);
                 let parent = std::cmp::min_by_key(one, other, |it| self.parents[*it].spent);
                 Some((parent, self.first_difference(builds, parent)?, CHILDREN - 1))
@@ -91,13 +108,17 @@ impl<'a> Directed<'a> {
         if !self.can_trace {
             return Ok(None);
         }
-        let case = self.parents[parent].target.case(&[], &self.parents[parent].input);
+        let parent = &self.parents[parent];
+        if let Some(moment) = parent.moment.get() {
+            return Ok(*moment);
+        }
+        let case = parent.target.case(&[], &parent.input);
         let cases = [Side::Before, Side::Now].map(|side| builds.case(side, &case));
         builds.judges.iter_mut().zip(&cases).try_for_each(|(judge, case)| judge.hand_over(case, &[TRACED]))?;
         let [before, now] =
             [builds.judges[0].answer()?, builds.judges[1].answer()?].map(|it| it.course.unwrap_or_default());
         let first = before.into_iter().zip(now).find(|(before, now)| before != now);
         let first = first.map(|(before, now)| if before.0 < now.0 { before } else { now });
-        Ok(first.map(|(at, replica, _)| Moment { at, replica, faults: 0 }))
+        Ok(*parent.moment.get_or_init(|| first.map(|(at, replica, _)| Moment { at, replica, faults: 0 })))
     }
 }

@@ -26,6 +26,8 @@ use crate::systems::Engine;
 
 /// The survey ends after so many deaths of this build other than crashes, since a run that hangs takes as long as a thousand others.
 const DEATHS_MAX: u64 = 3;
+/// For each run of the search, a difference that has not led to a failure gets up to so many more.
+const FURTHER_RUNS: u64 = 10;
 
 /// A case whose runs end differently in the two builds.
 pub(super) struct Flip {
@@ -66,6 +68,8 @@ pub struct Counts {
     pub past_known: u64,
     /// Whether the earlier build cannot do that, since its vopr is too old.
     pub stops_at_known: bool,
+    /// The further cases that only this build ran, since they showed nothing new.
+    pub further: u64,
 }
 
 impl Counts {
@@ -96,6 +100,8 @@ pub(super) struct Survey {
     pub hidden: BTreeMap<Ended, KmbFile>,
     /// The deaths of this build that were no crash.
     hangs: u64,
+    /// The events of the runs in both builds, as a measure of their cost.
+    events: u64,
     /// The listed causes, and all that the earlier build has shown.
     older: Known,
     /// The random runs of the scenarios, which nobody chose for their results: how many this build fails sooner, and how many
@@ -160,6 +166,39 @@ impl Survey {
                 (cases, changed) =
                     (cases + 1, changed + u64::from(answers[0].judged.digest != answers[1].judged.digest));
             }
+        }
+        if directed.has_parents() && !self.is_shifted {
+            self.search_further(regress, builds, &mut directed)?;
+        }
+        Ok(())
+    }
+
+    /// Follows the differences until this build fails in a new way, or the comparison has taken three times its events.
+    /// A branch is known to differ, so the earlier build runs it only after such a failure.
+    fn search_further(
+        &mut self,
+        regress: &Regress<'_>,
+        builds: &mut Builds<'_>,
+        directed: &mut Directed<'_>,
+    ) -> Result<(), Error> {
+        let is_new = |builds: &Builds<'_>, now: &Judged| now.failed() && regress.is_own(builds, Side::Now, &now.ended);
+        let events_max = 3 * self.events;
+        for _ in 0..regress.runs.saturating_mul(FURTHER_RUNS) {
+            if self.events >= events_max || self.flips.iter().any(|flip| is_new(builds, &flip.results[1])) {
+                break;
+            }
+            let (target, input) = directed.next(builds, true)?;
+            if directed.is_branch() {
+                let case = builds.case(Side::Now, &target.case(&[], &input));
+                let now = builds.judges[1].run(&case)?;
+                if !is_new(builds, &now) {
+                    self.events += now.events;
+                    self.counts.further += 1;
+                    directed.charge(target, now.events);
+                    continue;
+                }
+            }
+            self.add_input(builds, target, &input)?.inspect(|answers| directed.saw(target, &input, answers));
         }
         Ok(())
     }
@@ -235,6 +274,7 @@ impl Survey {
         let first = answers.each_ref().map(|it| it.judged.clone());
         let [before, now] = &first;
         counts.add(&first);
+        self.events += before.events + now.events;
         self.decided += u64::from(kind != COUNTED && (now.is_clean || now.violation.is_some()));
         self.note_death(now);
         self.setbacks.extend(Setback::of(case, &origin, &answers));

@@ -56,7 +56,7 @@ pub(crate) struct Arguments {
     /// The fuzz target of the random plans, which the search uses while no run differs
     #[arg(long, value_name = "NAME", default_value = swarm::NAME)]
     target: String,
-    /// The number of runs of the search
+    /// The number of runs of the search; a difference that breaks nothing in them gets up to ten times as many more
     #[arg(long, value_name = "N", default_value_t = 400)]
     runs: u64,
     /// The seed from which all other seeds are derived; random if not given

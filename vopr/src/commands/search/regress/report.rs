@@ -148,7 +148,8 @@ impl Report<'_> {
 
 impl Printed for Report<'_> {
     fn human(&self) -> String {
-        let Counts { cases, changed, worse, better, deaths, left_out, stops_at_known, .. } = self.compared.counts;
+        let Counts { cases, changed, worse, better, deaths, left_out, stops_at_known, further, .. } =
+            self.compared.counts;
         let [cases, changed, worse, better] = [cases, changed, worse, better].map(grouped);
         let mut text = format!(
             "system {}, seed {}: {cases} cases in both builds; {changed} run differently, {worse} fail only now, {better} failed only before\n",
@@ -158,6 +159,10 @@ impl Printed for Report<'_> {
             text.push_str("both builds behave the same, so the change was not seen to act: check that --before was built without it\n");
         } else if self.compared.is_shifted {
             text.push_str("most runs differ, so the search could not aim at the change, and used random plans\n");
+        }
+        if further > 0 {
+            let _ =
+                writeln!(text, "the search followed the differences in {} more runs of this build", grouped(further));
         }
         if deaths > 0 {
             let _ = writeln!(text, "this build died at {}", count(deaths as usize, "case", "cases"));
