@@ -82,7 +82,7 @@ pub mod __private {
     pub use crate::plan::named::{Bounds, Named};
     pub use crate::plan::view::{View, WhenView};
     pub use crate::world::at_sites::{awaited, concurrency, is_in_last_part, stops, visit};
-    pub use crate::world::failover::{absent, end_failover, staying_away, stays_dead};
+    pub use crate::world::failover::{absent, end_failover, is_of_failover, staying_away, stays_dead};
     pub use crate::world::input::encoding::{check_steps, without_failover};
     pub use crate::world::input::{RunEnding, RunInput, steps_of, store_steps, stored_steps};
     pub use crate::world::plan_clock::{begin_plan, end_faults, extend_heal_phase, faults_so_far, pause_plan};

@@ -19,6 +19,9 @@ pub struct Evidence {
     examined: Counts,
     #[serde(default)]
     failovers: Failovers,
+    /// Those in which the leader stayed away; `None` if none of them knew its leader.
+    #[serde(default)]
+    failovers_of_leaders: Option<Failovers>,
     /// The runs that recovered only after their deadline.
     #[serde(default)]
     slow: u64,
@@ -38,6 +41,11 @@ impl Failovers {
         self.total_milliseconds += other.total_milliseconds;
         self.longest_milliseconds = self.longest_milliseconds.max(other.longest_milliseconds);
     }
+
+    fn times(self) -> String {
+        let [mean, longest] = [self.total_milliseconds / self.runs, self.longest_milliseconds];
+        format!("{} on average and {} at most", time(mean * MILLISECOND), time(longest * MILLISECOND))
+    }
 }
 
 impl Evidence {
@@ -46,7 +54,15 @@ impl Evidence {
         let roster = engine.system().description().and_then(|it| it.roster());
         self.slow += u64::from(is_slow && roster.is_none_or(|it| !it.has_deadline));
         if let Some(waited) = engine.exercised().failover.map(|waited| waited.div_ceil(MILLISECOND)) {
-            self.failovers.merge(Failovers { runs: 1, total_milliseconds: waited, longest_milliseconds: waited });
+            let this = Failovers { runs: 1, total_milliseconds: waited, longest_milliseconds: waited };
+            self.failovers.merge(this);
+            if let Some(is_away) = engine.exercised().is_leader_away {
+                self.failovers_of_leaders.get_or_insert_default().merge(if is_away {
+                    this
+                } else {
+                    Failovers::default()
+                });
+            }
         }
         self.runs += 1;
         self.faults += engine.faults();
@@ -60,6 +76,9 @@ impl Evidence {
         self.faults += other.faults;
         self.slow += other.slow;
         self.failovers.merge(other.failovers);
+        if let Some(other) = other.failovers_of_leaders {
+            self.failovers_of_leaders.get_or_insert_default().merge(other);
+        }
         counts::add(&mut self.examined, &other.examined);
     }
 
@@ -78,12 +97,15 @@ impl Evidence {
         let roster = SystemEntry::find(system).ok().and_then(|system| system.description()?.roster());
         let runs = |runs: u64| count(runs as usize, "run", "runs");
         let failovers = match (self.failovers, roster) {
-            (Failovers { runs: tested @ 1.., total_milliseconds, longest_milliseconds }, _) => Some(format!(
-                "failover: in {}, nodes stayed away, and the others served after {} on average and {} at most",
-                runs(tested),
-                time(total_milliseconds / tested * MILLISECOND),
-                time(longest_milliseconds * MILLISECOND)
-            )),
+            (all @ Failovers { runs: tested @ 1.., .. }, _) => {
+                let leader = match self.failovers_of_leaders {
+                    None => String::new(),
+                    Some(Failovers { runs: 0, .. }) => "\n    the leader was never one of those nodes".into(),
+                    Some(some) => format!("\n    without the leader, in {}: after {}", runs(some.runs), some.times()),
+                };
+                let (tested, times) = (runs(tested), all.times());
+                Some(format!("failover: in {tested}, nodes stayed away, and the others served after {times}{leader}"))
+            }
             _ if self.is_empty() => None,
             (_, Some(roster)) if !roster.has_replicas => None,
             (_, Some(roster)) if !roster.has_failover => {

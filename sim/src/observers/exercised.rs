@@ -12,4 +12,6 @@ pub struct Exercised {
     pub falsified: Vec<Path>,
     /// How long a core took to serve without the other replicas, on their clocks.
     pub failover: Option<Time>,
+    /// Whether the leader was one of those replicas; `None` if no leader was known.
+    pub is_leader_away: Option<bool>,
 }

@@ -514,7 +514,7 @@ action_kinds! {
         /// The duration.
         duration: Time = Duration,
     } => Link, "link the replicas in a chain that begins at {target} for {}", time(duration);
-    /// Crashes the target for good. The others have to be a quorum, and to serve without it.
+    /// Crashes the target for good. The others have to be a quorum, and to serve without it. Servers restart at once.
     44 once Kill {
         /// The target.
         target: Target = Target,

@@ -14,6 +14,7 @@ use crate::protocol::observation::{Observation, Seen, Who};
 use crate::protocol::profile::Feature;
 use crate::world::World;
 use crate::world::core::Core;
+use crate::world::deployment::Deployment;
 use crate::world::event::Event;
 use crate::world::failover_state::Failover;
 use crate::world::system::{Env, System};
@@ -27,6 +28,11 @@ const LOG_ROOM: u32 = 16;
 pub fn staying_away(seen: &Seen) -> Option<ReplicaSet> {
     let Observation::Custom { what } = &seen.what else { return None };
     STAY_AWAY.numbers(what).map(|[away]| ReplicaSet(away as u8))
+}
+
+/// Whether this is the violation of a core that has not served.
+pub fn is_of_failover(violation: &Violation) -> bool {
+    violation.invariant == liveness::NAME && violation.rule.starts_with(liveness::NO_FAILOVER)
 }
 
 /// The replicas that stay away for now or for good, and whether the failover phase is running.
@@ -182,6 +188,8 @@ impl<S: System> World<S> {
         if away.is_empty() {
             return;
         }
+        let leader = self.core.deployment().map_or(self.core.cluster_view.primary, Deployment::leader);
+        self.core.trace.exercised.is_leader_away = leader.map(|id| away.has(id));
         // A run without crashes may be that of a system which survives none. A server that is cut off is as silent as
         // one without power, and loses no data.
         let may_crash = self.core.deployment().is_none() && self.core.nodes.iter().any(|node| node.incarnation > 0);

@@ -1,13 +1,16 @@
 //! The end of the faults, and the time that the cluster then has.
 
 use crate::base::ids::ReplicaId;
-use crate::base::time::Time;
+use crate::base::time::{SECOND, Time};
 use crate::protocol::observation::{Observation, Who};
 use crate::world::World;
 use crate::world::core::Core;
-use crate::world::deployment::{Deployment, Period};
+use crate::world::deployment::Period;
 use crate::world::event::Event;
 use crate::world::system::System;
+
+/// On the clocks of servers. The usual deadline of a slow cluster is minutes, and nine of those cost minutes of CPU time.
+const PATIENCE_MAX: Time = 600 * SECOND;
 
 impl<S: System> World<S> {
     /// The faults end. The heal phase begins, or first the failover phase.
@@ -65,7 +68,12 @@ impl<S: System> Core<S> {
 
     /// The time after which missing service is a stall.
     pub(super) fn time_to_serve(&self) -> Time {
-        let is_strict = self.deployment().is_some_and(Deployment::has_deadline);
-        self.config.heal_max.saturating_mul(if is_strict { 1 } else { self.ending.patience() })
+        let usual = self.config.heal_max;
+        let patient = usual.saturating_mul(self.ending.patience());
+        match self.deployment() {
+            None => patient,
+            Some(servers) if servers.has_deadline() => usual,
+            Some(_) => patient.min((PATIENCE_MAX / self.trace.timing.speed.max(1)).max(usual.saturating_mul(2))),
+        }
     }
 }

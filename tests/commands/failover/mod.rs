@@ -71,6 +71,30 @@ fn a_client_has_to_leave_a_dead_server_if_the_file_promises_that() {
 }
 
 #[test]
+fn the_summary_says_whether_the_leader_stayed_away() {
+    let lab = Lab::new();
+    let led_by = |id| {
+        let node = format!("node = '[ {{id}} != {id} ] || echo leads; exec ./link server'\nsurvives = 1");
+        format!("observations.leads = 'leads'\n{}", with_app(3, "", "none").replace("node = './link server'", &node))
+    };
+    lab.shows(&led_by(0), CRASH, 0, "without the leader, in 1 run: after ");
+    let report = json(&mut vopr(lab.0.path(), &format!("{RUN} --format json")), 0);
+    assert_eq!(report["checked"]["failovers_of_leaders"], report["checked"]["failovers"], "{report}");
+    lab.shows(&led_by(1), CRASH, 0, "the leader was never one of those nodes");
+}
+
+#[test]
+fn the_story_of_an_outage_has_the_logs_of_the_core() {
+    let lab = Lab::new();
+    let logs = "(sleep 12; echo \"  2024-01-01 awaits a vote\"; sleep 1; echo still no vote) & exec ./link server";
+    let cluster = with_app(3, "survives = 1", "clings").replace("'./link server'", &format!("'{logs}'"));
+    lab.shows(&cluster, CRASH, 1, NO_FAILOVER);
+    let file = &kmb_files(&lab.0.path().join("failures"))[0];
+    let story = stdout(vopr(lab.0.path(), "explain --system cluster.toml").arg(file), 0);
+    assert!(story.contains("awaits a vote") && story.contains("still no vote"), "{story}");
+}
+
+#[test]
 fn a_node_stays_away_as_its_last_fault_has_left_it() {
     let (lab, app) = (Lab::new(), |mistake| with_app(3, "survives = 1", mistake));
     // The faults end while the server is dead.

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use scenarios::__private::{error_in, without_ids};
+use sim::__private::is_of_failover;
 use sim::base::time::MILLISECOND;
 use sim::{Observation, ReplicaId, Violation};
 
@@ -25,6 +26,9 @@ const MENTIONS_MAX: usize = 16;
 const IDS_MAX: usize = 2;
 
 pub(super) fn weigh(entries: &mut [Entry], engine: &Engine, violation: Option<&Violation>) {
+    if let Some(violation) = violation.filter(|it| is_of_failover(it)) {
+        return weigh_outage(entries, engine, violation);
+    }
     let faults = engine.recorded().iter().enumerate().filter(|(_, seen)| {
         matches!(seen.what, Observation::Injected { .. } | Observation::Restarted | Observation::Resumed)
     });
@@ -53,6 +57,27 @@ pub(super) fn weigh(entries: &mut [Entry], engine: &Engine, violation: Option<&V
     drop_survived_calls(entries, violation);
 }
 
+/// A core that does not serve says why in its logs, from the last fault on. Its traffic is mostly retries, and what
+/// follows the violation is the repair.
+fn weigh_outage(entries: &mut [Entry], engine: &Engine, violation: &Violation) {
+    let faults = engine.recorded().iter().filter(|seen| matches!(seen.what, Observation::Injected { .. }));
+    let begin = faults.map(|seen| seen.at).rfind(|at| *at <= violation.at).unwrap_or(0);
+    let end = entries.partition_point(|entry| entry.at <= violation.at);
+    let outage = &mut entries[..end];
+    let (mut seen, mut counts) = (BTreeSet::new(), BTreeMap::<_, u32>::new());
+    for entry in outage.iter_mut().filter(|it| it.at >= begin && !violation.replicas.has(it.machine) && is_telling(it))
+    {
+        let is_line = entry.kind == Kind::Line;
+        if seen.insert((entry.machine, without_ids(&entry.text))) {
+            let earlier = *counts.entry((entry.machine, is_line)).and_modify(|count| *count += 1).or_default();
+            entry.weight = if is_line { AT_VIOLATION } else { AT_END }.saturating_sub(earlier * FADING as u32);
+            entry.weight *= u32::from(entry.weight >= AT_VIOLATION / 2);
+        }
+    }
+    weigh_by_kind(outage);
+    drop_survived_calls(outage, None);
+}
+
 /// Programs ask for optional features at each start, and do without. Such a call matters only if it is new, and the violation
 /// follows at once.
 fn drop_survived_calls(entries: &mut [Entry], violation: Option<&Violation>) {
@@ -79,7 +104,9 @@ fn fade<'a>(entries: impl Iterator<Item = &'a mut Entry>, machine: Option<Replic
 /// The frames of a stack trace and the rules of a report say nothing by themselves.
 fn is_telling(entry: &Entry) -> bool {
     let text = entry.text.strip_prefix("final: ").unwrap_or(&entry.text);
-    let is_trace = text.starts_with("  ") || text.starts_with("Traceback ");
+    // Some loggers indent each line, and begin it with the date.
+    let has_date = text.trim_start().get(..4).is_some_and(|year| year.bytes().all(|byte| byte.is_ascii_digit()));
+    let is_trace = text.starts_with("  ") && !has_date || text.starts_with("Traceback ");
     entry.packet().is_some() || entry.kind == Kind::Line && !is_trace && text.contains(char::is_alphanumeric)
 }
 
