@@ -42,7 +42,8 @@ pub fn trunk(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
     if !roster.commands.is_empty() && draw.chance(60) {
         now += FAILOVER / 2;
         actions.push(at(now, Named::Admin { name: draw.pick(&roster.commands), target: any_node(scenario, draw) }));
-        now += FAILOVER;
+        // A command commits its work at its end, so the trunk has to get there.
+        now += 5 * FAILOVER / 2;
     }
     actions.push(at(now + FAILOVER / 2, ActionKind::Heal));
     Some(Plan { scenario: choice.byte(index), seed: any_seed(draw), bare: true, actions, ..Plan::default() })
