@@ -158,6 +158,8 @@ fn the_bug_of_a_new_server_is_found_by_the_first_run_of_a_campaign_and_its_fix_p
     fs::write(folder.join("cluster.toml"), cluster.replace("server.py {address}", "server.py {address} --sync"))
         .expect("a file");
     stdout(vopr(&folder, "repro --system cluster.toml --other-seeds 2").arg(file), 0);
+    let text = stdout(&mut vopr(&folder, "run --scenario baseline --iterations 1"), 0);
+    assert!(text.contains("these checks saw no data") && !text.contains("expected_errors"), "{text}");
 }
 
 #[test]

@@ -159,3 +159,16 @@ fn the_search_follows_a_rare_difference_and_says_if_it_cannot() {
     let report = compare("--bug configuration-in-header-only --corpus night --format json", 1);
     assert!(serde_json::from_str::<Value>(&report).unwrap()["counts"]["changed"].as_u64() > Some(12), "{report}");
 }
+
+#[test]
+fn a_difference_that_has_broken_nothing_is_followed_further_in_this_build() {
+    let here = directory();
+    let compare = |options: &str, code| {
+        let scenarios = "--scenario baseline --scenario crash_during_view_change --iterations 10";
+        let line = format!("regress {scenarios} --runs 20 --inputs 60 --seed 3 --format json {options}");
+        json(vopr(here.path(), &line).args(["--before", env!("CARGO_BIN_EXE_vopr")]), code)["counts"].clone()
+    };
+    let further = compare("--bug vote-not-withdrawn", 1)["further"].as_u64().unwrap();
+    assert!((1..150).contains(&further), "the search ends at the first failure, not after {further} runs");
+    assert_eq!(compare("", 0)["further"], 0);
+}

@@ -38,6 +38,8 @@ impl SystemEntry {
         let is_without = |name: &&str| match *name {
             // These hold of every call and every event.
             no_panic::NAME | resource_limits::NAME => false,
+            // Each reply of a client is checked, without an observation.
+            "expected_errors" if self.is_described() => false,
             property::NAME if !has_properties => false,
             name => {
                 lacks(with_data.general, NAMES.iter().position(|other| *other == name))

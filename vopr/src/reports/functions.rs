@@ -23,7 +23,9 @@ fn share(packages: &[PackageReach]) -> String {
 /// A line about a program.
 pub(crate) fn line(ProgramReach { path, problem, packages }: &ProgramReach) -> String {
     match problem {
-        Some(why) => format!("{} has no function sites: {}\n", printable(path), printable(why)),
+        Some(why) => {
+            format!("{} has no function sites: {}; its other sites are searched\n", printable(path), printable(why))
+        }
         None => format!("{}: {} functions reached\n", printable(path), share(packages)),
     }
 }

@@ -26,6 +26,8 @@ use crate::search::targets::Target;
 use crate::stored::by_system::system_folder;
 use crate::systems::Wording;
 
+/// After so long without a result, the progress line says that the campaign is still at work.
+const LONG_RUN_SECONDS: u64 = 30;
 /// The number of workers in a row that may die before they run an input.
 const FRUITLESS_MAX: u32 = 10;
 /// How long a turn waits at most for its last runs.
@@ -74,6 +76,7 @@ struct Workers<'r, 'c> {
     slots: Vec<Slot>,
     events: Sender<(usize, Event)>,
     last_new: Instant,
+    last_run: Instant,
     counted: Option<Instant>,
     /// When the corpus was last tested for being writable.
     corpus_checked: Option<Instant>,
@@ -103,6 +106,7 @@ impl Turn {
             slots: Vec::new(),
             events,
             last_new: started,
+            last_run: started,
             counted: None,
             corpus_checked: None,
             corpus_unwritable: false,
@@ -255,6 +259,9 @@ impl Workers<'_, '_> {
         }
         if share.states.count() > before {
             self.last_new = Instant::now();
+        }
+        if tally.runs > 0 {
+            self.last_run = Instant::now();
         }
         share.add(tally);
     }
@@ -455,8 +462,12 @@ impl Workers<'_, '_> {
             count => styled(BAD, format_args!("{count} findings")),
         };
         let of = self.turn.time.map_or(String::new(), |time| format!(" of {:.0}", (self.before + time).as_secs_f32()));
+        let long = match self.last_run.elapsed().as_secs() {
+            seconds @ LONG_RUN_SECONDS.. => format!("; no run has ended for {seconds} s, as when a stall is confirmed"),
+            _ => String::new(),
+        };
         format!(
-            "{}  {}{of} s: {}, {}/s, {} states (the last new one {} s ago), corpus {}, {findings}",
+            "{}  {}{of} s: {}, {}/s, {} states (the last new one {} s ago), corpus {}, {findings}{long}",
             self.target.name,
             share.elapsed.as_secs(),
             crate::base::terminal::count(share.runs as usize, "run", "runs"),

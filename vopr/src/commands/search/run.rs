@@ -62,7 +62,7 @@ pub(crate) struct Arguments {
     /// Save the first run of each scenario that passes, to look at its timeline and its logs
     #[arg(long)]
     save_passed: bool,
-    /// Do not minimize the saved failures
+    /// With --save-failures, do not minimize them
     #[arg(long, requires = "save_failures")]
     no_minimize: bool,
     #[command(flatten)]
