@@ -74,7 +74,7 @@ fn a_client_has_to_leave_a_dead_server_if_the_file_promises_that() {
 fn the_summary_says_whether_the_leader_stayed_away() {
     let lab = Lab::new();
     let led_by = |id| {
-        let node = format!("node = '[ {{id}} != {id} ] || echo leads; exec ./link server'\nsurvives = 1");
+        let node = format!("node = '[ {{id}} != {id} ] || echo leads; exec {{here}}/link server'\nsurvives = 1");
         format!("observations.leads = 'leads'\n{}", with_app(3, "", "none").replace("node = './link server'", &node))
     };
     lab.shows(&led_by(0), CRASH, 0, "without the leader, in 1 run: after ");
@@ -86,7 +86,7 @@ fn the_summary_says_whether_the_leader_stayed_away() {
 #[test]
 fn the_story_of_an_outage_has_the_logs_of_the_core() {
     let lab = Lab::new();
-    let logs = "(sleep 12; echo \"  2024-01-01 awaits a vote\"; sleep 1; echo still no vote) & exec ./link server";
+    let logs = "(sleep 12; echo \"  2024-01-01 awaits a vote\"; sleep 1; echo still no vote) & exec {here}/link server";
     let cluster = with_app(3, "survives = 1", "clings").replace("'./link server'", &format!("'{logs}'"));
     lab.shows(&cluster, CRASH, 1, NO_FAILOVER);
     let file = &kmb_files(&lab.0.path().join("failures"))[0];
