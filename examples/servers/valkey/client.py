@@ -29,9 +29,9 @@ class Connection:
         if kind == "*":
             return [self.reply() for _ in range(int(rest))]
         if kind == "$":
-            return self.lines.readline().decode().strip()
-        if kind == ":":
-            return int(rest)
+            return self.lines.read(int(rest) + 2).decode().strip()
+        if kind in (":", "+"):
+            return int(rest) if kind == ":" else rest
         raise ValueError(line or "the connection has ended")
 
 
@@ -49,17 +49,18 @@ def carry_out(primary: Connection, request: dict[str, Any]) -> dict[str, Any]:
     return reply
 
 
-if "ready" in sys.argv:
-    peers = [fields[fields.index("ip") + 1] for fields in Connection("127.0.0.1", 26379).call("SENTINEL SENTINELS main")]
-    replicas = [len(Connection(host, 26379).call("SENTINEL REPLICAS main")) for host in ["127.0.0.1", *peers]]
-    sys.exit(replicas != [2, 2, 2])
+if __name__ == "__main__":
+    if "ready" in sys.argv:
+        peers = [fields[fields.index("ip") + 1] for fields in Connection("127.0.0.1", 26379).call("SENTINEL SENTINELS main")]
+        replicas = [len(Connection(host, 26379).call("SENTINEL REPLICAS main")) for host in ["127.0.0.1", *peers]]
+        sys.exit(replicas != [2, 2, 2])
 
-for line in sys.stdin:
-    primary = None
-    try:
-        host, port = Connection("127.0.0.1", 26379).call("SENTINEL GET-MASTER-ADDR-BY-NAME main")
-        primary = Connection(host, int(port))
-        reply = carry_out(primary, json.loads(line))
-    except (OSError, ValueError) as error:
-        reply = {"type": "error", "code": UNKNOWN if primary else UNAVAILABLE, "text": str(error)}
-    print(json.dumps(reply), flush=True)
+    for line in sys.stdin:
+        primary = None
+        try:
+            host, port = Connection("127.0.0.1", 26379).call("SENTINEL GET-MASTER-ADDR-BY-NAME main")
+            primary = Connection(host, int(port))
+            reply = carry_out(primary, json.loads(line))
+        except (OSError, ValueError) as error:
+            reply = {"type": "error", "code": UNKNOWN if primary else UNAVAILABLE, "text": str(error)}
+        print(json.dumps(reply), flush=True)
