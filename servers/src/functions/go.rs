@@ -17,7 +17,7 @@ struct Header {
     /// The places from which those of records and of names count.
     records: u64,
     names: u64,
-    /// The address from which those of functions count. It is zero in a table that is yet to be relocated.
+    /// The address from which those of functions count. It is zero since Go 1.26, and before a relocation.
     text: u64,
 }
 
@@ -69,8 +69,12 @@ pub(super) fn symbols<'a>(table: &'a [u8], (start, text): (u64, &[u8])) -> Resul
         (0..header.count).map(|index| header.function(table, index)).collect::<Option<_>>().ok_or(DAMAGED)?;
     // A breakpoint at a wrong address would corrupt an instruction. Go fills the gaps between functions with `int3`.
     let follows_gap = |address: u64| text.get(address.wrapping_sub(start).wrapping_sub(1) as usize) == Some(&0xCC);
-    let fits = |base: &u64| all.iter().filter(|it| follows_gap(base.wrapping_add(it.0))).count() > all.len() * 3 / 4;
-    let base = [header.text, start].into_iter().find(fits).ok_or("its section `.gopclntab` does not fit its code")?;
+    let gaps = |base: &u64| all.iter().filter(|it| follows_gap(base.wrapping_add(it.0))).count();
+    let fits = |base: &u64| gaps(base) > all.len() * 3 / 4;
+    // If a C linker has linked the program, the start-up code of C comes first. Go aligns its functions to 32 bytes.
+    let behind_c = || (1..=128).map(|blocks| (start & !31).wrapping_add(32 * blocks)).max_by_key(gaps).filter(fits);
+    let base = [header.text, start].into_iter().find(fits).or_else(behind_c);
+    let base = base.ok_or("its section `.gopclntab` does not fit its code")?;
     Ok(all.iter().filter_map(|(address, name)| Some((base.wrapping_add(*address), names::at(table, *name)?))).collect())
 }
 
@@ -145,6 +149,14 @@ mod tests {
         }
         assert_eq!(own("a.org/b.C.d.org/e.f", None), Some(Function::new("a.org/b", "b.C.d.org/e.f")));
         assert_eq!(owner_in(b"path\tgithub.com/nats-io/nats-server/v2\n"), Some("github.com/nats-io"));
+    }
+
+    #[test]
+    fn a_table_without_its_address_is_found_behind_the_start_up_code_of_c() {
+        let (mut table, mut text) = (table(0xF1), [0x90; 512]);
+        table[24..32].fill(0);
+        (1..=SYMBOLS.len()).for_each(|index| text[256 + 32 * index - 1] = 0xCC);
+        assert_eq!(listed(&table, "", &text).unwrap()[0], "1140 main main.main");
     }
 
     #[test]
