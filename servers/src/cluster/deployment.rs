@@ -25,6 +25,7 @@ use super::node::{Event, Node};
 use super::operator::Operator;
 use super::ready::{Machines, Originals, Ready};
 use super::services::Services;
+use super::setup::Setup;
 use super::shared::Shared;
 use super::window::{self, Test, TestState, Traffic, Window};
 use super::{pace, rehearsal};
@@ -108,6 +109,8 @@ pub(super) struct Run {
     pub asked: BTreeMap<u16, ReplicaId>,
     /// The last trouble of a client, for the report of the trial run.
     pub client_trouble: String,
+    /// The last error of a client after the faults, for the report of a stall.
+    pub late_error: Option<String>,
     /// Whether the trial has printed the crash of a client.
     pub has_warned: bool,
     pub last_words: LastWords,
@@ -140,6 +143,11 @@ pub(super) struct Run {
 }
 
 impl Run {
+    pub fn note_error(&mut self, reply: &serde_json::Value) {
+        self.client_trouble = format!("the last error was `{:.300}`", reply.to_string());
+        self.late_error = (self.period != Period::Faults).then(|| self.client_trouble.clone());
+    }
+
     pub fn list(&mut self, property: &'static Property, is_reached: bool) {
         match self.listed.iter_mut().find(|(known, _)| std::ptr::eq(*known, property)) {
             Some((_, was_reached)) => *was_reached |= is_reached,
@@ -185,6 +193,15 @@ impl Site {
         run.ungreeted =
             ReplicaSet(ready.iter().map(|(id, (node, _))| u8::from(node.ungreeted().is_some()) << id).sum());
         Ok(ready)
+    }
+
+    /// A cluster for the timing of a failover. The runs begin from a copy of it, so they need no set-up of their own.
+    pub fn set_up_for_timing(&self, size: (u8, u8)) -> Result<Setup, String> {
+        self.shared.setup_end.set(None);
+        let mut setup = self.originals.borrow_mut().set_up(&self.shared, size, self.calls.is_some())?;
+        // No run could return to a function that only the timing has entered.
+        setup.stage.nodes.iter_mut().for_each(|node| node.machine.function_entries().survey = None);
+        Ok(setup)
     }
 
     fn plan_phases(&self, input: &RunInput, run: &mut Run) -> Result<(), String> {
@@ -257,7 +274,7 @@ impl Deployment for Site {
         let (cluster, case, machines) = (self.cluster, &input.plain, config.cluster.replicas);
         let nodes = cluster.nodes_among(machines);
         let (has_kills, only_kills) = (server_settings(input).kills, input.servers.only_kills);
-        let speed = Time::from(pace::speed_of(cluster, input));
+        let speed = Time::from(pace::speed_of(self, input));
         let mut run =
             Run { seed: case.seed, machines, speed, has_kills, only_kills, ending: input.ending, ..Run::default() };
         run.nodes = nodes.clone().unwrap_or(1);

@@ -8,6 +8,7 @@ use sim::invariants::process::no_panic;
 use sim::protocol::observation::Fault;
 use sim::{ActionKind, Case};
 
+use super::deployment::Site;
 use super::file::{Cluster, PowerLoss};
 use super::{pace, trial};
 
@@ -18,7 +19,8 @@ pub(super) fn of(cluster: &'static Cluster, case: &Case, broken: Option<(&str, &
         let _ = trial::try_out(cluster);
     }
     let (invariant, rule) = broken.unwrap_or_default();
-    let (named, speed) = (cluster.named_files(), broken.map_or(0, |_| pace::speed_of(cluster, &case.into())));
+    let (named, speed) =
+        (cluster.named_files(), broken.map_or(0, |_| pace::speed_of(&Site::new(cluster), &case.into())));
     let used = cluster.used();
     let mut facts =
         Facts { named, read: used.files.clone(), has_held: used.assertions.contains(rule), speed, ..Facts::default() };

@@ -9,6 +9,7 @@ use sim::world::deployment::{Deployment, Period};
 use sim::{ReplicaId, Time};
 
 use super::checks::{Checks, Steps};
+use super::deployment::Site;
 use super::invariants::rule_of;
 use super::node::Ended;
 use super::replica::{Chore, Servers, World};
@@ -175,7 +176,7 @@ impl Servers {
         let machine = |id: u8| &run.proof.machines[usize::from(id)];
         // Only a machine that would still be checking without any fault owes further checks.
         let is_endless = |id: u8| {
-            let span = || 20 * SECOND + 6 * SECOND * Time::from(pace::speed(cluster, true));
+            let span = || 20 * SECOND + 6 * SECOND * Time::from(pace::speed(&Site::new(cluster), true));
             let until = || rehearsal::checks_until(cluster, span())[usize::from(id)];
             waited < PATIENCE.min(cluster.recovery()) || until() > run.healed_at * run.speed
         };

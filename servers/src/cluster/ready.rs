@@ -26,14 +26,15 @@ pub(super) struct Ready {
 }
 
 impl Ready {
-    fn set_up(shared: &Shared, (nodes, machines): (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
-        shared.services.take();
-        let Setup { stage, leader, kept, tickets, replies, .. } = Setup::run(shared, nodes, machines, keeps_calls)?;
-        let mut machines: Machines = (0..).zip(stage.nodes.into_iter().map(|node| (node, Vec::new()))).collect();
-        for (id, event) in kept.into_iter().chain(stage.under_way) {
-            machines.get_mut(&id).expect("an event has a machine").1.push(event);
+    /// `nodes` are those of the set-up, or copies of them.
+    fn of(shared: &Shared, setup: &Setup, nodes: Vec<Node>) -> Ready {
+        let mut machines: Machines = (0..).zip(nodes.into_iter().map(|node| (node, Vec::new()))).collect();
+        for (id, event) in setup.kept.iter().chain(&setup.stage.under_way) {
+            machines.get_mut(id).expect("an event has a machine").1.push(event.clone());
         }
-        Ok(Ready { machines, services: shared.services.take(), origin: stage.now, leader, tickets, replies })
+        let (services, leader, replies) =
+            (shared.services.borrow().clone(), setup.leader.clone(), setup.replies.clone());
+        Ready { machines, services, origin: setup.stage.now, leader, tickets: setup.tickets, replies }
     }
 
     fn copy(&self) -> Result<Ready, String> {
@@ -57,7 +58,7 @@ impl Originals {
     /// Each takes the memory of a whole cluster. Most files need only one.
     const KEPT_MAX: usize = 2;
 
-    /// A ready cluster for one run. The first run gets the processes of the set-up itself, as a replay does.
+    /// A ready cluster for one run. If there is no copy yet, the run gets the processes of the set-up itself.
     pub fn next(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
         let kind = (size, shared.setup_end.get());
         if let Some(place) = self.kept.iter().position(|(own, _)| *own == kind) {
@@ -69,10 +70,21 @@ impl Originals {
                 return Ok(copy);
             }
         }
-        let ready = Ready::set_up(shared, size, keeps_calls)?;
+        let mut setup = self.set_up(shared, size, keeps_calls)?;
+        let nodes = std::mem::take(&mut setup.stage.nodes);
+        Ok(Ready::of(shared, &setup, nodes))
+    }
+
+    /// Sets a cluster up, and keeps a copy of it for later runs.
+    pub fn set_up(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Setup, String> {
+        shared.services.take();
+        let setup = Setup::run(shared, size.0, size.1, keeps_calls)?;
+        let kind = (size, shared.setup_end.get());
+        self.kept.retain(|(own, _)| *own != kind);
         self.kept.drain(..(self.kept.len() + 1).saturating_sub(Self::KEPT_MAX));
-        self.kept.push((kind, ready.copy()?));
-        Ok(ready)
+        let copies = setup.stage.nodes.iter().map(Node::copy).collect::<Result<_, _>>()?;
+        self.kept.push((kind, Ready::of(shared, &setup, copies)));
+        Ok(setup)
     }
 }
 

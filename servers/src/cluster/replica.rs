@@ -529,7 +529,7 @@ impl Servers {
         env.digest(self.node.machine.digest());
         if reply["type"] == "error" {
             self.print(env, &format!("client: {reply}"));
-            self.site.run().client_trouble = format!("the last error was `{:.300}`", reply.to_string());
+            self.site.run().note_error(reply);
             self.check_error_reply(env, reply);
         } else {
             self.works(env);

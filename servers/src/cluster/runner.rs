@@ -6,6 +6,7 @@ use std::rc::Rc;
 use properties::simulation::Report;
 use properties::{Kind, Property};
 use sim::__private::RunInput;
+use sim::invariants::liveness;
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Trace;
@@ -52,6 +53,9 @@ impl Runner for ClusterRunner {
         let mut outcome = self.world.run_input(input, branch, record);
         if let Verdict::Violated(violation) = &mut outcome.verdict {
             let run = self.site.run();
+            if let Some(error) = run.late_error.as_ref().filter(|_| violation.invariant == liveness::NAME) {
+                violation.seen.extend(["; ", error]);
+            }
             hang::explain(violation, self.site.cluster, &run.waits, !run.has_early_waits);
         }
         self.properties = self.world.properties().to_vec();

@@ -284,3 +284,16 @@ fn the_first_crash_of_a_client_without_faults_is_shown_at_once() {
         "set-up: without any fault, a client ended with exit code 1: KeyError",
     );
 }
+
+#[test]
+fn a_stall_is_reported_with_the_last_error_of_a_client() {
+    let lab = Lab::new();
+    let client = "import json, os
+while request := json.loads(input()):
+    error = {'type': 'error', 'code': 11, 'text': 'no leader'}
+    print(json.dumps(error if os.path.exists('twice') else request | {'type': 'echo_ok'}), flush=True)";
+    lab.write("client.py", client);
+    let node = "nodes = 1\nnode = 'test -e once && touch twice; touch once; exec sleep 9999'";
+    let cluster = format!("{node}\nworkload = 'echo'\nrecovery = '1s'\nclient = '{PYTHON} -S {{here}}/client.py'");
+    lab.shows(&cluster, RESTART, 1, "no leader");
+}

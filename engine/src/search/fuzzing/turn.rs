@@ -463,6 +463,7 @@ impl Workers<'_, '_> {
         };
         let of = self.turn.time.map_or(String::new(), |time| format!(" of {:.0}", (self.before + time).as_secs_f32()));
         let long = match self.last_run.elapsed().as_secs() {
+            LONG_RUN_SECONDS.. if share.runs == 0 => "; the set-up or the first run goes on".to_string(),
             seconds @ LONG_RUN_SECONDS.. => format!("; no run has ended for {seconds} s, as when a stall is confirmed"),
             _ => String::new(),
         };

@@ -66,7 +66,7 @@ def run(plan: Json, here: Path, folder: Path, is_control: bool) -> None:
     (folder / "result.json").write_text(json.dumps(result, indent=2) + "\n")
     if result["error"]:
         fail(f"{result['error']}; see {folder / 'log.txt'}")
-    facts = [f"{sum(entry['type'] == 'ok' for entry in history)} requests succeeded", *result["remarks"]]
+    facts = [f"requests that succeeded: {sum(entry['type'] == 'ok' for entry in history)}", *result["remarks"]]
     facts += [f"fault {number} did not come" for number in result["missed"]]
     exits = [f"{it['node']} ended with status {it['status']} after {it['lines'][-1:]}" for it in result["exits"]]
     facts += list(dict.fromkeys(exits))[-EXITS_SHOWN:]
