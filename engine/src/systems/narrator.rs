@@ -46,6 +46,11 @@ impl<'a> Narrator<'a> {
 
     /// What an observation says.
     pub fn happening(&self, seen: &Seen) -> String {
+        if let Some(away) = sim::__private::staying_away(seen) {
+            let names: Vec<_> = away.iter().map(|id| self.wording.node(id.0)).collect();
+            let but = if names.is_empty() { "" } else { ", but the others have to serve without " };
+            return format!("the faults end{but}{}", names.join(" and "));
+        }
         let Some(call) = self.call(seen) else { return self.wording.happening(&seen.what) };
         let (index, asked, words) = (call.index, format::clipped(&call.asked), format::clipped(&call.words));
         let node = |word| call.node.map_or_else(String::new, |node| format!(" {word} {}", self.wording.node(node)));

@@ -92,6 +92,8 @@ fn the_story_of_an_outage_has_the_logs_of_the_core() {
     let file = &kmb_files(&lab.0.path().join("failures"))[0];
     let story = stdout(vopr(lab.0.path(), "explain --system cluster.toml").arg(file), 0);
     assert!(story.contains("awaits a vote") && story.contains("still no vote"), "{story}");
+    let events = stdout(vopr(lab.0.path(), "show --events --system cluster.toml").arg(file), 0);
+    assert!(events.contains("the others have to serve without server-0"), "{events}");
 }
 
 #[test]
