@@ -29,9 +29,13 @@ pub(super) fn explain(violation: &mut Violation, cluster: &Cluster, all: &[(u8, 
         let is_held = !is_one_moment || ends.any(is_other_end);
         format!("{host}:{}{}", link.peer.port(), if is_held { "" } else { " (no process has the other end)" })
     };
-    let line = |(id, Waiting { program, calls, connections, .. }): &(u8, Waiting)| {
+    let line = |(id, Waiting { program, calls, spins, connections, .. }): &(u8, Waiting)| {
         let calls = calls.iter().cloned().collect::<Vec<_>>().join(", ");
-        let state = if calls.is_empty() { "computes".into() } else { format!("waits in {calls}") };
+        let state = match (calls.is_empty(), spins) {
+            (true, _) => "computes".into(),
+            (false, true) => format!("spins in one thread, and waits in {calls}"),
+            (false, false) => format!("waits in {calls}"),
+        };
         let peers = distinct(connections.iter().filter(|it| it.is_outgoing).map(connection), CONNECTIONS_MAX);
         let peers = if peers.is_empty() { String::new() } else { format!(", connected to {}", peers.join(", ")) };
         format!("on {}, {program} {state}{peers}", cluster.roster.name(*id))

@@ -297,3 +297,22 @@ while request := json.loads(input()):
     let cluster = format!("{node}\nworkload = 'echo'\nrecovery = '1s'\nclient = '{PYTHON} -S {{here}}/client.py'");
     lab.shows(&cluster, RESTART, 1, "no leader");
 }
+
+#[test]
+fn a_stall_is_reported_with_a_thread_that_spins_beside_one_that_waits() {
+    let lab = Lab::new();
+    let server = r#"#include <pthread.h>
+#include <sys/stat.h>
+#include <unistd.h>
+void *idle(void *it) { pause(); }
+int main() { pthread_t other; pthread_create(&other, 0, idle, 0); if (!mkdir("once", 0700)) pause();
+    mkdir("twice", 0700); for (;;); }"#;
+    lab.write("loops.c", server);
+    let client = "import json, os
+while request := json.loads(input()):
+    if not os.path.exists('twice'): print(json.dumps(request | {'type': 'echo_ok'}), flush=True)";
+    lab.write("client.py", client);
+    let cluster = "nodes = 1\nnode = './loops'\nworkload = 'echo'\nrecovery = '1s'";
+    let cluster = format!("{cluster}\nclient = '{PYTHON} -S {{here}}/client.py'");
+    lab.compile("loops", "-pthread").shows(&cluster, RESTART, 1, "loops spins in one thread");
+}

@@ -12,6 +12,8 @@ pub(crate) struct Waiting {
     pub program: String,
     /// The calls of its threads; empty if all of them compute.
     pub calls: BTreeSet<String>,
+    /// Whether a thread has given up its turn in a loop.
+    pub spins: bool,
     /// Whether a thread waits for a descriptor to be ready.
     pub awaits_descriptor: bool,
     /// Its open TCP connections.
@@ -48,9 +50,10 @@ impl Machine {
         let waiting = |process: Id| {
             let task = &self.tasks[&process];
             let threads = self.threads.values().filter(|it| it.process == process);
-            let in_calls = threads.filter(|it| !matches!(it.wait, Wait::Yielded | Wait::Resume));
+            let in_calls = threads.clone().filter(|it| !matches!(it.wait, Wait::Yielded | Wait::Resume));
             Waiting {
                 program: task.program_name(),
+                spins: threads.clone().any(|it| matches!(it.wait, Wait::Yielded)),
                 awaits_descriptor: in_calls.clone().any(|it| {
                     matches!(&it.wait, Wait::Ready(wanted) if !wanted.is_empty()) || matches!(it.wait, Wait::Edge(..))
                 }),
