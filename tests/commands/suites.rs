@@ -109,7 +109,8 @@ fn each_failure_file_gets_its_suite_also_in_another_copy_of_the_project() {
     write(here, "vopr.toml", "system = 'other.toml'");
     write(here, "other.toml", &cluster("cherry"));
     let file = &kmb_files(&here.join("failures"))[0];
-    vopr(here, "explain").arg(file).assert().code(2).stderr(contains("name the file of its cluster"));
+    let refused = vopr(here, "explain").arg(file).assert().code(2).stderr(contains("name the file of its cluster"));
+    refused.stderr(contains("was found with the cluster file ")).stderr(contains("/cluster.toml\n"));
 }
 
 #[test]

@@ -99,7 +99,7 @@ impl Evidence {
         let failovers = match (self.failovers, roster) {
             (all @ Failovers { runs: tested @ 1.., .. }, _) => {
                 let leader = match self.failovers_of_leaders {
-                    None => String::new(),
+                    None => roster.map_or("", |it| unknown_leader(it.has_leader)).into(),
                     Some(Failovers { runs: 0, .. }) => "\n    the leader was never one of those nodes".into(),
                     Some(some) => format!("\n    without the leader, in {}: after {}", runs(some.runs), some.times()),
                 };
@@ -130,6 +130,15 @@ impl Evidence {
         let runs = count(self.runs as usize, "passing run", "passing runs");
         let faults = count(self.faults as usize, "injected fault", "injected faults");
         format!("checked: {} in {runs} with {faults}", examined.join(" and "))
+    }
+}
+
+/// The line for servers that have served without some nodes, none of which is known to have led.
+fn unknown_leader(is_named: bool) -> &'static str {
+    if is_named {
+        "\n    the loss of the leader was not tested: no line matched `observations.leads`"
+    } else {
+        "\n    if the cluster has a leader, its loss may not have been tested: set `observations.leads`"
     }
 }
 

@@ -69,6 +69,8 @@ pub(super) struct Run {
     pub only_kills: bool,
     /// The longest way of a request on a sound network, in the world's time.
     pub delay_max: Time,
+    /// By how much the scenario's `heal_max` is longer than `recovery`, in the world's time.
+    time_past_recovery: Time,
     pub period: Period,
     pub ending: RunEnding,
     /// Whether any fault was injected.
@@ -283,6 +285,7 @@ impl Deployment for Site {
         (run.operator.insists, run.delay_max) = (self.is_trial, config.network.delay_max);
         run.order_first_holds(case, &self.shared);
         run.filter.clone_from(&input.checks);
+        run.time_past_recovery = config.heal_max.saturating_sub(cluster.recovery() / speed);
         *self.run() = run;
 
         config.workload.timeout = (cluster.reply_timeout() / speed).max(TIMEOUT_MIN);
@@ -389,8 +392,8 @@ impl Deployment for Site {
         can_judge && is_whole && run.damage.leaves_a_majority(run.nodes) && self.cluster.survives(away, run.nodes)
     }
 
-    fn has_deadline(&self) -> bool {
-        self.cluster.keys.recovery.is_some()
+    fn time_past_deadline(&self) -> Option<Time> {
+        self.cluster.keys.recovery.map(|_| self.run().time_past_recovery)
     }
 
     fn circumstances(&self) -> &'static str {

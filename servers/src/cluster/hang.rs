@@ -1,6 +1,7 @@
 //! Adds to the report of a hang in which call each process waits.
 
-use sim::base::ids::REPLICAS_MAX;
+use sim::__private::is_of_failover;
+use sim::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use sim::invariants::liveness;
 use sim::{Invariant, Violation};
 
@@ -40,7 +41,9 @@ pub(super) fn explain(violation: &mut Violation, cluster: &Cluster, all: &[(u8, 
         let peers = if peers.is_empty() { String::new() } else { format!(", connected to {}", peers.join(", ")) };
         format!("on {}, {program} {state}{peers}", cluster.roster.name(*id))
     };
-    for line in distinct(all.iter().map(line), PROCESSES_MAX) {
+    // A node that has to stay away explains nothing.
+    let away = if is_of_failover(violation) { violation.replicas } else { ReplicaSet::default() };
+    for line in distinct(all.iter().filter(|(id, _)| !away.has(ReplicaId(*id))).map(line), PROCESSES_MAX) {
         violation.seen.extend(["; ", &line]);
     }
 }

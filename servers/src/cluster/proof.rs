@@ -133,7 +133,7 @@ impl Servers {
                 Err((NEEDS_RESTART, format!("the driver stated no check for {after}, and then a new one did")))
             }));
         };
-        let patience = if self.site.has_deadline() { 1 } else { self.site.run().ending.patience() };
+        let patience = if cluster.keys.recovery.is_some() { 1 } else { self.site.run().ending.patience() };
         let limit = (cluster.recovery() + self.longest_timer(env)) * patience;
         // The limit is for one step.
         let since_step = env.monotonic().saturating_sub(self.site.run().proof.steps.last_step);

@@ -4,6 +4,7 @@
 use std::any::Any;
 
 use crate::base::ids::{ReplicaId, ReplicaSet, TimerId};
+use crate::base::time::Time;
 use crate::config::spec::Config;
 use crate::history::Clients;
 use crate::plan::ActionKind;
@@ -71,10 +72,10 @@ pub trait Deployment: Any {
     fn may_lose(&self, _away: ReplicaSet) -> bool {
         false
     }
-    /// Whether its user has said how long a recovery may take.
+    /// If its user has said how long a recovery may take, by how much `heal_max` is longer than that.
     #[doc(hidden)]
-    fn has_deadline(&self) -> bool {
-        false
+    fn time_past_deadline(&self) -> Option<Time> {
+        None
     }
     /// Words to add to the report of a violation.
     fn circumstances(&self) -> &'static str;

@@ -100,11 +100,12 @@ impl<S: System> Core<S> {
     }
 
     fn send_probes(&mut self) {
-        self.failover.deadline = self.delayed_until().max(self.now).saturating_add(self.time_to_serve());
         match &mut self.callers {
             Some(callers) => callers.ask_core(self.failover.away).into_iter().for_each(|client| self.give_up(client)),
             None => self.clients.probe(),
         }
+        let allowed = self.stated_time().unwrap_or_else(|| self.time_to_serve());
+        self.failover.deadline = self.delayed_until().max(self.now).saturating_add(allowed);
         (0..self.clients().0).for_each(|id| self.think(ClientId(id)));
     }
 
@@ -155,7 +156,11 @@ impl<S: System> Core<S> {
         let missing = || {
             let what = self.callers.as_ref().and_then(|callers| callers.unanswered());
             let waited = time((self.now - self.failover.since) * self.trace.timing.speed);
-            format!("after {waited}, {}", what.as_deref().unwrap_or("new requests have no reply"))
+            format!(
+                "after {waited}, {}",
+                what.as_deref()
+                    .map_or("new requests have no reply", |it| it.trim_end_matches(" since the faults ended"))
+            )
         };
         if has_served { Some(Ok(true)) } else { (self.now >= self.failover.deadline).then(|| Err(missing())) }
     }

@@ -25,4 +25,7 @@ pub(crate) struct Failover {
     pub verdict: Option<Result<bool, String>>,
     /// The violation that waits for the end of the run.
     pub failure: Option<(Violation, Option<Step>)>,
+    /// The user's deadline for the heal phase that follows, and the violation of a workload that has missed it.
+    pub stated_deadline: Option<Time>,
+    pub late: Option<Violation>,
 }

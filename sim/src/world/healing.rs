@@ -64,6 +64,7 @@ impl<S: System> Core<S> {
         let share = if self.tests_hardening() { 16 } else { 1 };
         self.queue.push(self.now + self.config.heal_max / share / 2, Event::Stop);
         self.queue.push(self.now + self.time_to_serve() / share, Event::End);
+        self.set_deadline();
     }
 
     /// The time after which missing service is a stall.
@@ -72,7 +73,7 @@ impl<S: System> Core<S> {
         let patient = usual.saturating_mul(self.ending.patience());
         match self.deployment() {
             None => patient,
-            Some(servers) if servers.has_deadline() => usual,
+            Some(servers) if servers.time_past_deadline().is_some() => usual,
             Some(_) => patient.min((PATIENCE_MAX / self.trace.timing.speed.max(1)).max(usual.saturating_mul(2))),
         }
     }

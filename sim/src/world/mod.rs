@@ -30,6 +30,7 @@ mod call;
 pub mod calls;
 pub mod case;
 mod core;
+mod deadline;
 mod deployed;
 #[doc(hidden)]
 pub mod deployment;
@@ -196,6 +197,7 @@ impl<S: System> World<S> {
         #[cfg(vopr_edges)]
         self.core.coverage.count_edges();
         self.core.report_failover();
+        self.core.report_late_service();
         self.visit(Visit::End);
         let outcome = self.outcome();
         debug_assert!(
@@ -486,6 +488,9 @@ impl<S: System> World<S> {
             Event::Check => {
                 if let Some(backlog) = &mut self.core.backlog {
                     backlog.watch(&self.core.cluster_view, self.core.now);
+                }
+                if self.core.failover.stated_deadline.is_some_and(|deadline| self.core.now >= deadline) {
+                    self.core.meet_deadline();
                 }
                 self.core.queue.push(self.core.now + CHECK_INTERVAL, Event::Check);
             }

@@ -316,3 +316,35 @@ while request := json.loads(input()):
     let cluster = format!("{cluster}\nclient = '{PYTHON} -S {{here}}/client.py'");
     lab.compile("loops", "-pthread").shows(&cluster, RESTART, 1, "loops spins in one thread");
 }
+
+const REFUSES_WHILE_BUSY: &str = "import json, os
+while request := json.loads(input()):
+    error = {'type': 'error', 'code': 11}
+    print(json.dumps(error if os.path.exists('busy') else request | {'type': 'echo_ok'}), flush=True)";
+
+#[test]
+fn a_late_recovery_is_slow_for_up_to_ten_minutes() {
+    let lab = Lab::new();
+    lab.write("client.py", REFUSES_WHILE_BUSY);
+    for (seconds, code, words) in [(550, 0, "slow: 1 run recovered"), (700, 1, "requests are not answered")] {
+        let node = format!("test -e once && touch busy && sleep {seconds} && rm busy; touch once; exec sleep 9999");
+        let cluster = format!("nodes = 1\nspeed = 10\nnode = '{node}'\nworkload = 'echo'");
+        lab.shows(&format!("{cluster}\nclient = '{PYTHON} -S {{here}}/client.py'"), RESTART, code, words);
+    }
+}
+
+#[test]
+fn a_short_deadline_holds_for_a_workload_with_all_nodes_and_without_one() {
+    let lab = Lab::new();
+    lab.write("client.py", REFUSES_WHILE_BUSY);
+    let node = "test -e once && touch busy && sleep 10 && rm busy; touch once; exec sleep 9999";
+    let keys = format!("node = '{node}'\nworkload = 'echo'\nclient = '{PYTHON} -S {{here}}/client.py'");
+    let without_one = [RESTART[0], (200, "Crash = { target = { Replica = 1 }, down = '60s' }")];
+    for (nodes, faults, rule) in [
+        ("nodes = 1", RESTART, "requests are not answered"),
+        ("nodes = 2\nsurvives = 1", &without_one, "a quorum does not serve without the others"),
+    ] {
+        lab.shows(&format!("{nodes}\n{keys}\nrecovery = '2s'"), faults, 1, rule);
+        lab.shows(&format!("{nodes}\n{keys}\nrecovery = '9s'"), faults, 0, "1 run: 1 passed");
+    }
+}

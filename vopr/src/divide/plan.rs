@@ -11,9 +11,9 @@ use crate::line::Line;
 use crate::spellings;
 use crate::suites::Suites;
 use crate::suites::share::Share;
-use engine::__private::Suite;
+use engine::__private::{Owner, Suite};
 use engine::base::error::Error;
-use engine::base::system_file;
+use engine::base::{system_file, terminal, text};
 use engine::search::targets::{self, Target};
 use engine::systems::{SystemEntry, default_system};
 
@@ -23,7 +23,15 @@ pub(super) type Work = BTreeMap<Option<usize>, BTreeSet<String>>;
 pub(super) fn by_files(line: &Line, suites: &Suites) -> Work {
     let named = ["file", "files", "from", "failures"].iter().flat_map(|id| line.values(id)).map(PathBuf::from);
     let files = named.flat_map(|path| kmb_files(std::slice::from_ref(&path)).unwrap_or(vec![path]));
-    files.map(|file| (suites.of_file(&file), BTreeSet::new())).collect()
+    let places: Vec<_> = files.map(|file| (suites.of_file(&file), file)).collect();
+    // A failure file is untrusted, so the cluster that it names is not run.
+    if let Some((_, file)) = places.iter().find(|(place, _)| place.is_none())
+        && let Some(cluster) = Owner::of_failure(file).and_then(|owner| owner.cluster)
+    {
+        let (file, cluster) = (text::path(file), text::printable(&cluster));
+        terminal::tell(&format!("note: {file} was found with the cluster file {cluster}"));
+    }
+    places.into_iter().map(|(place, _)| (place, BTreeSet::new())).collect()
 }
 
 /// A suite with its system, unless that is a cluster: only the suite's own process can read its file.

@@ -108,6 +108,8 @@ pub(crate) struct Callers {
     /// The kinds of operations that have succeeded since the faults, and those that have only failed, with the last such call.
     served: BTreeSet<u64>,
     owed: BTreeMap<u64, usize>,
+    /// Since when some kind has been owed without a break.
+    owed_since: Time,
     /// The kinds that have succeeded at any time, each with such a call.
     worked: BTreeMap<u64, usize>,
     /// In the failover phase, the nodes that are taken out of the settings.
@@ -154,6 +156,7 @@ impl Callers {
             is_stopped,
             served,
             owed,
+            owed_since: 0,
             worked: BTreeMap::new(),
             avoided: None,
             reads,
@@ -335,6 +338,9 @@ impl Callers {
             self.served.insert(kind);
             self.owed.remove(&kind);
         } else if phase == Phase::Healed && !self.served.contains(&kind) {
+            if self.owed.is_empty() {
+                self.owed_since = now;
+            }
             self.owed.insert(kind, call);
         } else if let Some(proof) = &mut self.proof {
             proof.failed = Some(call);
@@ -440,6 +446,11 @@ impl Callers {
             // Only a leader answers, so each node is asked once.
             self.reads.extend((0..reads.max(width)).map(|turn| of_any_node(turn, turn, false)));
         }
+    }
+
+    /// Whether operations of the heal phase have kept failing since this time.
+    pub fn has_failed_since(&self, time: Time) -> bool {
+        self.phase == Phase::Healed && !self.owed.is_empty() && self.owed_since <= time
     }
 
     /// What the clients still wait for, in words.

@@ -117,7 +117,8 @@ impl<'a> Report<'a> {
     pub fn of(kmb: &'a Kmb, engine: &'a Engine, outcome: &'a Outcome, file: &'a Path) -> Result<Self, Error> {
         let Verdict::Violated(violation) = &outcome.verdict else {
             let path = format::path(file);
-            return Err(Error::usage(format!("{path}: no invariant breaks, so there is nothing to explain")));
+            let why = "no invariant breaks, so there is nothing to explain; `timeline` draws a run that passes";
+            return Err(Error::usage(format!("{path}: {why}")));
         };
         let (explanation, gaps) = explain_run(&kmb.case, engine, violation);
         let replicas = with_all_replicas(&kmb.case, engine.recorded()).config.cluster.replicas;
