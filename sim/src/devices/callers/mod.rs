@@ -339,7 +339,7 @@ impl Callers {
             self.owed.remove(&kind);
         } else if phase == Phase::Healed && !self.served.contains(&kind) {
             if self.owed.is_empty() {
-                self.owed_since = now;
+                self.owed_since = now.0;
             }
             self.owed.insert(kind, call);
         } else if let Some(proof) = &mut self.proof {
