@@ -84,6 +84,17 @@ fn an_orderly_exit_is_excused_and_counted() {
 }
 
 #[test]
+fn the_summary_has_an_error_that_only_the_key_restarts_excuses() {
+    let here = project(&[FULL]);
+    let node =
+        "echo vopr always 1 up; [ -e once ] && exec sleep 9999; touch once; sleep 0.5; echo panic: index 7; exit 2";
+    fs::write(here.path().join("cluster.toml"), format!("node = '{node}'\nrestarts = true\ndisk_errors = false"))
+        .unwrap();
+    let run = "run --system cluster.toml --scenario baseline -n 1 --seed 1";
+    vopr(here.path(), run).assert().code(0).stdout(contains("let a node restart after `panic: index #`"));
+}
+
+#[test]
 fn a_known_crash_hides_no_other_function_unless_an_earlier_release_has_listed_it() {
     let (here, gate) = (project(&[FULL]), format!("{RUN} --known known.toml"));
     find(&here, "follow");

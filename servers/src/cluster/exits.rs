@@ -16,6 +16,7 @@ use crate::kernel::{Crash, Ending};
 
 /// A failure file has no room for a longer rule.
 const RULE_BYTES_MAX: usize = 256;
+const RESTARTS: &str = "`restarts = true`";
 
 /// What nothing excuses in the output of real processes: a sanitizer's report, or the memory fault of a server that has
 /// ended with this status. That is an exit code or a negated signal.
@@ -42,7 +43,7 @@ impl Servers {
             (is_leaving, "the order to stop"),
             (self.has_failed_call, "a failed disk call"),
             (is_damaged, "damaged files"),
-            (self.site.cluster.keys.restarts, "`restarts = true`"),
+            (self.site.cluster.keys.restarts, RESTARTS),
         ];
         let has_obeyed = is_leaving && matches!(ended.how, Exit::Own(Ending::Exited(0) | Ending::Signaled(SIGTERM)));
         let (is_memory_fault, function) = self.crash_behind(env, ended);
@@ -51,6 +52,10 @@ impl Servers {
             Some((_, excuse)) => {
                 let remark = statements::remark(&format!("a {subject} ended with {}{EXCUSED_BY}{excuse}", ended.how));
                 self.site.run().list(remark, true);
+                // No fault explains this exit, so it may be a bug that the key hides.
+                if let Some(error) = ended.printed.error(self.now(env)).filter(|_| *excuse == RESTARTS) {
+                    self.remark(&format!("{RESTARTS} let a {subject} restart after `{}`", rule_of(error).trim_end()));
+                }
             }
             None => {
                 let words = words_of_exit(env, no_panic::NAME, [&*format!("a {subject}"); 2], ended, self.now(env));
