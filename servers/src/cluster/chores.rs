@@ -292,7 +292,13 @@ impl Servers {
             Purpose::Template(place) => self.template_command_ended(env, place, ended),
             Purpose::Admin => {
                 let step = self.site.run().operator.step();
-                let Some(Step { task: Task::Run(name, _), .. }) = step else { return };
+                let Some(Step { task: Task::Run(name, command), .. }) = step else { return };
+                // The end of the faults has dropped the step of this command, so its result says nothing about the next.
+                if !std::ptr::eq(command, ended.command) {
+                    self.agenda.remove(&Chore::AbortOperation);
+                    self.agenda.insert(Chore::Attend, now);
+                    return;
+                }
                 if !has_succeeded && now >= self.last_chance(0) {
                     env.cut_off(
                         self.failure(&format!("the command `{name}` of `[admin]` does not succeed, and last"), ended),

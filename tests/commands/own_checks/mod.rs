@@ -348,3 +348,14 @@ fn a_short_deadline_holds_for_a_workload_with_all_nodes_and_without_one() {
         lab.shows(&format!("{nodes}\n{keys}\nrecovery = '9s'"), faults, 0, "1 run: 1 passed");
     }
 }
+
+#[test]
+fn a_command_that_outlasts_the_faults_does_not_count_as_the_next_one() {
+    let lab = Lab::new();
+    lab.write("client.py", REFUSES_WHILE_BUSY);
+    let keys = format!("nodes = 2\nnode = 'sleep 9999'\nworkload = 'echo'\nclient = '{PYTHON} -S {{here}}/client.py'");
+    let admin = "[admin]\nslow = 'sleep 0.5'\nremove = 'touch removed'\nadd = 'rm removed'";
+    let faults =
+        [(2800, "Admin = { name = 'slow', target = { Replica = 0 } }"), (2900, "Reconfigure = { members = 1 }")];
+    lab.shows(&format!("{keys}\n{admin}"), &faults, 0, "1 run: 1 passed");
+}
