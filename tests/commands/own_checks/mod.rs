@@ -345,7 +345,7 @@ fn a_short_deadline_holds_for_a_workload_with_all_nodes_and_without_one() {
         ("nodes = 2\nsurvives = 1", &without_one, "a quorum does not serve without the others"),
     ] {
         lab.shows(&format!("{nodes}\n{keys}\nrecovery = '2s'"), faults, 1, rule);
-        lab.shows(&format!("{nodes}\n{keys}\nrecovery = '9s'"), faults, 0, "1 run: 1 passed");
+        lab.shows(&format!("{nodes}\n{keys}\nrecovery = '11s'"), faults, 0, "1 run: 1 passed");
     }
 }
 

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use scenarios::{Choice, Draw, FAILOVER};
-use sim::__private::{Deed, Named, SiteVisit, Situation};
+use sim::__private::{AtSite, Deed, Named, SiteVisit, Situation};
 use sim::base::time::MILLISECOND;
 use sim::observers::outcomes::ActionOutcome;
 use sim::{Action, ActionKind, Plan, Time};
@@ -66,10 +66,11 @@ impl Pairs {
             let mut fault = self.columns[column].actions(&visit.situation.site, visit.at_site, scenario, draw);
             let mut heal = visit.since + duration_of(&fault) + draw.magnitude(AFTERMATH, 2);
             match scope {
-                // This heal phase is for a site that does not come.
                 Scope::Risks => {
-                    (fault, heal) =
-                        (risks::checked_at_once(fault[0], choice, trunk.speed, draw), visit.since + FAILOVER);
+                    fault = risks::checked_at_once(fault[0], choice, trunk.speed, draw);
+                    // This heal phase is for a site that does not come.
+                    let end = fault.last().and_then(|last| AtSite::of(&last.when)).map_or(0, |site| site.delay);
+                    heal = visit.since + FAILOVER.max(end + FAILOVER / 2);
                 }
                 // What is left of the load would cost as much as the way to the site.
                 Scope::Lengthy => {

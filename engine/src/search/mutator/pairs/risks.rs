@@ -96,5 +96,11 @@ pub(super) fn checked_at_once(mut first: Action, choice: &Choice, speed: Time, d
         [ActionKind::PowerLoss { down }, ActionKind::Crash { target, down }, Named::Restart { target }.into()];
     let crash = crashes.into_iter().skip(draw.below(2) as usize).find(|it| is_admitted(choice, *it));
     rest.extend(crash.map(|crash| after(span, crash)));
-    [vec![first], rest, vec![after(span + 2 * MILLISECOND, ActionKind::Heal)]].concat()
+    let (mut end, restart) = (span, Named::Restart { target }.into());
+    // A recovery that leaves a torn record in its log harms only the writes behind it, and only at the next start.
+    if crash.is_some() && is_admitted(choice, restart) && draw.chance(25) {
+        end += down + FAILOVER;
+        rest.extend([after(end - FAILOVER / 2, Named::Rush { target, count: 2 }.into()), after(end, restart)]);
+    }
+    [vec![first], rest, vec![after(end + 2 * MILLISECOND, ActionKind::Heal)]].concat()
 }
