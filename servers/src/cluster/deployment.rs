@@ -197,6 +197,10 @@ impl Site {
         Ok(ready)
     }
 
+    pub fn speed_of(&self, input: &RunInput) -> u8 {
+        pace::speed_of(self.cluster, input, &|size| self.set_up_for_timing(size))
+    }
+
     /// A cluster for the timing of a failover. The runs begin from a copy of it, so they need no set-up of their own.
     pub fn set_up_for_timing(&self, size: (u8, u8)) -> Result<Setup, String> {
         self.shared.setup_end.set(None);
@@ -276,7 +280,7 @@ impl Deployment for Site {
         let (cluster, case, machines) = (self.cluster, &input.plain, config.cluster.replicas);
         let nodes = cluster.nodes_among(machines);
         let (has_kills, only_kills) = (server_settings(input).kills, input.servers.only_kills);
-        let speed = Time::from(pace::speed_of(self, input));
+        let speed = Time::from(self.speed_of(input));
         let mut run =
             Run { seed: case.seed, machines, speed, has_kills, only_kills, ending: input.ending, ..Run::default() };
         run.nodes = nodes.clone().unwrap_or(1);

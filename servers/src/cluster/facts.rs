@@ -10,7 +10,7 @@ use sim::{ActionKind, Case};
 
 use super::deployment::Site;
 use super::file::{Cluster, PowerLoss};
-use super::{pace, trial};
+use super::trial;
 
 /// The facts for a case, whose run has `broken` this invariant and rule. Both are empty if it has broken none.
 pub(super) fn of(cluster: &'static Cluster, case: &Case, broken: Option<(&str, &str)>) -> Facts {
@@ -19,8 +19,7 @@ pub(super) fn of(cluster: &'static Cluster, case: &Case, broken: Option<(&str, &
         let _ = trial::try_out(cluster);
     }
     let (invariant, rule) = broken.unwrap_or_default();
-    let (named, speed) =
-        (cluster.named_files(), broken.map_or(0, |_| pace::speed_of(&Site::new(cluster), &case.into())));
+    let (named, speed) = (cluster.named_files(), broken.map_or(0, |_| Site::new(cluster).speed_of(&case.into())));
     let used = cluster.used();
     let mut facts =
         Facts { named, read: used.files.clone(), has_held: used.assertions.contains(rule), speed, ..Facts::default() };

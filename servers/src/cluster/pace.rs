@@ -8,9 +8,12 @@ use sim::__private::RunInput;
 use sim::Time;
 use sim::base::time::SECOND;
 
-use super::deployment::Site;
-use super::file::Rehearsal;
+use super::file::{Cluster, Rehearsal};
 use super::rehearsal;
+use super::setup::Setup;
+
+/// Sets up a cluster of so many nodes and machines.
+type SetUp<'a> = &'a dyn Fn((u8, u8)) -> Result<Setup, String>;
 
 /// The steps are coarse, so that another build of the server mostly has the same speed, and replays the same run.
 const SPEEDS: [u8; 12] = [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64];
@@ -25,14 +28,13 @@ const FAULTS: Time = 3 * SECOND;
 const TEST_SPEED_MAX: Time = 8;
 
 /// How many times as fast as the time of a case the machines' clocks run.
-pub(super) fn speed_of(site: &Site, input: &RunInput) -> u8 {
-    let measured = || server_settings(input).paced.then(|| speed(site, input.servers.has_phases));
-    site.cluster.keys.speed.or_else(measured).unwrap_or(1)
+pub(super) fn speed_of(cluster: &'static Cluster, input: &RunInput, set_up: SetUp<'_>) -> u8 {
+    let measured = || server_settings(input).paced.then(|| speed(cluster, input.servers.has_phases, set_up));
+    cluster.keys.speed.or_else(measured).unwrap_or(1)
 }
 
 /// The same for a paced case. It is measured once in a process.
-pub(super) fn speed(site: &Site, has_phases: bool) -> u8 {
-    let cluster = site.cluster;
+pub(super) fn speed(cluster: &'static Cluster, has_phases: bool, set_up: SetUp<'_>) -> u8 {
     let has_phases = has_phases && !cluster.keys.has_clients();
     *cluster.rehearsals.speeds[usize::from(has_phases)].get_or_init(|| {
         let mut longest = 0;
@@ -41,7 +43,7 @@ pub(super) fn speed(site: &Site, has_phases: bool) -> u8 {
             // The start includes the first election.
             Some(rehearsal) => longest = if cluster.usual_nodes() > 1 { rehearsal.startup } else { 0 },
             // A cluster that fails here fails in the runs, too, where that is a finding.
-            None => _ = measure(site, &mut longest),
+            None => _ = measure(cluster, set_up, &mut longest),
         }
         if let Some(Rehearsal { traffic, duration, .. }) = rehearsal.filter(|_| cluster.keys.is_test) {
             // The faults spread over a long test. With phases, they wait for its traffic, so long silences do not count.
@@ -56,12 +58,12 @@ pub(super) fn speed(site: &Site, has_phases: bool) -> u8 {
 }
 
 /// Isolates one node after the other, the leader first, until the others stop serving writes for a time.
-fn measure(site: &Site, longest: &mut Time) -> Result<(), String> {
-    let (cluster, nodes) = (site.cluster, site.cluster.usual_nodes());
+fn measure(cluster: &'static Cluster, set_up: SetUp<'_>, longest: &mut Time) -> Result<(), String> {
+    let nodes = cluster.usual_nodes();
     if nodes == 1 {
         return Ok(());
     }
-    let mut setup = site.set_up_for_timing((nodes, nodes + u8::from(cluster.keys.has_driver())))?;
+    let mut setup = set_up((nodes, nodes + u8::from(cluster.keys.has_driver())))?;
     let is_write =
         |request: &Value| !["read", "poll", "watch", "list_committed_offsets"].iter().any(|it| request["type"] == *it);
     let writes: Vec<Value> = cluster.clients().sample(32).into_iter().filter(is_write).collect();
@@ -98,7 +100,7 @@ mod tests {
     use scenarios::ScenarioType;
     use sim::{System, World};
 
-    use super::super::file::Cluster;
+    use super::super::deployment::Site;
     use super::super::replica::Servers;
     use super::*;
 
@@ -108,7 +110,7 @@ mod tests {
         let text = &format!("nodes = 2\nnode = 'sleep infinity'\nworkload = 'echo'\n{client}");
         let cluster: &Cluster = Box::leak(Box::new(Cluster::parse(text, "/cluster.toml".as_ref()).unwrap()));
         let site = Rc::new(Site::new(cluster));
-        speed(&site, false);
+        speed(cluster, false, &|size| site.set_up_for_timing(size));
         // Each set-up notes its leader there.
         assert_eq!(std::mem::take(&mut cluster.used().first_leaders).len(), 1);
         let scenario = ScenarioType::Baseline.create_scenario().of_system::<Servers>().in_layout(cluster.layout());

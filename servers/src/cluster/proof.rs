@@ -176,7 +176,8 @@ impl Servers {
         let machine = |id: u8| &run.proof.machines[usize::from(id)];
         // Only a machine that would still be checking without any fault owes further checks.
         let is_endless = |id: u8| {
-            let span = || 20 * SECOND + 6 * SECOND * Time::from(pace::speed(&Site::new(cluster), true));
+            let set_up = |size| Site::new(cluster).set_up_for_timing(size);
+            let span = || 20 * SECOND + 6 * SECOND * Time::from(pace::speed(cluster, true, &set_up));
             let until = || rehearsal::checks_until(cluster, span())[usize::from(id)];
             waited < PATIENCE.min(cluster.recovery()) || until() > run.healed_at * run.speed
         };
