@@ -213,6 +213,30 @@ fn the_first_probes_find_a_reply_that_overtakes_its_write() {
     }
 }
 
+/// Its recovery stops at a torn record, and removes that record only if it gets the argument `cut`.
+const TORN: &str = concat!(include_str!("quick_json.py"), "import os, re, sys
+journal = os.open('journal', os.O_WRONLY | os.O_CREAT | os.O_APPEND)
+whole = re.match(r'(<\\d+>)*', open('journal').read())[0]
+if sys.argv[1] == 'cut': os.ftruncate(journal, len(whole))
+elements = [int(word) for word in re.findall(r'\\d+', whole)]
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message['body']
+    if body['type'] == 'add':
+        os.write(journal, b'<'), os.write(journal, b'%d>' % body['element']), elements.append(body['element'])
+    print(json.dumps({'dest': message['src'], 'body': {'type': body['type'] + '_ok', 'value': elements, 'in_reply_to': body['msg_id']}}), flush=True)");
+
+#[test]
+fn the_first_probes_find_writes_behind_a_torn_record() {
+    for (argument, code) in [("leave", 1), ("cut", 0)] {
+        let here = directory();
+        write(here.path(), TORN, &cluster(argument));
+        vopr(here.path(), "fuzz --system cluster.toml --runs 20 --seed 1 --jobs 1 --stop-on-first --no-minimize")
+            .assert()
+            .code(code);
+    }
+}
+
 #[test]
 fn a_later_campaign_tries_pairs_in_the_place_of_its_corpus_and_the_same_classics() {
     let here = directory();
