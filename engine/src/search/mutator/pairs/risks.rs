@@ -80,7 +80,7 @@ pub(super) fn weight(column: &Column, site: &Site) -> u64 {
 pub(super) fn checked_at_once(mut first: Action, choice: &Choice, speed: Time, draw: &mut Draw) -> Vec<Action> {
     let site = AtSite::of(&first.when).expect("a column waits at its site");
     let after = |delay, what: ActionKind| Action { when: AtSite { delay, ..site }.into(), what };
-    let (target, down, span) = (Target::Subject, FAILOVER, (UNTIL_CRASH / speed.max(1)).max(8 * MILLISECOND));
+    let (target, span) = (Target::Subject, (UNTIL_CRASH / speed.max(1)).max(8 * MILLISECOND));
     let (mut rest, rush) = (Vec::new(), after(MILLISECOND, Named::Rush { target, count: 1 }.into()));
     match first.what.fault() {
         Fault::Starvation => {
@@ -92,15 +92,16 @@ pub(super) fn checked_at_once(mut first: Action, choice: &Choice, speed: Time, d
         Fault::DiskError | Fault::DiskFull => rest.extend(draw.chance(50).then_some(rush)),
         _ => return vec![first, after(2 * MILLISECOND, ActionKind::Heal)],
     }
-    let crashes =
-        [ActionKind::PowerLoss { down }, ActionKind::Crash { target, down }, Named::Restart { target }.into()];
+    // A recovery that leaves a torn record in its log harms only the writes behind it, and only at the next start.
+    let restart = Named::Restart { target }.into();
+    let starts_twice = is_admitted(choice, restart) && draw.chance(25);
+    // An input holds a delay of at most 655 ms, so the first outage has to be short.
+    let (down, end) = if starts_twice { (FAILOVER / 10, 3 * FAILOVER / 2) } else { (FAILOVER, span) };
+    let crashes = [ActionKind::PowerLoss { down }, ActionKind::Crash { target, down }, restart];
     let crash = crashes.into_iter().skip(draw.below(2) as usize).find(|it| is_admitted(choice, *it));
     rest.extend(crash.map(|crash| after(span, crash)));
-    let (mut end, restart) = (span, Named::Restart { target }.into());
-    // A recovery that leaves a torn record in its log harms only the writes behind it, and only at the next start.
-    if crash.is_some() && is_admitted(choice, restart) && draw.chance(25) {
-        end += down + FAILOVER;
-        rest.extend([after(end - FAILOVER / 2, Named::Rush { target, count: 2 }.into()), after(end, restart)]);
+    if starts_twice {
+        rest.extend([after(FAILOVER, Named::Rush { target, count: 2 }.into()), after(end, restart)]);
     }
     [vec![first], rest, vec![after(end + 2 * MILLISECOND, ActionKind::Heal)]].concat()
 }
