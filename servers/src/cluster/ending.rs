@@ -170,7 +170,8 @@ fn fatal(line: &str) -> Option<String> {
         return entry["msg"].as_str().map(String::from);
     }
     let marked = MARKERS.iter().find_map(|marker| Some(&line[line.find(marker)?..]));
-    marked.or_else(|| LEVELS.iter().find_map(|level| Some(line.split_once(level)?.1))).map(String::from)
+    let message = marked.or_else(|| LEVELS.iter().find_map(|level| Some(line.split_once(level)?.1)));
+    message.filter(|it| !it.trim().is_empty()).map(String::from)
 }
 
 #[cfg(test)]
@@ -216,6 +217,7 @@ mod tests {
     #[test]
     fn an_ordinary_line_and_an_error_that_was_survived_name_nothing() {
         assert_eq!(error("listening on port 7", 0), None);
+        assert_eq!(error("[ERROR] [InnoDB] [FATAL] ", 0), None);
         assert_eq!(error("java.io.IOException: reset\n\tat A.f", 5 * SECOND), None);
     }
 }
