@@ -118,7 +118,8 @@ fn joined_lines(text: &str) -> Result<Vec<String>, String> {
     Ok(level.filter_map(|line| shlex::Shlex::new(line).next()).collect())
 }
 
-/// Whether the text sets or expands a variable, redirects, joins commands, or gives a file tool a pattern.
+/// Whether the text begins with `exec`, sets or expands a variable, redirects, joins commands, or gives a file tool a
+/// pattern.
 fn needs_shell(text: &str) -> bool {
     let program = text.split_whitespace().next().and_then(|first| first.rsplit('/').next());
     let is_file_tool = program.is_some_and(|name| FILE_TOOLS.contains(&name));
@@ -133,7 +134,7 @@ fn needs_shell(text: &str) -> bool {
             _ => {}
         }
     }
-    text.split_whitespace().next().is_some_and(|first| first.contains('='))
+    text.split_whitespace().next().is_some_and(|first| first == "exec" || first.contains('='))
 }
 
 impl<'de> Deserialize<'de> for Command {
@@ -193,7 +194,7 @@ mod tests {
     fn a_string_is_split_into_words_unless_it_needs_a_shell() {
         let words = |text: &str| Command::of(&text.into()).map(|command| command.words.join("|"));
         assert_eq!(words("redis-server --save '' \n --name \"a; b\"").unwrap(), "redis-server|--save||--name|a; b");
-        for text in ["a && b", "a > log", "a \"$HOME\"", "NAME=1 a", "rm -f *.pid"] {
+        for text in ["a && b", "a > log", "a \"$HOME\"", "NAME=1 a", "exec a", "rm -f *.pid"] {
             assert_eq!(words(text).unwrap(), format!("/bin/sh|-c|{text}"));
         }
         assert!(words("a 'b").unwrap_err().starts_with("a quote is not closed"));
