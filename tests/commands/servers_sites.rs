@@ -228,13 +228,15 @@ for line in sys.stdin:
 
 #[test]
 fn the_first_probes_find_writes_behind_a_torn_record() {
-    for (argument, code) in [("leave", 1), ("cut", 0)] {
-        let here = directory();
-        write(here.path(), TORN, &cluster(argument));
-        vopr(here.path(), "fuzz --system cluster.toml --runs 20 --seed 1 --jobs 1 --stop-on-first --no-minimize")
-            .assert()
-            .code(code);
-    }
+    let here = directory();
+    let fuzz = "fuzz --system cluster.toml --runs 40 --seed 2 --jobs 1 --stop-on-first --no-minimize --output-dir";
+    write(here.path(), TORN, &cluster("cut"));
+    vopr(here.path(), &format!("{fuzz} correct")).assert().code(0);
+    write(here.path(), TORN, &cluster("leave"));
+    vopr(here.path(), &format!("{fuzz} planted")).assert().code(1);
+    let file = &kmb_files(&here.path().join("planted"))[0];
+    let story = stdout(vopr(here.path(), "explain --system cluster.toml").arg(file), 0);
+    assert!(story.contains("restart them, 600 ms from the site"), "{story}");
 }
 
 #[test]
