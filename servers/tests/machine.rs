@@ -247,6 +247,35 @@ fn sockets_of_ipv6_agree_with_linux() {
     agrees_with_linux("ipv6");
 }
 
+/// The answers are those of Linux 6.18. They are not compared live, since newer kernels lack the protocol.
+#[test]
+fn udp_lite_has_its_own_ports_and_drops_datagrams_that_are_covered_too_little() {
+    let text = "from socket import *
+def new(protocol=IPPROTO_UDPLITE, option=0, value=None):
+    it = socket(AF_INET, SOCK_DGRAM, protocol)
+    it.settimeout(0.05)
+    if value is not None: it.setsockopt(protocol, option, value)
+    return it
+def hears(it):
+    try: return len(it.recv(99))
+    except OSError as error: return error.errno or 0
+def arrives(least, covered):
+    sender, receiver = new(option=UDPLITE_SEND_CSCOV, value=covered), new(option=UDPLITE_RECV_CSCOV, value=least)
+    receiver.bind(('127.0.0.1', 0))
+    sender.sendto(bytes(10), receiver.getsockname())
+    return hears(receiver)
+print(*(new(option=10, value=value).getsockopt(IPPROTO_UDPLITE, 10) for value in [0, -1, 7, 9, 70000]))
+for least in None, 0, 12: print(*(arrives(least, covered) for covered in [None, 8, 12, 17, 18]))
+for own, other in (IPPROTO_UDPLITE, IPPROTO_UDP), (IPPROTO_UDP, IPPROTO_UDPLITE):
+    sender, receiver = new(own), new(other)
+    receiver.bind(('127.0.0.1', 0))
+    sender.connect(receiver.getsockname())
+    sender.send(b'x')
+    print(sender.getsockopt(SOL_SOCKET, SO_PROTOCOL), hears(sender), hears(receiver))";
+    let covered = ["0 8 8 9 65535", "10 10 10 10 10", "10 0 0 0 10", "10 0 10 10 10"];
+    assert_eq!(script(text).unwrap(), [&covered[..], &["136 111 0", "17 111 0", "exit code 0"]].concat());
+}
+
 #[test]
 fn subreapers_and_rare_calls_agree_with_linux() {
     agrees_with_linux("rare");

@@ -74,7 +74,7 @@ fn of_packet(Packet { source, target, body }: &Packet, is_sequel: bool, later: &
     };
     let (part, words) = match body {
         Body::Datagram(bytes, _) => (None, payload(bytes)),
-        Body::Unreachable(_) => (None, "port closed".into()),
+        Body::Unreachable(..) => (None, "port closed".into()),
         Body::Segment(end, Segment::Open) => (Some((format!("{end:?}open"), 0..1)), "connect".into()),
         Body::Segment(end, Segment::Reset) => (Some((format!("{end:?}reset"), 0..1)), "connection reset".into()),
         Body::Segment(end, Segment::Data { start, bytes, is_last, .. }) if !bytes.is_empty() || *is_last => {

@@ -37,13 +37,16 @@ pub struct Packet {
 pub(crate) enum Body {
     Datagram(Vec<u8>, Header),
     /// The source has no socket for a datagram of the target, which began with these bytes.
-    Unreachable(Vec<u8>),
+    Unreachable(Vec<u8>, Protocol),
     Segment(End, Segment),
 }
 
-/// The fields of a datagram's IP header that programs set and read.
+/// The fields of a datagram's headers that programs set and read.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Header {
+    pub protocol: Protocol,
+    /// How many bytes the checksum of UDP-Lite covers, if not all.
+    pub coverage: Option<u16>,
     pub type_of_service: u8,
     pub time_to_live: u8,
 }
@@ -70,7 +73,7 @@ impl Packet {
     pub(crate) fn size(&self) -> u64 {
         match &self.body {
             Body::Datagram(bytes, _) | Body::Segment(_, Segment::Data { bytes, .. }) => 40 + bytes.len() as u64,
-            Body::Segment(..) | Body::Unreachable(_) => 40,
+            Body::Segment(..) | Body::Unreachable(..) => 40,
         }
     }
 }
@@ -79,6 +82,7 @@ impl Packet {
 pub(crate) enum Protocol {
     Tcp,
     Udp,
+    UdpLite,
 }
 
 /// Several sockets can be bound to one port, so each binding also has a serial number.
@@ -335,7 +339,7 @@ impl Network {
     /// Among equals, `SO_REUSEPORT` chooses by a hash of the sender, and otherwise the newest wins.
     fn receiver(&self, protocol: Protocol, source: SocketAddrV4, target: SocketAddrV4) -> Option<PortId> {
         let takes = |(_, port): &(&PortId, &Port)| {
-            let is_open = protocol == Protocol::Udp || port.backlog.is_some();
+            let is_open = protocol != Protocol::Tcp || port.backlog.is_some();
             is_open && port.takes(source, target)
         };
         let rank = |(id, port): &(&PortId, &Port)| {
@@ -348,7 +352,8 @@ impl Network {
     fn deliver(&mut self, id: PortId, datagram: Datagram) {
         let port = self.port_mut(id);
         let queued: usize = port.datagrams.iter().map(|it| DATAGRAM_OVERHEAD + it.bytes.len()).sum();
-        if queued < port.tuning.receive_buffer {
+        let is_covered = datagram.header.coverage.is_none_or(|bytes| bytes >= port.tuning.least_coverage);
+        if is_covered && queued < port.tuning.receive_buffer {
             port.datagrams.push_back(datagram);
             port.edges += 1;
         }
@@ -362,19 +367,19 @@ impl Network {
                 let mut datagram = Datagram { source, target: *target.ip(), header, bytes, arrived_at: self.now };
                 if is_broadcast(datagram.target) {
                     let all =
-                        self.bound_to(Protocol::Udp, target.port()).filter(|(_, port)| port.takes(source, target));
+                        self.bound_to(header.protocol, target.port()).filter(|(_, port)| port.takes(source, target));
                     for id in all.map(|(id, _)| *id).collect::<Vec<_>>() {
                         self.deliver(id, datagram.clone());
                     }
-                } else if let Some(id) = self.receiver(Protocol::Udp, source, target) {
+                } else if let Some(id) = self.receiver(header.protocol, source, target) {
                     self.deliver(id, datagram);
                 } else {
                     datagram.bytes.truncate(QUOTED_MAX);
-                    self.send(answer(Body::Unreachable(datagram.bytes)));
+                    self.send(answer(Body::Unreachable(datagram.bytes, header.protocol)));
                 }
             }
-            Body::Unreachable(bytes) => {
-                let port = self.receiver(Protocol::Udp, source, target).map(|id| self.port_mut(id));
+            Body::Unreachable(bytes, protocol) => {
+                let port = self.receiver(protocol, source, target).map(|id| self.port_mut(id));
                 if let Some(port) = port.filter(|port| port.peer.is_some() || port.tuning.hears_errors) {
                     (port.error, port.edges) = (Some(Errno::CONNREFUSED), port.edges + 1);
                     let queued = port.refused.len() * (DATAGRAM_OVERHEAD + QUOTED_MAX);

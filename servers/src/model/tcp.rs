@@ -30,6 +30,8 @@ pub(crate) struct Tuning {
     pub reuses_port: bool,
     /// Whether a socket for datagrams hears of closed ports although it is not connected.
     pub hears_errors: bool,
+    /// UDP-Lite drops a datagram whose checksum covers only a part of it, and fewer bytes than this.
+    pub least_coverage: u16,
     pub send_buffer: usize,
     pub receive_buffer: usize,
     pub keepalive: Option<Keepalive>,
@@ -43,6 +45,7 @@ impl Default for Tuning {
             reuses_address: false,
             reuses_port: false,
             hears_errors: false,
+            least_coverage: 0,
             send_buffer: BUFFER,
             receive_buffer: BUFFER,
             keepalive: None,

@@ -32,7 +32,7 @@ impl Socket {
 
     /// Reads the `sockaddr` of a target. For datagrams, one of IPv4 will always do.
     pub fn decode_target(&self, address: &[u8]) -> Answer<SocketAddrV4> {
-        if self.protocol == Protocol::Udp && family_of(address)? == AF_INET {
+        if self.protocol != Protocol::Tcp && family_of(address)? == AF_INET {
             return decode(address);
         }
         self.decode(address, Errno::NETUNREACH)

@@ -21,6 +21,11 @@ const BUFFER_MIN: [u32; 2] = [4608, 2304];
 const SEGMENT_BYTES: i32 = 1448;
 const LISTENING: u8 = 10;
 const CLOSED: u8 = 7;
+const UDP_HEADER_BYTES: u16 = 8;
+const UDP_LITE: i32 = libc::IPPROTO_UDPLITE;
+/// How many bytes of a datagram the checksum covers, and has to cover. Zero stands for all.
+const UDPLITE_SEND_CSCOV: OptionName = (UDP_LITE, 10);
+const UDPLITE_RECV_CSCOV: OptionName = (UDP_LITE, 11);
 
 /// The values of an option that is an `int`, and its default.
 enum Rule {
@@ -34,6 +39,8 @@ enum Rule {
     Buffer {
         least: u32,
     },
+    /// Zero, or a part of a datagram that includes its header.
+    Coverage,
     /// Any other value is not simulated.
     Only(i32),
     /// As on a Linux that does not have it.
@@ -67,6 +74,7 @@ fn rule(name: OptionName) -> Option<Rule> {
         (TCP, libc::TCP_USER_TIMEOUT) => number(0, i32::MAX, 0),
         (IP, libc::IP_TOS) => number(i32::MIN, i32::MAX, 0),
         (IP, libc::IP_TTL) => number(1, 255, 64),
+        UDPLITE_SEND_CSCOV | UDPLITE_RECV_CSCOV => Rule::Coverage,
         // These change only when bytes leave, in which pieces, or how fast. Here bytes leave at once, and links delay them anyway.
         (TCP, libc::TCP_NODELAY | libc::TCP_CORK | libc::TCP_FASTOPEN_CONNECT | libc::TCP_THIN_LINEAR_TIMEOUTS) => {
             Rule::Switch(false)
@@ -140,7 +148,7 @@ impl Options {
             Some(Rule::Switch(default)) => default.into(),
             Some(Rule::Number { default, .. } | Rule::Only(default)) => default,
             Some(Rule::Buffer { .. }) => BUFFER as i32,
-            Some(Rule::Missing) | None => 0,
+            Some(Rule::Coverage | Rule::Missing) | None => 0,
         })
     }
 
@@ -156,6 +164,12 @@ impl Options {
         is_on.then(|| Time::from(seconds.cast_unsigned()) * SECOND)
     }
 
+    /// How many bytes the checksum covers of a datagram with so many bytes of data, if not all.
+    pub fn coverage_of(&self, data: usize) -> Option<u16> {
+        let whole = usize::from(UDP_HEADER_BYTES) + data;
+        Some(self.number(UDPLITE_SEND_CSCOV) as u16).filter(|bytes| (1..whole).contains(&usize::from(*bytes)))
+    }
+
     pub fn tuning(&self) -> Tuning {
         let get = |level, name| self.number((level, name)).cast_unsigned();
         let seconds = |name| Time::from(get(TCP, name)) * SECOND;
@@ -168,6 +182,11 @@ impl Options {
             reuses_address: get(SOCKET, libc::SO_REUSEADDR) != 0,
             reuses_port: get(SOCKET, libc::SO_REUSEPORT) != 0,
             hears_errors: get(IP, libc::IP_RECVERR) != 0 || get(IPV6, libc::IPV6_RECVERR) != 0,
+            least_coverage: match self.numbers.get(&UDPLITE_RECV_CSCOV) {
+                None => 0,
+                Some(0) => u16::MAX,
+                Some(bytes) => *bytes as u16,
+            },
             send_buffer: get(SOCKET, libc::SO_SNDBUF) as usize,
             receive_buffer: get(SOCKET, libc::SO_RCVBUF) as usize,
             keepalive: (get(SOCKET, libc::SO_KEEPALIVE) != 0).then_some(keepalive),
@@ -204,6 +223,8 @@ impl Options {
             Some(Rule::Number { least, most, .. }) if (least..=most).contains(&number) => number,
             Some(Rule::Number { .. }) => return Err(Errno::INVAL.into()),
             Some(Rule::Buffer { least }) => (2 * number.cast_unsigned().min(BUFFER_MAX)).max(least).cast_signed(),
+            Some(Rule::Coverage) if number == 0 => 0,
+            Some(Rule::Coverage) => number.clamp(UDP_HEADER_BYTES.into(), u16::MAX.into()),
             Some(Rule::Only(only)) if number == only => number,
             Some(Rule::Missing) => return Err(Errno::NOPROTOOPT.into()),
             Some(Rule::Only(_)) | None => return refuse(name),
@@ -258,7 +279,8 @@ impl Machine {
             | (IP, Kind::Socket(_))
             | (IPV6, Kind::Socket(Socket { is_ipv6: true, .. }))
             | (TCP, Kind::Socket(Socket { protocol: Protocol::Tcp, .. }))
-            | (UDP, Kind::Socket(Socket { protocol: Protocol::Udp, .. })) => Ok(()),
+            | (UDP, Kind::Socket(Socket { protocol: Protocol::Udp | Protocol::UdpLite, .. }))
+            | (UDP_LITE, Kind::Socket(Socket { protocol: Protocol::UdpLite, .. })) => Ok(()),
             (_, Kind::Local(_)) => Err(Errno::OPNOTSUPP.into()),
             (_, Kind::Netlink(_)) => Err(Errno::NOPROTOOPT.into()),
             _ => Err(error.into()),
@@ -308,6 +330,9 @@ impl Machine {
         let id = self.id_of(fd)?;
         let ([family, kind, protocol], listens) = match &self.opens[&id].kind {
             Kind::Socket(it @ Socket { protocol: Protocol::Udp, .. }) => ([it.family(), libc::SOCK_DGRAM, UDP], false),
+            Kind::Socket(it @ Socket { protocol: Protocol::UdpLite, .. }) => {
+                ([it.family(), libc::SOCK_DGRAM, UDP_LITE], false)
+            }
             Kind::Socket(socket @ Socket { port, .. }) => (
                 [socket.family(), libc::SOCK_STREAM, TCP],
                 port.is_some_and(|it| self.network.port(it).backlog.is_some()),

@@ -62,6 +62,7 @@ impl Machine {
         let socket = match (if is_ipv6 { AF_INET } else { family }, kind.0 & TYPE_BITS, protocol) {
             (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => Kind::Socket(Socket::new(Protocol::Tcp, is_ipv6)),
             (AF_INET, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => Kind::Socket(Socket::new(Protocol::Udp, is_ipv6)),
+            (AF_INET, SOCK_DGRAM, libc::IPPROTO_UDPLITE) => Kind::Socket(Socket::new(Protocol::UdpLite, is_ipv6)),
             (AF_INET, libc::SOCK_RAW, 1..) | (libc::AF_PACKET, ..) => return Err(Errno::PERM.into()),
             (AF_UNIX, kind, _) => Kind::Local(self.new_local(kind, protocol)?),
             (libc::AF_NETLINK, libc::SOCK_RAW | SOCK_DGRAM, libc::NETLINK_ROUTE) => Kind::Netlink(Netlink::default()),
@@ -156,7 +157,7 @@ impl Machine {
             return self.listen_local(id, backlog);
         }
         match self.socket_of(fd)? {
-            Socket { protocol: Protocol::Udp, .. } => return Err(Errno::OPNOTSUPP.into()),
+            Socket { protocol: Protocol::Udp | Protocol::UdpLite, .. } => return Err(Errno::OPNOTSUPP.into()),
             Socket { end: Some(_), .. } => return Err(Errno::INVAL.into()),
             _ => {}
         }
@@ -195,7 +196,7 @@ impl Machine {
         let Socket { protocol, port, end, is_connecting, .. } = *self.socket_of(fd)?;
         let end = match end {
             _ if family_of(&address)? == libc::AF_UNSPEC => return self.disconnect(fd),
-            _ if protocol == Protocol::Udp => {
+            _ if protocol != Protocol::Tcp => {
                 let target = self.socket_of(fd)?.decode_target(&address)?;
                 let [source, target] = self.datagram_path(fd, target)?;
                 let port = self.port_of(fd).map(|port| self.network.port_mut(port))?;
@@ -378,9 +379,11 @@ impl Machine {
     }
 
     fn send_datagram(&mut self, fd: Fd, envelope: &Envelope, bytes: Vec<u8>) -> Answer<()> {
-        let Socket { is_shut: [_, is_shut], ref options, .. } = *self.socket_of(fd)?;
+        let Socket { protocol, is_shut: [_, is_shut], ref options, .. } = *self.socket_of(fd)?;
         let option = |name| options.number((libc::IPPROTO_IP, name)) as u8;
         let header = Header {
+            protocol,
+            coverage: options.coverage_of(bytes.len()),
             type_of_service: envelope.type_of_service.unwrap_or_else(|| option(libc::IP_TOS)),
             time_to_live: envelope.time_to_live.unwrap_or_else(|| option(libc::IP_TTL)),
         };
@@ -457,7 +460,7 @@ impl Machine {
         let port = socket.port.map(|port| self.network.port(port));
         match (socket.protocol, socket.end.map(|end| self.network.connection(end)), port) {
             (_, Some(connection), _) => (connection.ready(), connection.edges),
-            (Protocol::Udp, _, port) => {
+            (Protocol::Udp | Protocol::UdpLite, _, port) => {
                 let bits = ready::of([
                     (true, OUT),
                     (port.is_some_and(|port| !port.datagrams.is_empty()), IN),
