@@ -423,3 +423,22 @@ fn a_stale_read_after_many_unknown_writes_has_a_short_witness() {
     assert!(witness.calls.len() <= 4 && witness.calls.last() == Some(&(history.len() - 1)), "{witness:?}");
     assert!(witness.reasons.iter().any(|reason| reason.ends_with("finds 2998, which #5994 wrote.")), "{witness:?}");
 }
+
+/// Without the first read, the unknown write could have taken effect last, and the witness would show no contradiction.
+#[test]
+fn a_witness_has_the_read_that_shows_when_an_unknown_write_took_effect() {
+    use register::{Operation, Output};
+    let write = |value, end| (Operation::Write { key: 0, value }, end);
+    let read = || (Operation::Read { key: 0 }, End::Ok(Output::ReadOk { value: Some(1) }));
+    let mut history = History::default();
+    for (operation, end) in [write(1, End::Unknown), read(), read(), write(2, End::Ok(Output::WriteOk)), read()] {
+        let index = history.invoke(0, operation);
+        history.end(index, end);
+    }
+    let Verdict::Invalid(witness) = Register::linearizable().check(&history) else { panic!("it is stale") };
+    assert_eq!(witness.calls, [0, 1, 3, 4]);
+    assert_eq!(
+        witness.reasons[..3],
+        ["#1 finds 1, which #0 wrote.", "#4 finds 1, which #0 wrote.", "#1 ended before #3 began."]
+    );
+}

@@ -135,14 +135,28 @@ impl Key<'_> {
         {
             calls = vec![overwriter];
         }
-        let readers = || calls.iter().rev().take(essential::CALLS_MAX).rev().copied().chain([culprit]);
-        let sources: Vec<_> = readers().filter_map(|reader| source(history, reader)).collect();
+        let mut readers: Vec<_> = calls.iter().rev().take(essential::CALLS_MAX).rev().copied().collect();
+        readers.push(culprit);
+        let mut sources: Vec<_> = readers.iter().filter_map(|reader| source(history, *reader)).collect();
+        let firsts: BTreeSet<_> = sources.iter().filter_map(|write| self.first_reader(*write)).collect();
+        let firsts: Vec<_> = firsts.into_iter().filter(|first| !readers.contains(first)).collect();
+        sources.extend(&firsts);
+        readers.splice(..0, firsts);
         let real = fitting.iter().filter(|output| **output != Output::ReadOk { value: Some(UNSEEN) });
         let fitting: Vec<_> = real.map(|output| workload.describe(&history[culprit].operation, Some(output))).collect();
         let mut witness =
             essential::witness(history, (&calls, culprit), &sources, &fitting, |index| workload.words(history, index));
-        witness.reasons.splice(..0, readers().filter_map(|reader| origin(history, workload.initial, reader)));
+        witness.reasons.splice(..0, readers.into_iter().filter_map(|reader| origin(history, workload.initial, reader)));
         witness.into()
+    }
+
+    /// The call whose end [`simplify`] takes for that of a write with an unknown outcome.
+    fn first_reader(&self, write: usize) -> Option<usize> {
+        let (.., ended) = self.simplified.iter().find(|(index, ..)| *index == write)?;
+        let by = ended.filter(|_| self.history[write].output().is_none())?;
+        let is_it =
+            |call: usize| self.history[call].succeeded_at() == Some(by) && source(self.history, call) == Some(write);
+        self.indices.iter().copied().find(|call| is_it(*call))
     }
 }
 
