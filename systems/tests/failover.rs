@@ -183,6 +183,9 @@ fn bft_consensus_goes_on_without_a_validator() {
     assert_eq!(result(&case), "passed");
     case.bugs.push("proposer-awaited".into());
     assert_eq!([result(&case), result(&without_failover(&case))], [NO_FAILOVER, "passed"]);
+    // Now the chain stays stopped when the validator is back, so the simpler cause is reported.
+    case.bugs.push("no-catching-up".into());
+    assert_eq!(result(&case), "a height is never decided");
 }
 
 #[test]

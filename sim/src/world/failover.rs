@@ -6,6 +6,7 @@
 
 use crate::base::ids::{ClientId, ReplicaSet};
 use crate::base::words::time;
+use crate::invariants::bft::PROGRESS;
 use crate::invariants::{Violation, liveness};
 use crate::plan::named::Named;
 use crate::plan::{ActionKind, Target};
@@ -178,7 +179,8 @@ impl<S: System> Core<S> {
 
     /// At the end of a run, reports a core that did not serve, unless all replicas do not either.
     pub(super) fn report_failover(&mut self) {
-        let is_stuck = self.violation.as_ref().is_some_and(|later| later.invariant == liveness::NAME);
+        let is_stuck =
+            self.violation.as_ref().is_some_and(|later| [liveness::NAME, PROGRESS].contains(&later.invariant));
         if let Some((violation, step)) = self.failover.failure.take().filter(|_| !is_stuck) {
             (self.violation, self.wrong_step, self.witness) = (Some(violation), step, None);
         }
