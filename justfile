@@ -1,6 +1,6 @@
 # The recipes that contributors know. `just` alone lists them.
 
-vopr := "cargo run --release --bin vopr --"
+vopr := "cargo run --release -p vopr --"
 
 _default:
     @just --list
@@ -74,7 +74,7 @@ release-pgo *arguments:
 
 # The seed corpora of the repository, made anew from campaigns, baselines and old failures, and minimized.
 corpus-min runs="20000" bytes="20000" *targets:
-    cargo build --release --quiet --bin vopr
+    cargo build --release --quiet -p vopr
     corpus/regenerate target/release/vopr {{ runs }} {{ bytes }} {{ targets }}
 
 # The seeds of a target as a folder, for AFL++ and `cargo fuzz coverage`: `just fuzz-corpus clock`.
@@ -103,7 +103,7 @@ ci:
 
 # Hostile input, kills and deaths for so many seconds: scripts/attack says what has to hold.
 attack seconds="600" seed="1":
-    cargo build --release --quiet --bin vopr
+    cargo build --release --quiet -p vopr
     cargo build --quiet -p vopr --example dying --example mutants
     scripts/attack target/release/vopr target/debug/examples {{ seconds }} {{ seed }}
 

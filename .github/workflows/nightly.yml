@@ -39,7 +39,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install stable --profile minimal && rustup default stable
-      - run: cargo build --release --locked --bin vopr
+      - run: cargo build --release --locked -p vopr
       - run: cargo build --locked -p vopr --example dying --example mutants
       # Another seed every night. It is printed, and with it the attack is the same.
       - run: scripts/attack target/release/vopr target/debug/examples 600 ${{ github.run_number }}

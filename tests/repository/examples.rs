@@ -61,7 +61,7 @@ fn try_commands(page: &Path) -> usize {
     let no_log = example("no_log");
     let programs = [
         ("vopr ", vopr),
-        ("cargo run --release --bin vopr -- ", vopr),
+        ("cargo run --release -p vopr -- ", vopr),
         ("cargo run -- ", &*black_box),
         ("cargo run --example no_log -- ", &*no_log),
     ];
