@@ -9,6 +9,8 @@ mod programs {
     mod macros;
     #[path = "3ea5280a.rs"]
     mod release_3ea5280a;
+    #[path = "6a66c5b8.rs"]
+    mod release_6a66c5b8;
     #[path = "8eb6b042.rs"]
     mod release_8eb6b042;
     #[path = "ed1ae5b9.rs"]
