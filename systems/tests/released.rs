@@ -1,5 +1,5 @@
 //! Every public path of each release in the crates of the systems, but for those in docs/reference/stability.md. This file compiles only
-//! while they exist.
+//! while they exist. It also checks that the stored inputs of these systems keep their meaning.
 
 /// What the releases since 0.4.0 added to the API. These programs are compiled, and never run.
 #[allow(dead_code, unused_imports, unused_must_use, clippy::all, clippy::pedantic)]
@@ -142,4 +142,28 @@ fn the_storage_of_omnipaxos_keeps_its_shape() {
         }
     }
     assert_eq!((store.log, store.decided), (log, 1));
+}
+
+/// An input is named `SYSTEM.swarm.CASE`, after the case that the release made of it.
+#[test]
+fn inputs_of_swarm_mean_what_they_meant() {
+    use engine::search::targets::Target;
+    use engine::stored::kmb::{Kmb, Origin};
+    use engine::stored::packed::Packed;
+    use engine::systems::SystemEntry;
+
+    static SYSTEMS: [SystemEntry; 3] = [
+        SystemEntry::of::<kimberlite::Kimberlite>(),
+        SystemEntry::of::<malachite_system::Malachite>(),
+        SystemEntry::of::<raft_system::Raft>(),
+    ];
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/stored/6a66c5b8/library-inputs.corpus");
+    let inputs = Packed::read(file.as_ref()).unwrap().inputs;
+    assert_eq!(inputs.len(), 48);
+    for (wanted, input) in inputs {
+        let system = SYSTEMS.iter().find(|system| wanted.starts_with(system.name)).expect("a system");
+        let case = Target::find(system, "swarm", None).unwrap().case(&[], &input);
+        let name = Kmb::new(case, "", Origin::Run { seed: 0, scenario: String::new() }, None).name();
+        assert_eq!(format!("{}.swarm.{name}", system.name), wanted);
+    }
 }

@@ -10,7 +10,7 @@ use super::projects::write;
 use crate::repository::tidy::root;
 use crate::support::{command, directory, vopr};
 
-fn checkout(version: &str) -> tempfile::TempDir {
+pub(super) fn checkout(version: &str) -> tempfile::TempDir {
     let here = directory();
     write(here.path(), "Cargo.toml", &format!("[workspace]\nmembers = []\npackage.version = '{version}'\n"));
     let server = read(&root(), "examples/servers/kimberlite/Cargo.lock");

@@ -37,6 +37,7 @@ mod phases;
 mod projects;
 mod regress;
 mod released_files;
+mod released_formats;
 mod reports;
 mod running;
 mod sabotage;

@@ -15,7 +15,7 @@ use sim::{Case, Verdict};
 
 use crate::support::{directory, json, json_either_way, kmb_files, stdout, vopr};
 
-fn stored(path: &str) -> PathBuf {
+pub(super) fn stored(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/stored").join(path)
 }
 
@@ -42,7 +42,7 @@ fn inputs(release: Release) -> impl Iterator<Item = (String, Vec<u8>)> {
     packed.inputs.into_iter()
 }
 
-fn name(case: Case) -> String {
+pub(super) fn name(case: Case) -> String {
     Kmb::new(case, "", Origin::Run { seed: 0, scenario: String::new() }, None).name()
 }
 
@@ -148,9 +148,13 @@ fn a_vacuous_run_of_the_second_release_is_no_death() {
 /// The log of the first has lists and its files are of version 2; that of the second has names, and files of version 3.
 #[test]
 fn data_directories_are_read_whole() {
-    for (folder, version, runs) in
-        [("bedf03e/data", 2, 500), ("15afc60e/data", 3, 8), ("ed1ae5b9/data", 4, 8), ("8eb6b042/data", 4, 8)]
-    {
+    for (folder, version, runs) in [
+        ("bedf03e/data", 2, 500),
+        ("15afc60e/data", 3, 8),
+        ("ed1ae5b9/data", 4, 8),
+        ("8eb6b042/data", 4, 8),
+        ("6a66c5b8/data", 4, 8),
+    ] {
         let files = kmb_files(&stored(folder));
         assert!(files.iter().all(|file| fs::read(file).unwrap()[8] == version), "{folder}");
         let stats = json(vopr(directory().path(), "stats --format json --data-dir").arg(stored(folder)), 0);
@@ -204,7 +208,7 @@ fn each_command_has_the_json_keys_and_types_that_it_had() {
     let here = directory();
     fs::copy(stored("bedf03e/dvc-inflated-commit.kmb"), here.path().join("failure.kmb")).unwrap();
     let mut printed = std::collections::BTreeMap::new();
-    for release in ["bedf03e", "15afc60e", "ed1ae5b9", "8eb6b042"] {
+    for release in ["bedf03e", "15afc60e", "ed1ae5b9", "8eb6b042", "6a66c5b8"] {
         let text = fs::read_to_string(stored(release).join("json-keys.txt")).unwrap();
         for part in text.split("$ ").skip(1) {
             let (command, wanted) = part.split_once('\n').expect("a command and its keys");
