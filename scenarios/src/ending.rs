@@ -1,6 +1,6 @@
 //! Which runs of a scenario get the failover phase, and whether their stalls are confirmed.
 
-use sim::__private::RunEnding;
+use sim::__private::{RunEnding, is_in_order};
 use sim::Case;
 use sim::protocol::fault::FaultFamily;
 
@@ -10,11 +10,19 @@ use crate::{Draw, Scenario};
 const FAILOVERS: u64 = 25;
 /// The same for servers, whose file has asked for it, and whose campaigns may have only a few runs.
 const FAILOVERS_OF_SERVERS: u64 = 75;
+/// The same for plans of rounds, whose runs are often shorter than that phase.
+const FAILOVERS_AFTER_ROUNDS: u64 = 10;
 
 /// The ending of a case of this scenario. A run without faults stays one.
 pub fn ending_of(scenario: &Scenario, case: &Case) -> RunEnding {
     let is_promised = scenario.roster.is_none_or(|roster| roster.has_failover);
-    let share = if scenario.roster.is_some() { FAILOVERS_OF_SERVERS } else { FAILOVERS };
+    let share = if scenario.roster.is_some() {
+        FAILOVERS_OF_SERVERS
+    } else if case.actions.iter().any(|action| is_in_order(&action.when)) {
+        FAILOVERS_AFTER_ROUNDS
+    } else {
+        FAILOVERS
+    };
     // A file that spells out its faults is run only a few times.
     let is_sampled = !scenario.own.rules.is_empty() || Draw::new(case.seed, "failover").chance(share);
     let is_strict = scenario.own.has_deadline && scenario.own.copy_of.is_none();

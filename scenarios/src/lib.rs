@@ -8,7 +8,7 @@
 
 use std::path::PathBuf;
 
-use sim::__private::{Every, ServerSettings};
+use sim::__private::{Every, Round, ServerSettings, is_in_order};
 use sim::observers::coverage::Goal;
 use sim::protocol::observation::Fault;
 use sim::{
@@ -38,6 +38,7 @@ mod palette;
 mod phases;
 mod released;
 mod roster;
+mod rounds;
 mod rule;
 mod script;
 mod settings;
@@ -188,6 +189,7 @@ const PHASES: [&[Entry]; 11] = [
 
 /// A scenario.
 #[derive(Clone, Debug)]
+#[allow(clippy::struct_excessive_bools, reason = "independent facts about a scenario and its system")]
 pub struct Scenario {
     /// Its type; `None` if it is not built in.
     pub kind: Option<ScenarioType>,
@@ -219,6 +221,8 @@ pub struct Scenario {
     refuses: variant::Refuses,
     /// Whether it can answer reads that have no entry in the log.
     reads_past_log: bool,
+    /// Whether it names a workload, which has clients of its own.
+    has_workload: bool,
     /// The first leader that its file states.
     first_leader: Option<file::first_leader::FirstLeader>,
     /// What it reports.
@@ -260,6 +264,8 @@ struct Own {
     is_swarm: bool,
     /// Whether a scenario file states `heal_max`.
     has_deadline: bool,
+    /// Whether it was fitted to a plan of rounds, see `rounds.rs`.
+    has_rounds: bool,
 }
 
 impl ScenarioType {
@@ -314,10 +320,12 @@ impl Scenario {
                 is_earlier: false,
                 is_swarm: false,
                 has_deadline: false,
+                has_rounds: false,
             },
             lacks: |_| None,
             refuses: |_| None,
             reads_past_log: false,
+            has_workload: false,
             first_leader: None,
             profile: &Profile::UNDECLARED,
             derives_lies: false,
@@ -390,6 +398,9 @@ impl Scenario {
     /// An action that the palette does not allow is replaced by an allowed one, always by the same, so that no part of
     /// an input is wasted. An allowed action is not changed, except that a time in the heal phase is wrapped around.
     pub fn planned_case(&self, system: &str, bugs: &[String], plan: &Plan) -> Case {
+        if !self.own.has_rounds && rounds::has_rounds(plan) && rounds::takes_rounds(self) {
+            return rounds::in_rounds(self, plan).planned_case(system, bugs, plan);
+        }
         if self.is_swarm() {
             return settings::scenario_of(self, plan).planned_case(system, bugs, plan);
         }
@@ -400,7 +411,8 @@ impl Scenario {
         }
         let seed = plan.seed.into();
         let mut actions = if plan.bare { Vec::new() } else { self.own_actions(seed, self.liar(plan.liar)) };
-        for action in plan.actions.iter().filter(|action| settings::draws_of(action).is_none()) {
+        let applies = |action: &&Action| self.own.has_rounds || !is_in_order(&action.when);
+        for action in plan.actions.iter().filter(applies).filter(|action| settings::draws_of(action).is_none()) {
             let Some(what) = self.allow(action) else { continue };
             match Every::of(&action.when) {
                 Some(every) => self.expand(every, what, seed, &mut actions),
@@ -444,7 +456,9 @@ impl Scenario {
 
     /// The action of a plan if the palette allows it, and otherwise its replacement.
     pub fn allow(&self, action: &Action) -> Option<ActionKind> {
-        if self.palette.allows(&action.what) || self.is_at_a_site(action) || self.breaks_silence(action) {
+        if let Some(round) = Round::of(&action.what) {
+            Some(self.allow_round(round).into())
+        } else if self.palette.allows(&action.what) || self.is_at_a_site(action) || self.breaks_silence(action) {
             Some(self.bounded(action.what))
         } else {
             self.frozen_palette().allow(action, &self.config)
@@ -601,6 +615,10 @@ impl Scenario {
         variant::draw_options(system, seed, &mut config.cluster);
         if self.kind.is_some() {
             variant::tune(&actions, self.profile, &mut config.cluster);
+        }
+        // A lease relies on timers, which rounds stop.
+        if self.own.has_rounds && config.cluster.reads_past_log == 2 {
+            config.cluster.reads_past_log = 1;
         }
         self.fit_to_layout(Case {
             system: system.to_string(),

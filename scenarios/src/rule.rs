@@ -121,7 +121,7 @@ pub fn time(text: &str) -> Option<u64> {
 }
 
 /// The keys of an action whose values are times.
-const TIMES: [&str; 5] = ["At", "delay", "down", "duration", "extra"];
+const TIMES: [&str; 6] = ["At", "delay", "down", "duration", "extra", "wait"];
 
 /// The keys of an action whose numbers are nodes, or sets of nodes.
 const NODES: [&str; 6] = ["Replica", "replica", "side", "members", "hears", "reaches"];

@@ -73,6 +73,7 @@ impl Scenario {
         self.refuses = refuses::<S>;
         self.profile = const { &S::PROFILE };
         self.reads_past_log = S::READS_PAST_LOG;
+        self.has_workload = S::clients().is_some();
         self.derives_lies = S::DERIVED_LIES.is_some() && S::PROFILE.is_declared();
         // `combined` has no liar for a system that lacks them.
         let has_liars = self.config.cluster.byzantine > 0

@@ -68,7 +68,9 @@ pub mod __private {
     pub use crate::config::servers::{ServerInput, ServerSettings};
     pub use crate::history::proof::PROVEN;
     pub use crate::invariants::check_filter::{CheckFilter, FilterEntry};
+    pub use crate::observers::coverage::regions::PROPERTIES;
     pub use crate::observers::exercised::Exercised;
+    pub use crate::observers::facts::{FACTS_MAX, Facts, FactsAt, each_fact};
     pub use crate::observers::journal::{JournalEntry, NodeStep};
     pub use crate::observers::notes::{PacketLabel, SentPacket};
     pub use crate::observers::sites::concurrency::{Concurrency, Sighting};
@@ -80,6 +82,7 @@ pub mod __private {
     pub use crate::plan::every::Every;
     pub use crate::plan::label::Label;
     pub use crate::plan::named::{Bounds, Named};
+    pub use crate::plan::round::{Blocked, Group, Held, IN_ORDER, PackedRound, Round, RoundStep, is_in_order};
     pub use crate::plan::view::{View, WhenView};
     pub use crate::world::at_sites::{awaited, concurrency, is_in_last_part, stops, visit};
     pub use crate::world::failover::{absent, end_failover, is_of_failover, staying_away, stays_dead};

@@ -71,6 +71,7 @@ pub(crate) fn when(when: When, clock: Clock) -> String {
             let delay = if delay == 0 { "just".to_string() } else { clock.time(delay) };
             format!("{delay} after {who}'s {watch} number {count}")
         }
+        WhenView::InOrder => "next".to_string(),
         _ => "repeatedly".to_string(),
     }
 }

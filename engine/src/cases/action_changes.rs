@@ -1,7 +1,7 @@
 //! Small changes of an action: another time, another replica.
 
 use scenarios::Draw;
-use sim::__private::{AtSite, Every};
+use sim::__private::{AtSite, Every, is_in_order};
 use sim::plan::Target;
 use sim::{Action, ActionKind, ReplicaId, When};
 
@@ -18,6 +18,7 @@ pub fn shift(when: &mut When, draw: &mut Draw) {
     let stepped = |span: &mut u64, by: i64, unit: u64| *span = span.saturating_add_signed(by * unit as i64);
     let is_at_site = AtSite::of(when).is_some();
     match when {
+        _ if is_in_order(when) => {}
         _ if let Some(every) = Every::of(when) => {
             *when = Every { gap: every.gap.saturating_add_signed(step(draw, 8) as i8), ..every }.into();
         }
@@ -31,7 +32,8 @@ pub fn shift(when: &mut When, draw: &mut Draw) {
 
 /// At another replica, or after what is observed at another one.
 pub fn retarget(action: &mut Action, replicas: u64, draw: &mut Draw) {
-    if let When::After { replica, .. } = &mut action.when
+    if !is_in_order(&action.when)
+        && let When::After { replica, .. } = &mut action.when
         && draw.chance(40)
     {
         *replica = draw.chance(50).then(|| ReplicaId(draw.below(replicas) as u8));

@@ -8,6 +8,7 @@ pub mod fault_classes;
 pub mod limits;
 pub(crate) mod needs;
 pub mod observed;
+pub(crate) mod played;
 pub mod revision;
 pub mod seeds;
 pub mod violation;

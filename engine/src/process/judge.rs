@@ -134,6 +134,9 @@ pub(crate) struct Answer {
     /// Whether the build knows the failover phase.
     #[serde(default)]
     pub has_failover: bool,
+    /// Whether it can read rounds, and the faults of quiet clients.
+    #[serde(default)]
+    pub has_rounds: bool,
     /// For each observation before the heal phase: its time, its replica, and the digest so far. Empty unless it was
     /// asked for, and `None` from a build that cannot tell it.
     pub course: Option<Vec<(Time, Option<ReplicaId>, u32)>>,
@@ -278,6 +281,7 @@ fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Resul
         counted,
         cluster,
         has_failover: true,
+        has_rounds: true,
         course: Some(Vec::new()),
     })
 }

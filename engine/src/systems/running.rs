@@ -5,7 +5,7 @@ use std::sync::mpsc::{Receiver, channel};
 
 use scenarios::__private::Entered;
 use scenarios::described::Inspection;
-use sim::__private::{Exercised, Named, RunInput, SentPacket, SiteTally, SiteVisit, Timing};
+use sim::__private::{Exercised, FactsAt, Named, RunInput, SentPacket, SiteTally, SiteVisit, Timing};
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::cut_off::CutOff;
 use sim::observers::outcomes::{ActionOutcome, Outcomes, Passage};
@@ -212,6 +212,11 @@ impl Engine {
     /// Where the last run came to sites.
     pub(crate) fn visits(&self) -> impl Iterator<Item = SiteVisit> {
         SiteVisit::of(self.runner.trace()).iter().copied()
+    }
+
+    /// The steps in the last run's rounds, with their facts.
+    pub(crate) fn facts(&self) -> &[FactsAt] {
+        FactsAt::of(self.runner.trace())
     }
 
     /// How often the servers came to each site in the last run, and where actions became due.

@@ -247,6 +247,7 @@ impl Site {
                 run.orders.extend(is_up.then_some((id, named)));
                 return Ok(None);
             }
+            _ if named.is_for_libraries() => return Err(SkipReason::NotAllowed),
             Named::LargeValues { .. } if self.cluster.keys.maelstrom => return Err(SkipReason::NotAllowed),
             Named::HoldIn { .. } | Named::WatchThreads {} => run.order_holds(named),
             Named::LargeValues { bytes } => run.value_bytes = bytes,

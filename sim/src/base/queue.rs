@@ -66,18 +66,29 @@ impl<T> Queue<T> {
     /// With 2^24 events waiting, or after 2^40 events since the last `clear`: a world stops long before either.
     #[inline]
     pub fn push(&mut self, time: Time, event: T) {
-        let slot = if let Some(slot) = self.free.pop() {
-            self.slab[slot as usize] = Some(event);
-            slot
-        } else {
-            assert!(self.slab.len() < 1 << SLOT_BITS, "the event queue is full");
-            self.slab.push(Some(event));
-            self.slab.len() as u32 - 1
-        };
+        let slot = self.place(event);
         assert!(self.sequence < 1 << SEQUENCE_BITS, "the event queue ran out of sequence numbers");
         let low = self.sequence << SLOT_BITS | u64::from(slot);
         self.insert(u128::from(time) << 64 | u128::from(low));
         self.sequence += 1;
+    }
+
+    /// Gives an event a slot, but no time. [`Queue::take`] has to follow, or `clear`.
+    #[inline]
+    pub(crate) fn place(&mut self, event: T) -> u32 {
+        if let Some(slot) = self.free.pop() {
+            self.slab[slot as usize] = Some(event);
+            return slot;
+        }
+        assert!(self.slab.len() < 1 << SLOT_BITS, "the event queue is full");
+        self.slab.push(Some(event));
+        self.slab.len() as u32 - 1
+    }
+
+    /// The event that is due first, which stays in the queue.
+    pub(crate) fn first(&self) -> Option<(Time, &T)> {
+        let key = *self.next.last().or_else(|| self.later.peek().map(|Reverse(key)| key))?;
+        Some(((key >> 64) as Time, self.peek(key as u32 & ((1 << SLOT_BITS) - 1))?))
     }
 
     /// Makes some of the waiting events due later by `span`.

@@ -224,6 +224,17 @@ impl Clients {
         Some((request, Some(operation)))
     }
 
+    /// Makes a request to this replica due now, at the next client from `first` on that can send one. Returns that client.
+    pub(crate) fn wake_one(&mut self, first: ClientId, now: Time, to: ReplicaId) -> Option<ClientId> {
+        let is_idle = |client: &Client| client.waiting.is_none() && client.unasked > 0;
+        let mut in_turn = (first.0..self.len()).chain(0..first.0).map(ClientId);
+        let id = in_turn.find(|id| is_idle(&self.all[id.index()]))?;
+        let client = &mut self.all[id.index()];
+        client.wake_at = Some(now);
+        client.primary = to;
+        Some(id)
+    }
+
     /// If an event for the client's deadline has to be queued, returns its time and records it as queued.
     pub fn arm(&mut self, id: ClientId) -> Option<Time> {
         let client = &mut self.all[id.index()];

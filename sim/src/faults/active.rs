@@ -110,6 +110,11 @@ impl Faults {
         self.active.iter().filter(move |active| active.target == id).filter_map(|active| Named::of(&active.what))
     }
 
+    /// The named faults of all replicas.
+    pub(crate) fn all_named(&self) -> impl Iterator<Item = Named> {
+        self.active.iter().filter_map(|active| Named::of(&active.what))
+    }
+
     pub(crate) fn suspends(&self, id: ReplicaId) -> bool {
         self.named(id).any(|named| matches!(named, Named::Suspend { .. }))
     }

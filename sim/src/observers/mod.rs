@@ -5,6 +5,7 @@ pub mod cluster_view;
 pub mod coverage;
 pub mod cut_off;
 pub(crate) mod exercised;
+pub(crate) mod facts;
 pub(crate) mod journal;
 pub mod lies_in_transit;
 pub mod mark;

@@ -7,6 +7,7 @@ use educe::Educe;
 
 use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
+use crate::plan::round::Round;
 use crate::protocol::observation::SkipReason;
 
 /// The path of a message between replicas, as indices into the recorded observations.
@@ -65,6 +66,14 @@ pub struct Outcomes {
     sent: u32,
     passages: Vec<Passage>,
     actions: Vec<ActionOutcome>,
+    rounds: Vec<(u16, Round)>,
+}
+
+impl Round {
+    /// The rounds that a recorded run has played, with ids in the place of roles, each after the index of its action.
+    pub fn played(outcomes: &Outcomes) -> &[(u16, Round)] {
+        &outcomes.rounds
+    }
 }
 
 impl Outcomes {
@@ -73,6 +82,7 @@ impl Outcomes {
         self.record = record;
         self.sent = 0;
         self.passages.clear();
+        self.rounds.clear();
         self.actions.clear();
         self.actions.resize(actions, ActionOutcome::NotDue);
     }
@@ -106,6 +116,10 @@ impl Outcomes {
     /// Records the outcome of an action.
     pub(crate) fn acted(&mut self, action: u16, fate: ActionOutcome) {
         self.actions[usize::from(action)] = fate;
+    }
+
+    pub(crate) fn played(&mut self, action: u16, round: Round) {
+        self.rounds.push((action, round));
     }
 
     /// The messages between replicas in the order of sending; empty if the run was not recorded.

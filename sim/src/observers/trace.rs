@@ -11,6 +11,7 @@ use crate::base::time::Time;
 use crate::history::Transcript;
 use crate::observers::cut_off::CutOff;
 use crate::observers::exercised::Exercised;
+use crate::observers::facts::FactsAt;
 use crate::observers::journal::{JournalEntry, NodeStep};
 pub use crate::observers::notes::Note;
 use crate::observers::notes::{PacketLabel, SentPacket};
@@ -41,6 +42,7 @@ pub struct Trace {
     pub(crate) exercised: Exercised,
     pub(crate) visits: Vec<SiteVisit>,
     pub(crate) tally: SiteTally,
+    pub(crate) facts: Vec<FactsAt>,
     pub(crate) timing: Timing,
     pub(crate) feed: StepFeed,
 }
@@ -63,6 +65,13 @@ impl SiteVisit {
     /// Where the run with this trace came to sites, behind the last branch of its plan and before its heal phase.
     pub fn of(trace: &Trace) -> &[SiteVisit] {
         &trace.visits
+    }
+}
+
+impl FactsAt {
+    /// The steps in the rounds of the run with this trace, behind the last branch of its plan.
+    pub fn of(trace: &Trace) -> &[FactsAt] {
+        &trace.facts
     }
 }
 
@@ -120,6 +129,7 @@ impl Default for Trace {
             exercised: Exercised::default(),
             visits: Vec::new(),
             tally: SiteTally::default(),
+            facts: Vec::new(),
             timing: Timing::default(),
             feed: StepFeed::default(),
         }

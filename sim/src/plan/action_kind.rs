@@ -16,6 +16,7 @@ use crate::plan::Target;
 use crate::plan::detail::{Detail, Record, decode};
 use crate::plan::label::Label;
 use crate::plan::named::{Named, with_named_actions};
+use crate::plan::round::PackedRound;
 use crate::protocol::bft::Weights;
 use crate::protocol::derived_lie::DerivedLie;
 use crate::protocol::lie::Lie;
@@ -29,7 +30,7 @@ macro_rules! stored {
     ) => {
         // The module keeps the enum out of the public paths.
         pub(crate) mod view {
-            use super::{ClientId, DerivedLie, Deserialize, Label, Lie, ReplicaSet, Serialize, Target, Time, Weights};
+            use super::{ClientId, DerivedLie, Deserialize, Label, Lie, PackedRound, ReplicaSet, Serialize, Target, Time, Weights};
 
             /// An [`ActionKind`](super::ActionKind) in files, and to match on.
             #[derive(Clone, Copy, Debug, Serialize, Deserialize)]

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::base::ids::ReplicaId;
 use crate::base::time::{MICROSECOND, Time};
 use crate::plan::label::Label;
+use crate::plan::round::{IN_ORDER, is_in_order};
 use crate::plan::{Trigger, When};
 use crate::protocol::observation::MessageKind;
 
@@ -66,12 +67,14 @@ pub(super) enum Stored {
     At(Time),
     After { watch: Trigger, replica: Option<ReplicaId>, count: u8, delay: Time },
     Site(AtSite),
+    InOrder,
 }
 
 impl From<When> for Stored {
     fn from(when: When) -> Self {
         match (AtSite::of(&when), when) {
             (Some(site), _) => Stored::Site(site),
+            _ if is_in_order(&when) => Stored::InOrder,
             (_, When::At(at)) => Stored::At(at),
             (_, When::After { watch, replica, count, delay }) => Stored::After { watch, replica, count, delay },
         }
@@ -84,12 +87,13 @@ impl TryFrom<Stored> for When {
     fn try_from(stored: Stored) -> Result<Self, Self::Error> {
         match stored {
             Stored::At(at) => Ok(When::At(at)),
-            Stored::After { delay, .. } if delay >> 56 == TAG => Err("the delay is more than an hour"),
+            Stored::After { delay, .. } if delay >> 56 >= TAG => Err("the delay is more than an hour"),
             Stored::After { watch, replica, count, delay } => Ok(When::After { watch, replica, count, delay }),
             Stored::Site(site) if site.delay / MICROSECOND > MICROSECONDS_MAX => {
                 Err("the delay after a site is more than 16 s")
             }
             Stored::Site(site) => Ok(site.into()),
+            Stored::InOrder => Ok(IN_ORDER),
         }
     }
 }

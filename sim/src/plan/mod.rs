@@ -10,6 +10,7 @@ pub mod detail;
 pub(crate) mod every;
 pub(crate) mod label;
 pub(crate) mod named;
+pub(crate) mod round;
 pub mod slots;
 pub(crate) mod view;
 

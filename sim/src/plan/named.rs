@@ -1,4 +1,4 @@
-//! Named actions: the open table of what can be done to servers.
+//! Named actions: the open table of actions. Most of them are for servers.
 //!
 //! [`ActionKind`] is a released enum, so it gets no further variant. In memory, a named action travels in an `ActionKind::Throttle`
 //! whose bandwidth is a tag. This file and `ActionKind`'s own methods are all that know of that. Files, inputs and reports have
@@ -10,6 +10,7 @@ use crate::base::ids::CLIENTS_MAX;
 use crate::base::time::Time;
 use crate::base::words::time;
 use crate::plan::label::Label;
+use crate::plan::round::PackedRound;
 use crate::plan::{ActionKind, Target};
 use crate::protocol::observation::Fault;
 
@@ -89,6 +90,13 @@ macro_rules! with_named_actions {
             27 SilenceConnection { target: Target } => Cut, "silence the connection on which {target} sends next, for good";
             /// Kills the processes of the target, and starts them at a new address, under the same host names.
             28 NewAddress { target: Target } => Crash, "restart {target} at a new address";
+            /// Plays one round. The next action `InOrder` waits for its end.
+            29 Play { round: PackedRound } => Partition, "{round}";
+            /// The clients send no new requests. At time 0, they come late.
+            30 PauseClients { duration: Time } => Burst, "let the clients pause for {}", time(duration);
+            /// Loses the requests of all clients to the target. The other replicas still reach it.
+            31 CutClients { target: Target, duration: Time }
+                => Loss, "lose the requests of clients to {target} for {}", time(duration);
         }
     };
 }
@@ -104,16 +112,24 @@ pub(super) struct Parts {
     pub count: u32,
     pub bytes: u32,
     pub seconds: u32,
+    /// It takes the bits of the duration and of those four.
+    pub round: PackedRound,
 }
 
 impl Parts {
     pub fn new(target: Target, duration: Time, name: Label) -> Parts {
-        Parts { target, duration, name, count: name.0, bytes: name.0, seconds: name.0 }
+        let bits = (u128::from(duration) << 32 | u128::from(name.0)).to_le_bytes();
+        let round = PackedRound(std::array::from_fn(|place| bits[place]));
+        Parts { target, duration, name, count: name.0, bytes: name.0, seconds: name.0, round }
+    }
+
+    fn round_bits(&self) -> u128 {
+        self.round.0.iter().rev().fold(0, |bits, byte| bits << 8 | u128::from(*byte))
     }
 
     /// The bits that the name and the numbers share.
     pub fn label(&self) -> Label {
-        Label(self.name.0 | self.count | self.bytes | self.seconds)
+        Label(self.name.0 | self.count | self.bytes | self.seconds | self.round_bits() as u32)
     }
 }
 
@@ -145,7 +161,7 @@ impl Default for Bounds {
 
 macro_rules! declare {
     ($(#[doc = $doc:literal] $slot:literal $name:ident { $($field:ident: $type:ty),* } => $class:ident, $($words:expr),+;)*) => {
-        /// An action on a server.
+        /// An action of the open table.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         #[allow(missing_docs, reason = "the fields are the same in all variants")]
         #[non_exhaustive]
@@ -240,6 +256,11 @@ impl Named {
         self.within(&Bounds { clients: half, requests: half, bytes: half, seconds: half })
     }
 
+    /// Whether it is for libraries. The others are for servers.
+    pub fn is_for_libraries(self) -> bool {
+        matches!(self, Named::Play { .. } | Named::PauseClients { .. } | Named::CutClients { .. })
+    }
+
     /// Whether it makes a run many times as long.
     pub fn is_lengthy(what: &ActionKind) -> bool {
         matches!(Named::of(what), Some(Named::Load { count: 1.. } | Named::Linger { .. }))
@@ -254,7 +275,8 @@ impl From<Named> for ActionKind {
     fn from(named: Named) -> Self {
         let (slot, parts) = named.split();
         let bandwidth = TAG << 40 | u64::from(slot) << 32 | u64::from(parts.label().0);
-        ActionKind::Throttle { target: parts.target, bandwidth, duration: parts.duration }
+        let duration = parts.duration | (parts.round_bits() >> 32) as u64;
+        ActionKind::Throttle { target: parts.target, bandwidth, duration }
     }
 }
 
@@ -267,7 +289,7 @@ mod tests {
 
     fn all() -> impl Iterator<Item = Named> {
         let parts = Parts::new(Target::Subject, 7 * TIME_UNIT, Label::of("compact"));
-        (0..).map_while(move |slot| Named::join(slot, parts))
+        (0..).map_while(move |slot| Named::join(slot, Parts { round: PackedRound([1; _]), ..parts }))
     }
 
     /// Inputs have the slots, and failure files the order.
@@ -275,7 +297,7 @@ mod tests {
     fn the_slots_are_fixed() {
         let names: Vec<_> = Named::TABLE.iter().map(|row| row.0).collect();
         expect_test::expect![
-            "Restart HoldThreads Admin Upgrade Terminate NoSpace IoError ShortWrite FillDisk HoldThread DropMessage DelayMessage ResetConnection Preempt Rush Clients Load LargeValues Linger ReadError OpenError ReadOnlyDisk FailLookups HoldIn WatchThreads Suspend StallDisk SilenceConnection NewAddress"
+            "Restart HoldThreads Admin Upgrade Terminate NoSpace IoError ShortWrite FillDisk HoldThread DropMessage DelayMessage ResetConnection Preempt Rush Clients Load LargeValues Linger ReadError OpenError ReadOnlyDisk FailLookups HoldIn WatchThreads Suspend StallDisk SilenceConnection NewAddress Play PauseClients CutClients"
         ]
         .assert_eq(&names.join(" "));
         assert!(all().map(|named| format!("{named:?}")).zip(&names).all(|(named, name)| named.starts_with(name)));

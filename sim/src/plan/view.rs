@@ -5,6 +5,7 @@ use crate::base::time::Time;
 use crate::plan::action_kind::view::ActionView;
 use crate::plan::at_site::AtSite;
 use crate::plan::every::Every;
+use crate::plan::round::is_in_order;
 use crate::plan::{ActionKind, Trigger, When};
 
 /// Offers `action.what.view()` and `action.when.view()`, without making them part of the API.
@@ -37,6 +38,8 @@ pub enum WhenView {
     Site(AtSite),
     /// Repeatedly. Only a plan has this.
     Every(Every),
+    /// As soon as the action before it in a plan of rounds is over.
+    InOrder,
 }
 
 impl WhenView {
@@ -45,6 +48,7 @@ impl WhenView {
         match self {
             WhenView::At(delay) | WhenView::After { delay, .. } | WhenView::Site(AtSite { delay, .. }) => delay,
             WhenView::Every(_) => Time::MAX,
+            WhenView::InOrder => 0,
         }
     }
 }
@@ -55,6 +59,7 @@ impl View for When {
     fn view(self) -> WhenView {
         match self {
             When::At(at) => WhenView::At(at),
+            _ if is_in_order(&self) => WhenView::InOrder,
             _ if let Some(site) = AtSite::of(&self) => WhenView::Site(site),
             _ if let Some(every) = Every::of(&self) => WhenView::Every(every),
             When::After { watch, replica, count, delay } => WhenView::After { watch, replica, count, delay },

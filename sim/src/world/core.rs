@@ -57,6 +57,7 @@ use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway, Split, TWIN};
 use crate::world::failover_state::Failover;
 use crate::world::input::{RunEnding, RunInput};
+use crate::world::round_state::Rounds;
 use crate::world::system::{BugSet, System};
 
 /// A time after the end of every run.
@@ -191,6 +192,7 @@ pub struct Core<S: System> {
     pub(crate) healed: bool,
     pub(crate) ending: RunEnding,
     pub(crate) failover: Failover,
+    pub(crate) rounds: Rounds<S::Message>,
     /// Whether the rest of the plan is left out (`world/branch.rs`).
     pub(crate) planless: bool,
     /// Whether the cluster may have converged since the last check.
@@ -313,6 +315,7 @@ impl<S: System> Core<S> {
             healed: false,
             ending: RunEnding::default(),
             failover: Failover::default(),
+            rounds: Rounds::default(),
             planless: false,
             progress: false,
             activity: 0,
@@ -470,7 +473,12 @@ impl<S: System> Core<S> {
                     | Observation::Recovered { .. }
                     | Observation::Reconfigured { .. }
             );
-        } else if self.triggers.care(what) {
+            return;
+        }
+        if self.rounds.are_running {
+            self.rounds.deeds.observe(seen);
+        }
+        if self.triggers.care(what) {
             self.trigger(seen);
         }
     }
@@ -575,6 +583,9 @@ impl<S: System> Core<S> {
         node.draws = 0;
         for timer in &mut node.timers {
             *timer = Timer { deadline: NEVER, queued: NEVER, generation: timer.generation + 1 };
+        }
+        if self.rounds.are_running {
+            self.rounds.crashes(id, node.device.disk.pending_zones());
         }
         node.device.crash(&self.keys, id);
         self.checkers.syncs.crashed(id, self.event);

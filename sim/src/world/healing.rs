@@ -19,6 +19,10 @@ impl<S: System> World<S> {
             return;
         }
         let core = &mut self.core;
+        if core.rounds.are_running {
+            core.end_rounds(false);
+        }
+        let were_paused = core.are_clients_paused();
         core.healed = true;
         self.twins.clear();
         (core.midway, core.split) = (None, None);
@@ -41,6 +45,9 @@ impl<S: System> World<S> {
             core.observe(Who::World, Observation::Healed);
         }
         core.bring_back();
+        if were_paused {
+            core.resume_clients();
+        }
         core.enter(Period::Healed);
         core.queue.push(core.now, Event::Check);
         match cut_off {

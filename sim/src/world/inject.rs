@@ -26,6 +26,7 @@ use crate::world::case::Case;
 use crate::world::core::{ALL_EFFECTS, Core, Mishap};
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway};
+use crate::world::rounds::has_rounds;
 use crate::world::system::{AdminCommand, System};
 
 /// The shortest time from the last reply or action to the heal phase.
@@ -71,6 +72,7 @@ impl<S: System> Core<S> {
         if !self.plan_clock.is_waiting {
             self.arm_plan();
         }
+        self.plan_rounds(case);
         self.lies.reset(&self.keys, self.config.cluster.replicas, case.liars, replays(case));
     }
 
@@ -89,7 +91,7 @@ impl<S: System> Core<S> {
                 WhenView::At(at) if self.plan_clock.due(at) < self.config.heal_at => {
                     timed.push((self.plan_clock.due(at), index));
                 }
-                WhenView::At(_) | WhenView::Every(_) => {}
+                WhenView::At(_) | WhenView::Every(_) | WhenView::InOrder => {}
                 WhenView::After { watch, replica, count, delay } => {
                     self.triggers.arm(index, watch, replica.map(wrap), count, delay);
                 }
@@ -227,7 +229,10 @@ impl<S: System> Core<S> {
                 let command = AdminCommand::Transfer { to: target };
                 return Ok(Effect::Command { to: self.believed_primary(), command });
             }
-            ActionKind::Branch { .. } => return Ok(Effect::Branch { action }),
+            ActionKind::Branch { .. } => {
+                self.rounds.facts.clear();
+                return Ok(Effect::Branch { action });
+            }
             ActionKind::Heal => return Ok(Effect::Heal),
             ActionKind::Kill { .. } => {
                 self.observe(who, injected);
@@ -257,10 +262,11 @@ impl<S: System> Core<S> {
         Ok(Effect::Done)
     }
 
-    /// Carries out a named action that the deployment has left to the world. Other systems have none.
+    /// Carries out a named action of a library, or one that the deployment has left to the world.
     fn attempt_named(&mut self, action: u16, named: Named, id: ReplicaId) -> Result<Effect, (Who, SkipReason)> {
         let not_allowed = Err((Who::Replica(id), SkipReason::NotAllowed));
         self.nodes[id.index()].next_message = Some(match named {
+            _ if named.is_for_libraries() => return self.attempt_on_library(action, named, id),
             _ if self.deployment().is_none() => return not_allowed,
             Named::HoldThreads { target, duration } => {
                 return Ok(self.starve(action, ActionKind::Starve { target, duration }, id));
@@ -279,6 +285,21 @@ impl<S: System> Core<S> {
             _ => return not_allowed,
         });
         self.observe(Who::Replica(id), Observation::Injected { fault: named.class() });
+        Ok(Effect::Done)
+    }
+
+    fn attempt_on_library(&mut self, action: u16, named: Named, id: ReplicaId) -> Result<Effect, (Who, SkipReason)> {
+        let has_own_clients = self.callers.is_some() || self.deployment().is_some();
+        let is_between_rounds = self.rounds.are_running && self.rounds.current.is_none();
+        match named {
+            Named::Play { round } if is_between_rounds => {
+                self.observe(Who::World, Observation::Injected { fault: named.class() });
+                self.begin_round(action, round.into());
+            }
+            Named::PauseClients { .. } if !has_own_clients => self.begin(action, named.into(), id, Who::World),
+            Named::CutClients { .. } if !has_own_clients => self.begin(action, named.into(), id, Who::Replica(id)),
+            _ => return Err((Who::World, SkipReason::NotAllowed)),
+        }
         Ok(Effect::Done)
     }
 
@@ -495,6 +516,7 @@ impl<S: System> Core<S> {
     pub(crate) fn act_ends(&mut self, action: u16) {
         match self.faults.end(action) {
             Some((ActionKind::StaleRead { .. }, target)) => self.damage_budget.reads_right(target),
+            Some((what, _)) if matches!(Named::of(&what), Some(Named::PauseClients { .. })) => self.resume_clients(),
             Some((what, _)) if Named::of(&what).is_some() => self.wake_deployment(),
             _ => {}
         }
@@ -541,6 +563,7 @@ impl<S: System> Core<S> {
 
     /// Reports the conditions of each replica whose links or devices have changed.
     pub(crate) fn observe_conditions(&mut self) {
+        let are_all_impaired = self.rounds.are_running || self.are_clients_cut_off();
         for id in (0..self.replicas()).map(ReplicaId) {
             let effects = self.faults.effects();
             let mut hears = ReplicaSet::default();
@@ -548,7 +571,7 @@ impl<S: System> Core<S> {
                 hears.insert(other);
             }
             let runs_well = self.clocks[id.index()].runs_well() && !self.nodes[id.index()].device.held_up(self.now);
-            let sound = runs_well && !effects.impaired.has(id);
+            let sound = runs_well && !effects.impaired.has(id) && !are_all_impaired;
             // The last message may enter a queue that is just not full, and be as large as the queue.
             let queued = transfer(2 * self.config.network.queue_bytes, effects.bandwidth[id.index()]);
             let now = (hears, sound, effects.delay[id.index()].max(queued));
@@ -585,6 +608,7 @@ impl<S: System> Core<S> {
     fn is_quiescent(&self) -> bool {
         // Nodes that gossip go on after the last request, so their faults take their whole time.
         self.clients_finished()
+            && !self.rounds.are_running
             && self.cluster_view.asked.is_empty()
             && self.planned.is_empty()
             && self.triggered == 0
@@ -594,8 +618,10 @@ impl<S: System> Core<S> {
 
 /// Whether a liar may use an old message, so that its messages have to be kept.
 pub(crate) fn replays(case: &Case) -> bool {
-    case.actions.iter().any(|action| match action.what {
-        ActionKind::Lie(lie) => lie.how == How::Replay,
-        what => matches!(what, ActionKind::Falsify(_)),
-    })
+    // Later rounds may add such a lie to a run that goes on from a snapshot.
+    has_rounds(case)
+        || case.actions.iter().any(|action| match action.what {
+            ActionKind::Lie(lie) => lie.how == How::Replay,
+            what => matches!(what, ActionKind::Falsify(_)),
+        })
 }

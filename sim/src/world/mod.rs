@@ -1,7 +1,7 @@
 //! The world: runs a case, event by event, from the start of the replicas to the end of the heal phase.
 //!
 //! 1. All replicas boot at time 0 and the clients start. Actions are carried out at their times or when their triggers
-//!    fire.
+//!    fire, or between rounds (`world/rounds`).
 //! 2. The heal phase begins at `heal_at`, or earlier when nothing is left to wait for (`world/inject.rs`) or an action
 //!    says so. All faults end, including the configured loss of the network; crashed replicas restart; liars stop lying,
 //!    unless the system is BFT and has to bear them;
@@ -43,7 +43,10 @@ pub(crate) mod input;
 mod ntp;
 pub(crate) mod plan_clock;
 mod proof;
+mod quiet_clients;
 mod requests;
+mod round_state;
+mod rounds;
 pub(crate) mod stepping;
 mod survivors;
 pub mod system;
@@ -346,7 +349,7 @@ impl<S: System> World<S> {
         if is_brief {
             stop = self.core.event + BRIEF_CHECK_EVENTS;
         }
-        while let Some((now, slot)) = self.core.queue.next_due() {
+        while let Some((now, slot)) = self.core.next_event() {
             debug_assert!(self.core.now <= now, "time goes forward");
             self.core.now = now;
             self.core.event += 1;
@@ -730,6 +733,7 @@ impl<S: System> World<S> {
         }
         core.trace.wrong_step = core.wrong_step;
         core.trace.tally = std::mem::take(&mut core.sites.tally);
+        core.trace.facts = std::mem::take(&mut core.rounds.facts);
         core.trace.visits = std::mem::take(&mut core.sites.visits);
         core.trace.own_with_data = core.checkers.own_with_data();
         core.trace.reached_its_situation = core.has_reached_its_situation();

@@ -34,6 +34,7 @@ impl<S: System> Core<S> {
                 callers.wait_for_pin(client, &self.trace.feed, self.now..self.config.heal_at + 1)
             }
             Some(callers) => callers.think(&self.keys, self.now, client),
+            None if self.rounds.are_running => None,
             None => self.clients.think(&self.keys, self.now, client),
         };
         if let Some(at) = at {
@@ -57,6 +58,9 @@ impl<S: System> Core<S> {
     pub(crate) fn ask(&mut self, id: ClientId) {
         if self.callers.is_some() {
             return self.begin_call(id);
+        }
+        if self.are_clients_paused() {
+            return;
         }
         let Some((request, operation)) = self.clients.ask(&self.keys, self.now, id) else { return };
         let Request { session, number, .. } = request;
@@ -154,6 +158,9 @@ impl<S: System> Core<S> {
 
     /// A request arrives at a replica. Returns the request if the replica receives it.
     pub(crate) fn request_arrives(&mut self, to: ReplicaId, request: Request) -> Option<Request> {
+        if self.misses_requests(to) {
+            return None;
+        }
         let node = &mut self.nodes[to.index()];
         if node.paused {
             node.deferred.push(Event::Request { to, request });

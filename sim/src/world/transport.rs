@@ -219,7 +219,8 @@ impl<S: System> Core<S> {
     ) -> Option<S::Message> {
         let effects = self.faults.effects();
         let node = &mut self.nodes[to.index()];
-        let why = if effects.cut[from.index()].has(to) {
+        let is_stopped = self.rounds.are_running && self.rounds.stops.stop(from, to, S::kind(&message));
+        let why = if effects.cut[from.index()].has(to) || is_stopped {
             DropReason::Cut
         } else if effects.clogged[from.index()].has(to) {
             self.held.push((from, to, number, message));

@@ -33,6 +33,7 @@ use sim::{Begun, Case, ReplicaId, Seen, Time, Violation};
 use crate::analysis::picture::shortened;
 use crate::analysis::story::Story;
 use crate::cases::observed::with_all_replicas;
+use crate::cases::played::as_played;
 use crate::systems::{self, Engine, Narrator, Wording};
 use causality::Past;
 use facts::Facts;
@@ -98,7 +99,7 @@ pub fn explain_with(
 /// Also returns, for each step, how many of their messages and lines are left out just before it.
 pub(crate) fn explain_run(case: &Case, engine: &Engine, violation: &Violation) -> (Explanation, Vec<usize>) {
     tell(
-        case,
+        &as_played(case, engine.outcomes()),
         engine.wording(),
         engine.recorded(),
         &engine.outcomes().begun(),

@@ -31,6 +31,7 @@ use crate::stored::kmb::read_bounded;
 use crate::systems::{Engine, SystemEntry};
 
 pub(crate) mod reductions;
+mod rounds;
 pub(crate) mod shrink;
 mod steps;
 
@@ -193,6 +194,7 @@ impl Minimizer<'_> {
             shrink.pin_steps()?;
         }
         shrink.fewer_steps(steps::COARSE);
+        shrink.pin_rounds()?;
         let first = shrink.kept;
         let minimal = loop {
             let before = shrink.kept;
@@ -266,6 +268,18 @@ impl Shrink<Work<'_, '_>> {
             let mut engine = Engine::for_case(&self.best)?;
             engine.run(&self.best, false);
             self.keep(engine.step_feed().pinned().iter().map(|pinned| steps::with_steps(&self.best, pinned)).collect());
+        }
+        Ok(())
+    }
+
+    /// Names the replicas in each round, so that removing a round changes the others less.
+    fn pin_rounds(&mut self) -> Result<(), Error> {
+        // A run that crashes leaves no observations.
+        if self.test.best.violation.is_some() && rounds::are_in(&self.best) {
+            self.test.runs += 1;
+            let mut engine = Engine::for_case(&self.best)?;
+            engine.run(&self.best, true);
+            self.keep(rounds::pinned(&self.best, engine.outcomes()));
         }
         Ok(())
     }

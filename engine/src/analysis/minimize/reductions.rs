@@ -1,11 +1,12 @@
 //! Reductions of a case: actions with smaller parameters, smaller configurations, and similar cases with fewer actions.
 
 use scenarios::Draw;
-use sim::__private::{AtSite, Named, View, WhenView};
+use sim::__private::{AtSite, Named, Round, View, WhenView};
 use sim::base::time::MILLISECOND;
 use sim::plan::Detail;
 use sim::{Action, ActionKind, Case, Lie, Seen, Target, Time, Trigger, When};
 
+use super::rounds;
 use crate::cases::{action_changes, limits};
 use crate::systems::SystemEntry;
 
@@ -98,6 +99,9 @@ pub fn simpler(action: &Action) -> Vec<Action> {
 const SHORT: Time = MILLISECOND;
 
 fn simpler_what(what: ActionKind) -> Vec<ActionKind> {
+    if let Some(round) = Round::of(&what) {
+        return rounds::simpler(round).into_iter().map(Into::into).collect();
+    }
     let mut all = Vec::from_iter(Named::of(&what).map(|named| named.halved().into()).filter(|half| *half != what));
     let mut with = |change: fn(Detail<'_>)| {
         let mut simpler = what;

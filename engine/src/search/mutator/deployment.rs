@@ -72,7 +72,7 @@ impl Mutator {
             let growth = if strategy == Strategy::Load { self.servers.traffic.growth() } else { 1 };
             Claim { strategy, share, first, growth }
         };
-        self.strategies.iter().filter(|it| !self.without.contains(&it.name())).map(claim).collect()
+        Strategy::ALL.iter().filter(|it| !self.without.contains(&it.name())).map(claim).collect()
     }
 
     /// Writes the next input of the present turn, or begins another turn.
@@ -172,7 +172,7 @@ impl Mutator {
         let actions = open_ended(&place.input).actions;
         let of_batch = actions.iter().take_while(|action| AtSite::of(&action.when).is_some()).count();
         let most = super::BRANCHED_MAX + of_batch;
-        let has_room = actions.len() + self.search.further_max + 2 <= most;
+        let has_room = actions.len() + super::FURTHER_OF_SERVERS + 2 <= most;
         (has_room && !actions.iter().any(traffic::is_costly)).then(|| self.continued(&place, most, draw))
     }
 

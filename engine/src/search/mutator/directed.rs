@@ -1,5 +1,6 @@
 //! Plans that go on from a run in which a change of the system has acted.
 
+use scenarios::__private::has_rounds;
 use scenarios::Draw;
 use sim::__private::{join_input, split_input};
 use sim::base::time::MILLISECOND;
@@ -21,6 +22,7 @@ impl Mutator {
     pub(crate) fn child(&self, parent: &[u8], moment: Option<Moment>, draw: &mut Draw) -> Vec<u8> {
         let (input, steps) = split_input(parent);
         let plan = match moment {
+            _ if has_rounds(&codec::decode(input)) => self.with_other_rounds(open_ended(input), draw),
             None => self.changed(open_ended(input), ACTIONS_MAX, draw),
             Some(moment) if draw.chance(50) => self.relying_on(open_ended(input), moment, draw),
             Some(moment) => self.continued(&Place { input: input.into(), moment }, ACTIONS_MAX, draw),

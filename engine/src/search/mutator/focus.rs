@@ -1,20 +1,17 @@
-//! The kinds of states from which one of several campaigns mostly goes on.
+//! The part of the search that one of several campaigns mostly takes: some pairs and triples of facts, or some sites.
 //!
-//! A deep state is reached by a chain of continuations, each from the one before. Campaigns that all follow every trail of the
-//! frontier build the same short chains. With a quarter of the trails each, they build longer ones.
+//! A deep state is reached by a chain of continuations, each from the one before. Campaigns that all go on from everywhere build
+//! the same short chains. With a quarter of the places each, they build longer ones.
 
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 use sim::__private::Label;
-use sim::observers::coverage::Region;
+use sim::base::random::prf;
 
-/// The regions of the coverage map in each part but the last, which has all others and the waypoints.
-const NAMED: [&[&str]; 3] =
-    [&["cluster states", "replica transitions", "replica states"], &["relations of logs", "late messages"], &["steps"]];
 /// The number of parts.
-pub const PARTS: u64 = NAMED.len() as u64 + 1;
-/// A trail in focus counts so many times. The others still get a turn when it leads to nothing.
+pub const PARTS: u64 = 4;
+/// A site in focus counts so many times. The others still get a turn when it leads to nothing.
 const WEIGHT: u64 = 32;
 
 /// Some of the parts; by default, all.
@@ -38,25 +35,15 @@ impl Focus {
         if self.0.contains(&(u64::from(site.0 >> 8) % PARTS)) { WEIGHT } else { 1 }
     }
 
-    /// How many times the trail of a region counts, or with `None` that of a waypoint.
-    pub(super) fn weight(&self, region: Option<&Region>) -> u64 {
-        let part = || region.and_then(|region| NAMED.iter().position(|names| names.contains(&region.name)));
-        if *self != Focus::default() && self.0.contains(&(part().unwrap_or(NAMED.len()) as u64)) { WEIGHT } else { 1 }
+    /// Whether it has the combination of facts with this key. Each belongs to one part.
+    pub(super) fn has(&self, key: u32) -> bool {
+        self.0.contains(&(prf(0, key.into(), 0, 0) % PARTS))
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use sim::observers::coverage::REGIONS;
-
     use super::*;
-
-    #[test]
-    fn the_parts_name_regions_of_the_map() {
-        for name in NAMED.concat() {
-            assert!(REGIONS.iter().any(|region| region.name == name), "{name}");
-        }
-    }
 
     #[test]
     fn campaigns_cover_all_parts_in_proportion_to_their_workers() {

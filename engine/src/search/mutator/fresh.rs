@@ -1,11 +1,12 @@
 //! Fresh plans, which have nothing to do with earlier ones. No way to draw them suits all bugs, so there are several.
 
 use scenarios::{Draw, Scenario};
+use sim::__private::Named;
 use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, Plan, When};
+use sim::{Action, ActionKind, Plan, ReplicaId, Target, When};
 
 use super::stage::Stage;
-use super::{aimed, lying, rules};
+use super::{aimed, at, lying, rules};
 
 /// The most random actions that a plan adds to a script.
 const ADDED_MAX: u64 = 4;
@@ -22,6 +23,8 @@ const SCRIPTED: u64 = 25;
 const ATTACKING: u64 = 40;
 /// The percentage of plans without options that get some.
 const TUNED: u64 = 60;
+/// The percentage of plans of `swarm` whose clients come late. As many have a pause, and as many a replica that clients miss.
+const QUIET: u64 = 10;
 
 /// A plan for the scenario, without its number and its seed.
 pub fn plan(scenario: &Stage<'_>, is_aimed: bool, actions_max: usize, draw: &mut Draw) -> Plan {
@@ -64,6 +67,24 @@ pub fn scripted(scenario: &Stage<'_>, actions_max: usize, draw: &mut Draw) -> Pl
     let count = draw.below(ADDED_MAX + 1).min(actions_max as u64);
     let actions = (0..count).filter_map(|_| scenario.action(draw)).collect();
     Plan { liar: draw.below(256) as u8, actions, ..Plan::default() }
+}
+
+/// Sometimes lets the clients come late, pause, or miss a replica, each for several timeouts.
+pub fn quiet_clients(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+    let (config, mut actions) = (&scenario.config, Vec::new());
+    let long = |draw: &mut Draw| draw.magnitude(config.cluster.view_change_timeout, 3);
+    if draw.chance(QUIET) {
+        actions.push(at(0, Named::PauseClients { duration: long(draw) }));
+    }
+    if draw.chance(QUIET) {
+        actions.push(at(draw.below(config.heal_at), Named::PauseClients { duration: long(draw) }));
+    }
+    if draw.chance(QUIET) {
+        let target = Target::Replica(ReplicaId(draw.below(config.cluster.replicas.into()) as u8));
+        let begin = if draw.chance(50) { 0 } else { draw.below(config.heal_at) };
+        actions.push(at(begin, Named::CutClients { target, duration: long(draw) }));
+    }
+    actions
 }
 
 /// Often lets a plan begin with other options, if the system has any and the plan has none.

@@ -1,22 +1,18 @@
-//! The frontier: for each slot of the coverage map, the input that reached it with the fewest faults, and when.
+//! The frontier: for each step of the progress that a user has named, the input that reached it with the fewest faults, and when.
 //!
-//! A state that few runs have reached is the best place to go on from. A search that begins again at the boot has to
-//! reach it again each time, and mostly does not. So the mutator returns to such a state and goes on from there: it takes the
-//! input that reached it, puts a branch behind that moment (`ActionKind::Branch`), and adds other actions and other random
-//! decisions behind the branch. It stays there for a number of plans, which continue from one snapshot.
+//! Such progress is a property of the system, or a step toward the goal. A search that begins again at the boot has to
+//! reach it again each time, and mostly does not. So the mutator returns there and goes on: it takes the input that reached it,
+//! puts a branch behind that moment (`ActionKind::Branch`), and adds other actions and other random decisions behind the
+//! branch. It stays there for a number of plans, which continue from one snapshot.
 //!
-//! Places are grouped into trails: each waypoint is one, and so is each other region of the map. Trails that
-//! lead to new states are followed more often, and so are those whose states stand for paths through the system's code.
+//! The properties are one trail, and the goal is another. A trail that leads to new places is followed more often.
 //!
 //! Source: Ecoffet et al., "First return, then explore", 2021.
 
 use std::rc::Rc;
 
-use sim::observers::coverage::{
-    GOAL, MAP_SIZE, MET, Moment, REGIONS, STEPS, WAYPOINTS_MAX, Waypoint, slot_of_waypoint, waypoint,
-};
-
-use super::focus::Focus;
+use sim::__private::PROPERTIES;
+use sim::observers::coverage::{GOAL, MAP_SIZE, MET, Moment, WAYPOINT_SLOTS, slot_of_waypoint};
 
 /// How many plans in a row go on from one place.
 const STAY: u32 = 8;
@@ -24,16 +20,11 @@ const STAY: u32 = 8;
 const DRAWN: u32 = 4;
 /// The number of places that count as the newest of a trail.
 const NEWEST: usize = 4;
+const OF_PROPERTIES: usize = 0;
 /// The trail toward the goal of the search. If it has one, half of the stays are there.
-const TOWARD: usize = REGIONS.len() + GOAL;
+const TOWARD: usize = 1;
 /// After so many stays on a trail, older ones count half.
 const STAYS_MAX: u64 = 32;
-/// The trail of steps counts so many times: its moments are those at which writes are unsynced.
-const STEPS_WEIGHT: u64 = 4;
-/// The states of these regions stand for paths through the code, and count so many times. Most others only combine
-/// known ones.
-const OF_CODE: [&str; 5] = ["message outcomes", "lies told", "properties", "steps", "edges"];
-const CODE_WEIGHT: u8 = 16;
 
 /// The visits of a slot count so many times as long as all of them ended at known causes.
 const DOOMED_WEIGHT: u32 = 8;
@@ -88,55 +79,35 @@ struct Current {
 #[derive(Debug)]
 pub struct Frontier {
     slots: Vec<Slot>,
-    trails: [Trail; REGIONS.len() + WAYPOINTS_MAX],
+    trails: [Trail; 2],
     current: Option<Current>,
-    /// The trails that are followed most.
-    pub focus: Focus,
-    /// Whether only the trails of properties and of the goal are followed.
-    is_named_only: bool,
 }
 
 impl Default for Frontier {
     fn default() -> Self {
-        Frontier {
-            slots: vec![Slot::default(); MAP_SIZE],
-            trails: std::array::from_fn(|_| Trail::default()),
-            current: None,
-            focus: Focus::default(),
-            is_named_only: false,
-        }
+        Frontier { slots: vec![Slot::default(); MAP_SIZE], trails: Default::default(), current: None }
     }
 }
 
 impl Frontier {
-    /// A frontier that follows only the progress that a user has named.
-    pub fn of_named_progress() -> Self {
-        Frontier { is_named_only: true, ..Frontier::default() }
-    }
-
-    /// Records that the run of an input reached these slots at these moments. Returns whether it was the first at one.
-    pub fn saw(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment]) -> bool {
-        self.current.iter_mut().for_each(|current| current.tried = false);
-        self.record(input, reached, moments, false)
-    }
-
-    /// The same for a run that ended at a known cause. If it went on from a place, the stay there is shorter.
-    pub fn saw_known(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment]) -> bool {
-        let is_new = self.record(input, reached, moments, true);
+    /// Records that the run of an input reached these slots. Returns whether it was the first at one. The run becomes the place of
+    /// a slot only if `moments` says when it was there. It is `doomed` if it ended at a known cause, which shortens the stay that
+    /// it belongs to.
+    pub fn saw(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment], doomed: bool) -> bool {
         if let Some(current) = self.current.as_mut().filter(|current| current.tried) {
-            (current.left, current.tried) = (current.left / 2, false);
+            current.tried = false;
+            current.left >>= u8::from(doomed);
         }
-        is_new
-    }
-
-    fn record(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment], doomed: bool) -> bool {
-        let (mut is_new, slots) = (false, &mut self.slots[..]);
-        for (&number, &moment) in reached.iter().zip(moments) {
-            let slot = &mut slots[number as usize];
+        let mut is_new = false;
+        for (index, &number) in reached.iter().enumerate() {
+            let slot = &mut self.slots[number as usize];
             is_new |= slot.visits == 0 || slot.is_always_doomed && !doomed;
             slot.is_always_doomed = doomed && (slot.visits == 0 || slot.is_always_doomed);
+            slot.visits = slot.visits.saturating_add(1);
+            let Some(&moment) = moments.get(index) else { continue };
+            let Some(trail) = trail(number) else { continue };
             if slot.place.is_none() || (doomed, moment.faults) < (slot.doomed, slot.faults) {
-                let (places, place) = (&mut self.trails[trail(number)].places, Place { input: input.clone(), moment });
+                let (places, place) = (&mut self.trails[trail].places, Place { input: input.clone(), moment });
                 if let Some(index) = slot.place {
                     places[usize::from(index)].1 = place;
                 } else {
@@ -145,7 +116,6 @@ impl Frontier {
                 }
                 (slot.faults, slot.doomed) = (moment.faults, doomed);
             }
-            slot.visits = slot.visits.saturating_add(1);
         }
         is_new
     }
@@ -164,15 +134,7 @@ impl Frontier {
                 (trail.stays, trail.successes) = (trail.stays / 2, trail.successes / 2);
             }
         }
-        let mut weights = self.trails.each_ref().map(Trail::weight);
-        weights[trail(STEPS.start)] *= STEPS_WEIGHT;
-        // Only goals and reports use it, since rules repeat crashes anyway.
-        weights[REGIONS.len() + Waypoint::CrashesInARow as usize] = 0;
-        for (number, weight) in weights.iter_mut().enumerate() {
-            let is_named = number == TOWARD || REGIONS.get(number).is_some_and(|region| region.name == "properties");
-            *weight *= if self.is_named_only && !is_named { 0 } else { self.focus.weight(REGIONS.get(number)) };
-            *weight *= if self.is_named_only { 1 } else { weight_of(number).into() };
-        }
+        let weights = self.trails.each_ref().map(Trail::weight);
         let all = weights.iter().sum();
         if all == 0 {
             return None;
@@ -201,11 +163,6 @@ impl Frontier {
         Some(place)
     }
 
-    /// How many runs have reached a slot, or gone on from it.
-    pub fn visits(&self, slot: u32) -> u64 {
-        self.slots[slot as usize].visits.into()
-    }
-
     /// Whether the search has a goal that runs came closer to and did not meet.
     pub fn has_goal(&self) -> bool {
         self.trails[TOWARD].places.last().is_some_and(|(slot, _)| *slot < slot_of_waypoint(GOAL, MET))
@@ -219,16 +176,13 @@ impl Trail {
     }
 }
 
-fn weight_of(trail: usize) -> u8 {
-    if REGIONS.get(trail).is_some_and(|region| OF_CODE.contains(&region.name)) { CODE_WEIGHT } else { 1 }
-}
-
-/// The trail that a slot belongs to.
-fn trail(slot: u32) -> usize {
-    match waypoint(slot) {
-        Some((place, _)) => REGIONS.len() + place,
-        None => REGIONS.partition_point(|region| region.start <= slot) - 1,
+/// The trail that a slot belongs to, if any.
+#[inline]
+fn trail(slot: u32) -> Option<usize> {
+    if slot.wrapping_sub(PROPERTIES.start) < PROPERTIES.size {
+        return Some(OF_PROPERTIES);
     }
+    (slot.wrapping_sub(const { slot_of_waypoint(GOAL, 0) }) < WAYPOINT_SLOTS).then_some(TOWARD)
 }
 
 #[cfg(test)]

@@ -7,17 +7,17 @@
 //! replaced before it is changed, so that a small step remains small.
 //!
 //! Mutations search close to known inputs. Most bugs are far from those, but common: a fresh plan of random actions (`fresh.rs`)
-//! finds them sooner. Others take many steps: mutations go on from a rare state (`frontier.rs`), or are libFuzzer's
-//! own. `ways.rs` has their shares. Small changes of a whole plan (`changed.rs`) serve `regress`.
+//! finds them sooner. Others take many steps: plans of rounds go on from rare facts (`rounds`). `library.rs` has the strategies
+//! for libraries, and their shares. Small changes of a whole plan (`changed.rs`) serve `regress`.
 //! In the target `swarm`, fresh plans have a cluster and settings of their own, and consist of standing rules (`rules.rs`).
-//! Plans for servers come from a table of sites and faults (`pairs`). `strategy.rs` lists what each system uses.
+//! Plans for servers come from a table of sites and faults (`pairs`), and `strategy.rs` lists their strategies.
 //! `vopr bench --without` measures what a part gains.
 //!
 //! The output is a pure function of the bytes, libFuzzer's seed, the focus (`focus.rs`), and the earlier inputs and mutations.
 
 use std::rc::Rc;
 
-use scenarios::__private::{drawn_settings, last_heal};
+use scenarios::__private::{drawn_settings, has_rounds, last_heal};
 use scenarios::{Choice, Draw, Scenario, swarm};
 use serde::{Deserialize, Serialize};
 use sim::__private::{STEPS_BYTES_MAX, split_input};
@@ -30,11 +30,12 @@ use crate::systems::Engine;
 
 use focus::Focus;
 use frontier::Frontier;
+use library::Library;
 use pairs::Pairs;
 pub(crate) use pairs::drop_waiting;
+use rounds::Rounds;
 use stage::Stage;
-use strategy::{LIBRARIES, SERVERS, Search, Strategy, Turn};
-use ways::Ways;
+use strategy::Strategy;
 
 mod aimed;
 mod bare_majority;
@@ -45,20 +46,20 @@ mod directed;
 pub(crate) mod focus;
 mod fresh;
 mod frontier;
+mod library;
 mod long_faults;
 mod lying;
 mod pairs;
 mod races;
 mod resumed;
+mod rounds;
 mod rules;
 mod stage;
-mod stalls;
 mod steps;
 mod strategy;
 mod subject;
 mod traffic;
 mod variants;
-mod ways;
 
 /// libFuzzer's own mutation. Takes a buffer, the number of bytes in use and the maximum length, and returns the new
 /// length.
@@ -87,7 +88,7 @@ macro_rules! changes {
 changes! {
     /// Generate a new plan, independent of the input.
     Fresh = "fresh",
-    /// Resume from a rare state, and continue differently.
+    /// Resume from a property or a step toward the goal, and continue differently.
     Continue = "continue",
     /// Not a part of the mutator; switching it off changes nothing.
     #[doc(hidden)]
@@ -137,7 +138,11 @@ const AIMED_FRESH: u64 = 50;
 /// cluster does no work.
 const BRANCHED_MAX: usize = 16;
 /// The strategies that need to know what runs have reached.
-pub(crate) const WITH_FEEDBACK: [&str; 3] = ["continue", "change", "stall"];
+pub(crate) const WITH_FEEDBACK: [&str; 3] = ["continue", "change", Rounds::FEEDBACK];
+/// The parts that all systems have, and that can be switched off like a strategy.
+const PARTS: [&str; 3] = [steps::NAME, steps::VARIANTS, subject::NAME];
+/// Each restart of a server costs as much as many requests, so a plan that resumes adds at most so many actions.
+const FURTHER_OF_SERVERS: usize = 4;
 /// The room that steps leave to a plan.
 const PLAN_BYTES_MIN: usize = 1024;
 
@@ -146,17 +151,16 @@ pub struct Mutator {
     choice: Choice,
     /// The byte that selects `swarm`, if the target has it.
     swarm: Option<u8>,
-    search: &'static Search,
-    strategies: Vec<Strategy>,
+    /// `None` for servers, and while one of its strategies makes an input.
+    library: Option<Box<Library>>,
     /// The names of the strategies and changes that are switched off.
     without: Vec<&'static str>,
-    ways: Ways,
     frontier: Frontier,
     /// The table of sites and faults, if the system has sites.
     pairs: Option<Pairs>,
     was_new: bool,
-    /// The last plan, healed while its run stalled.
-    stalled: Option<Plan>,
+    /// Whether a run has come to a property of the system.
+    has_properties: bool,
     runs: u64,
     /// How many of them have met a known bug.
     known_runs: u64,
@@ -168,18 +172,16 @@ impl Mutator {
     /// Creates a mutator for the target with these scenarios.
     pub fn new(choice: &Choice) -> Self {
         let swarm = choice.scenarios().iter().position(Scenario::is_swarm).map(|index| choice.byte(index));
-        let search = if choice.scenarios().iter().all(Scenario::has_layout) { &SERVERS } else { &LIBRARIES };
+        let is_library = !choice.scenarios().iter().all(Scenario::has_layout);
         Mutator {
             choice: choice.clone(),
             swarm,
-            search,
-            strategies: search.strategies(),
+            library: is_library.then(Box::default),
             without: Vec::new(),
-            ways: Ways::new(swarm.is_some()),
-            frontier: (search.frontier)(),
+            frontier: Frontier::default(),
             pairs: Pairs::new(choice),
             was_new: false,
-            stalled: None,
+            has_properties: false,
             runs: 0,
             known_runs: 0,
             steps: steps::Steps::default(),
@@ -200,29 +202,21 @@ impl Mutator {
 
     /// Switches off a strategy that [`Change`] has no variant for. Returns whether this search has it.
     pub(crate) fn switch_off(&mut self, name: &str) -> bool {
-        let known = self
-            .strategies
-            .iter()
-            .map(|strategy| strategy.name())
-            .chain([steps::NAME, steps::VARIANTS, subject::NAME])
-            .find(|known| *known == name);
+        let own = if self.library.is_some() { Library::names() } else { Strategy::ALL.map(Strategy::name).into() };
+        let known = own.into_iter().chain(PARTS).find(|known| *known == name);
         self.without.extend(known);
         known.is_some()
     }
 
     /// The names of the strategies of all systems.
     pub(crate) fn strategy_names() -> impl Iterator<Item = &'static str> {
-        [LIBRARIES, SERVERS].iter().flat_map(Search::strategies).map(Strategy::name).chain([
-            steps::NAME,
-            steps::VARIANTS,
-            subject::NAME,
-        ])
+        Library::names().into_iter().chain(Strategy::ALL.map(Strategy::name)).chain(PARTS)
     }
 
     /// Leaves the states outside of this focus to other campaigns.
     pub(crate) fn focus_on(&mut self, focus: Focus) {
         self.pairs.iter_mut().for_each(|pairs| pairs.focus = focus.clone());
-        self.frontier.focus = focus;
+        self.library.iter_mut().for_each(|library| library.rounds.focus = focus.clone());
     }
 
     /// Counts the tries of sites and faults in this ledger, together with other workers.
@@ -238,15 +232,18 @@ impl Mutator {
         let (input, steps) = split_input(input);
         // The variants of a vacuous run would mostly be vacuous, too.
         let is_barren = is_known || self.keeps_subject() && !engine.reached_its_situation();
-        let saw = if is_barren { Mutator::saw_known } else { Mutator::saw };
-        saw(self, input, engine.reached(), engine.moments(), engine.simulated());
+        let (shared, facts) = (Rc::from(input), engine.facts());
+        // A timed plan cannot go on from a moment in a round.
+        let moments = if has_rounds(&codec::decode(input)) { &[] } else { engine.moments() };
+        self.was_new = self.frontier.saw(&shared, engine.reached(), moments, is_barren);
+        self.charge(engine.simulated());
+        self.has_properties |= !engine.properties().is_empty();
         let can_branch = self.steps.learn((input, steps.is_some()), engine, self.was_new);
         (self.runs, self.known_runs) = (self.runs + 1, self.known_runs + u64::from(is_known));
         if engine.system().is_described() {
             self.learn_of_servers(input, engine, can_branch);
-        } else if engine.has_passed() {
-            let is_rare = |slot| stalls::RARE * self.frontier.visits(slot) <= self.runs;
-            self.stalled = stalls::healed(input, engine.reached(), engine.moments(), is_rare);
+        } else if let Some(library) = &mut self.library {
+            library.rounds.saw(&shared, facts, engine.simulated(), is_known || !engine.has_passed());
         }
     }
 
@@ -263,15 +260,19 @@ impl Mutator {
 
     /// Records that an input was run and reached these slots of the coverage map at these moments. `events` were simulated.
     pub fn saw(&mut self, input: &[u8], reached: &[u32], moments: &[Moment], events: u64) {
-        self.was_new = self.frontier.saw(&Rc::from(input), reached, moments);
-        self.ways.charge(events);
+        self.was_new = self.frontier.saw(&Rc::from(input), reached, moments, false);
+        self.charge(events);
     }
 
     /// The same for a run that ended at a known cause. The search goes on from the states that it reached, but spends its time on
     /// inputs that get past known causes: most changes of this one would end where it did.
     pub fn saw_known(&mut self, input: &[u8], reached: &[u32], moments: &[Moment], events: u64) {
-        self.was_new = self.frontier.saw_known(&Rc::from(input), reached, moments);
-        self.ways.charge(events);
+        self.was_new = self.frontier.saw(&Rc::from(input), reached, moments, true);
+        self.charge(events);
+    }
+
+    fn charge(&mut self, events: u64) {
+        self.library.iter_mut().for_each(|library| library.charge(events));
     }
 
     /// Whether the system has asked for steps.
@@ -287,7 +288,7 @@ impl Mutator {
     /// Records only that a run has taken so many events, for a search without feedback.
     pub(crate) fn saw_length(&mut self, events: u64) {
         self.runs += 1;
-        self.ways.charge(events);
+        self.charge(events);
     }
 
     /// Whether the last input was the first to reach some slot. libFuzzer need not read the counters of any other.
@@ -338,20 +339,22 @@ impl Mutator {
             return bytes.map_or(size, |bytes| bytes(data, size, max_size));
         };
         let request = &mut Request { data, size, max_size, actions_max, seed, bytes };
-        let made = self.search.turns.iter().find_map(|turn| {
-            let is_on = |it: Strategy| !self.without.contains(&it.name()) && (it != Strategy::Bytes || bytes.is_some());
-            let strategy = match turn {
-                Turn::Only(strategy) => *strategy,
-                Turn::Budgeted(_) => return self.by_budget(request, &mut draw),
-                Turn::Shared => self.ways.pick(is_on, self.frontier.has_goal(), &mut draw),
-            };
-            is_on(strategy).then(|| strategy.next(self, request, &mut draw))?
-        });
-        made.or_else(|| self.search.last_resort.next(self, request, &mut draw)).unwrap_or(size)
+        let Some(mut library) = self.library.take() else {
+            let made = self.by_budget(request, &mut draw);
+            // Random plans make the input if no other strategy does, even if they are switched off.
+            return made.or_else(|| Strategy::Random.next(self, request, &mut draw)).unwrap_or(size);
+        };
+        let size = library.next(self, request, &mut draw);
+        self.library = Some(library);
+        size
+    }
+
+    fn is_on(&self, name: &str) -> bool {
+        !self.without.contains(&name)
     }
 
     fn makes(&self, change: Change) -> bool {
-        !self.without.contains(&change.name())
+        self.is_on(change.name())
     }
 
     /// A plan that is independent of all others.
@@ -394,8 +397,10 @@ impl Mutator {
         };
         let seed = (0..draw.pick(&[1, 2, 2])).map(|_| any_seed(draw)).min_by_key(cost).unwrap_or_default();
         let head = Plan { scenario, seed, actions: vec![drawn_settings(draw)], ..Plan::default() };
-        let plan = fresh::plan(&Stage::of(self.choice.pick(scenario), &head), false, actions_max, draw);
-        Plan { scenario, seed, actions: [head.actions, plan.actions].concat(), ..plan }
+        let stage = Stage::of(self.choice.pick(scenario), &head);
+        let plan = fresh::plan(&stage, false, actions_max, draw);
+        let quiet = fresh::quiet_clients(&stage, draw);
+        Plan { scenario, seed, actions: [head.actions, quiet, plan.actions].concat(), ..plan }
     }
 
     /// Another seed for a plan. In `swarm`, it chooses the same cluster.

@@ -60,7 +60,9 @@ impl Mutator {
         if draw.chance(AGAIN) {
             further.extend(last_part(&plan.actions, begin));
         }
-        further.truncate(self.search.further_max.saturating_add(1));
+        if scenario.has_layout() {
+            further.truncate(super::FURTHER_OF_SERVERS + 1);
+        }
         if self.makes(Change::Heal) && draw.chance(HEALED) {
             further
                 .push(Action { when: When::At(begin + draw.magnitude(25 * MILLISECOND, 5)), what: ActionKind::Heal });

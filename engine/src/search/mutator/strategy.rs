@@ -1,22 +1,14 @@
-//! The strategies, each a named source of plans, and the list of them for each kind of system.
+//! The strategies for servers, each a named source of plans. `library.rs` has those for libraries.
 
 use scenarios::Draw;
 
-use super::frontier::Frontier;
 use super::pairs::risks;
 use super::traffic::Costly;
-use super::{Mutator, Request, bare_majority, subject};
+use super::{Mutator, Request, bare_majority};
 
 /// A source of plans. The method that [`Strategy::next`] calls describes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Strategy {
-    Fresh,
-    Opening,
-    Stall,
-    Script,
-    Continue,
-    Change,
-    Bytes,
     Pair,
     Classic,
     Risks,
@@ -30,91 +22,18 @@ pub(super) enum Strategy {
     Resume,
     Batch,
 }
-use Strategy::{
-    BareMajority, Batch, Bytes, Change, Classic, Continue, Fresh, Linger, Load, Opening, Pair, Preempt, Races, Random,
-    Recovery, Resume, Risks, Script, Stall,
-};
-
-/// Which strategy is asked for a plan.
-pub(super) enum Turn {
-    Only(Strategy),
-    /// The one that is furthest below its share (`budget.rs`).
-    Budgeted(&'static [Strategy]),
-    /// A random one, by fixed shares of the events (`ways.rs`).
-    Shared,
-}
-use Turn::{Budgeted, Only, Shared};
-
-/// The strategies of a shared turn.
-pub(super) const WAYS: [Strategy; 4] = [Fresh, Continue, Bytes, Script];
-
-/// The search of one kind of system.
-pub(super) struct Search {
-    /// The first turn whose strategy has a plan makes the next input.
-    pub turns: &'static [Turn],
-    /// It always has a plan, and makes the input if no turn does, even if it is switched off.
-    pub last_resort: Strategy,
-    pub frontier: fn() -> Frontier,
-    /// The most actions that one continuation adds to a plan.
-    pub further_max: usize,
-}
-
-pub(super) const LIBRARIES: Search = Search {
-    turns: &[Only(Opening), Only(Stall), Shared],
-    last_resort: Change,
-    frontier: Frontier::default,
-    further_max: usize::MAX,
-};
-
-/// Each restart of a server costs as much as many requests, so continuations are short.
-pub(super) const SERVERS: Search = Search {
-    turns: &[Budgeted(&[
-        Classic,
-        Risks,
-        Pair,
-        Batch,
-        Races,
-        BareMajority,
-        Random,
-        Resume,
-        Linger,
-        Load,
-        Preempt,
-        Recovery,
-    ])],
-    last_resort: Random,
-    frontier: Frontier::of_named_progress,
-    further_max: 4,
-};
-
-impl Search {
-    /// Each of its strategies, once.
-    pub fn strategies(&self) -> Vec<Strategy> {
-        let mut all = Vec::new();
-        for turn in self.turns {
-            match turn {
-                Only(strategy) => all.push(*strategy),
-                Budgeted(strategies) => all.extend(*strategies),
-                Shared => all.extend(WAYS),
-            }
-        }
-        if !all.contains(&self.last_resort) {
-            all.push(self.last_resort);
-        }
-        all
-    }
-}
+use Strategy::{BareMajority, Batch, Classic, Linger, Load, Pair, Preempt, Races, Random, Recovery, Resume, Risks};
 
 impl Strategy {
+    /// All of them. The one that is furthest below its share makes the next input (`budget.rs`).
+    pub const ALL: [Strategy; 12] =
+        [Classic, Risks, Pair, Batch, Races, BareMajority, Random, Resume, Linger, Load, Preempt, Recovery];
+
     /// Its name for `vopr bench --without`.
     pub fn name(self) -> &'static str {
         match self {
-            Fresh | Opening | Random => "fresh",
-            Stall => "stall",
-            Continue | Resume => "continue",
-            Script => "script",
-            Change => "change",
-            Bytes => "bytes",
+            Random => "fresh",
+            Resume => "continue",
             Pair => "pair",
             Risks => "probe",
             Classic => "classic",
@@ -127,19 +46,7 @@ impl Strategy {
 
     /// Writes the next input, and returns its length. `None` if the strategy has nothing to try.
     pub fn next(self, mutator: &mut Mutator, request: &mut Request<'_>, draw: &mut Draw) -> Option<usize> {
-        let Request { size, max_size, actions_max, .. } = *request;
-        let chosen = &request.data[..size];
-        let mut plan = match self {
-            Fresh => mutator.fresh(actions_max, draw),
-            Opening => mutator.opening(draw)?,
-            Stall => mutator.stalled.take()?,
-            Script => mutator.scripted(actions_max, draw),
-            Continue => match mutator.frontier.pick(|count| draw.below(count)) {
-                Some(place) => mutator.continued(&place, actions_max, draw),
-                None => mutator.changed(super::open_ended(chosen), actions_max, draw),
-            },
-            Change => mutator.changed(super::open_ended(chosen), actions_max, draw),
-            Bytes => return Some(request.bytes?(request.data, size, max_size)),
+        let plan = match self {
             Pair => mutator.pair(draw)?,
             Classic => mutator.next_classic(request.seed)?,
             Risks => risks::trunk(&mutator.choice, draw)?,
@@ -153,14 +60,6 @@ impl Strategy {
             Resume => mutator.resumed(draw)?,
             Batch => mutator.batch(draw)?,
         };
-        let scenario = mutator.choice.pick(plan.scenario);
-        // Other options would lead away from the state that a plan goes on from.
-        if matches!(self, Fresh | Script | Change) && plan.actions.len() < actions_max {
-            super::fresh::tune(scenario, &mut plan.actions, draw);
-        }
-        if matches!(self, Fresh | Continue | Change) && mutator.keeps_subject() {
-            subject::keep(scenario, &mut plan, draw);
-        }
-        Some(request.write(scenario, plan))
+        Some(request.write(mutator.choice.pick(plan.scenario), plan))
     }
 }

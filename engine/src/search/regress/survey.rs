@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use sim::__private::without_failover;
-use sim::Case;
+use sim::__private::{Named, is_in_order, without_failover};
+use sim::{Action, Case};
 
 use super::directed::Directed;
 use super::progress::Setback;
@@ -70,6 +70,8 @@ pub struct Counts {
     pub stops_at_known: bool,
     /// The further cases that only this build ran, since they showed nothing new.
     pub further: u64,
+    /// The cases that were left out, since the earlier build's vopr is too old to read them.
+    pub too_new: u64,
 }
 
 impl Counts {
@@ -100,6 +102,8 @@ pub(super) struct Survey {
     pub hidden: BTreeMap<Ended, KmbFile>,
     /// The deaths of this build that were no crash.
     hangs: u64,
+    /// Whether the earlier build can read rounds, once it has answered.
+    has_rounds: Option<bool>,
     /// The events of the runs in both builds, as a measure of their cost.
     events: u64,
     /// The listed causes, and all that the earlier build has shown.
@@ -261,6 +265,10 @@ impl Survey {
         origin: Origin,
         kind: u8,
     ) -> Result<Option<[Answer; 2]>, Error> {
+        if !self.can_be_read(builds, case)? {
+            self.counts.too_new += 1;
+            return Ok(None);
+        }
         let counts = &mut self.counts;
         if self.hangs >= DEATHS_MAX {
             counts.left_out += 1;
@@ -285,6 +293,20 @@ impl Survey {
             self.flips.push(Flip { case: case.clone(), origin, results: first.clone(), first });
         }
         Ok(Some(answers))
+    }
+
+    /// Whether the earlier build knows all actions of a case.
+    fn can_be_read(&mut self, builds: &mut Builds<'_>, case: &Case) -> Result<bool, Error> {
+        let is_recent = |it: &Action| is_in_order(&it.when) || Named::of(&it.what).is_some_and(Named::is_for_libraries);
+        if !case.actions.iter().any(is_recent) {
+            return Ok(true);
+        }
+        if self.has_rounds.is_none() {
+            let without = builds.case(Side::Before, &Case { actions: Vec::new(), ..case.clone() });
+            builds.judges[0].hand_over(&without, &[PLAIN])?;
+            self.has_rounds = Some(builds.judges[0].answer()?.has_rounds);
+        }
+        Ok(self.has_rounds == Some(true))
     }
 
     fn note_death(&mut self, now: &Judged) {

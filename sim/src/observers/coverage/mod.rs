@@ -18,7 +18,8 @@
 //! 10. how the replicas' logs are related to each other (see `logs.rs`);
 //! 11. messages that arrive late: after a newer one, or although the sender or the receiver has changed its view since;
 //! 12. steps: what a replica did within one event, and which writes were unsynced then or in a crash (see `steps.rs`);
-//! 13. edges of the system's code, in a build that asks for them (see `edges.rs`).
+//! 13. pairs of facts about the replica that has just taken a step in a round (see `observers/facts.rs`);
+//! 14. edges of the system's code, in a build that asks for them (see `edges.rs`).
 //!
 //! The cost of an observation is constant: a few nanoseconds for a message, about twenty for a change of a replica. All
 //! replicas' words are recomputed only when the committed log or the highest view grows.
@@ -29,13 +30,14 @@ use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::config::spec::Config;
 use crate::observers::cluster_view::{ClusterView, ReplicaView};
+use crate::observers::facts::{FACTS_MAX, Facts, each_fact};
 use crate::protocol::derived_lie::Told;
 use crate::protocol::digest::{lie_word, property_word, text_word};
 use crate::protocol::kinds;
 use crate::protocol::observation::{DropReason, MessageKind, Observation, RejectReason, Seen, Status};
 use crate::protocol::property::{progress, step};
 
-use regions::{CLUSTERS, EFFECTS, FAULTS, LATE, LIES, LOGS, OUTCOMES, PROPERTIES, REPLICAS, TRANSITIONS};
+use regions::{CLUSTERS, EFFECTS, FAULTS, LATE, LIES, LOGS, OUTCOMES, PAIRS, PROPERTIES, REPLICAS, TRANSITIONS};
 use steps::Step;
 use words::{DOWN, GROUPS, acting, coarse, fine, groups, phase};
 
@@ -50,7 +52,7 @@ pub(crate) mod calls;
 pub mod edges;
 mod goal;
 mod logs;
-mod regions;
+pub(crate) mod regions;
 mod steps;
 mod waypoints;
 mod words;
@@ -143,6 +145,8 @@ pub struct Coverage {
     now: Moment,
     step: Step,
     bits: Box<[u64; MAP_SIZE / 64]>,
+    /// For each fact, those up to it that have held together with it.
+    pairs: Box<[Facts; FACTS_MAX]>,
     liars: ReplicaSet,
     /// Whether the replicas' words are computed.
     started: bool,
@@ -192,6 +196,7 @@ impl Default for Coverage {
             now: Moment::default(),
             step: Step::default(),
             bits: Box::new([0; MAP_SIZE / 64]),
+            pairs: Box::new([0; FACTS_MAX]),
             liars: ReplicaSet::default(),
             started: false,
             words: [NO_WORD; REPLICAS_MAX],
@@ -225,6 +230,7 @@ impl Coverage {
             self.bits[slot as usize / 64] = 0;
         }
         self.moments.clear();
+        self.pairs.fill(0);
         self.calls = calls::Calls::default();
         (self.now, self.step) = Default::default();
         self.liars = liars;
@@ -283,6 +289,21 @@ impl Coverage {
             self.hashed(STEPS, step ^ u64::from(acting(self.words[id.index()])));
             if self.lied_to.0 == event {
                 self.lies_handled(self.lied_to.1);
+            }
+        }
+    }
+
+    /// These facts hold after a step of this replica. A fact alone counts as a pair with itself.
+    pub(crate) fn pairs_hold(&mut self, facts: Facts, (at, id): (Time, ReplicaId)) {
+        const { assert!(FACTS_MAX * (FACTS_MAX + 1) / 2 <= PAIRS.size as usize) };
+        (self.now.at, self.now.replica) = (at, Some(id));
+        let mut up_to_it = 0;
+        for fact in each_fact(facts) {
+            up_to_it |= 1 << fact;
+            let new = up_to_it & !self.pairs[fact];
+            self.pairs[fact] |= new;
+            for other in each_fact(new) {
+                self.mark(PAIRS.start + (fact * (fact + 1) / 2 + other) as u32);
             }
         }
     }

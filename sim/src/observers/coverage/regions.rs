@@ -1,7 +1,7 @@
 //! The layout of the coverage map: a region for each class of states, and the slots of the waypoints.
 
 /// The number of slots of the map.
-pub const MAP_SIZE: usize = 131_072 + if cfg!(vopr_edges) { EDGES.size as usize } else { 0 };
+pub const MAP_SIZE: usize = 139_264 + if cfg!(vopr_edges) { EDGES.size as usize } else { 0 };
 
 /// The region of a class in the map.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,22 +31,39 @@ pub(super) const FAULTS: Region = OUTCOMES.next("faults by phase", 6_144);
 pub(super) const LIES: Region = FAULTS.next("lies told", 2_048);
 pub(super) const EFFECTS: Region = LIES.next("cause and effect", 16_384);
 pub(super) const HOW_FAR: Region = Region { hashed: false, ..EFFECTS.next("how far", 2_048) };
-pub(super) const PROPERTIES: Region = HOW_FAR.next("properties", 1_024);
+/// The region of the properties that a system states.
+pub const PROPERTIES: Region = HOW_FAR.next("properties", 1_024);
 pub(super) const LOGS: Region = PROPERTIES.next("relations of logs", 22_400);
 pub(super) const LATE: Region = Region { hashed: false, ..LOGS.next("late messages", 1_280) };
 /// The region of what replicas do within one event.
 pub const STEPS: Region = LATE.next("steps", 22_400);
+/// The pairs of facts that hold after a step in a round.
+pub(super) const PAIRS: Region = Region { hashed: false, ..STEPS.next("pairs of facts", 8_192) };
 /// The edges of the system's code. Only a build with `--vopr-edges` has this region, behind all others.
-pub const EDGES: Region = Region { hashed: false, ..STEPS.next("edges", 32_768) };
+pub const EDGES: Region = Region { hashed: false, ..PAIRS.next("edges", 32_768) };
 
 /// The regions of the map, in order and without gaps. Reports list their numbers in this order, so new ones go to the end.
 #[cfg(not(vopr_edges))]
-pub const REGIONS: [Region; 12] =
-    [CLUSTERS, TRANSITIONS, REPLICAS, OUTCOMES, FAULTS, LIES, EFFECTS, HOW_FAR, PROPERTIES, LOGS, LATE, STEPS];
+pub const REGIONS: [Region; 13] =
+    [CLUSTERS, TRANSITIONS, REPLICAS, OUTCOMES, FAULTS, LIES, EFFECTS, HOW_FAR, PROPERTIES, LOGS, LATE, STEPS, PAIRS];
 /// The regions of the map, with that of edges.
 #[cfg(vopr_edges)]
-pub const REGIONS: [Region; 13] =
-    [CLUSTERS, TRANSITIONS, REPLICAS, OUTCOMES, FAULTS, LIES, EFFECTS, HOW_FAR, PROPERTIES, LOGS, LATE, STEPS, EDGES];
+pub const REGIONS: [Region; 14] = [
+    CLUSTERS,
+    TRANSITIONS,
+    REPLICAS,
+    OUTCOMES,
+    FAULTS,
+    LIES,
+    EFFECTS,
+    HOW_FAR,
+    PROPERTIES,
+    LOGS,
+    LATE,
+    STEPS,
+    PAIRS,
+    EDGES,
+];
 
 /// The slots of each waypoint.
 pub const WAYPOINT_SLOTS: u32 = 64;
@@ -62,6 +79,6 @@ pub fn waypoint(slot: u32) -> Option<(usize, u32)> {
 }
 
 /// The slot of a step of the waypoint at this place.
-pub fn slot_of_waypoint(place: usize, step: u32) -> u32 {
-    HOW_FAR.start + place as u32 * WAYPOINT_SLOTS + step.min(WAYPOINT_SLOTS - 1)
+pub const fn slot_of_waypoint(place: usize, step: u32) -> u32 {
+    HOW_FAR.start + place as u32 * WAYPOINT_SLOTS + if step < WAYPOINT_SLOTS { step } else { WAYPOINT_SLOTS - 1 }
 }

@@ -44,6 +44,9 @@
 //!
 //! A record with a second mark in these bytes is a named action (`plan/named.rs`), whose slot is in byte 1 and whose label or number is in
 //! bytes 8, 9, 12 and 13. With the slot 255 it is no action, but the site that the trigger of the next record waits for.
+//!
+//! Two further marks in bytes 0, 3 and 6 belong to plans of rounds. With one, the action is carried out in order, and has no time.
+//! With the other, the record is a round, whose fields are in the remaining bytes up to 14 (`plan/round/packed.rs`).
 
 pub(crate) mod steps;
 
@@ -55,6 +58,7 @@ use crate::plan::detail::{Record, TIME_UNIT, decode, decode_replica, encode_repl
 use crate::plan::every::Every;
 use crate::plan::label::Label;
 use crate::plan::named::{Named, Parts};
+use crate::plan::round::{IN_ORDER, PackedRound, Round, is_in_order};
 use crate::plan::slots::{frozen, number, pick, slot};
 use crate::plan::view::View;
 use crate::plan::{ACTIONS_MAX, Action, ActionKind, Plan, RECORD_BYTES, Trigger, When};
@@ -65,6 +69,11 @@ const DELAY_UNIT: Time = 10 * MICROSECOND;
 /// The bytes that mark a standing rule, with their values, and those that hold its moments.
 const RULE_MARK: [(usize, u8); 3] = [(0, 0xC5), (3, 0x72), (6, 0x9B)];
 const RULE_BYTES: [usize; 3] = [2, 4, 5];
+
+/// The bytes that mark an action as being in order, and those that mark and hold a round.
+const ORDER_MARK: [(usize, u8); 3] = [(0, 0xA9), (3, 0x1D), (6, 0xE4)];
+const ROUND_MARK: [(usize, u8); 3] = [(0, 0xA9), (3, 0x1D), (6, 0x52)];
+const ROUND_BYTES: [usize; PackedRound::BYTES] = [1, 2, 4, 5, 7, 8, 9, 10, 11, 12, 13, 14];
 
 /// The bytes that mark a record whose slot is one of the later ones, with their values.
 const MARK: [(usize, u8); 3] = [(10, 0xB7), (11, 0x5C), (15, 0xE9)];
@@ -177,9 +186,14 @@ fn record(u: &mut Unstructured<'_>) -> arbitrary::Result<[u8; RECORD_BYTES]> {
 
 /// Decodes the record of an action.
 pub fn decode_action(record: &[u8; RECORD_BYTES]) -> Action {
+    if has_mark(record, ROUND_MARK) {
+        return Action { when: IN_ORDER, what: Round::from(PackedRound(ROUND_BYTES.map(|at| record[at]))).into() };
+    }
     let word = |at: usize| u16::from_le_bytes([record[at], record[at + 1]]);
     let when = if has_mark(record, RULE_MARK) {
         Every::decode(RULE_BYTES.map(|at| record[at])).into()
+    } else if has_mark(record, ORDER_MARK) {
+        IN_ORDER
     } else if record[0] & 1 == 0 {
         When::At(Time::from(word(5)) * TIME_UNIT)
     } else {
@@ -191,7 +205,10 @@ pub fn decode_action(record: &[u8; RECORD_BYTES]) -> Action {
         }
     };
     let parts = || Parts::new(decode::Target(record), decode::Duration(record), label_in(record));
-    if let Some(named) = has_mark(record, NAMED_MARK).then(|| Named::join(record[1], parts())).flatten() {
+    if has_mark(record, NAMED_MARK)
+        && let Some(named) = Named::join(record[1], parts())
+        && !matches!(named, Named::Play { .. })
+    {
         return Action { when, what: named.into() };
     }
     let kinds = if has_mark(record, MARK) { ActionKind::COUNT } else { frozen::UNMARKED };
@@ -206,7 +223,12 @@ pub fn each_kind(byte: u8) -> impl Iterator<Item = ActionKind> {
 /// Encodes an action as a record; unused bytes are 0. The name of a site needs a record of its own, which [`encode`] adds.
 pub fn encode_action(action: &Action) -> [u8; RECORD_BYTES] {
     let mut record = [0; RECORD_BYTES];
+    if let Some(Named::Play { round }) = Named::of(&action.what) {
+        put_bytes(&mut record, ROUND_BYTES.into_iter().zip(round.0).chain(ROUND_MARK));
+        return record;
+    }
     match action.when {
+        _ if is_in_order(&action.when) => put_bytes(&mut record, ORDER_MARK),
         _ if let Some(every) = Every::of(&action.when) => {
             put_bytes(&mut record, RULE_BYTES.into_iter().zip(every.encode()).chain(RULE_MARK));
         }

@@ -10,7 +10,7 @@ mod protocol;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use sim::__private::{ActionView, AtSite, View, staying_away};
+use sim::__private::{ActionView, AtSite, Round, View, staying_away};
 use sim::invariants::RequestId;
 use sim::observers::cluster_view::ClusterView;
 use sim::{
@@ -330,7 +330,8 @@ impl<'a> Facts<'a> {
                 let weight = if self.begun_in_all() > 8 { if site.is_some() { 73 } else { 72 } } else { 88 };
                 let weight = if self.stops_a_server(&what_of(begun)) { ALWAYS_TOLD } else { weight };
                 let (number, of) = (begun.action + 1, self.case.actions.len());
-                self.add_sentence(seen, weight, format!("fault, action {number} of {of}: {what}"));
+                let kind = if Round::of(&what_of(begun)).is_some() { "round" } else { "fault" };
+                self.add_sentence(seen, weight, format!("{kind}, action {number} of {of}: {what}"));
             }
             Observation::Lied { kind, field, how, .. } => {
                 self.describe_initial_state(seen);

@@ -171,6 +171,13 @@ impl Printed for Report<'_> {
             let cases = count(left_out as usize, "case was", "cases were");
             let _ = writeln!(text, "{cases} left out, since three runs had hung or were cut off");
         }
+        if self.compared.counts.too_new > 0 {
+            let cases = count(self.compared.counts.too_new as usize, "case was", "cases were");
+            let _ = writeln!(
+                text,
+                "{cases} left out, which the earlier build cannot read; build both with this version of vopr"
+            );
+        }
         if stops_at_known {
             text.push_str("the earlier build cannot run past its own bugs, so they may hide a regression; build both with this version of vopr\n");
         }
