@@ -22,9 +22,11 @@ use crate::protocol::profile::Family;
 use super::knowledge::Knowledge;
 use super::those;
 
-/// The first vote of a replica in a view.
+/// The first vote of a replica in a view, with one of its disks.
 #[derive(Clone, Copy, Debug)]
 struct Vote {
+    /// How many disks the replica had before.
+    disk: u32,
     event: u64,
     /// The last normal view and the last op, by which logs are ranked.
     rank: (u64, u64),
@@ -35,12 +37,22 @@ struct Vote {
 #[derive(Clone, Debug, Default)]
 struct View {
     votes: [Option<Vote>; REPLICAS_MAX],
+    /// The votes of replicas that had voted in this view with an earlier disk.
+    repeated: Vec<(ReplicaId, Vote)>,
     /// For whom each replica has voted.
     candidates: [ReplicaSet; REPLICAS_MAX],
     /// The best rank with which each replica may have stood, if its first vote does not tell: that was reported late, or with
     /// another disk.
     stood: [(u64, u64); REPLICAS_MAX],
     primary: Option<ReplicaId>,
+}
+
+impl View {
+    /// The votes of a replica, one for each disk, the latest last.
+    fn votes_of(&self, voter: ReplicaId) -> impl Iterator<Item = Vote> {
+        let repeated = self.repeated.iter().filter(move |(id, _)| *id == voter).map(|(_, vote)| *vote);
+        self.votes[voter.index()].into_iter().chain(repeated)
+    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -50,7 +62,8 @@ pub(super) struct Votes {
     given: [Option<(u64, ReplicaId)>; REPLICAS_MAX],
     /// The view of the vote that each replica has found at its last start.
     found: [Option<u64>; REPLICAS_MAX],
-    replaced: ReplicaSet,
+    /// How often the disk of each replica was replaced.
+    disks: [u32; REPLICAS_MAX],
 }
 
 impl Votes {
@@ -66,10 +79,14 @@ impl Votes {
             Observation::Voted { view, last_normal, op, .. } => {
                 // While its vote was written, the replica may have taken entries from a later primary.
                 let (rank, last) = if me.view > view { ((0, 0), None) } else { ((last_normal, op), me.entry(op)) };
-                let vote = Vote { event: context.seen.event, rank, last: last.map(|held| held.entry) };
+                let disk = self.disks[id.index()];
+                let vote = Vote { disk, event: context.seen.event, rank, last: last.map(|held| held.entry) };
                 let known = self.views.at(view);
                 known.votes[id.index()].get_or_insert(vote);
-                if self.replaced.has(id) || me.view > view {
+                if known.votes_of(id).all(|earlier| earlier.disk != disk) {
+                    known.repeated.push((id, vote));
+                }
+                if disk > 0 || me.view > view {
                     known.stood[id.index()] = (last_normal, op).max(known.stood[id.index()]);
                 }
             }
@@ -84,7 +101,7 @@ impl Votes {
             // The replica is another node now, with a vote of its own.
             Observation::DiskReplaced => {
                 self.given[id.index()] = None;
-                self.replaced.insert(id);
+                self.disks[id.index()] += 1;
             }
             _ => {}
         }
@@ -156,17 +173,19 @@ impl Votes {
         let Context { id, me, cluster_view, .. } = *context;
         let (known, configuration) = (self.views.get(view)?, cluster_view.configuration(me));
         let lacks = |those| lacking(cluster, &configuration, those, cluster.view_change_quorum).is_some();
-        let vote = |voter: ReplicaId| known.votes[voter.index()];
         // Otherwise, this is the second rule of `view_quorum`.
-        if lacks(those(cluster, |voter| vote(voter).is_some())) {
+        if lacks(those(cluster, |voter| known.votes[voter.index()].is_some())) {
             return None;
         }
         let counted = |voter: ReplicaId| {
             let candidates = known.candidates[voter.index()];
-            let has_arrived = |vote: &Vote| voter == id || knowledge.told(id, voter).sent >= vote.event;
-            vote(voter).filter(has_arrived).filter(|_| candidates.is_empty() || candidates.has(id))
+            let has_arrived = move |vote: &Vote| voter == id || knowledge.told(id, voter).sent >= vote.event;
+            // Another replica's vote may be from any of its disks, but the primary stands with the log that it has now.
+            let replaced = if voter == id { known.votes_of(id).count().saturating_sub(1) } else { 0 };
+            let is_for_me = candidates.is_empty() || candidates.has(id);
+            known.votes_of(voter).skip(replaced).filter(move |vote| is_for_me && has_arrived(vote))
         };
-        let voters = those(cluster, |voter| counted(voter).is_some());
+        let voters = those(cluster, |voter| counted(voter).next().is_some());
         if lacks(voters) {
             return context.violation(
                 view_quorum::NAME,
@@ -176,13 +195,13 @@ impl Votes {
             );
         }
         let holds = |vote: &Vote| vote.rank.1 == 0 || me.entry(vote.rank.1).map(|held| held.entry) == vote.last;
-        let newest = voters.iter().filter_map(counted).filter(holds).map(|vote| vote.rank).max();
-        let is_covered = |voter| counted(voter).is_some_and(|vote| Some(vote.rank) <= newest);
+        let newest = voters.iter().flat_map(counted).filter(holds).map(|vote| vote.rank).max();
+        let is_covered = |voter| counted(voter).any(|vote| Some(vote.rank) <= newest);
         if !lacks(those(cluster, is_covered)) {
             return None;
         }
         let other = voters.iter().find(|voter| !is_covered(*voter))?;
-        let (last_normal, op) = vote(other)?.rank;
+        let (last_normal, op) = counted(other).last()?.rank;
         context.violation_with(
             other,
             vsr_view_change_safety::NAME,

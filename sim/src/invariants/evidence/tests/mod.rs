@@ -259,13 +259,62 @@ fn a_lease_keeps_a_replica_from_voting() {
 fn a_replica_with_a_new_disk_may_stand_for_a_view_again() {
     let mut script = replicated();
     vote(&mut script, 2, 2);
-    for step in [O::Crashed, O::DiskReplaced, O::Restarted, O::Loading, O::Recovered { view: 0, last_normal: 0, op: 0 }]
-    {
-        script.ok(2, step);
-    }
+    replace_disk(&mut script, 2);
     append(&mut script, 2, 1, 1);
     script.ok(2, O::Voted { view: 2, last_normal: 1, op: 1, commit: 0 });
     script.ok(2, voted_for(2, 2));
+}
+
+fn replace_disk(script: &mut Script, replica: u8) {
+    for step in [O::Crashed, O::DiskReplaced, O::Restarted, O::Loading, O::Recovered { view: 0, last_normal: 0, op: 0 }]
+    {
+        script.ok(replica, step);
+    }
+}
+
+#[test]
+fn a_primary_with_a_new_disk_is_judged_by_its_new_vote() {
+    let elected = || {
+        let mut script = script(&Profile::RAFT);
+        vote(&mut script, 0, 3);
+        replace_disk(&mut script, 0);
+        append(&mut script, 0, 1, 0);
+        (1..=2).for_each(|op| append(&mut script, 1, op, 0));
+        script.ok(0, O::ViewChangeStarted { view: 3 });
+        // The voter's last entry is of an older view, and the primary has another in its place.
+        script.ok(0, O::Appended { op: 2, view: 1, entry: entry(9), parent: entry(1) });
+        script.ok(0, O::Voted { view: 3, last_normal: 1, op: 2, commit: 0 });
+        script
+    };
+    let mut script = elected();
+    vote(&mut script, 1, 3);
+    script.message(1, 0, MessageKind::DoViewChange);
+    script.ok(0, started(&script, 0, 3));
+
+    let mut script = elected();
+    append(&mut script, 1, 3, 2);
+    vote(&mut script, 1, 3);
+    script.message(1, 0, MessageKind::DoViewChange);
+    let rule = "a view started without the newest log of its votes";
+    script.caught(0, started(&script, 0, 3), "vsr_view_change_safety", rule);
+}
+
+#[test]
+fn a_voter_with_a_new_disk_counts_with_its_new_log_once_that_vote_has_arrived() {
+    let voted_twice = || {
+        let mut script = script(&Profile::PAXOS);
+        append(&mut script, 1, 1, 0);
+        (0..2).for_each(|replica| vote(&mut script, replica, 3));
+        script.message(1, 0, MessageKind::DoViewChange);
+        replace_disk(&mut script, 1);
+        vote(&mut script, 1, 3);
+        script
+    };
+    let (mut script, rule) = (voted_twice(), "a view started without the newest log of its votes");
+    script.caught(0, started(&script, 0, 3), "vsr_view_change_safety", rule);
+    let mut script = voted_twice();
+    script.message(1, 0, MessageKind::DoViewChange);
+    script.ok(0, started(&script, 0, 3));
 }
 
 #[test]
