@@ -232,6 +232,7 @@ fn rare_symptoms_have_the_diagnosis_of_their_known_bug() {
         let (verdict, known) = match kmb.case.system.as_str() {
             "raft" => (run::<Raft>(&kmb), include_str!("../raft/known.toml")),
             "noraft" => (run::<Noraft>(&kmb), include_str!("../noraft/known.toml")),
+            "omnipaxos-strict" => (run::<OmniPaxosStrict>(&kmb), include_str!("../omnipaxos/known.toml")),
             "openraft" => (run::<OpenRaft>(&kmb), include_str!("../openraft/known.toml")),
             "malachite" => (run::<Malachite>(&kmb), include_str!("../malachite/known.toml")),
             "raftbare" => (run::<Raftbare>(&kmb), include_str!("../raftbare/known.toml")),

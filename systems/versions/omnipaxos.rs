@@ -26,7 +26,7 @@ pub mod duties {
         }
         pub fn reconnects(&mut self, _: u64) {}
         pub fn receives<S, M>(&mut self, _: &S, _: &M) {}
-        pub fn mark_known_bugs<S, M>(&self, _: &S, _: &M) {}
+        pub fn mark_known_bug<S, M>(_: &S, _: &M) {}
         pub fn ticked<S>(&mut self, _: &S) {}
         pub fn neglected<S, M>(&mut self, _: &S, _: &[M]) -> Option<&'static str> {
             None

@@ -6,7 +6,7 @@
 //!
 //! 1. A broken property with a detail named `duty` has that duty as its diagnosis.
 //! 2. The system has called `properties::suspect` earlier in the run, or has marked a wrong step (`wrong_steps.rs`).
-//! 3. A Raft has stalled in a state that `evidence/stalls.rs` recognizes.
+//! 3. A Raft has stalled in a state that `evidence/stalls.rs` recognizes, or a Paxos in that of `evidence/ballots.rs`.
 
 use crate::base::name::Name;
 

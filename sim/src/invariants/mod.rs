@@ -438,7 +438,9 @@ impl Checkers {
         let evidence = self.evidence.as_ref().filter(|_| has_stalled || violation.rule == availability::RULE);
         // A panic names its place, and a known entry has to match it by that place.
         let suspected = self.suspected.filter(|_| !has_panics(violation.invariant));
-        let marked = self.wrong_steps.diagnose(violation, cluster_view).or(suspected);
+        // This state explains the violation in full, while a suspicion may be about a step that did no harm.
+        let explained = evidence.and_then(|evidence| evidence.diagnose_ballots(violation.rule, cluster_view));
+        let marked = self.wrong_steps.diagnose(violation, cluster_view).or(explained).or(suspected);
         if let Some(found) = marked.or_else(|| evidence?.diagnose(cluster_view)) {
             violation.rule = diagnosis::add(violation.rule, found);
         }

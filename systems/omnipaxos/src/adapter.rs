@@ -335,7 +335,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
             Arrival::Next => {}
         }
         if STRICT {
-            self.duties.mark_known_bugs(&self.library, &message);
+            Duties::mark_known_bug(&self.library, &message);
         }
         self.duties.receives(&self.library, &message);
         self.library.handle_incoming(message);

@@ -113,21 +113,12 @@ impl Duties {
         self.owed.extend(owed);
     }
 
-    /// Marks the two known steps by which a single server stays behind. The server is about to handle the message.
-    pub fn mark_known_bugs(&self, server: &Library, message: &Message<Command>) {
-        let Message::SequencePaxos(PaxosMessage { msg, .. }) = message else { return };
-        let promise = server.get_promise();
-        let awaits_itself = self.led != Some(promise) && !self.peers.contains(&promise.pid);
-        let ballot = match msg {
-            PaxosMsg::Prepare(it) => it.n,
-            PaxosMsg::AcceptSync(it) => it.n,
-            PaxosMsg::AcceptDecide(it) => it.n,
-            PaxosMsg::Decide(it) => it.n,
-            _ => return,
-        };
-        if awaits_itself && ballot < promise {
-            suspect("a restarted server that has promised to itself ignores the leader");
-        } else if matches!(msg, PaxosMsg::AcceptSync(_)) && ballot == promise && accepts(server) {
+    /// Marks the known step by which a single server stays behind. The server is about to handle the message.
+    pub fn mark_known_bug(server: &Library, message: &Message<Command>) {
+        if let Message::SequencePaxos(PaxosMessage { msg: PaxosMsg::AcceptSync(sync), .. }) = message
+            && sync.n == server.get_promise()
+            && accepts(server)
+        {
             suspect("a follower ignores a second AcceptSync");
         }
     }

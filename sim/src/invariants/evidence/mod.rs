@@ -4,6 +4,7 @@
 //! that names its [`Family`], and are reported under the invariant whose guarantee they protect.
 
 mod backups;
+mod ballots;
 mod beginnings;
 mod candidates;
 mod commits;
@@ -236,6 +237,11 @@ impl Evidence {
     /// The state in which a Raft has stalled, if it is a familiar one.
     pub fn diagnose(&self, cluster_view: &ClusterView) -> Option<&'static str> {
         if self.family == Family::Raft { self.stalls.diagnose(&self.cluster, cluster_view) } else { None }
+    }
+
+    /// The state in which a Paxos breaks this rule, if it is a familiar one.
+    pub fn diagnose_ballots(&self, rule: &str, cluster_view: &ClusterView) -> Option<&'static str> {
+        if self.family == Family::Paxos { ballots::diagnose(rule, &self.cluster, cluster_view) } else { None }
     }
 
     fn confirm(&mut self, id: ReplicaId, event: u64, cluster_view: &ClusterView) {

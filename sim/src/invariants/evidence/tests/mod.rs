@@ -318,6 +318,28 @@ fn a_voter_with_a_new_disk_counts_with_its_new_log_once_that_vote_has_arrived() 
 }
 
 #[test]
+fn only_an_idle_higher_ballot_explains_a_replica_that_stays_out() {
+    let diagnosis = |rule, ballot, restarts| {
+        let mut script = script(&Profile::PAXOS);
+        elect(&mut script, 3);
+        script.ok(1, O::ViewStarted { view: 3, op: 0, commit: 0, primary: false });
+        vote(&mut script, 2, ballot);
+        if restarts {
+            for step in [O::Crashed, O::Restarted, O::Loading, O::Recovered { view: ballot, last_normal: 0, op: 0 }] {
+                script.ok(2, step);
+            }
+        }
+        super::ballots::diagnose(rule, &Config::default().cluster, &script.cluster_view)
+    };
+    let rule = "a replica is not normal";
+    assert!(diagnosis(rule, 5, true).is_some());
+    assert_eq!(diagnosis("requests are not answered", 5, true), None);
+    assert_eq!(diagnosis(rule, 5, false), None, "it has not restarted");
+    assert_eq!(diagnosis(rule, 2, true), None, "its ballot is lower");
+    assert_eq!(diagnosis(rule, 4, true), None, "the ballot is that of a follower");
+}
+
+#[test]
 fn a_candidate_whose_vote_is_reported_late_counts_with_its_log() {
     let asked_by = |candidate: u8| {
         let mut script = replicated();
