@@ -14,7 +14,7 @@ use sim::invariants::ignored;
 
 /// The revision of the behaviour of the simulator and its adapters. It grows whenever a case gets another trace; `just renew` then
 /// brings the kept files up to date.
-pub const REVISION: u32 = 6;
+pub const REVISION: u32 = 7;
 
 /// The planted bugs that a system once had, with the reason why they are gone.
 const WITHDRAWN: &[(&str, &str, &str)] =
@@ -34,7 +34,7 @@ type Renamed = &'static [(&'static str, &'static [&'static str])];
 /// The systems whose runs take another course since a revision: messages, timers or writes come at other times or in another
 /// order. An older file may then miss a bug that is still there. A name also stands for its variants, such as `raft+options`.
 const COURSE_CHANGED: &[(u32, &str)] =
-    &[(3, EVERY_SYSTEM), (4, "openraft"), (5, "openraft"), (5, "raft"), (5, "servers")];
+    &[(3, EVERY_SYSTEM), (4, "openraft"), (5, "openraft"), (5, "raft"), (5, "servers"), (7, "vsr")];
 const EVERY_SYSTEM: &str = "*";
 
 /// The mistakes that an adapter made before a revision. Each is a planted bug now, so that older files can be replayed on the
@@ -138,7 +138,7 @@ mod tests {
 
     #[test]
     fn only_a_known_revision_is_known_to_run_as_today() {
-        assert!(!has_changed("vsr", Some(REVISION)) && !has_changed("vsr", Some(3)));
+        assert!(!has_changed("vsr", Some(REVISION)) && has_changed("vsr", Some(6)) && !has_changed("noraft", Some(3)));
         assert!(has_changed("vsr", None) && has_changed("mine", Some(2)) && has_changed("vsr", Some(REVISION + 1)));
         assert!(is_system("raft", "raft+options") && !is_system("raft", "raftbare"));
     }
@@ -146,7 +146,7 @@ mod tests {
     /// If this fails after a deliberate change: raise the revision, add its digest, and run `just renew`.
     #[test]
     fn the_revision_changes_with_the_traces() {
-        const DIGESTS: [u64; REVISION as usize] = [0x95f1_1f84_2a2d_eabf; 6];
+        const DIGESTS: [u64; REVISION as usize] = [0x95f1_1f84_2a2d_eabf; 7];
         let mut engine = Engine::without_coverage(&SYSTEMS[0]);
         let built_in = Scenario::all().filter(|scenario| scenario.kind.is_some());
         let digests = built_in.map(|scenario| engine.run(&scenario.random_case("vsr", &[], 1), false).digest);

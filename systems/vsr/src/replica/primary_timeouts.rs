@@ -117,6 +117,12 @@ impl<P: Parts> Vsr<P> {
         }
     }
 
+    /// Whether a timeout ends this replica's view if the others have left it. A stall needs an entry that waits, and a
+    /// primary that is left behind may never get one: it refuses the requests of sessions that it has missed.
+    pub(crate) fn gives_up_alone(&self) -> bool {
+        self.cluster.abdicate_timeout > 0 || self.cluster.commit_stall_timeout > 0 && self.log.last_op() > self.commit
+    }
+
     /// Primary: abdicates, if a timeout has expired.
     pub(crate) fn abdicates(&mut self, env: &mut Env<'_, Self>) -> bool {
         let stalls = self.commits_stall(env, 0);

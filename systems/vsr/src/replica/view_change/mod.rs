@@ -193,9 +193,8 @@ impl<P: Parts> Vsr<P> {
             self.vote(env);
         }
         // The sender's view has started without this replica. If its primary has failed since, nobody else says so.
-        // With either timeout, a primary that is left behind gives up by itself.
         let has_missed_view = !self.distrusts()
-            && self.cluster.abdicate_timeout + self.cluster.commit_stall_timeout == 0
+            && !self.gives_up_alone()
             && view > self.next_led_by_member(self.view + 1)
             && !self.bugs.on(PlantedBug::LeftBehindForEver)
             && !self.bugs.on(PlantedBug::DeposedPrimaryNotTold);
