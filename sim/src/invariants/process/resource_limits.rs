@@ -41,14 +41,16 @@ pub struct Bounds {
 
 impl Bounds {
     /// The bounds for this configuration. Items: four pipelines of every replica, and two whole logs. Bytes: four whole
-    /// logs and pipelines of every replica, since a view change holds a log of each, and the proofs of one.
+    /// logs and pipelines of every replica, since a view change holds a log of each, and the proofs of one. Both also allow
+    /// for the entries that a replica may request at a time, which can be more than a short log has slots.
     pub fn new(config: &Config) -> Self {
         let cluster = &config.cluster;
         let (replicas, pipeline) = (u64::from(cluster.replicas), u64::from(cluster.pipeline_max));
         let slots = u64::from(cluster.log_slots);
         let entry = cluster.entry_bytes_max();
-        let bytes = 4 * replicas * (slots + pipeline) * entry;
-        Bounds { items: 4 * pipeline * replicas + 2 * slots, bytes: bytes.min(BYTES_MAX), entries: slots }
+        let requested = u64::from(cluster.repair_credits) * u64::from(cluster.repair_entries);
+        let bytes = (4 * replicas * (slots + pipeline) + requested) * entry;
+        Bounds { items: 4 * pipeline * replicas + 2 * slots + requested, bytes: bytes.min(BYTES_MAX), entries: slots }
     }
 }
 
@@ -175,6 +177,16 @@ mod tests {
         script.ok(0, O::Holding { items, bytes: bounds.bytes });
         script.caught(0, O::Holding { items: items + 1, bytes: 0 }, NAME, "holds too many items");
         script.caught(0, O::Holding { items: 0, bytes: bounds.bytes + 1 }, NAME, "holds too many bytes");
+    }
+
+    #[test]
+    fn a_replica_with_a_short_log_may_hold_all_that_it_may_request() {
+        let mut config = Config::default();
+        (config.cluster.log_slots, config.cluster.pipeline_max) = (8, 1);
+        (config.cluster.repair_credits, config.cluster.repair_entries) = (8, 32);
+        let Bounds { items, bytes, .. } = Bounds::new(&config);
+        let kept = 1 + 8 * 32;
+        assert!((kept..2 * kept).contains(&items) && bytes >= kept * config.cluster.entry_bytes_max());
     }
 
     #[test]
