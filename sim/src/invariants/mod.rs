@@ -609,6 +609,12 @@ impl Checkers {
         self.each.message_authentication.handled(id, at, event, observations)
     }
 
+    /// A round holds the disks or the timers of these replicas, so their scrubbers cannot keep their deadlines.
+    pub(crate) fn held_up(&mut self, replicas: ReplicaSet) {
+        self.each.scrub_completeness.held_up(replicas);
+        self.each.scrub_repair.held_up(replicas);
+    }
+
     /// Whether a replica has read all damage to its disk, and has had time since `settled` to repair it.
     pub(crate) fn knows_its_disk(&self, id: ReplicaId, settled: Time) -> bool {
         self.each.corruption_detection.excuses.none(id, settled)

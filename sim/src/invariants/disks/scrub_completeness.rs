@@ -146,6 +146,10 @@ impl Invariant for ScrubCompleteness {
 }
 
 impl ScrubCompleteness {
+    pub fn held_up(&mut self, replicas: ReplicaSet) {
+        self.conditions.held_up(replicas);
+    }
+
     pub fn healed(&mut self, at: Time) {
         self.conditions.healed(at);
     }
@@ -314,6 +318,16 @@ mod tests {
         script.ok_at(6 * SECOND, 0, conditions(true));
         empty(&mut script, 7 * SECOND);
         script.caught_at(9 * SECOND, 0, COMPLETED, NAME, LATE);
+    }
+
+    #[test]
+    fn a_round_excuses_only_the_replicas_that_it_holds_and_only_until_the_heal_phase() {
+        let mut script = Script::new();
+        script.checkers.held_up(ReplicaSet(0b10));
+        script.ok_at(3 * SECOND, 1, COMPLETED);
+        script.caught_at(3 * SECOND, 0, COMPLETED, NAME, LATE);
+        assert_eq!(script.see(Who::World, O::Healed), None);
+        script.caught_at(5 * SECOND, 1, COMPLETED, NAME, LATE);
     }
 
     #[test]

@@ -116,6 +116,10 @@ impl Invariant for ScrubRepair {
 }
 
 impl ScrubRepair {
+    pub fn held_up(&mut self, replicas: ReplicaSet) {
+        self.conditions.held_up(replicas);
+    }
+
     pub fn healed(&mut self, at: Time) {
         self.misreading = ReplicaSet::default();
         self.conditions.healed(at);

@@ -3,7 +3,7 @@
 //! The time begins when the replica has started and read its disk. It begins again after a pause and after a new view,
 //! which may replace the log during a tour. It does not run while the replica's disk may be failing: until
 //! the heal phase has ended all faults, and reads and syncs that a slow disk has delayed are done. For a replica without
-//! such faults the heal phase changes nothing.
+//! such faults the heal phase changes nothing. A round that holds a replica's disk or timers is such a fault.
 //!
 //! A scrubber keeps its deadlines by its replica's clock. So that is the time that counts, and it begins again when the clock's
 //! rate changes. Where the world does not report the clocks, since they are not compared, a wrong rate is like a failing disk.
@@ -65,6 +65,11 @@ impl ScrubConditions {
             }
             _ => {}
         }
+    }
+
+    /// A round holds the disks or the timers of these replicas.
+    pub fn held_up(&mut self, replicas: ReplicaSet) {
+        self.excused = self.excused.or(replicas);
     }
 
     /// All faults end.

@@ -29,6 +29,7 @@ impl<S: System> Core<S> {
             };
         }
         self.rounds.stops = self.stops_of(&round);
+        self.checkers.held_up(self.rounds.stops.stalled_disks.or(self.rounds.stops.stopped_timers));
         let asked = self.members_of(round.asked, ReplicaSet::default(), self.rounds.stops.side).iter().next();
         let asked = asked.unwrap_or_else(|| self.newest_leader());
         let Round { requests, until, count, wait, .. } = round;
