@@ -123,9 +123,13 @@ impl<P: Parts> Vsr<P> {
     }
 
     fn begin_tour(&mut self, env: &mut Env<'_, Self>) {
-        let (entries, headers) = self.journal.zones_durable();
-        let entries = entries.saturating_sub(u64::from(self.bugs.on(PlantedBug::ScrubberSkipsTail)));
         let Name { last: Base { op: checkpoint, .. }, length, place, .. } = self.journal.superblock().checkpoint;
+        let (mut entries, mut headers) = self.journal.zones_durable();
+        if self.amnesia {
+            // It may have taken the rest of its log from a disk that returned older entries, so it cannot judge that.
+            (entries, headers) = (entries.min(checkpoint), headers.min(checkpoint));
+        }
+        let entries = entries.saturating_sub(u64::from(self.bugs.on(PlantedBug::ScrubberSkipsTail)));
         let (parts, slots) = (length.div_ceil(CHECKPOINT_RECORD), self.journal.layout().slots);
         let covers = Durable { entries, headers, checkpoint, place, parts, slots };
         self.scrubber.tour = Some(Tour { began: env.monotonic(), covers, reads: 0 });
@@ -182,9 +186,7 @@ impl<P: Parts> Vsr<P> {
 
     /// Compares the bytes read with the expected ones. Returns false if those are not known at present.
     fn check_piece(&mut self, env: &mut Env<'_, Self>, piece: Piece, bytes: &[u8]) -> bool {
-        // A replica that lost a part of its log may have taken the rest of it from a disk that returned older entries.
-        let of_log = matches!(piece.first, Record::Entry(_) | Record::Header(_));
-        if self.still_needed(piece).records < piece.records || self.amnesia && of_log {
+        if self.still_needed(piece).records < piece.records {
             return false;
         }
         let place = bytes.len() / piece.records as usize;
