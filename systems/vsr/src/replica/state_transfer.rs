@@ -97,6 +97,10 @@ impl<P: Parts> Vsr<P> {
         if at_least <= self.executed && !self.bugs.has(LaterBug::OwnCheckpointAwaited) {
             at_least = at_least.next_multiple_of(self.cluster.checkpoint_interval.max(1).into());
         }
+        if at_least <= self.executed {
+            // That checkpoint may lack signatures. Otherwise only a replica that is normal asks for them.
+            self.send_statement(env, true);
+        }
         self.ask_for_state(env, peer, at_least);
     }
 
