@@ -11,7 +11,7 @@
 //! 6. A member whose log ends before all others' logs begin, when the faults end, receives a state within [`bound`] of
 //!    that, and of the end of the last read or sync that a slow disk holds up. That may be another replica's disk: the others
 //!    may need its vote to elect a primary. No state is owed if a message from before has the missing entries. Whether that state is recent enough is checked by `liveness`.
-//! 7. A replica asks for a state only if it needs one: another's log begins after what this one has committed, or no longer fits
+//! 7. A replica asks for a state only if it needs one: another's log begins after what this one has executed, or no longer fits
 //!    into its own, or its log has not grown for `sync_timeout`. Owed if the replica is
 //!    sound, and says that it asks by this rule. Not owed after twins, since nobody observes the log of the second one.
 //!
@@ -197,7 +197,7 @@ impl StateTransfer {
     /// Rule 7. The clock may run up to 1 % too fast.
     fn needless(&self, context: &Context<'_>) -> Option<Box<Violation>> {
         let (me, lagging) = (context.me, context.seen.at - self.replicas[context.id.index()].grew);
-        let is_beyond = |dropped, op| dropped > me.commit || op > me.checkpoint + self.log_slots;
+        let is_beyond = |dropped, op| dropped > me.executed || op > me.checkpoint + self.log_slots;
         // The observations of a liar do not come here.
         let mut liars =
             context.cluster_view.liars.iter().filter_map(|id| context.cluster_view.replicas.get(id.index()));
@@ -402,6 +402,17 @@ mod tests {
             script.ok(0, lost);
         }
         script.ok(2, asks);
+    }
+
+    #[test]
+    fn a_replica_needs_a_state_for_a_dropped_entry_that_it_has_committed_and_not_executed() {
+        let mut script = script();
+        let asks = O::StateTransferStarted { at_least: 3 };
+        script.commit(1, 1..=4);
+        script.ok(0, O::Checkpointed { op: 4, state: 9 });
+        script.ok(0, O::LogDropped { op: 3 });
+        script.ok(1, asks);
+        script.caught(0, asks, NAME, "a state is asked for without need");
     }
 
     #[test]

@@ -171,6 +171,7 @@ impl<P: Parts> Vsr<P> {
             // has dropped and cannot send again.
             self.acknowledge_again(env, self.acknowledged);
         }
+        self.execute_past_holes(env);
         self.send_statement(env, true);
         self.learn_commit(env, commit)
     }

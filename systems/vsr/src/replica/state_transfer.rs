@@ -277,6 +277,10 @@ impl<P: Parts> Vsr<P> {
         }
         let Checkpoint { last: Base { op, hash: entry, .. }, state, .. } = *checkpoint;
         env.observe(Observation::StateInstalled { op, entry, state, last: self.log.last_op() });
+        // The report sets the commit number to the state's op. With a hole, the replica may have committed more.
+        for op in op + 1..=committed.min(self.log.last_op()) {
+            env.observe(Observation::Committed { op, entry: self.log.hash_at(op) });
+        }
         self.install_membership(env, membership, committed, op);
         self.log_sessions();
         if self.enters_late() {

@@ -483,6 +483,29 @@ impl<P: Parts> Vsr<P> {
         self.log_sessions();
     }
 
+    /// Backup: a lying primary may have sent a log that ends before a hole. Once the hole is committed, it asks again.
+    pub(crate) fn execute_past_holes(&mut self, env: &mut Env<'_, Self>) {
+        if self.distrusts() && self.executed < self.commit {
+            self.execute_committed(env);
+            if self.log.first_hole().is_some_and(|hole| hole <= self.commit) {
+                self.ask_for_start_view(env, self.view);
+            }
+        }
+    }
+
+    /// Backup: fills its holes from a further StartView of its view, or requests a state if that begins after one.
+    fn fill_holes(&mut self, env: &mut Env<'_, Self>, from: ReplicaId, body: &StartView) {
+        let Some(hole) = self.log.first_hole().filter(|_| self.distrusts()) else { return };
+        if hole > body.base.op {
+            for entry in body.log.iter() {
+                // Most entries fit no hole.
+                let _ = self.on_content(env, entry);
+            }
+        } else if self.check_start_view(body).is_ok() {
+            self.ask_for_state_before(env, from, body.tail());
+        }
+    }
+
     /// Removes the entries after `op`. Others may take their places.
     fn truncate(&mut self, env: &mut Env<'_, Self>, op: u64) {
         if op < self.log.last_op() {
@@ -583,6 +606,7 @@ impl<P: Parts> Vsr<P> {
         let misled = self.is_misled(body);
         if again && !misled && !self.bugs.on(PlantedBug::StartViewRace) {
             self.compare_again(env, from, body);
+            self.fill_holes(env, from, body);
             return Err(RejectReason::Duplicate);
         }
         if !self.is_current(body) && !self.bugs.on(PlantedBug::OldStartViewAfterLoss) {
