@@ -132,7 +132,7 @@ pub struct Vsr<P: Parts = Own> {
     pub(crate) own_do_view_change: Option<Message>,
     /// Primary, where replicas may lie: the DoViewChanges that its view started from.
     pub(crate) reasons: Rc<[Message]>,
-    /// How many unproven claims of a higher view this replica has received.
+    /// How many unproven claims of a higher view, or requests for its StartView, this replica has received.
     pub(crate) stragglers: u32,
     /// When each replica was last asked for a StartView.
     pub(crate) start_view_asked: [Time; REPLICAS_MAX],

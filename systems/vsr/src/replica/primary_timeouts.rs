@@ -132,12 +132,17 @@ impl<P: Parts> Vsr<P> {
         if !stalls && !self.is_cut_off(env) {
             return false;
         }
+        self.abdicate(env);
+        true
+    }
+
+    /// Primary: stops leading its view, and votes for the next one.
+    pub(crate) fn abdicate(&mut self, env: &mut Env<'_, Self>) {
         debug_assert_eq!(self.status, Status::Normal);
         self.primary_timeouts.abdicated = true;
         env.cancel_timer(HEARTBEAT_TIMER);
         env.observe(Observation::Abdicated { view: self.view });
         self.vote(env);
-        true
     }
 
     /// Primary: whether it has received no acknowledgements from a replication quorum for too long.

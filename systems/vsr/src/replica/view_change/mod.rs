@@ -575,6 +575,13 @@ impl<P: Parts> Vsr<P> {
         number: u64,
     ) -> Handled {
         if view > self.view {
+            // The sender needs the next view (`has_forgotten`). A liar can claim so too, but has to keep doing so.
+            if self.distrusts() && self.leads() && view == self.view + 1 {
+                self.stragglers += 1;
+                if self.stragglers >= STRAGGLER_PATIENCE {
+                    self.abdicate(env);
+                }
+            }
             return Err(RejectReason::NewerView);
         }
         if !self.leads() {
@@ -592,6 +599,13 @@ impl<P: Parts> Vsr<P> {
     fn is_current(&self, body: &StartView) -> bool {
         let since = body.view > self.promised_view || body.number == self.boot_number;
         since || !self.amnesia && self.log.first_hole().is_none()
+    }
+
+    /// Where replicas may lie: whether this replica has lost what it may have acknowledged in `view`. Only the primary's word
+    /// says what that was. A liar could give it a shorter or another log, with which it would vote a committed entry away.
+    /// So it waits for the next view, whose log follows from the DoViewChanges of the others.
+    fn has_forgotten(&self, view: u64) -> bool {
+        self.distrusts() && self.amnesia && view <= self.last_normal
     }
 
     /// Handles the start of a view.
@@ -624,10 +638,15 @@ impl<P: Parts> Vsr<P> {
             self.ask_for_state_before(env, from, body.tail());
             return Ok(());
         }
+        let cuts_too_far = misled && self.bugs.has(LaterBug::MisledLogCutTooFar);
+        if self.has_forgotten(body.view) && !cuts_too_far {
+            self.send(env, from, Body::RequestStartView { view: body.view + 1, number: self.boot_number });
+            return Err(RejectReason::WrongStatus);
+        }
         self.forget_view(env);
         if misled {
             // The message lacks the entries up to its base, and `can_take` has seen that this replica has the right ones.
-            let base = if self.bugs.has(LaterBug::MisledLogCutTooFar) { 0 } else { body.base.op };
+            let base = if cuts_too_far { 0 } else { body.base.op };
             self.truncate(env, self.commit.max(base));
         }
         self.start_view(env, body.view, body.tail(), body.start_op, commit);
