@@ -97,8 +97,8 @@ fn a_primary_at_which_nothing_waits_follows_the_votes_for_a_later_view() {
     }
 }
 
-/// Replicas 1, 2, 4 and 5 commit op 9 with the primary, whose twin gives replica 3 another entry. Replica 5 loses its log, and
-/// meets the twin. With the twin's log, it would outvote replicas 1 and 2 in a view change without replica 4.
+/// Replicas 1, 2, 4 and 5 commit op 9 with the primary, whose twin gives replica 3 another entry. Replica 5 loses its
+/// log, and meets the twin. With the twin's log, it would outvote replicas 1 and 2 in a view change without replica 4.
 #[test]
 fn a_replica_that_has_lost_its_log_does_not_take_another_from_the_same_primary() {
     let config = config(Cluster { checkpoint_interval: 8, log_slots: 64, ..with_liar() }, 2, 12, 100);
@@ -122,8 +122,8 @@ fn where_replicas_may_lie_a_lost_log_comes_back_with_the_next_view() {
     passes(&config, &actions, |what| matches!(what, Observation::ViewStarted { view: 1, .. }));
 }
 
-/// Replica 3 restarts with a hole at an op that is not committed yet, and the primary sends a log without that op. No scrubber
-/// asks for the entry. With checkpoints, the primary has dropped it when it hears from replica 3 again.
+/// Replica 3 restarts with a hole at an op that is not committed yet, and the primary sends a log without that op. No
+/// scrubber asks for the entry. With checkpoints, the primary has dropped it when it hears from replica 3 again.
 #[test]
 fn a_hole_that_a_lying_primary_leaves_open_is_filled_later() {
     let lie =

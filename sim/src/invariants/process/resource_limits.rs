@@ -41,8 +41,8 @@ pub struct Bounds {
 
 impl Bounds {
     /// The bounds for this configuration. Items: four pipelines of every replica, and two whole logs. Bytes: four whole
-    /// logs and pipelines of every replica, since a view change holds a log of each, and the proofs of one. Both also allow
-    /// for the entries that a replica may request at a time, which can be more than a short log has slots.
+    /// logs and pipelines of every replica, since a view change holds a log of each, and the proofs of one. Both also
+    /// allow for the entries that a replica may request at a time, which can be more than a short log has slots.
     pub fn new(config: &Config) -> Self {
         let cluster = &config.cluster;
         let (replicas, pipeline) = (u64::from(cluster.replicas), u64::from(cluster.pipeline_max));

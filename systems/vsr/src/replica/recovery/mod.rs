@@ -7,8 +7,8 @@
 //! hole, and is never truncated (Protocol-Aware Recovery, section 3).
 //!
 //! If the checkpoint is damaged, the log has nothing to follow from. The replica has then lost everything, and its
-//! superblock says so until a view has started with it. It gets a state from a peer (`state_transfer.rs`). Where replicas
-//! may lie, that has to be a later view than its last normal one, so it asks the primary to abdicate.
+//! superblock says so until a view has started with it. It gets a state from a peer (`state_transfer.rs`). Where
+//! replicas may lie, that has to be a later view than its last normal one, so it asks the primary to abdicate.
 //!
 //! Then the replica requests a StartView from its primary. A restarted primary may have told backups of a start, or of
 //! entries, that its disk has lost. So it never leads that view again, even if it has not led it yet to its knowledge,

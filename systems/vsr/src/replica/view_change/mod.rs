@@ -601,9 +601,9 @@ impl<P: Parts> Vsr<P> {
         since || !self.amnesia && self.log.first_hole().is_none()
     }
 
-    /// Where replicas may lie: whether this replica has lost what it may have acknowledged in `view`. Only the primary's word
-    /// says what that was. A liar could give it a shorter or another log, with which it would vote a committed entry away.
-    /// So it waits for the next view, whose log follows from the DoViewChanges of the others.
+    /// Where replicas may lie: whether this replica has lost what it may have acknowledged in `view`. Only the
+    /// primary's word says what that was. A liar could give it a shorter or another log, with which it would vote a
+    /// committed entry away. So it waits for the next view, whose log follows from the DoViewChanges of the others.
     fn has_forgotten(&self, view: u64) -> bool {
         self.distrusts() && self.amnesia && view <= self.last_normal
     }
