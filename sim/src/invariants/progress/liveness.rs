@@ -98,8 +98,9 @@ pub(in crate::invariants) fn missing(
         if !state.up || state.paused {
             return Some(Missing::Down(id));
         }
-        // After a restart, it has to refuse a log without the last committed entry.
-        let refuses = !can_tell && state.status == Status::Recovering;
+        // It has to refuse a log without the last committed entry after a restart, and one without its own commits.
+        let has_more = || cluster_view.replicas[primary.index()].entry(state.commit) != state.entry(state.commit);
+        let refuses = !can_tell && (state.status == Status::Recovering || has_more());
         if elects && settles && state.status != Status::Normal && !refuses {
             return Some(Missing::Status(id));
         }
@@ -326,6 +327,21 @@ mod tests {
         stuck(&mut script, "a replica is not normal");
         script.ok(0, status(Status::Normal));
         stuck(&mut script, "replicas differ in their logs");
+    }
+
+    #[test]
+    fn only_a_replica_that_has_committed_more_may_refuse_the_view_of_such_a_primary() {
+        let mut script = Script::with_liar(1);
+        script.replay_clean_run();
+        for replica in [0, 2] {
+            script.ok(replica, Script::appended(4, 1));
+            script.ok(replica, O::Acknowledged { view: 1, op: 4, entry: entry(4) });
+        }
+        script.ok(2, O::Committed { op: 4, entry: entry(4) });
+        script.cluster_view.replicas[2].status = Status::ViewChange;
+        assert_eq!(script.finish(), None);
+        script.cluster_view.replicas[0].status = Status::ViewChange;
+        stuck(&mut script, "a replica is not normal");
     }
 
     #[test]
