@@ -158,6 +158,10 @@ impl<P: Parts> Vsr<P> {
         transfer.attempts += 1;
         if transfer.attempts > 2 * u32::from(n) {
             self.transfer = StateTransfer::default();
+            if self.distrusts() && self.status == Status::Normal {
+                // Neither entries nor a state continue its log. A lying primary may have given it an entry of its own.
+                self.ask_for_start_view(env, self.view);
+            }
             return;
         }
         let next = (1..n).map(|step| ReplicaId((transfer.peer.0 + step) % n)).find(|next| *next != self.id);
