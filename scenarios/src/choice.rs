@@ -20,6 +20,8 @@ pub struct Choice {
     numbers: Vec<u8>,
     /// The index in `scenarios` that each byte selects.
     picks: [u8; BYTES],
+    /// Whether the user has asked for one scenario, and not for a target.
+    pub(crate) is_one_scenario: bool,
 }
 
 impl Choice {
@@ -44,7 +46,7 @@ impl Choice {
 
     /// A single scenario, which every byte selects.
     pub fn only(scenario: Scenario) -> Choice {
-        Choice { scenarios: vec![scenario], numbers: vec![0], picks: [0; BYTES] }
+        Choice { scenarios: vec![scenario], numbers: vec![0], picks: [0; BYTES], is_one_scenario: true }
     }
 
     /// `all` are the target's scenarios, with `None` for each that is not applicable. A byte whose scenario is not
@@ -58,7 +60,7 @@ impl Choice {
             let meant = slot(byte as u8, all.len(), frozen);
             numbers.iter().position(|number| usize::from(*number) >= meant).unwrap_or(0) as u8
         });
-        Some(Choice { scenarios: all.into_iter().flatten().collect(), numbers, picks })
+        Some(Choice { scenarios: all.into_iter().flatten().collect(), numbers, picks, is_one_scenario: false })
     }
 
     /// The scenario that a byte selects.

@@ -17,6 +17,11 @@ pub fn hides_a_mark(scenario: &crate::Scenario, action: &sim::Action) -> bool {
     scenario.hides_a_mark(action)
 }
 
+/// Whether the user has asked for one scenario, and not for a target.
+pub fn is_one_scenario(choice: &crate::Choice) -> bool {
+    choice.is_one_scenario
+}
+
 /// A `reachable` property whose message begins like this is a remark of vopr on a run, and no assertion of the system.
 pub const REMARK: &str = "vopr: ";
 /// In the remark on a server that had the right to end, the reason follows these words.

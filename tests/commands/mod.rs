@@ -39,6 +39,7 @@ mod regress;
 mod released_files;
 mod released_formats;
 mod reports;
+mod rounds;
 mod running;
 mod sabotage;
 mod scenario_files;

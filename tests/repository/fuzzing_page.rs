@@ -6,6 +6,7 @@ use std::fmt::Write;
 use std::path::Path;
 
 use scenarios::{Palette, TARGETS};
+use sim::__private::Named;
 use sim::plan::codec;
 
 const BEGIN: &str = "<!-- tables: begin -->\n";
@@ -100,19 +101,21 @@ fn actions() -> String {
 }
 
 /// The named actions with their fields, classes and meanings.
-fn named_actions() -> String {
+fn named_actions(for_libraries: bool) -> String {
     let row = |(name, fields, meaning): &(&str, &[&str], &str)| {
         let value = |field: &str| match field {
             "target" => serde_json::json!("Subject"),
             "name" => serde_json::json!("compact"),
+            "round" => serde_json::json!({}),
             _ => serde_json::json!(1),
         };
         let values: BTreeMap<_, _> = fields.iter().map(|field| (*field, value(field))).collect();
         let what: sim::ActionKind = serde_json::from_value(serde_json::json!({ *name: values })).expect("an action");
         let fields: Vec<_> = fields.iter().map(|field| format!("`{field}`")).collect();
-        format!("| `{name}` | {} | `{:?}` |{meaning} |\n", fields.join(", "), what.fault())
+        let row = format!("| `{name}` | {} | `{:?}` |{meaning} |\n", fields.join(", "), what.fault());
+        (Named::of(&what)?.is_for_libraries() == for_libraries).then_some(row)
     };
-    let rows: String = sim::__private::Named::TABLE.iter().map(row).collect();
+    let rows: String = Named::TABLE.iter().filter_map(row).collect();
     format!("\n| action | fields | class | meaning |\n| --- | --- | --- | --- |\n{rows}\n")
 }
 
@@ -131,7 +134,15 @@ fn check(page: &str, tables: &str) {
 
 #[test]
 fn the_page_about_faults_has_the_actions_of_the_code() {
-    check("faults.md", &format!("\n## All systems\n{}## Servers only\n{}", actions(), named_actions()));
+    check(
+        "faults.md",
+        &format!(
+            "\n## All systems\n{}## Libraries only\n{}## Servers only\n{}",
+            actions(),
+            named_actions(true),
+            named_actions(false)
+        ),
+    );
 }
 
 #[test]

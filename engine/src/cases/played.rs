@@ -1,8 +1,8 @@
 //! A case as its run has played it.
 
 use sim::__private::Round;
-use sim::Case;
-use sim::observers::outcomes::Outcomes;
+use sim::observers::outcomes::{ActionOutcome, Outcomes};
+use sim::{Case, Time};
 
 /// The case with the ids of replicas in the place of the roles that its rounds name. The run has to be a recorded one.
 pub(crate) fn as_played(case: &Case, outcomes: &Outcomes) -> Case {
@@ -11,4 +11,13 @@ pub(crate) fn as_played(case: &Case, outcomes: &Outcomes) -> Case {
         played.actions[usize::from(action)].what = round.into();
     }
     played
+}
+
+/// The time at which each round of a recorded run began, and the index of its action.
+pub(crate) fn starts_of_rounds(outcomes: &Outcomes) -> Vec<(Time, u16)> {
+    let start = |&(action, _): &(u16, Round)| match outcomes.actions()[usize::from(action)] {
+        ActionOutcome::Done { at, .. } => Some((at, action)),
+        _ => None,
+    };
+    Round::played(outcomes).iter().filter_map(start).collect()
 }

@@ -17,6 +17,7 @@ use sim::{Branch, Case, Observation, Onward, ReplicaId, Time};
 use crate::base::error::Error;
 use crate::base::format;
 use crate::cases::cause::Cause;
+use crate::cases::played::starts_of_rounds;
 use crate::cases::violation::Violation;
 use crate::execute::executor::{Executor, Run};
 use crate::execute::idle::Fate;
@@ -140,6 +141,9 @@ pub(crate) struct Answer {
     /// For each observation before the heal phase: its time, its replica, and the digest so far. Empty unless it was
     /// asked for, and `None` from a build that cannot tell it.
     pub course: Option<Vec<(Time, Option<ReplicaId>, u32)>>,
+    /// With the course: the time at which each round began, and the index of its action.
+    #[serde(default)]
+    pub rounds: Vec<(Time, u16)>,
 }
 
 /// A program that runs cases.
@@ -256,7 +260,8 @@ fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Resul
                 trace.observe(seen);
                 (seen.at, seen.who.replica(), trace.digest() as u32)
             });
-        return Ok(Answer { course: Some(course.take(COURSE_MAX).collect()), ..Answer::default() });
+        let course = Some(course.take(COURSE_MAX).collect());
+        return Ok(Answer { course, rounds: starts_of_rounds(executor.engine.outcomes()), ..Answer::default() });
     }
     let run = executor.run_once((case.into(), origin), branch);
     let mut judged = Judged::of_run(&run);
@@ -283,6 +288,7 @@ fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Resul
         has_failover: true,
         has_rounds: true,
         course: Some(Vec::new()),
+        rounds: Vec::new(),
     })
 }
 

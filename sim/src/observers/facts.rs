@@ -121,6 +121,9 @@ pub(crate) struct Deeds {
     /// The message that it received.
     received: Option<MessageKind>,
     sender: Option<ReplicaId>,
+    /// Whether that message carried a lie, and whether a liar runs twice. No observation of the step says so.
+    pub is_lied_to: bool,
+    pub has_twins: bool,
 }
 
 impl Deeds {
@@ -169,6 +172,7 @@ impl Deeds {
 struct Recent {
     steps: RoundSteps,
     has_lost_writes: bool,
+    has_taken_a_lie: bool,
 }
 
 /// Finds the facts of each step.
@@ -212,11 +216,11 @@ impl FactFinder {
         stated.state(RARE.map(|(step, _)| steps.has(step)));
         stated.state(USUAL.map(|(step, _)| steps.has(step)));
         stated.state(OTHER_REPORTS.map(|kinds| deeds.kinds & kinds != 0));
-        stated.state([deeds.sender.is_some_and(|sender| cluster.liars.has(sender))]);
+        stated.state([deeds.sender.is_some_and(|sender| cluster.liars.has(sender)), deeds.is_lied_to, deeds.has_twins]);
         stated.state(MESSAGES.map(|kind| deeds.received == Some(kind)));
         stated.state(MESSAGES.map(|kind| deeds.sent >> kind as u32 & 1 == 1));
         stated.state(RARE.map(|(step, _)| recent.steps.has(step)));
-        stated.state([recent.steps.has(RoundStep::StateArrived), recent.has_lost_writes]);
+        stated.state([recent.steps.has(RoundStep::StateArrived), recent.has_lost_writes, recent.has_taken_a_lie]);
         stated.state(ZONES.map(|zones| unsynced & zones != 0));
 
         let is_settled = steps.has(RoundStep::Acknowledged) && !steps.has(RoundStep::Rare) && unsynced == 0;
@@ -225,6 +229,7 @@ impl FactFinder {
         } else {
             recent.steps.0 |= steps.0;
         }
+        recent.has_taken_a_lie |= deeds.is_lied_to && deeds.kinds & kinds::REJECTED == 0;
 
         let replica = Member::of(id, cluster);
         stated.state(replica.role(cluster));

@@ -21,7 +21,7 @@
 //! has no `clone_from` that keeps allocations, so the parts of the state that have many derive `Clone` with `educe`.
 //!
 //! Left out: random numbers that a system draws by itself instead of through `Env`; these stay those of the case's
-//! seed. Runs that are recorded, and those with twins, are not continued from a snapshot.
+//! seed. Runs that are recorded are not continued from a snapshot.
 
 use std::any::Any;
 use std::rc::Rc;
@@ -35,6 +35,7 @@ use crate::world::event::Event;
 use crate::world::inject::replays;
 use crate::world::input::RunInput;
 use crate::world::system::System;
+use crate::world::twins::Twin;
 
 /// What a replica and the invariants keep of an entry besides its payload, roughly, in bytes.
 const ENTRY_BYTES: usize = 256;
@@ -92,6 +93,7 @@ struct Snapshot<S: System> {
     core: Box<Core<S>>,
     replicas: Vec<Option<S>>,
     left: Vec<Option<S::Durable>>,
+    twins: Vec<Twin<S>>,
     deployment: Option<Box<dyn Any>>,
 }
 
@@ -190,7 +192,8 @@ impl<S: System> World<S> {
         {
             return false;
         }
-        self.twins.clear();
+        let Some(twins) = Twin::copies(&snapshot.twins) else { return false };
+        self.twins = twins;
         self.core.clone_from(&snapshot.core);
         if let Some((deployment, saved)) = self.core.deployment().zip(snapshot.deployment.as_deref()) {
             deployment.restore(saved);
@@ -242,11 +245,7 @@ impl<S: System> World<S> {
         let bytes = self.core.bytes() + self.replicas.iter().flatten().map(S::bytes_outside).sum::<usize>();
         let deployment = self.core.deployment().and_then(Deployment::save);
         let lacks_deployment = self.core.deployment().is_some() && deployment.is_none();
-        if self.core.violation.is_some()
-            || !self.twins.is_empty()
-            || lacks_deployment
-            || bytes > self.snapshots.bytes_max
-        {
+        if self.core.violation.is_some() || lacks_deployment || bytes > self.snapshots.bytes_max {
             return;
         }
         #[cfg(vopr_edges)]
@@ -254,13 +253,16 @@ impl<S: System> World<S> {
         let oldest = self.snapshots.make_room(bytes);
         let (core, mut replicas, mut left) =
             oldest.map(|oldest| (Some(oldest.core), oldest.replicas, oldest.left)).unwrap_or_default();
-        if copy(&self.replicas, &mut replicas, S::copy) && copy(&self.left, &mut left, S::copy_durable) {
+        if copy(&self.replicas, &mut replicas, S::copy)
+            && copy(&self.left, &mut left, S::copy_durable)
+            && let Some(twins) = Twin::copies(&self.twins)
+        {
             let mut core = core.unwrap_or_else(|| Box::new(Core::new()));
             Core::clone_from(&mut core, &self.core);
             for (node, copy) in self.core.nodes.iter_mut().zip(&mut core.nodes) {
                 node.device.disk.take_unused(&mut copy.device.disk);
             }
-            self.snapshots.kept.push(Snapshot { case, actions, bytes, core, replicas, left, deployment });
+            self.snapshots.kept.push(Snapshot { case, actions, bytes, core, replicas, left, twins, deployment });
         }
         #[cfg(vopr_edges)]
         self.core.coverage.forget_edges();

@@ -26,6 +26,20 @@ pub(crate) struct Twin<S: System> {
     node: Node<S::Message>,
 }
 
+impl<S: System> Twin<S> {
+    /// Copies of these instances; `None` if the system cannot be copied.
+    pub(super) fn copies(twins: &[Twin<S>]) -> Option<Vec<Twin<S>>> {
+        let copy = |Twin { id, replica, node }: &Twin<S>| {
+            let replica = match replica {
+                Some(replica) => Some(replica.copy()?),
+                None => None,
+            };
+            Some(Twin { id: *id, replica, node: node.clone() })
+        };
+        twins.iter().map(copy).collect()
+    }
+}
+
 impl<S: System> World<S> {
     /// Starts or ends the second instances, or changes whom they exchange messages with, as the active faults
     /// say.

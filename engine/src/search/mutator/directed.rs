@@ -16,13 +16,23 @@ use super::{Mutator, at, is_branch, open_ended};
 /// As many as an input of a campaign has room for.
 const ACTIONS_MAX: usize = 127;
 
+/// Where the runs of two builds part.
+#[derive(Clone, Copy)]
+pub(crate) struct Difference {
+    pub moment: Moment,
+    /// In a plan of rounds, the index of that round among the actions of the case.
+    pub round: Option<u16>,
+}
+
 impl Mutator {
     /// An input that repeats its parent up to a moment, and then has other faults. Without a moment, it is a variant of
     /// the whole plan.
-    pub(crate) fn child(&self, parent: &[u8], moment: Option<Moment>, draw: &mut Draw) -> Vec<u8> {
+    pub(crate) fn child(&self, parent: &[u8], difference: Option<Difference>, draw: &mut Draw) -> Vec<u8> {
         let (input, steps) = split_input(parent);
-        let plan = match moment {
-            _ if has_rounds(&codec::decode(input)) => self.with_other_rounds(open_ended(input), draw),
+        let plan = match difference.map(|it| it.moment) {
+            _ if has_rounds(&codec::decode(input)) => {
+                self.with_other_rounds(open_ended(input), difference.and_then(|it| it.round), draw)
+            }
             None => self.changed(open_ended(input), ACTIONS_MAX, draw),
             Some(moment) if draw.chance(50) => self.relying_on(open_ended(input), moment, draw),
             Some(moment) => self.continued(&Place { input: input.into(), moment }, ACTIONS_MAX, draw),

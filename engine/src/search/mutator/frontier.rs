@@ -187,11 +187,15 @@ fn trail(slot: u32) -> Option<usize> {
 
 #[cfg(test)]
 mod tests {
+    use scenarios::Draw;
+
     use super::*;
+
+    const PROPERTY: u32 = PROPERTIES.start;
 
     fn saw(frontier: &mut Frontier, input: &[u8], reached: &[u32], times: &[sim::Time]) -> bool {
         let moments: Vec<_> = times.iter().map(|at| Moment { at: *at, ..Moment::default() }).collect();
-        frontier.saw(&Rc::from(input), reached, &moments)
+        frontier.saw(&Rc::from(input), reached, &moments, false)
     }
 
     #[test]
@@ -201,11 +205,20 @@ mod tests {
     }
 
     #[test]
+    fn only_named_progress_with_a_moment_is_a_place() {
+        let mut frontier = Frontier::default();
+        saw(&mut frontier, b"a state and a waypoint", &[5, slot_of_waypoint(1, 1)], &[0, 0]);
+        saw(&mut frontier, b"in a round", &[PROPERTY], &[]);
+        assert_eq!(frontier.pick(|_| 0), None);
+    }
+
+    #[test]
     fn the_place_of_a_slot_is_the_one_behind_the_fewest_faults() {
         let mut frontier = Frontier::default();
-        saw(&mut frontier, b"elsewhere", &[4], &[0]);
+        saw(&mut frontier, b"elsewhere", &[PROPERTY], &[0]);
         for (input, faults) in [("first", 5), ("fewest", 2), ("as few", 2), ("more", 3)] {
-            frontier.saw(&Rc::from(input.as_bytes()), &[5], &[Moment { faults, ..Moment::default() }]);
+            let moment = Moment { faults, ..Moment::default() };
+            frontier.saw(&Rc::from(input.as_bytes()), &[PROPERTY + 1], &[moment], false);
         }
         assert_eq!(*frontier.pick(|count| count - 1).expect("a place").input, *b"fewest");
     }
@@ -214,87 +227,54 @@ mod tests {
     fn a_run_that_gets_past_known_causes_takes_the_place_of_one_that_does_not() {
         let mut frontier = Frontier::default();
         let moment = |faults| [Moment { faults, ..Moment::default() }];
-        frontier.saw_known(&Rc::from(*b"doomed"), &[5], &moment(1));
+        frontier.saw(&Rc::from(*b"doomed"), &[PROPERTY], &moment(1), true);
         assert_eq!(*frontier.pick(|_| 0).expect("its states count").input, *b"doomed");
-        assert!(frontier.saw(&Rc::from(*b"past"), &[5], &moment(3)));
+        assert!(frontier.saw(&Rc::from(*b"past"), &[PROPERTY], &moment(3), false));
         let mut plans = 0;
         while *frontier.pick(|_| 0).expect("a place").input == *b"doomed" {
-            frontier.saw_known(&Rc::from(*b"doomed again"), &[5], &moment(0));
+            frontier.saw(&Rc::from(*b"doomed again"), &[PROPERTY], &moment(0), true);
             plans += 1;
         }
         assert!(plans < STAY / 2, "{plans} plans went on from a place that leads to a known cause");
-    }
-
-    /// Slots of the waypoint at this place.
-    fn slots(place: u32) -> u32 {
-        let first = (0..MAP_SIZE as u32).find(|slot| waypoint(*slot) == Some((place as usize, 0)));
-        first.expect("every waypoint has slots")
     }
 
     #[test]
     fn the_search_stays_at_a_place_and_then_goes_on_elsewhere() {
         let mut frontier = Frontier::default();
         assert_eq!(frontier.pick(|_| 0), None, "nothing was seen yet");
-        saw(&mut frontier, b"first", &[slots(0)], &[10]);
+        saw(&mut frontier, b"first", &[PROPERTY], &[10]);
         let mut picked: Vec<_> = (0..STAY).map(|_| frontier.pick(|_| 0).expect("a place").moment.at).collect();
-        saw(&mut frontier, b"second", &[slots(0), slots(0) + 1], &[20, 30]);
+        saw(&mut frontier, b"second", &[PROPERTY, PROPERTY + 1], &[20, 30]);
         picked.push(frontier.pick(|count| count - 1).expect("another place").moment.at);
         assert_eq!(picked[..STAY as usize], [10; STAY as usize]);
         assert_eq!(picked[STAY as usize], 30, "the newest place was reached least");
     }
 
+    /// Of 200 stays, those on the way to a goal that runs have come so near to. With `leads_on`, the first 60 stays at
+    /// properties each find another one.
+    fn stays_toward_goal(progress: u32, leads_on: bool) -> u32 {
+        let (mut frontier, mut draw) = (Frontier::default(), Draw::new(1, "stays"));
+        saw(&mut frontier, b"both", &[slot_of_waypoint(GOAL, progress), PROPERTY], &[1, 2]);
+        let mut plans = [0; 2];
+        for _ in 0..200 * STAY {
+            let is_at_property = frontier.pick(|count| draw.below(count)).expect("a place").moment.at == 2;
+            plans[usize::from(is_at_property)] += 1;
+            if leads_on && is_at_property && plans[1] % STAY == 0 && plans[1] <= 60 * STAY {
+                saw(&mut frontier, b"further", &[PROPERTY + plans[1] / STAY], &[2]);
+            }
+        }
+        plans[0] / STAY
+    }
+
     #[test]
     fn half_of_the_stays_are_on_the_way_to_a_goal_until_it_is_met() {
-        let toward_goal = |progress: u32| {
-            let mut frontier = Frontier::default();
-            // On the way to the goal at time 1, and on each of the first eight waypoints at time 2.
-            saw(&mut frontier, b"goal", &[slot_of_waypoint(GOAL, progress)], &[1]);
-            saw(&mut frontier, b"others", &(0..8).map(|place| slot_of_waypoint(place, 1)).collect::<Vec<_>>(), &[2; 8]);
-            let mut state = 1_u64;
-            let mut below = |count: u64| {
-                state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-                (state >> 33) % count
-            };
-            (0..200 * STAY).filter(|_| frontier.pick(&mut below).expect("a place").moment.at == 1).count() as u32 / STAY
-        };
-        let (open, met) = (toward_goal(MET / 2), toward_goal(MET));
+        let (open, met) = (stays_toward_goal(MET / 2, true), stays_toward_goal(MET, true));
         assert!((80..140).contains(&open) && met < 50, "{open} and {met} of 200");
     }
 
     #[test]
-    fn the_trails_in_focus_are_followed_most_and_others_if_they_are_empty() {
-        let stays = |part| {
-            let mut frontier = Frontier { focus: Focus::of(part..part + 1, 4), ..Frontier::default() };
-            saw(&mut frontier, b"a cluster state and a waypoint", &[0, slots(1)], &[0, 1]);
-            let (mut draw, mut plans) = (scenarios::Draw::new(1, "focus"), [0; 2]);
-            for _ in 0..200 * STAY {
-                plans[frontier.pick(|count| draw.below(count)).expect("a place").moment.at as usize] += 1;
-            }
-            plans.map(|plans| plans / STAY)
-        };
-        let [clusters, logs, rest] = [0, 1, 3].map(stays);
-        assert!((170..200).contains(&clusters[0]) && (170..200).contains(&rest[1]), "{clusters:?}, {rest:?}");
-        assert!((70..130).contains(&logs[0]), "{logs:?}");
-    }
-
-    #[test]
     fn a_trail_that_leads_on_is_followed_more_often() {
-        let mut frontier = Frontier::default();
-        saw(&mut frontier, b"both", &[slots(1), slots(2)], &[1, 2]);
-        let (mut state, mut stays, mut found) = (1_u64, [0; 2], 0);
-        for _ in 0..200 * STAY {
-            let place = frontier.pick(|count| {
-                state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-                (state >> 33) % count
-            });
-            let on_second = place.expect("a place").moment.at >= 2;
-            stays[usize::from(on_second)] += 1;
-            // Only the second waypoint ever gets further.
-            if on_second && found < 60 && stays[1] % STAY == 0 {
-                found += 1;
-                saw(&mut frontier, b"further", &[slots(2) + found], &[2 + u64::from(found)]);
-            }
-        }
-        assert!(stays[1] > 2 * stays[0], "{stays:?}");
+        let (beside_progress, alone) = (stays_toward_goal(MET, true), stays_toward_goal(MET, false));
+        assert!(2 * beside_progress < alone, "{beside_progress} and {alone} of 200");
     }
 }

@@ -12,7 +12,7 @@ use super::{Mutator, Request, by_weight, fresh, open_ended, subject};
 /// The means of the costs are those of about so many plans.
 const MEMORY: u64 = 64;
 /// What a run costs besides its events, in events.
-const START_COST: u64 = 300;
+pub(super) const START_COST: u64 = 300;
 
 /// A source of inputs for a library.
 pub(super) trait LibraryStrategy {

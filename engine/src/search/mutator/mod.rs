@@ -28,6 +28,7 @@ use sim::{Action, ActionKind, Plan, Time, When};
 use crate::campaigns::pairs::Ledger;
 use crate::systems::Engine;
 
+pub(crate) use directed::Difference;
 use focus::Focus;
 use frontier::Frontier;
 use library::Library;
@@ -232,7 +233,7 @@ impl Mutator {
         let (input, steps) = split_input(input);
         // The variants of a vacuous run would mostly be vacuous, too.
         let is_barren = is_known || self.keeps_subject() && !engine.reached_its_situation();
-        let (shared, facts) = (Rc::from(input), engine.facts());
+        let shared = Rc::from(input);
         // A timed plan cannot go on from a moment in a round.
         let moments = if has_rounds(&codec::decode(input)) { &[] } else { engine.moments() };
         self.was_new = self.frontier.saw(&shared, engine.reached(), moments, is_barren);
@@ -243,7 +244,7 @@ impl Mutator {
         if engine.system().is_described() {
             self.learn_of_servers(input, engine, can_branch);
         } else if let Some(library) = &mut self.library {
-            library.rounds.saw(&shared, facts, engine.simulated(), is_known || !engine.has_passed());
+            library.rounds.saw(&self.choice, &shared, engine, is_known || !engine.has_passed());
         }
     }
 

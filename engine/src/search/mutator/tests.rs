@@ -47,6 +47,7 @@ fn only(change: Change) -> Mutator {
     let others: Vec<Change> = Change::ALL.into_iter().filter(|other| *other != change).collect();
     let mut mutator = Mutator::new(&choice()).without(&others);
     mutator.switch_off(subject::NAME);
+    mutator.switch_off("rounds");
     mutator
 }
 
@@ -220,13 +221,33 @@ fn plans_for_a_deployment_resume_only_from_properties_and_stay_short() {
     assert!(plans_for_a_deployment("replica states").iter().all(|actions| branches(actions) == 0));
 }
 
+/// The percentages of plans of rounds, scripts and other timed plans among the later inputs of `swarm`.
+fn shares(events_of_rounds: u64) -> [usize; 3] {
+    let target = crate::search::targets::Target::find(&crate::systems::SYSTEMS[0], swarm::NAME, None).unwrap();
+    let mut mutator = Mutator::without_feedback(&target.choice);
+    let kind = |seed| {
+        let plan = codec::decode(&mutated(&mut mutator, &[], 2048, seed));
+        let kind = if has_rounds(&plan) { 0 } else { 1 + usize::from(target.choice.pick(plan.scenario).is_swarm()) };
+        mutator.saw_length(if kind == 0 { events_of_rounds } else { 20_000 });
+        kind
+    };
+    let kinds: Vec<_> = (0..3_000).map(kind).collect();
+    [0, 1, 2].map(|kind| kinds[1_000..].iter().filter(|it| **it == kind).count() / 20)
+}
+
 #[test]
-fn a_run_is_healed_during_a_rare_wait_and_only_once() {
-    use sim::observers::coverage::{Waypoint, slot_of_waypoint};
-    let reached = [Waypoint::KeepingUp, Waypoint::Views].map(|it| slot_of_waypoint(it as usize, 5));
-    let moments = [7, 9].map(|at| Moment { at: at * MILLISECOND, ..Moment::default() });
-    let healed = |input: &[u8], is_rare| stalls::healed(input, &reached, &moments, |_| is_rare);
-    let plan = healed(&[], true).expect("a stall");
-    assert_eq!(plan.actions, [Action { when: When::At(7 * MILLISECOND), what: ActionKind::Heal }]);
-    assert_eq!((healed(&[], false), healed(&codec::encode(&plan), true)), (None, None));
+fn rounds_and_timed_plans_get_equal_events_and_the_scripts_an_eighth() {
+    assert!(matches!(shares(20_000), [40..48, 9..15, 40..48]), "{:?}", shares(20_000));
+    assert!(matches!(shares(10_000), [56..65, 6..11, 27..35]), "{:?}", shares(10_000));
+}
+
+#[test]
+fn some_timed_plans_have_clients_that_come_late_pause_or_miss_a_replica() {
+    use sim::__private::Named;
+    let scenario = Scenario::swarm();
+    let actions: Vec<_> = (0..100).flat_map(|seed| fresh::quiet_clients(&scenario, &mut Draw::new(seed, ""))).collect();
+    let pauses = || actions.iter().filter(|it| matches!(Named::of(&it.what), Some(Named::PauseClients { .. })));
+    assert!(pauses().any(|it| it.when == When::At(0)) && pauses().any(|it| it.when != When::At(0)));
+    assert!(actions.iter().any(|it| matches!(Named::of(&it.what), Some(Named::CutClients { .. }))));
+    assert!(actions.iter().all(|it| scenario.allow(it) == Some(it.what)));
 }

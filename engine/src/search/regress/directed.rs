@@ -13,7 +13,7 @@ use super::{Builds, Side};
 use crate::base::error::Error;
 use crate::process::judge::{Answer, Ended, TRACED};
 use crate::search::fuzzing::INPUT_BYTES_MAX;
-use crate::search::mutator::Mutator;
+use crate::search::mutator::{Difference, Mutator};
 use crate::search::targets::Target;
 
 /// The children of a parent resume from its snapshots, so it gets so many in a row.
@@ -25,7 +25,7 @@ struct Parent<'a> {
     /// The events of its children. Of two parents, the one with fewer is taken.
     spent: u64,
     /// Its first difference, once that has been looked for.
-    moment: OnceCell<Option<Moment>>,
+    moment: OnceCell<Option<Difference>>,
 }
 
 pub(super) struct Directed<'a> {
@@ -34,7 +34,7 @@ pub(super) struct Directed<'a> {
     mutators: BTreeMap<&'a str, Mutator>,
     parents: Vec<Parent<'a>>,
     /// The parent in use, its first difference, and how many more children it gets.
-    current: Option<(usize, Option<Moment>, u32)>,
+    current: Option<(usize, Option<Difference>, u32)>,
     /// Whether the last input repeats the difference of its parent, and so tells of no other one.
     is_branch: bool,
     can_trace: bool,
@@ -104,7 +104,7 @@ impl<'a> Directed<'a> {
     }
 
     /// `None` if it comes after the faults, or the earlier build cannot tell.
-    fn first_difference(&self, builds: &mut Builds<'_>, parent: usize) -> Result<Option<Moment>, Error> {
+    fn first_difference(&self, builds: &mut Builds<'_>, parent: usize) -> Result<Option<Difference>, Error> {
         if !self.can_trace {
             return Ok(None);
         }
@@ -115,10 +115,15 @@ impl<'a> Directed<'a> {
         let case = parent.target.case(&[], &parent.input);
         let cases = [Side::Before, Side::Now].map(|side| builds.case(side, &case));
         builds.judges.iter_mut().zip(&cases).try_for_each(|(judge, case)| judge.hand_over(case, &[TRACED]))?;
-        let [before, now] =
-            [builds.judges[0].answer()?, builds.judges[1].answer()?].map(|it| it.course.unwrap_or_default());
+        let mut answers = [builds.judges[0].answer()?, builds.judges[1].answer()?];
+        let rounds = std::mem::take(&mut answers[1].rounds);
+        let [before, now] = answers.map(|it| it.course.unwrap_or_default());
         let first = before.into_iter().zip(now).find(|(before, now)| before != now);
         let first = first.map(|(before, now)| if before.0 < now.0 { before } else { now });
-        Ok(*parent.moment.get_or_init(|| first.map(|(at, replica, _)| Moment { at, replica, faults: 0 })))
+        let difference = first.map(|(at, replica, _)| Difference {
+            moment: Moment { at, replica, faults: 0 },
+            round: rounds.iter().rfind(|(began, _)| *began <= at).map(|(_, action)| *action),
+        });
+        Ok(*parent.moment.get_or_init(|| difference))
     }
 }

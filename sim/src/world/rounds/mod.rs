@@ -158,7 +158,7 @@ impl<S: System> Core<S> {
 
     /// Counts what a replica did in the last event, which may end the round.
     fn count_step(&mut self) {
-        let deeds = std::mem::take(&mut self.rounds.deeds);
+        let mut deeds = std::mem::take(&mut self.rounds.deeds);
         let (Some(id), Some(current)) = (deeds.replica, &mut self.rounds.current) else { return };
         let steps = deeds.steps();
         let Some(rarest) = steps.iter().last() else { return };
@@ -182,6 +182,8 @@ impl<S: System> Core<S> {
         // A cluster that may break by right is no place to go on from.
         let is_worth_noting = self.coverage.counted && self.owed.safety && self.beyond.is_none();
         if is_worth_noting && !self.liars.has(id) {
+            deeds.is_lied_to = self.marks.sole_lie(self.event).is_some();
+            deeds.has_twins = self.split.is_some();
             let unsynced = self.nodes[id.index()].device.disk.pending_zones();
             let facts = self.rounds.fact_finder.after(id, (&deeds, steps), unsynced, &self.cluster_view);
             self.coverage.pairs_hold(facts, (self.now, id));

@@ -21,7 +21,7 @@ pub(super) struct Arguments {
     /// A planted bug to switch on (repeatable) [default: those of the blind benchmark, or else all]
     #[arg(long = "bug", value_name = "NAME")]
     names: Vec<String>,
-    /// Only this search (repeatable); `control` has the fresh plans of `fuzz` and no feedback [default: both]
+    /// Only this search (repeatable); `control` has the generators of `fuzz` and no feedback [default: both]
     #[arg(long = "search", value_name = "NAME", value_parser = SEARCHES)]
     searches: Vec<String>,
     /// The number of campaigns for each search

@@ -5,7 +5,6 @@ use std::rc::Rc;
 use scenarios::Draw;
 use sim::__private::{FACTS_MAX, Facts, FactsAt, each_fact};
 
-use super::knob;
 use crate::search::mutator::focus::Focus;
 
 /// The steps that are kept for a combination of facts.
@@ -13,6 +12,12 @@ const STARTS: usize = 3;
 /// After so many visits a pair is common, and is not counted further.
 const COMMON_PAIR: u32 = 300;
 const COMMON_TRIPLE: u32 = 40;
+/// After so many stays, the older visits count half.
+const AGE: u32 = 4_096;
+/// The percentage of stays that begin at a triple.
+const TRIPLES: u64 = 50;
+/// A stay begins at the rarest of so many random combinations.
+const DRAWN: u64 = 100;
 /// The percentage of new steps that replace an old one although their plans are longer.
 const RENEWED: u64 = 10;
 
@@ -70,7 +75,13 @@ impl Default for Archive {
 impl Archive {
     /// Takes in the steps of a run.
     pub fn add(&mut self, input: &Rc<[u8]>, steps: &[FactsAt], is_same_stay: bool, has_failed: bool) {
-        self.stay += u32::from(!is_same_stay);
+        if !is_same_stay {
+            self.stay += 1;
+            if self.stay.is_multiple_of(AGE) {
+                self.pairs.age();
+                self.triples.age();
+            }
+        }
         for &step in steps {
             let mut visit = Visit { input, step, has_failed, stay: self.stay, draw: &mut self.draw };
             for first in each_fact(step.facts) {
@@ -87,11 +98,15 @@ impl Archive {
         }
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.pairs.combinations.is_empty()
+    }
+
     /// A step of the rarest among some random combinations. Those outside of the focus are mostly left to other campaigns.
     pub fn pick(&mut self, focus: &Focus, draw: &mut Draw) -> Option<Start> {
-        let takes_triple = !self.triples.combinations.is_empty() && draw.chance(knob("TRIPLES", 25));
+        let takes_triple = !self.triples.combinations.is_empty() && draw.chance(TRIPLES);
         let all = if takes_triple { &mut self.triples.combinations } else { &mut self.pairs.combinations };
-        let drawn = (0..knob("DRAWN", 100).min(all.len() as u64)).map(|_| draw.below(all.len() as u64) as usize);
+        let drawn = (0..DRAWN.min(all.len() as u64)).map(|_| draw.below(all.len() as u64) as usize);
         let rarest = drawn.min_by_key(|place| (!focus.has(all[*place].key), all[*place].visits))?;
         let Combination { visits, starts, .. } = &mut all[rarest];
         *visits += 1;
@@ -109,6 +124,13 @@ struct Visit<'a> {
 }
 
 impl Table {
+    /// Older visits count half. Otherwise, the rare combinations of a long campaign would pass the common ones, which are no
+    /// longer counted.
+    fn age(&mut self) {
+        self.common.fill(0);
+        self.combinations.iter_mut().for_each(|combination| combination.visits /= 2);
+    }
+
     /// Counts the combinations that a row forms with each of these facts.
     #[inline(always)]
     fn count(&mut self, number: usize, lasts: Facts, common: u32, visit: &mut Visit<'_>) {
@@ -139,7 +161,7 @@ impl Table {
             }
             let combination = &mut self.combinations[row.places[last] as usize - 1];
             combination.add(visit);
-            self.common[number] |= Facts::from(combination.visits > common * knob("COMMON", 1) as u32) << last;
+            self.common[number] |= Facts::from(combination.visits > common) << last;
         }
     }
 }

@@ -7,8 +7,13 @@ use sim::plan::Detail;
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Lie, MessageKind, Plan, ReplicaId, ReplicaSet, Target, Time};
 
-use super::knob;
-
+/// A fresh plan has from so many rounds to eight times as many.
+const FRESH_ROUNDS_MIN: u64 = 6;
+/// The percentages of continuations that first repeat the last actions, and that first let the interrupted round go on.
+const REPEATING: u64 = 10;
+const FINISHING: u64 = 30;
+/// The percentage of rounds after a rare step that have more crashes, damage and stalled disks.
+const AIMED: u64 = 40;
 /// A replica restarts at once. To keep it away, a round cuts it off.
 const DOWN: Time = MILLISECOND;
 /// The kinds of damage before a crash. One that is listed twice is drawn twice as often.
@@ -106,7 +111,7 @@ impl<'a> Generator<'a> {
 
     /// Adds the rounds of a whole run.
     pub fn begin(&mut self, actions: &mut Vec<Action>, draw: &mut Draw) {
-        for _ in 0..draw.magnitude(knob("LENGTH", 6), 3) {
+        for _ in 0..draw.magnitude(FRESH_ROUNDS_MIN, 3) {
             self.add_round(actions, draw);
         }
         end(actions, draw);
@@ -114,18 +119,18 @@ impl<'a> Generator<'a> {
 
     /// Adds a few rounds to a run that has stopped at some step.
     pub fn go_on(&mut self, actions: &mut Vec<Action>, draw: &mut Draw) {
-        if draw.chance(knob("AGAIN", 10)) {
+        if draw.chance(REPEATING) {
             // What has led to a rare step may lead on from it.
             let is_branch = |action: &&Action| matches!(action.what, ActionKind::Branch { .. });
             let earlier = actions.iter().rev().filter(|it| it.when == IN_ORDER && !is_branch(it));
             let mut again: Vec<Action> = earlier.take(draw.between(2, 5) as usize).copied().collect();
             again.reverse();
             actions.extend(again.repeat(draw.magnitude(1, 3) as usize));
-        } else if draw.chance(knob("FINISH", 30)) {
+        } else if draw.chance(FINISHING) {
             add(actions, unchanged());
             self.is_at_rare_step = false;
         }
-        for _ in 0..draw.magnitude(1, knob("FURTHER", 3)) {
+        for _ in 0..draw.magnitude(1, 3) {
             self.add_round(actions, draw);
         }
         end(actions, draw);
@@ -133,7 +138,7 @@ impl<'a> Generator<'a> {
 
     fn add_round(&mut self, actions: &mut Vec<Action>, draw: &mut Draw) {
         let mut mix = self.mix;
-        if self.is_at_rare_step && draw.chance(knob("AIMED", 40)) {
+        if self.is_at_rare_step && draw.chance(AIMED) {
             // A rare step often leaves a disk half written.
             mix = Mix { crashes: 45, damage: 30, stalled_disks: 25, elections: 10, ..mix };
         }
@@ -153,7 +158,7 @@ impl<'a> Generator<'a> {
         if draw.chance(mix.client_crashes) {
             self.fault(Fault::ClientCrash, draw).into_iter().for_each(|what| add(actions, what));
         }
-        self.choose_end(&mix, &mut round, draw);
+        Self::choose_end(&mix, &mut round, draw);
         self.choose_work(&mix, &mut round, actions, draw);
         self.is_at_rare_step = matches!(round.until, RoundStep::Rare | RoundStep::ViewStarted);
         add(actions, round);
@@ -237,8 +242,8 @@ impl<'a> Generator<'a> {
         }
     }
 
-    fn choose_end(&self, mix: &Mix, round: &mut Round, draw: &mut Draw) {
-        if draw.chance(mix.early_ends + knob("RARE_END", 10)) {
+    fn choose_end(mix: &Mix, round: &mut Round, draw: &mut Draw) {
+        if draw.chance(mix.early_ends + 10) {
             (round.until, round.count) = (RoundStep::Rare, draw.pick(&[1, 1, 1, 2, 2, 3]));
         } else if draw.chance(mix.early_ends) {
             (round.until, round.count) = (RoundStep::Notable, draw.magnitude(1, 4) as u8);
@@ -252,7 +257,7 @@ impl<'a> Generator<'a> {
         if draw.chance(mix.elections) {
             return election(round, timeout, draw);
         }
-        round.elects = draw.chance(knob("ELECTS", 50));
+        round.elects = draw.chance(50);
         if cluster.reconfigures() && self.has(Fault::Reconfiguration) && draw.chance(mix.changes_of_members) {
             self.members = self.other_members(draw);
             add(actions, ActionKind::Reconfigure { members: self.members });

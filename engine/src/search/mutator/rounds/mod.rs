@@ -11,32 +11,66 @@ mod generator;
 
 use std::rc::Rc;
 
-use scenarios::__private::{drawn_settings, in_rounds, takes_rounds};
-use scenarios::{Draw, Scenario};
-use sim::__private::{FactsAt, IN_ORDER, Round};
+use scenarios::__private::{drawn_settings, in_rounds, is_one_scenario, takes_rounds};
+use scenarios::{Choice, Draw, Scenario};
+use sim::__private::{Every, FactsAt, IN_ORDER, Round};
 use sim::plan::codec;
+use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Plan};
 
 use super::focus::Focus;
-use super::library::LibraryStrategy;
+use super::library::{LibraryStrategy, START_COST};
 use super::{Mutator, Request, any_seed, fresh};
+use crate::systems::Engine;
 use archive::{Archive, Start};
 use generator::Generator;
 
-pub(crate) fn knob(name: &'static str, default: u64) -> u64 {
-    thread_local!(static ALL: std::cell::RefCell<Vec<(&'static str, u64)>> = const { std::cell::RefCell::new(Vec::new()) });
-    ALL.with_borrow_mut(|all| {
-        if let Some(it) = all.iter().find(|it| it.0.as_ptr() == name.as_ptr()) {
-            return it.1;
-        }
-        let value = std::env::var(name).map_or(default, |it| it.parse().unwrap());
-        all.push((name, value));
-        value
-    })
-}
-
+/// The number of plans in a row that go on from one step. The first one has to repeat the run up to there.
+const STAY: u64 = 16;
+/// The percentage of the events that fresh plans get. They bring new clusters, and beginnings that no feedback has chosen.
+const FRESH: u64 = 12;
+/// A fresh plan takes one of so many random clusters.
+const CLUSTERS: u64 = 3;
 /// A step is a place to go on from only if so many actions still fit behind it.
 const ROOM: usize = 8;
+
+/// Clusters whose runs have other steps and faults. Each kind gets a fixed part of the search, since the one with the most
+/// rare facts would otherwise take nearly all.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ClusterKind {
+    Plain,
+    ChangingMembers,
+    Liars,
+    /// Its quorums bear two primaries in one view.
+    Twins,
+}
+
+impl ClusterKind {
+    const ALL: [ClusterKind; 4] =
+        [ClusterKind::Plain, ClusterKind::ChangingMembers, ClusterKind::Liars, ClusterKind::Twins];
+
+    fn of(scenario: &Scenario) -> ClusterKind {
+        let cluster = &scenario.config.cluster;
+        if cluster.reconfigures() {
+            ClusterKind::ChangingMembers
+        } else if cluster.byzantine == 0 {
+            ClusterKind::Plain
+        } else if scenario.palette.faults.contains(&Fault::Twins) {
+            ClusterKind::Twins
+        } else {
+            ClusterKind::Liars
+        }
+    }
+
+    /// Its part of the events. Twins do all that other liars do.
+    fn weight(self) -> u64 {
+        match self {
+            ClusterKind::Plain => 2,
+            ClusterKind::ChangingMembers | ClusterKind::Twins => 3,
+            ClusterKind::Liars => 1,
+        }
+    }
+}
 
 /// The step from which the next plans go on.
 struct Stay {
@@ -50,14 +84,15 @@ struct Stay {
 
 #[derive(Default)]
 pub(super) struct Rounds {
-    archive: Archive,
+    /// One for each kind of cluster, and the events that have gone into each.
+    archives: [Archive; ClusterKind::ALL.len()],
+    spent: [u64; ClusterKind::ALL.len()],
     stay: Option<Stay>,
     /// The most actions of an input, once one has been asked for.
     actions_max: Option<usize>,
-    /// Whether the plan that runs next is a fresh one. `None` if it is not of this strategy.
-    is_fresh: Option<bool>,
-    /// The events of all of its plans, and those of the fresh ones.
-    events: u64,
+    /// The kind of cluster of the plan that runs next. `None` if that is not of this strategy.
+    next_kind: Option<ClusterKind>,
+    /// The events of the fresh plans.
     fresh_events: u64,
     pub focus: Focus,
 }
@@ -69,24 +104,25 @@ impl LibraryStrategy for Rounds {
 
     fn share(&self, mutator: &Mutator, _: u64) -> u64 {
         // Who names one scenario or a goal wants runs of that.
-        let is_open = mutator.choice.scenarios().len() > 1 && !mutator.frontier.has_goal();
-        if is_open { knob("SHARE", 50) } else { 0 }
+        let is_open = !is_one_scenario(&mutator.choice) && !mutator.frontier.has_goal();
+        if is_open { 50 } else { 0 }
     }
 
     fn next(&mut self, mutator: &mut Mutator, request: &mut Request<'_>, draw: &mut Draw) -> Option<usize> {
         self.actions_max = Some(request.actions_max);
         if self.stay.as_ref().is_none_or(|stay| stay.left == 0) {
-            let goes_on = mutator.is_on(Rounds::FEEDBACK) && 100 * self.fresh_events > knob("FRESH", 25) * self.events;
+            let goes_on =
+                mutator.is_on(Rounds::FEEDBACK) && 100 * self.fresh_events > FRESH * self.spent.iter().sum::<u64>();
             self.stay = if goes_on { self.begin_stay(mutator, draw) } else { None };
         }
-        let plan = match &mut self.stay {
+        let (plan, kind) = match &mut self.stay {
             Some(stay) => {
                 stay.left -= 1;
-                continued(stay.plan.clone(), &stay.scenario, stay.is_rare, draw)
+                (continued(stay.plan.clone(), &stay.scenario, stay.is_rare, draw), ClusterKind::of(&stay.scenario))
             }
-            None => fresh_plan(mutator, draw)?,
+            None => self.fresh_plan(mutator, draw)?,
         };
-        self.is_fresh = Some(self.stay.is_none());
+        self.next_kind = Some(kind);
         Some(request.write(mutator.choice.pick(plan.scenario), plan))
     }
 }
@@ -96,48 +132,82 @@ impl Rounds {
     pub const FEEDBACK: &'static str = "rare-facts";
 
     fn begin_stay(&mut self, mutator: &Mutator, draw: &mut Draw) -> Option<Stay> {
-        let Start { input, step, .. } = self.archive.pick(&self.focus, draw)?;
+        let kinds = ClusterKind::ALL.into_iter().filter(|kind| !self.archives[*kind as usize].is_empty());
+        let kind = kinds.min_by_key(|kind| self.spent_on(*kind))?;
+        let Start { input, step, .. } = self.archives[kind as usize].pick(&self.focus, draw)?;
         let plan = up_to(codec::decode(&input), &step)?;
         let scenario = in_rounds(mutator.choice.pick(plan.scenario), &plan);
-        Some(Stay { plan, scenario, is_rare: step.is_rare, left: knob("STAY", 8) })
+        Some(Stay { plan, scenario, is_rare: step.is_rare, left: STAY })
     }
 
-    /// Takes in a run of any input. `has_failed` also holds if it has met a known bug.
-    pub fn saw(&mut self, input: &Rc<[u8]>, steps: &[FactsAt], events: u64, has_failed: bool) {
-        let is_fresh = self.is_fresh.take();
-        if let Some(is_fresh) = is_fresh {
-            self.events += events;
-            // Each run costs something, or runs without events would never end the fresh plans.
-            self.fresh_events += if is_fresh { events + 100 } else { 0 };
+    /// The events that a kind of cluster has had, for each part of its weight.
+    fn spent_on(&self, kind: ClusterKind) -> u64 {
+        self.spent[kind as usize] / kind.weight()
+    }
+
+    /// A plan in the neediest of a few random clusters. `None` if the scenario that was drawn takes no rounds.
+    fn fresh_plan(&self, mutator: &Mutator, draw: &mut Draw) -> Option<(Plan, ClusterKind)> {
+        let byte = mutator.swarm.unwrap_or_else(|| mutator.any_scenario(draw));
+        let own = mutator.choice.pick(byte);
+        if !takes_rounds(own) {
+            return None;
         }
-        let is_continuation = is_fresh == Some(false);
-        if is_continuation && has_failed {
+        // The first replicas lead first, and a liar that leads has most to say.
+        let liar = draw.pick(&[0, 0, 1, 1, 1, 2, 3]);
+        let need = |seed: &u32| {
+            let drawn = own.drawn(*seed);
+            // Seven replicas cost much, and reach no other corners than five or six.
+            (drawn.config.cluster.replicas > 6, self.spent_on(ClusterKind::of(&drawn)))
+        };
+        let seed = (0..CLUSTERS).map(|_| any_seed(draw)).min_by_key(need)?;
+        let mut plan = Plan { scenario: byte, bare: true, seed, liar, ..Plan::default() };
+        plan.actions.extend(own.is_swarm().then(|| drawn_settings(draw)));
+        fresh::tune(own, &mut plan.actions, draw);
+        let scenario = in_rounds(own, &plan);
+        Generator::behind(&plan, &scenario, false, draw).begin(&mut plan.actions, draw);
+        Some((plan, ClusterKind::of(&scenario)))
+    }
+
+    /// Takes in the engine's last run, which was that of any input. `has_failed` also holds if it has met a known bug.
+    pub fn saw(&mut self, choice: &Choice, input: &Rc<[u8]>, engine: &Engine, has_failed: bool) {
+        let own_kind = self.next_kind.take();
+        if let Some(kind) = own_kind {
+            let cost = engine.simulated() + START_COST;
+            self.spent[kind as usize] += cost;
+            self.fresh_events += if self.stay.is_none() { cost } else { 0 };
+        }
+        let is_same_stay = own_kind.is_some() && self.stay.as_ref().is_some_and(|it| it.left + 1 < STAY);
+        if own_kind.is_some() && has_failed {
             // Other continuations from there would mostly fail alike.
             self.stay = None;
         }
         let last = self.actions_max.map_or(usize::MAX, |most| most.saturating_sub(ROOM));
-        let with_room = &steps[..steps.partition_point(|step| usize::from(step.action) < last)];
-        let is_same_stay = is_continuation && self.stay.as_ref().is_some_and(|it| it.left + 1 < knob("STAY", 8));
-        if knob("STATS", 0) > 0 && self.events % 997 == 0 {
-            eprintln!("{:?} {events} steps {} actions {}", is_fresh, steps.len(), input.len() / 16);
+        let steps = &engine.facts()[..engine.facts().partition_point(|step| usize::from(step.action) < last)];
+        if steps.is_empty() {
+            return;
         }
-        self.archive.add(input, with_room, is_same_stay, has_failed);
+        let kind = own_kind.unwrap_or_else(|| {
+            let plan = codec::decode(input);
+            ClusterKind::of(&in_rounds(choice.pick(plan.scenario), &plan))
+        });
+        self.archives[kind as usize].add(input, steps, is_same_stay, has_failed);
     }
 }
 
-/// The plan without what follows a step, and with a last round that ends there.
+/// The index in a plan of rounds of the action that has this index in its case.
+fn place_in_plan(plan: &Plan, action: u16) -> usize {
+    // The case has no action for the record that draws its settings.
+    usize::from(action) + plan.actions.iter().filter(|it| Every::of(&it.when).is_some()).count()
+}
+
+/// The plan without what follows a step, and with a last round that ends there. `None` if changed bytes have put a
+/// standing rule into it, so that its actions cannot be told from those of its case.
 fn up_to(mut plan: Plan, step: &FactsAt) -> Option<Plan> {
-    // The case has no action for a record that draws settings, and has several for a standing rule.
-    let place = plan.actions.iter().position(|it| it.when == IN_ORDER)?;
-    let place = place + usize::from(step.action).checked_sub(timed_actions(&plan.actions[..place]))?;
+    let place = place_in_plan(&plan, step.action);
     plan.actions.truncate(place + 1);
     let last = &mut plan.actions.get_mut(place)?.what;
     *last = Round { until: step.until, count: step.count, ..Round::of(last)? }.into();
     Some(plan)
-}
-
-fn timed_actions(actions: &[Action]) -> usize {
-    actions.iter().filter(|action| sim::__private::Every::of(&action.when).is_none()).count()
 }
 
 /// The plan with a branch and a few more rounds.
@@ -149,38 +219,17 @@ fn continued(mut plan: Plan, scenario: &Scenario, is_rare: bool, draw: &mut Draw
     plan
 }
 
-/// `None` if the scenario that was drawn takes no rounds.
-fn fresh_plan(mutator: &Mutator, draw: &mut Draw) -> Option<Plan> {
-    let byte = mutator.swarm.unwrap_or_else(|| mutator.any_scenario(draw));
-    let own = mutator.choice.pick(byte);
-    if !takes_rounds(own) {
-        return None;
-    }
-    // The first replicas lead first, and a liar that leads has most to say.
-    let liar = draw.pick(&[0, 0, 1, 1, 1, 2, 3]);
-    let mut plan = Plan { scenario: byte, bare: true, liar, ..Plan::default() };
-    plan.actions.extend(own.is_swarm().then(|| drawn_settings(draw)));
-    fresh::tune(own, &mut plan.actions, draw);
-    // Seven replicas cost much, and reach no other corners than five or six.
-    let scenario = (0..4).map(|_| {
-        plan.seed = any_seed(draw);
-        in_rounds(own, &plan)
-    });
-    let scenario = scenario.enumerate().find(|(tries, it)| it.config.cluster.replicas < 7 || *tries == 3)?.1;
-    Generator::behind(&plan, &scenario, false, draw).begin(&mut plan.actions, draw);
-    Some(plan)
-}
-
 impl Mutator {
-    /// A plan of rounds with other ones from some round on, mostly a late one.
-    pub(super) fn with_other_rounds(&self, mut plan: Plan, draw: &mut Draw) -> Plan {
+    /// A plan of rounds with other ones behind this round of its case, or else behind a late one.
+    pub(super) fn with_other_rounds(&self, mut plan: Plan, round: Option<u16>, draw: &mut Draw) -> Plan {
         let scenario = in_rounds(self.choice.pick(plan.scenario), &plan);
-        let is_round = |place: &usize| Round::of(&plan.actions[*place].what).is_some();
-        let rounds: Vec<usize> = (0..plan.actions.len()).filter(is_round).collect();
-        let dropped = draw.magnitude(1, 4) as usize - 1;
-        if let Some(last) = rounds.get(rounds.len().saturating_sub(1 + dropped)) {
-            plan.actions.truncate(last + 1);
-        }
+        let late = plan.actions.len().saturating_sub(draw.magnitude(1, 5) as usize);
+        let last = round.map_or(late, |round| place_in_plan(&plan, round));
+        let first = plan.actions.iter().position(|action| action.when == IN_ORDER).unwrap_or(0);
+        plan.actions.truncate(last.max(first) + 1);
         continued(plan, &scenario, false, draw)
     }
 }
+
+#[cfg(test)]
+mod tests;
