@@ -1,15 +1,15 @@
 //! Plans of rounds, and quiet clients: what the world makes of them, and how their failures are stored, shrunk and told.
 
+use engine::systems::{Engine, SYSTEMS};
 use scenarios::{Draw, Scenario};
-use sim::__private::{Blocked, Group, Held, IN_ORDER, Named, Round, RoundStep};
+use sim::__private::{Blocked, FactsAt, Group, Held, IN_ORDER, Named, Round, RoundStep, each_fact};
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::observers::coverage::REGIONS;
 use sim::plan::{RECORD_BYTES, codec};
 use sim::{
     Action, ActionKind, Case, Config, MessageKind, Observation, Plan, ReplicaId, ReplicaSet, Seen, Target, Verdict,
-    When, Who, World,
+    When, Who,
 };
-use vsr::Vsr;
 
 use crate::support::{directory, json, kmb_files, stdout, vopr};
 
@@ -23,9 +23,8 @@ fn replica(id: u8) -> Group {
     Group::Replicas(ReplicaSet(1 << id))
 }
 
-/// The observations of three replicas before the heal phase, and all of them. The run has to pass.
-fn run(actions: &[Action]) -> (Vec<Seen>, Vec<Seen>) {
-    let case = Case {
+fn case(actions: &[Action]) -> Case {
+    Case {
         system: "vsr".into(),
         scenario: "rounds".into(),
         config: Config::default(),
@@ -35,10 +34,14 @@ fn run(actions: &[Action]) -> (Vec<Seen>, Vec<Seen>) {
         bugs: Vec::new(),
         marks: Vec::new(),
         ignored: Vec::new(),
-    };
-    let mut world = World::<Vsr>::new();
-    assert_eq!(world.run(&case, true).verdict, Verdict::Passed);
-    let all = world.trace().recorded();
+    }
+}
+
+/// The observations of three replicas before the heal phase, and all of them. The run has to pass.
+fn run(actions: &[Action]) -> (Vec<Seen>, Vec<Seen>) {
+    let mut engine = Engine::new(&SYSTEMS[0]);
+    assert_eq!(engine.run(&case(actions), true).verdict, Verdict::Passed);
+    let all = engine.recorded();
     (all.iter().take_while(|seen| seen.what != Observation::Healed).copied().collect(), all.to_vec())
 }
 
@@ -161,7 +164,7 @@ fn any_bytes_of_a_round_make_a_valid_case_that_never_changes() {
         let action = codec::decode_action(&record);
         assert_eq!((action.when, codec::decode_action(&codec::encode_action(&action))), (IN_ORDER, action));
         let plan = Plan { seed: seed.wrapping_mul(0x9E37_79B9), actions: vec![action], ..Plan::default() };
-        let case = Scenario::swarm().of_system::<Vsr>().planned_case("vsr", &[], &plan);
+        let case = SYSTEMS[0].scenario(Scenario::swarm()).planned_case("vsr", &[], &plan);
         assert_eq!(engine::cases::limits::check(&case), Ok(()));
         let json = serde_json::to_string(&case).unwrap();
         assert_eq!(serde_json::from_str::<Case>(&json).unwrap(), case);
@@ -171,21 +174,18 @@ fn any_bytes_of_a_round_make_a_valid_case_that_never_changes() {
 }
 
 #[test]
-fn only_rounds_count_pairs_of_facts() {
-    let region = REGIONS.into_iter().find(|region| region.name == "pairs of facts").unwrap();
-    let pairs = |actions| {
-        let mut world = World::<Vsr>::new();
-        world.run(&Scenario::swarm().planned_case("vsr", &[], &Plan { actions, ..Plan::default() }), false);
-        world
-            .coverage()
-            .reached()
-            .iter()
-            .filter(|slot| (region.start..region.start + region.size).contains(slot))
-            .count()
-    };
-    let crash = next(ActionKind::Crash { target: Target::Subject, down: MILLISECOND });
-    let counts = [vec![], vec![next(ONE_REQUEST)], vec![next(ONE_REQUEST), crash, next(Round::PLAIN)]].map(pairs);
-    assert!(counts[0] == 0 && 0 < counts[1] && counts[1] < counts[2], "{counts:?}");
+fn each_pair_of_facts_in_a_round_is_a_slot_of_the_coverage_map() {
+    let region = REGIONS.into_iter().find(|region| region.name == "replica states").unwrap();
+    let mut runner = (SYSTEMS[0].create)();
+    runner.run(&case(&[next(ONE_REQUEST)]), None, false);
+    let steps = FactsAt::of(runner.trace());
+    assert!(steps.len() > 3);
+    for step in steps {
+        for (fact, other) in each_fact(step.facts).flat_map(|fact| each_fact(step.facts).map(move |it| (fact, it))) {
+            let slot = region.start + (fact * (fact + 1) / 2 + other) as u32;
+            assert!(other > fact || runner.reached().contains(&slot));
+        }
+    }
 }
 
 #[test]

@@ -65,7 +65,7 @@ const ZONES: [u8; 4] = [0b1, 0b1110_0010, 0b1100, 0b1_0000];
 
 /// A set of facts, one bit each.
 pub type Facts = u128;
-/// No more facts fit into the region of their pairs.
+/// No more facts fit into a set, with room to shift it.
 pub const FACTS_MAX: usize = 127;
 
 /// The numbers of the facts in a set, from the lowest.

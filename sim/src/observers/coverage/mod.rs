@@ -6,7 +6,8 @@
 //!
 //! 1. states of the cluster: which groups have a replica (see `groups`), and whether several replicas are down;
 //! 2. transitions of single replicas between coarse words × the phase of the cluster;
-//! 3. states of single replicas: their fine words (see `fine`);
+//! 3. states of single replicas: their fine words (see `fine`), and in rounds the pairs of their facts (see
+//!    `observers/facts.rs`);
 //! 4. kinds of messages × the receiver's status and role × the outcome, with each reason of a rejection separately;
 //! 5. faults × the phase of the protocol × the role of the replica that they hit; and the reasons of skipped faults;
 //! 6. lies × whether a view change was in progress;
@@ -18,8 +19,7 @@
 //! 10. how the replicas' logs are related to each other (see `logs.rs`);
 //! 11. messages that arrive late: after a newer one, or although the sender or the receiver has changed its view since;
 //! 12. steps: what a replica did within one event, and which writes were unsynced then or in a crash (see `steps.rs`);
-//! 13. pairs of facts about the replica that has just taken a step in a round (see `observers/facts.rs`);
-//! 14. edges of the system's code, in a build that asks for them (see `edges.rs`).
+//! 13. edges of the system's code, in a build that asks for them (see `edges.rs`).
 //!
 //! The cost of an observation is constant: a few nanoseconds for a message, about twenty for a change of a replica. All
 //! replicas' words are recomputed only when the committed log or the highest view grows.
@@ -37,7 +37,7 @@ use crate::protocol::kinds;
 use crate::protocol::observation::{DropReason, MessageKind, Observation, RejectReason, Seen, Status};
 use crate::protocol::property::{progress, step};
 
-use regions::{CLUSTERS, EFFECTS, FAULTS, LATE, LIES, LOGS, OUTCOMES, PAIRS, PROPERTIES, REPLICAS, TRANSITIONS};
+use regions::{CLUSTERS, EFFECTS, FAULTS, LATE, LIES, LOGS, OUTCOMES, PROPERTIES, REPLICAS, TRANSITIONS};
 use steps::Step;
 use words::{DOWN, GROUPS, acting, coarse, fine, groups, phase};
 
@@ -295,7 +295,7 @@ impl Coverage {
 
     /// These facts hold after a step of this replica. A fact alone counts as a pair with itself.
     pub(crate) fn pairs_hold(&mut self, facts: Facts, (at, id): (Time, ReplicaId)) {
-        const { assert!(FACTS_MAX * (FACTS_MAX + 1) / 2 <= PAIRS.size as usize) };
+        const { assert!(FACTS_MAX * (FACTS_MAX + 1) / 2 <= REPLICAS.size as usize) };
         (self.now.at, self.now.replica) = (at, Some(id));
         let mut up_to_it = 0;
         for fact in each_fact(facts) {
@@ -303,7 +303,8 @@ impl Coverage {
             let new = up_to_it & !self.pairs[fact];
             self.pairs[fact] |= new;
             for other in each_fact(new) {
-                self.mark(PAIRS.start + (fact * (fact + 1) / 2 + other) as u32);
+                // The size of the map is released, so the pairs share a region with the hashed words.
+                self.mark(REPLICAS.start + (fact * (fact + 1) / 2 + other) as u32);
             }
         }
     }

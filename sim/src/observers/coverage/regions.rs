@@ -1,7 +1,7 @@
 //! The layout of the coverage map: a region for each class of states, and the slots of the waypoints.
 
 /// The number of slots of the map.
-pub const MAP_SIZE: usize = 139_264 + if cfg!(vopr_edges) { EDGES.size as usize } else { 0 };
+pub const MAP_SIZE: usize = 131_072 + if cfg!(vopr_edges) { EDGES.size as usize } else { 0 };
 
 /// The region of a class in the map.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,33 +37,17 @@ pub(super) const LOGS: Region = PROPERTIES.next("relations of logs", 22_400);
 pub(super) const LATE: Region = Region { hashed: false, ..LOGS.next("late messages", 1_280) };
 /// The region of what replicas do within one event.
 pub const STEPS: Region = LATE.next("steps", 22_400);
-/// The pairs of facts that hold after a step in a round.
-pub(super) const PAIRS: Region = Region { hashed: false, ..STEPS.next("pairs of facts", 8_192) };
 /// The edges of the system's code. Only a build with `--vopr-edges` has this region, behind all others.
-pub const EDGES: Region = Region { hashed: false, ..PAIRS.next("edges", 32_768) };
+pub const EDGES: Region = Region { hashed: false, ..STEPS.next("edges", 32_768) };
 
 /// The regions of the map, in order and without gaps. Reports list their numbers in this order, so new ones go to the end.
 #[cfg(not(vopr_edges))]
-pub const REGIONS: [Region; 13] =
-    [CLUSTERS, TRANSITIONS, REPLICAS, OUTCOMES, FAULTS, LIES, EFFECTS, HOW_FAR, PROPERTIES, LOGS, LATE, STEPS, PAIRS];
+pub const REGIONS: [Region; 12] =
+    [CLUSTERS, TRANSITIONS, REPLICAS, OUTCOMES, FAULTS, LIES, EFFECTS, HOW_FAR, PROPERTIES, LOGS, LATE, STEPS];
 /// The regions of the map, with that of edges.
 #[cfg(vopr_edges)]
-pub const REGIONS: [Region; 14] = [
-    CLUSTERS,
-    TRANSITIONS,
-    REPLICAS,
-    OUTCOMES,
-    FAULTS,
-    LIES,
-    EFFECTS,
-    HOW_FAR,
-    PROPERTIES,
-    LOGS,
-    LATE,
-    STEPS,
-    PAIRS,
-    EDGES,
-];
+pub const REGIONS: [Region; 13] =
+    [CLUSTERS, TRANSITIONS, REPLICAS, OUTCOMES, FAULTS, LIES, EFFECTS, HOW_FAR, PROPERTIES, LOGS, LATE, STEPS, EDGES];
 
 /// The slots of each waypoint.
 pub const WAYPOINT_SLOTS: u32 = 64;
