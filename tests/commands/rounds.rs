@@ -2,9 +2,8 @@
 
 use engine::systems::{Engine, SYSTEMS};
 use scenarios::{Draw, Scenario};
-use sim::__private::{Blocked, FactsAt, Group, Held, IN_ORDER, Named, Round, RoundStep, each_fact};
+use sim::__private::{Blocked, Group, Held, IN_ORDER, Named, Round, RoundStep};
 use sim::base::time::{MILLISECOND, SECOND};
-use sim::observers::coverage::REGIONS;
 use sim::plan::{RECORD_BYTES, codec};
 use sim::{
     Action, ActionKind, Case, Config, MessageKind, Observation, Plan, ReplicaId, ReplicaSet, Seen, Target, Verdict,
@@ -171,21 +170,6 @@ fn any_bytes_of_a_round_make_a_valid_case_that_never_changes() {
         hash.update(json.as_bytes());
     }
     expect_test::expect![].assert_eq(&format!("{:08x}", hash.finalize()));
-}
-
-#[test]
-fn each_pair_of_facts_in_a_round_is_a_slot_of_the_coverage_map() {
-    let region = REGIONS.into_iter().find(|region| region.name == "replica states").unwrap();
-    let mut runner = (SYSTEMS[0].create)();
-    runner.run(&case(&[next(ONE_REQUEST)]), None, false);
-    let steps = FactsAt::of(runner.trace());
-    assert!(steps.len() > 3);
-    for step in steps {
-        for (fact, other) in each_fact(step.facts).flat_map(|fact| each_fact(step.facts).map(move |it| (fact, it))) {
-            let slot = region.start + (fact * (fact + 1) / 2 + other) as u32;
-            assert!(other > fact || runner.reached().contains(&slot));
-        }
-    }
 }
 
 #[test]

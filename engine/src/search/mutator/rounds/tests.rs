@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use scenarios::__private::has_rounds;
-use sim::__private::RoundStep;
+use sim::__private::{RoundStep, each_fact};
+use sim::observers::coverage::REGIONS;
 use sim::{Observation, Seen};
 
 use super::*;
@@ -65,6 +66,20 @@ fn named_targets_and_the_default_one_go_on_from_steps_unless_the_feedback_is_off
         assert!(matches!(count(&[]), (20..58, 8..)), "{}: {:?}", target.name, count(&[]));
         assert!(matches!(count(&[Rounds::FEEDBACK]), (10.., 0)));
         assert_eq!(count(&["rounds"]), (0, 0));
+    }
+}
+
+#[test]
+fn each_pair_of_facts_is_a_slot_of_the_coverage_map() {
+    let (target, mut engine) = (target("swarm"), Engine::new(&SYSTEMS[0]));
+    let region = REGIONS.into_iter().find(|region| region.name == "replica states").unwrap();
+    engine.run(&target.case(&[], &codec::encode(&search(&target, &["fresh", "script"], 1)[0])), false);
+    let reached: BTreeSet<u32> = engine.reached().iter().copied().collect();
+    assert!(engine.facts().len() > 3);
+    for FactsAt { facts, .. } in engine.facts() {
+        for (fact, other) in each_fact(*facts).flat_map(|fact| each_fact(*facts).map(move |other| (fact, other))) {
+            assert!(other > fact || reached.contains(&(region.start + (fact * (fact + 1) / 2 + other) as u32)));
+        }
     }
 }
 
