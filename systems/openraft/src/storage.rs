@@ -40,6 +40,8 @@ pub struct Storage {
     in_progress: Arc<Mutex<InProgress>>,
     /// For the reader of a replication task: the round of its leader, and [`InProgress::truncations`] when the task began.
     reads_for: Option<((u64, u64), u64)>,
+    /// For that reader: how often in a row it has found no entry.
+    empty_reads: u32,
 }
 
 /// What the storage and the node that calls the crate have to know of each other.
@@ -59,13 +61,26 @@ pub(crate) struct InProgress {
 /// How long a process goes on after a failed write, in which the crate must promise nothing, and how long it is down then.
 const RESTART: Duration = Duration::from_millis(30);
 
+/// After so many reads without an entry, a replication task has sent heartbeats for longer than an election timeout.
+const EMPTY_READS: u32 = 20;
+
 type Stored<T> = Result<T, StorageError<u64>>;
 
 impl Storage {
     pub(crate) fn new(state: State, message_bytes_max: u64, bugs: BugSet) -> Self {
         let purge_waits = state.port.options().pick("purge_waits_for_install", &[true, true, false]);
         let (state, (installed, failed, in_progress)) = (Arc::new(Mutex::new(state)), Default::default());
-        Storage { state, installed, message_bytes_max, failed, bugs, purge_waits, in_progress, reads_for: None }
+        Storage {
+            state,
+            installed,
+            message_bytes_max,
+            failed,
+            bugs,
+            purge_waits,
+            in_progress,
+            reads_for: None,
+            empty_reads: 0,
+        }
     }
 
     pub(crate) fn in_progress(&self) -> MutexGuard<'_, InProgress> {
@@ -136,12 +151,16 @@ impl RaftLogReader<Types> for Storage {
         });
         let fit = fit.count().max(1);
         entries.truncate(fit);
-        if let (Some(first), Some((before, now))) = (entries.first(), self.reads_for.zip(self.reign()))
+        self.empty_reads = if entries.is_empty() { self.empty_reads.saturating_add(1) } else { 0 };
+        // Finding 3 in docs/findings/openraft.md.
+        if let Some((before, now)) = self.reads_for.zip(self.reign())
             && (before.0 != now.0 || self.is_removed())
-            && (before.1 != now.1 || first.log_id.index != start)
         {
-            // Finding 3 in docs/findings/openraft.md.
-            suspect("a deposed leader sends entries from a log that has changed since");
+            if entries.first().is_some_and(|first| before.1 != now.1 || first.log_id.index != start) {
+                suspect("a deposed leader sends entries from a log that has changed since");
+            } else if self.empty_reads >= EMPTY_READS {
+                suspect("a deposed leader keeps sending heartbeats in the place of entries that it has dropped");
+            }
         }
         Ok(entries)
     }
