@@ -617,7 +617,7 @@ impl Scenario {
             variant::tune(&actions, self.profile, &mut config.cluster);
         }
         // A lease relies on timers, which rounds stop.
-        if self.own.has_rounds && config.cluster.reads_past_log == 2 {
+        if config.cluster.reads_past_log == 2 && actions.iter().any(|action| is_in_order(&action.when)) {
             config.cluster.reads_past_log = 1;
         }
         self.fit_to_layout(Case {

@@ -169,7 +169,7 @@ fn any_bytes_of_a_round_make_a_valid_case_that_never_changes() {
         assert_eq!(serde_json::from_str::<Case>(&json).unwrap(), case);
         hash.update(json.as_bytes());
     }
-    expect_test::expect![].assert_eq(&format!("{:08x}", hash.finalize()));
+    expect_test::expect!["dd038848"].assert_eq(&format!("{:08x}", hash.finalize()));
 }
 
 #[test]
@@ -195,8 +195,9 @@ fn a_failure_in_rounds_is_saved_shrunk_and_told_with_the_ids_of_its_replicas() {
 fn a_scenario_file_can_have_rounds_and_names_the_limits_of_one() {
     let here = directory();
     let run = |round: &str| {
-        let file =
-            format!("name = 'mine'\n[[actions]]\nwhen = 'InOrder'\nwhat = {{ Play = {{ round = {{ {round} }} }} }}\n");
+        let file = format!(
+            "name = 'mine'\ndescription = ''\n[[actions]]\nwhen = 'InOrder'\nwhat = {{ Play = {{ round = {{ {round} }} }} }}\n"
+        );
         std::fs::write(here.path().join("mine.toml"), file).unwrap();
         vopr(here.path(), "run --scenario-file mine.toml --iterations 2 --seed 1").assert()
     };
