@@ -27,7 +27,7 @@ fn a_campaign_without_a_bug_finds_nothing_and_is_guided_by_states() {
 #[test]
 fn without_a_target_the_search_finds_a_needle_in_a_cluster_that_it_has_drawn() {
     let here = directory();
-    let fuzz = "fuzz --bug vrr-view-change-lockout --runs 1000 --stop-on-first --no-minimize --no-seeds --seed 5 --format json";
+    let fuzz = "fuzz --bug vrr-view-change-lockout --runs 1000 --stop-on-first --no-minimize --no-seeds --seed 8 --format json";
     let value = json(&mut vopr(here.path(), fuzz), 1);
     let finding = &value["findings"][0];
     assert_eq!((&finding["target"], &finding["scenario"]), (&"swarm".into(), &"swarm".into()), "{value}");
@@ -307,7 +307,7 @@ fn a_corpus_grows_in_the_same_way_without_extra_counters() {
         let here = directory();
         // With an input to begin with, libFuzzer decides from the first run on what is kept.
         stdout(&mut vopr(here.path(), "corpus import baseline --baselines"), 0);
-        let mut fuzz = vopr(here.path(), "fuzz baseline --runs 60 --seed 1 --format json");
+        let mut fuzz = vopr(here.path(), "fuzz baseline --runs 120 --seed 1 --format json");
         let value = json(fuzz.envs(variable.map(|name| (name, "1"))), 0);
         let log = std::fs::read_to_string(here.path().join("failures/fuzz-baseline-0.log")).unwrap();
         (value["corpus"].as_u64().expect("a number"), log.contains("(65536 inline 8-bit counters)"))

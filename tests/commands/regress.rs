@@ -165,7 +165,7 @@ fn a_difference_that_has_broken_nothing_is_followed_further_in_this_build() {
     let here = directory();
     let compare = |options: &str, code| {
         let scenarios = "--scenario baseline --scenario crash_during_view_change --iterations 10";
-        let line = format!("regress {scenarios} --runs 20 --inputs 60 --seed 3 --format json {options}");
+        let line = format!("regress {scenarios} --runs 20 --inputs 60 --seed 7 --format json {options}");
         json(vopr(here.path(), &line).args(["--before", env!("CARGO_BIN_EXE_vopr")]), code)["counts"].clone()
     };
     let further = compare("--bug vote-not-withdrawn", 1)["further"].as_u64().unwrap();

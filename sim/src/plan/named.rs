@@ -10,7 +10,7 @@ use crate::base::ids::CLIENTS_MAX;
 use crate::base::time::Time;
 use crate::base::words::time;
 use crate::plan::label::Label;
-use crate::plan::round::PackedRound;
+use crate::plan::round::{PackedRound, Round};
 use crate::plan::{ActionKind, Target};
 use crate::protocol::observation::Fault;
 
@@ -277,6 +277,20 @@ impl From<Named> for ActionKind {
         let bandwidth = TAG << 40 | u64::from(slot) << 32 | u64::from(parts.label().0);
         let duration = parts.duration | (parts.round_bits() >> 32) as u64;
         ActionKind::Throttle { target: parts.target, bandwidth, duration }
+    }
+}
+
+impl Round {
+    /// The round that an action plays, if any.
+    pub fn of(what: &ActionKind) -> Option<Round> {
+        let Named::Play { round } = Named::of(what)? else { return None };
+        Some(round.into())
+    }
+}
+
+impl From<Round> for ActionKind {
+    fn from(round: Round) -> Self {
+        Named::Play { round: PackedRound::nearest(&round) }.into()
     }
 }
 

@@ -6,25 +6,12 @@
 use scenarios::Draw;
 use sim::Plan;
 
+use super::library_strategy::{LibraryStrategy, START_COST};
 use super::rounds::Rounds;
 use super::{Mutator, Request, by_weight, fresh, open_ended, subject};
 
 /// The means of the costs are those of about so many plans.
 const MEMORY: u64 = 64;
-/// What a run costs besides its events, in events.
-pub(super) const START_COST: u64 = 300;
-
-/// A source of inputs for a library.
-pub(super) trait LibraryStrategy {
-    /// Its name for `vopr bench --without`.
-    fn name(&self) -> &'static str;
-
-    /// Its part of the events, after the search has had so many. [`Fresh`] has 50.
-    fn share(&self, mutator: &Mutator, events: u64) -> u64;
-
-    /// Writes the next input, and returns its length. `None` if it has nothing to try.
-    fn next(&mut self, mutator: &mut Mutator, request: &mut Request<'_>, draw: &mut Draw) -> Option<usize>;
-}
 
 /// Random timed plans. Only they test what depends on time.
 #[derive(Default)]

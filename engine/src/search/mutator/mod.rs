@@ -48,6 +48,7 @@ pub(crate) mod focus;
 mod fresh;
 mod frontier;
 mod library;
+mod library_strategy;
 mod long_faults;
 mod lying;
 mod pairs;

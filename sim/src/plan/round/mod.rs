@@ -15,8 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::ids::ReplicaSet;
 use crate::base::time::{MILLISECOND, Time};
-use crate::plan::named::Named;
-use crate::plan::{ActionKind, Trigger, When};
+use crate::plan::{Trigger, When};
 use crate::protocol::observation::MessageKind;
 
 /// The highest 8 bits of the delay of [`IN_ORDER`].
@@ -98,23 +97,11 @@ impl Round {
         until: RoundStep::None,
         count: 1,
     };
-
-    /// The round that an action plays, if any.
-    pub fn of(what: &ActionKind) -> Option<Round> {
-        let Named::Play { round } = Named::of(what)? else { return None };
-        Some(round.into())
-    }
 }
 
 impl Default for Round {
     fn default() -> Self {
         Round::PLAIN
-    }
-}
-
-impl From<Round> for ActionKind {
-    fn from(round: Round) -> Self {
-        Named::Play { round: PackedRound::nearest(&round) }.into()
     }
 }
 

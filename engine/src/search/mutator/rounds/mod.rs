@@ -19,7 +19,7 @@ use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Plan};
 
 use super::focus::Focus;
-use super::library::{LibraryStrategy, START_COST};
+use super::library_strategy::{LibraryStrategy, START_COST};
 use super::{Mutator, Request, any_seed, fresh};
 use crate::systems::Engine;
 use archive::{Archive, Start};
