@@ -37,7 +37,7 @@ fn read_skew_and_a_missing_write_back_are_found() {
 #[test]
 fn the_bug_of_the_published_crate_is_found_and_minimized_to_a_few_operations() {
     let here = directory();
-    let fuzz = "fuzz --system crdt-map --stop-on-first --no-minimize --runs 2000 --seed 1 --jobs 1";
+    let fuzz = "fuzz --system crdt-map --stop-on-first --no-minimize --runs 2000 --seed 2 --jobs 1";
     let text = stdout(&mut no_log(here.path(), fuzz), 1);
     assert!(text.contains("convergence: the same updates give different members"), "{text}");
     let file = &kmb_files(&here.path().join("failures"))[0];

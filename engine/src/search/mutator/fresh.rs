@@ -46,7 +46,8 @@ pub fn plan(scenario: &Stage<'_>, is_aimed: bool, actions_max: usize, draw: &mut
         // While logs are empty, each entry is the first one and the last one.
         let begin = if draw.chance(50) { 0 } else { draw.between(0, scenario.config.heal_at / 4) };
         plan.actions = if is_aimed { aimed::from(begin, None, scenario, draw) } else { rules::plan(scenario, draw) };
-        plan.bare = draw.chance(50);
+        // Without a palette, a bare plan would have no fault at all.
+        plan.bare = draw.chance(50) && !scenario.palette.faults.is_empty();
     }
     if !scenario.palette.lies.is_empty() && draw.chance(LYING) {
         for action in &mut plan.actions {

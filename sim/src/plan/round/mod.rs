@@ -107,6 +107,7 @@ impl Default for Round {
 
 /// Some replicas. The world finds out which when the round begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum Group {
     /// No replica.
     Nobody,
@@ -146,6 +147,7 @@ impl Group {
 
 /// The kind of messages that a round stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum Blocked {
     /// None.
     Nothing,
@@ -159,6 +161,7 @@ pub enum Blocked {
 
 /// What a round does with the held messages whose way is free.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum Held {
     /// They stay held.
     Stay,
@@ -174,6 +177,7 @@ macro_rules! round_steps {
     ($($step:ident $words:literal,)*) => {
         /// A kind of step that a replica takes. Inputs have its number, so a new one goes to the end.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+        #[non_exhaustive]
         pub enum RoundStep { $(#[doc = $words] $step,)* }
 
         impl RoundStep {
