@@ -187,6 +187,10 @@ fn a_failure_in_rounds_is_saved_shrunk_and_told_with_the_ids_of_its_replicas() {
     assert_eq!(again["result"], "same_violation_same_digest");
     let told = stdout(&mut vopr(here.path(), "explain found.kmb"), 0);
     assert!(told.contains("Round, action 1 of 3: ") && told.contains("send a request to replica 0"), "{told}");
+    let drawn = json(&mut vopr(here.path(), "timeline found.kmb --format json"), 0);
+    let faults = &drawn["timeline"]["faults"];
+    assert!(faults[0]["words"].as_str().is_some_and(|it| it.contains("to replica 0")), "{drawn}");
+    assert!(faults[0]["until"].is_u64());
     let smaller = json(&mut vopr(here.path(), "minimize found.kmb --jobs 1 --format json"), 0);
     assert!(smaller["after"]["actions"].as_u64() <= Some(1), "{smaller}");
 }

@@ -8,7 +8,10 @@ use sim::{Case, Time};
 pub(crate) fn as_played(case: &Case, outcomes: &Outcomes) -> Case {
     let mut played = case.clone();
     for &(action, round) in Round::played(outcomes) {
-        played.actions[usize::from(action)].what = round.into();
+        // An action has no room for the id of an eighth replica, so such a round keeps its roles.
+        if Round::of(&round.into()) == Some(round) {
+            played.actions[usize::from(action)].what = round.into();
+        }
     }
     played
 }

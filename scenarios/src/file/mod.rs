@@ -219,17 +219,21 @@ impl Scenario {
             roster: None,
             servers: file.servers.or(neutral::unstated_settings(name)),
         };
+        scenario.check_number_of_actions()?;
+        scenario.compare_with_built_in(script, file.servers);
+        Ok(scenario)
+    }
+
+    fn check_number_of_actions(&self) -> Result<(), FileError> {
         // A script has more actions for some seeds than for others.
-        let of_script =
-            (0..SEEDS_TRIED).map(|seed| scenario.script_actions(seed, scenario.liar(0)).len()).max().unwrap_or(0);
-        if let Some(rule) = scenario.own.rules.get(ACTIONS_MAX.saturating_sub(of_script)) {
+        let of_script = (0..SEEDS_TRIED).map(|seed| self.script_actions(seed, self.liar(0)).len()).max().unwrap_or(0);
+        if let Some(rule) = self.own.rules.get(ACTIONS_MAX.saturating_sub(of_script)) {
             return Err(FileError {
                 line: rule.line,
                 message: format!("a run has at most {ACTIONS_MAX} actions, and this is one more"),
             });
         }
-        scenario.compare_with_built_in(script, file.servers);
-        Ok(scenario)
+        Ok(())
     }
 
     /// Reports and failure files name a scenario, so an export that runs differently gets another name.

@@ -216,6 +216,8 @@ impl<S: System> World<S> {
     /// what comes behind the last branch; snapshots at earlier ones would only displace those that are in use.
     pub(crate) fn branch_begins(&mut self, action: u16) {
         let branch = usize::from(action);
+        // A search has seen these in the run that this one goes on from.
+        self.core.rounds.facts.clear();
         if let Some((case, false)) = self.snapshots.case.clone()
             && !case.plain.actions[branch + 1..].iter().any(|action| matches!(action.what, ActionKind::Branch { .. }))
         {

@@ -229,10 +229,7 @@ impl<S: System> Core<S> {
                 let command = AdminCommand::Transfer { to: target };
                 return Ok(Effect::Command { to: self.believed_primary(), command });
             }
-            ActionKind::Branch { .. } => {
-                self.rounds.facts.clear();
-                return Ok(Effect::Branch { action });
-            }
+            ActionKind::Branch { .. } => return Ok(Effect::Branch { action }),
             ActionKind::Heal => return Ok(Effect::Heal),
             ActionKind::Kill { .. } => {
                 self.observe(who, injected);

@@ -15,6 +15,7 @@ use crate::analysis::timeline::model::{
 use crate::base::error::Error;
 use crate::base::format;
 use crate::cases::observed::with_all_replicas;
+use crate::cases::played::{as_played, starts_of_rounds};
 use crate::stored::kmb::Kmb;
 use crate::systems::{Engine, Wording, wording};
 
@@ -56,7 +57,12 @@ pub fn timeline(kmb: &Kmb, engine: &Engine, outcome: &Outcome) -> Timeline {
         bugs: case.bugs.clone(),
         from: 0,
         to: end,
-        faults: faults(case, engine, faults_end.unwrap_or(end), format::reports_a_status(recorded)),
+        faults: faults(
+            &as_played(case, outcomes),
+            engine,
+            faults_end.unwrap_or(end),
+            format::reports_a_status(recorded),
+        ),
         lanes: builder.lanes.into_iter().map(|lane| lane.lane).collect(),
         requests: match engine.calls() {
             Some(transcript) => requests(transcript, builder.requests),
@@ -115,6 +121,11 @@ fn faults(case: &Case, engine: &Engine, healed: Time, has_primary: bool) -> Vec<
         gaps.iter()
             .fold(at.saturating_add(lasts), |end, (from, span)| if (at..end).contains(from) { end + span } else { end })
     };
+    let rounds = starts_of_rounds(outcomes);
+    let end_of_round = |number: usize| {
+        let place = rounds.iter().position(|(_, action)| usize::from(*action) + 1 == number)?;
+        Some(rounds.get(place + 1).map_or(healed, |(next, _)| *next))
+    };
     let fault = |(number, (action, fate)): (usize, (&sim::Action, &ActionOutcome))| {
         let what = action.resolved(&case.config).what;
         let (at, target, skipped) = match *fate {
@@ -124,6 +135,7 @@ fn faults(case: &Case, engine: &Engine, healed: Time, has_primary: bool) -> Vec<
         };
         let lasts = if matches!(what, ActionKind::Lie(_)) { None } else { what.duration() };
         let until = at.filter(|_| skipped.is_none()).zip(lasts).map(|(at, lasts)| end(at, lasts).min(healed));
+        let until = until.or_else(|| end_of_round(number));
         let target = target.map(|target| target.0);
         let mut named = wording.clock.fault(what);
         if let (false, Some(aim @ (Target::Primary | Target::Subject)), Some(id)) =

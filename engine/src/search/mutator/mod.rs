@@ -215,10 +215,12 @@ impl Mutator {
         Library::names().into_iter().chain(Strategy::ALL.map(Strategy::name)).chain(PARTS)
     }
 
-    /// Leaves the states outside of this focus to other campaigns.
+    /// Leaves the facts and sites outside of this focus to other campaigns.
     pub(crate) fn focus_on(&mut self, focus: Focus) {
         self.pairs.iter_mut().for_each(|pairs| pairs.focus = focus.clone());
-        self.library.iter_mut().for_each(|library| library.rounds.focus = focus.clone());
+        if let Some(library) = &mut self.library {
+            library.rounds.focus = focus;
+        }
     }
 
     /// Counts the tries of sites and faults in this ledger, together with other workers.

@@ -82,9 +82,10 @@ impl<S: System> Core<S> {
     fn as_played(&self, round: Round, asked: ReplicaId) -> Round {
         let stops = &self.rounds.stops;
         let blocked = stops.blocked.filter(|_| !stops.blocked_to.is_empty());
-        let is_one_side = stops.side == ReplicaSet::first(self.replicas());
+        let other_side = ReplicaSet::first(self.replicas()).without(stops.side);
+        let smaller_side = if other_side.len() < stops.side.len() { other_side } else { stops.side };
         Round {
-            side: if is_one_side { Group::Nobody } else { Group::of(stops.side) },
+            side: Group::of(smaller_side),
             mute: Group::of(stops.mute),
             deaf: Group::of(stops.deaf),
             blocked: blocked.map_or(Blocked::Nothing, Blocked::Kind),

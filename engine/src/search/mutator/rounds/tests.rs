@@ -19,7 +19,7 @@ fn target(name: &str) -> Target {
 /// The plans of a short search without these strategies.
 fn search(target: &Target, without: &[&str], runs: u32) -> Vec<Plan> {
     let (mut mutator, mut engine) = (Mutator::new(&target.choice), Engine::for_search(target.system));
-    without.iter().for_each(|name| assert!(mutator.switch_off(name)));
+    assert!(without.iter().all(|name| mutator.switch_off(name)));
     let mut data = [0; INPUT_BYTES_MAX];
     let plan = |seed| {
         let size = mutator.mutate(&mut data, 0, INPUT_BYTES_MAX, seed, None);
