@@ -76,6 +76,8 @@ pub struct Latencies {
     requests: u64,
     /// The number of the last request that went to the peer asked longest ago.
     explored: u64,
+    /// Whether the last choice was such a peer.
+    is_exploring: bool,
 }
 
 impl RepairPeers for Latencies {
@@ -88,6 +90,7 @@ impl RepairPeers for Latencies {
             last: [0; REPLICAS_MAX],
             requests: 0,
             explored: 0,
+            is_exploring: false,
         }
     }
 
@@ -101,10 +104,9 @@ impl RepairPeers for Latencies {
         let free = |peer: &ReplicaId| asked[peer.index()].is_none();
         let number = self.requests + 1;
         let explores = number >= self.explored + self.explore || random().is_multiple_of(2 * self.explore);
-        let peer = if explores && !self.bugs.on(PlantedBug::EwmaNeverExplores) {
-            let peer = peers.filter(free).min_by_key(|peer| self.last[peer.index()])?;
-            self.explored = number;
-            peer
+        self.is_exploring = explores && !self.bugs.on(PlantedBug::EwmaNeverExplores);
+        let peer = if self.is_exploring {
+            peers.filter(free).min_by_key(|peer| self.last[peer.index()])?
         } else {
             let average = |peer: &ReplicaId| match asked[peer.index()] {
                 Some(asked) => self.latency[peer.index()].max(now - asked.at),
@@ -120,8 +122,15 @@ impl RepairPeers for Latencies {
             peer
         };
         self.requests = number;
-        self.last[peer.index()] = number;
         Some(peer)
+    }
+
+    // A choice alone does not count: the replica may ask for a state instead, and the peer would then lose its turn.
+    fn asked(&mut self, peer: ReplicaId, _: Asked) {
+        self.last[peer.index()] = self.requests;
+        if self.is_exploring {
+            self.explored = self.requests;
+        }
     }
 
     fn ended(&mut self, peer: ReplicaId, asked: Asked, now: Time, end: AskedEnd) {

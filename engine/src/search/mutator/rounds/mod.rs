@@ -3,8 +3,7 @@
 //! A continuation is an earlier input up to such a step, a branch, and a few new rounds. Several in a row go on from one
 //! step, so that they share a snapshot.
 //!
-//! Sources: Drăgoi et al., "Testing consensus implementations using communication closure", 2020; Ecoffet et al., "First
-//! return, then explore", 2021.
+//! Source: Ecoffet et al., "First return, then explore", 2021.
 
 mod archive;
 mod generator;
