@@ -298,7 +298,7 @@ impl<P: Parts> Vsr<P> {
     }
 
     /// The op of the first of `shares`.
-    fn first_share(&self) -> u64 {
+    pub(crate) fn first_share(&self) -> u64 {
         self.commit + u64::from(!self.lacks_proof)
     }
 

@@ -267,12 +267,14 @@ impl<P: Parts> Vsr<P> {
         let Some((store, sessions, membership)) = checkpoint.decode(&self.sessions, &self.membership) else { return };
         (self.store, self.sessions) = (store, sessions);
         self.executed = checkpoint.last.op;
-        let committed = self.commit;
+        let (committed, first_share) = (self.commit, self.first_share());
         if !self.bugs.on(PlantedBug::TransferForgetsCommit) {
             self.commit = self.commit.max(checkpoint.last.op);
         }
+        // A state brings no certificate, and without one the backups never commit the state's op.
+        self.lacks_proof |= self.distrusts() && self.leads() && self.commit > committed.max(self.commit_claim().op);
         // A primary finds the signatures for an op by its distance from the commit number.
-        self.shares.drain(..self.shares.len().min((self.commit - committed) as usize));
+        self.shares.drain(..self.shares.len().min((self.first_share() - first_share) as usize));
         if self.log.hash_at(checkpoint.last.op) == checkpoint.last.hash {
             self.log.drop_front(checkpoint.last.op);
         } else {
