@@ -32,9 +32,10 @@ fn only_the_correct_system_passes(here: &Path, program: &Path, system: &str, wor
         let applies =
             |sabotage: &&str| *workload != "echo" || !sabotage.starts_with("loses") && *sabotage != "stores-nothing";
         for sabotage in sabotages().filter(applies).chain([""]) {
-            // A lost write may be overwritten before any client reads it. Most requests for a lock are refused.
+            // A lost write may be overwritten before any client reads it: a register shows it in one run of seven.
+            // Most requests for a lock are refused.
             let runs = match (sabotage.starts_with("loses"), *workload) {
-                (true, "lock") => 48,
+                (true, "lock" | "register") => 48,
                 (true, _) => 12,
                 (false, _) => 3,
             };
