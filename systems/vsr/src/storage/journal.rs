@@ -130,6 +130,8 @@ pub struct Journal {
     /// Copies of the superblock whose content at the start was not the expected one, and that have not been written
     /// since. The scrubber has them rewritten whatever it reads, since damage may look intact by chance.
     distrusted: Vec<u64>,
+    /// Whether one of them looked intact, so that the read may have brought another record.
+    was_misread: bool,
     /// Where replicas may lie: the entries that a crash has left on the disk behind the end of the log.
     pub(crate) leftovers: Vec<Entry>,
     /// Whether a sync has failed and the retry is still to come.
@@ -164,6 +166,7 @@ impl Journal {
             in_flight: None,
             damaged: Vec::new(),
             distrusted: Vec::new(),
+            was_misread: false,
             leftovers: Vec::new(),
             failed: false,
             checkpoints: Pipeline::new(bugs),
@@ -204,8 +207,8 @@ impl Journal {
     }
 
     /// Marks copies of the superblock whose content at the start was not the expected one.
-    pub fn distrust(&mut self, copies: Vec<u64>) {
-        self.distrusted = copies;
+    pub fn distrust(&mut self, copies: Vec<u64>, was_misread: bool) {
+        (self.distrusted, self.was_misread) = (copies, was_misread);
     }
 
     /// Whether both copies of the durable superblock are intact, as far as is known. Otherwise the loss of one zone of
@@ -350,6 +353,11 @@ impl Journal {
         let names_lost = !wanted.amnesia && wanted.checkpoint.last.op < on_disk.checkpoint.last.op;
         if same && !names_lost && on_disk.sequence > 0 && self.checkpoints.is_idle() && self.conflict_from == 0 {
             return (None, true);
+        }
+        // A misread copy may hide a superblock that a crash left unfinished, with the next sequence number. A lost write
+        // could bring it back, so that number must not carry a promise.
+        if self.was_misread && !self.distrusted.is_empty() && on_disk.sequence > 0 {
+            return (Some(Box::new(Superblock { sequence: on_disk.sequence + 1, ..*on_disk })), false);
         }
         // The record of a loss remains until the disk holds the log that the replica was given since.
         let amnesia = self.wanted.amnesia || self.on_disk.amnesia;

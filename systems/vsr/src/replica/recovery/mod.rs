@@ -55,6 +55,8 @@ pub struct Loader {
     missing: Vec<u64>,
     /// The other copies whose content is not the expected one.
     unlike: Vec<u64>,
+    /// Whether one of those looked intact.
+    was_misread: bool,
     /// The ops whose entry is missing although its header has all of it, as that of a configuration has.
     only_header: Vec<u64>,
     /// The entries behind the end of the log, as far as they were read with it.
@@ -102,6 +104,7 @@ impl Loader {
             before: Superblock::default(),
             missing: Vec::new(),
             unlike: Vec::new(),
+            was_misread: false,
             only_header: Vec::new(),
             leftovers: Vec::new(),
             headers: Vec::new(),
@@ -167,6 +170,8 @@ impl<P: Parts> Vsr<P> {
                 loader.before = Superblock::before(loader.superblock, bytes);
                 loader.missing.extend(Superblock::missing(loader.superblock, bytes));
                 loader.unlike = Superblock::unlike(loader.superblock, loader.before, bytes);
+                let is_intact = |copy: &u64| Superblock::decode(&bytes[(copy * SUPERBLOCK_BYTES) as usize..]).is_some();
+                loader.was_misread = loader.unlike.iter().any(is_intact);
                 let replaced = env.disks_replaced(self.id) > 0 && !self.bugs.on(PlantedBug::NewDiskTrusted);
                 if loader.superblock.sequence == 0 && replaced {
                     loader.stage = Stage::Views;
@@ -284,7 +289,7 @@ impl<P: Parts> Vsr<P> {
         for copy in loader.missing {
             self.journal.repair(Record::Superblock(copy));
         }
-        self.journal.distrust(loader.unlike);
+        self.journal.distrust(loader.unlike, loader.was_misread);
         self.journal.leftovers = loader.leftovers;
         self.log = loader.log;
         self.last_normal = last_normal;
