@@ -131,7 +131,7 @@ pub struct Journal {
     /// since. The scrubber has them rewritten whatever it reads, since damage may look intact by chance.
     distrusted: Vec<u64>,
     /// Whether one of them looked intact, so that the read may have brought another record.
-    was_misread: bool,
+    pub(crate) was_misread: bool,
     /// Where replicas may lie: the entries that a crash has left on the disk behind the end of the log.
     pub(crate) leftovers: Vec<Entry>,
     /// Whether a sync has failed and the retry is still to come.
@@ -207,8 +207,8 @@ impl Journal {
     }
 
     /// Marks copies of the superblock whose content at the start was not the expected one.
-    pub fn distrust(&mut self, copies: Vec<u64>, was_misread: bool) {
-        (self.distrusted, self.was_misread) = (copies, was_misread);
+    pub fn distrust(&mut self, copies: Vec<u64>) {
+        self.distrusted = copies;
     }
 
     /// Whether both copies of the durable superblock are intact, as far as is known. Otherwise the loss of one zone of

@@ -289,7 +289,8 @@ impl<P: Parts> Vsr<P> {
         for copy in loader.missing {
             self.journal.repair(Record::Superblock(copy));
         }
-        self.journal.distrust(loader.unlike, loader.was_misread);
+        self.journal.distrust(loader.unlike);
+        self.journal.was_misread = loader.was_misread;
         self.journal.leftovers = loader.leftovers;
         self.log = loader.log;
         self.last_normal = last_normal;
