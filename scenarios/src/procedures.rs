@@ -51,7 +51,9 @@ impl Procedure {
         let (nodes, begin) = (u64::from(scenario.nodes()), draw.between(FAILOVER / 2, 3 * FAILOVER / 2));
         let target = Target::Replica(ReplicaId(draw.below(nodes) as u8));
         let some = draw.between(1, nodes.max(2) - 1) as u32;
-        let upgrade = |count| Named::RollingUpgrade { target, count };
+        let has_order = !roster.upgraded_first.is_empty();
+        let first = if has_order { Target::Replica(ReplicaId(draw.pick(&roster.upgraded_first))) } else { target };
+        let upgrade = |count| Named::RollingUpgrade { target: first, count };
         let mut all = match self {
             Procedure::Upgrade => vec![upgrade(nodes as u32)],
             Procedure::Halt => vec![upgrade(some)],

@@ -35,6 +35,8 @@ pub struct Roster {
     pub commands: Vec<Label>,
     /// Whether a node can be upgraded.
     pub has_upgrade: bool,
+    /// The nodes with which an upgrade may begin, if its roles have an order. Only a procedure keeps that order.
+    pub upgraded_first: Vec<u8>,
     /// When an upgrade may be undone.
     pub rollback: Rollback,
     /// Whether its file says how to restore a backup.
@@ -94,7 +96,12 @@ impl Roster {
     /// Each of its own operations, on this node.
     pub fn operations(&self, target: Target) -> Vec<Named> {
         let commands = self.commands.iter().map(|name| Named::Admin { name: *name, target });
-        commands.chain(self.has_upgrade.then_some(Named::Upgrade { target })).collect()
+        commands.chain(self.has_single_upgrades().then_some(Named::Upgrade { target })).collect()
+    }
+
+    /// Whether any node may be upgraded at any time.
+    pub fn has_single_upgrades(&self) -> bool {
+        self.has_upgrade && self.upgraded_first.is_empty()
     }
 
     /// Another target for a random fault, if that spreads the faults evenly over the roles or spares an exempt node.

@@ -152,6 +152,7 @@ impl Operator {
                         let (name, command) = admin.command(name).ok_or(SkipReason::NotAllowed)?;
                         Some(Task::Run(name, command))
                     }
+                    _ if !cluster.roster.upgraded_first.is_empty() => return Err(SkipReason::NotAllowed),
                     _ => cluster.role(target, nodes).upgrade.as_ref().map(|_| Task::Upgrade),
                 };
                 let task = task.filter(|_| outside != Some(target)).ok_or(SkipReason::NoTarget)?;

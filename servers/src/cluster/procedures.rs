@@ -3,6 +3,8 @@
 //! A new member starts with the first version, and a restore or a lost quorum gives up all other copies of the data. So
 //! these do not share a run with a loss of data, with a change of the members, or with the other versions.
 
+use std::cmp::Reverse;
+
 use scenarios::__private::Rollback;
 use sim::__private::Named;
 use sim::protocol::observation::SkipReason;
@@ -36,15 +38,21 @@ impl Operator {
         let from_target = (0..nodes).map(|distance| (target + distance) % nodes);
         let upgradable = || from_target.clone().filter(|id| cluster.role(*id, nodes).upgrade.is_some());
         let is_upgraded = |upgraded: ReplicaSet| upgradable().all(|id| upgraded.has(ReplicaId(id)));
+        let stage = |id| cluster.role(id, nodes).upgrade_stage;
         let mut steps: Vec<Step> = match named {
             Named::RollingUpgrade { count, .. } => {
-                let next = upgradable().filter(|id| !self.upgraded.has(ReplicaId(*id))).take(count as usize);
-                next.map(|id| in_turn(id, Task::Upgrade)).collect()
+                let mut next: Vec<_> = upgradable().filter(|id| !self.upgraded.has(ReplicaId(*id))).collect();
+                next.sort_by_key(|id| stage(*id));
+                next.into_iter().take(count as usize).map(|id| in_turn(id, Task::Upgrade)).collect()
             }
             Named::RollBack {} => match cluster.keys.rollback.0 {
                 Rollback::Never => return Err(SkipReason::NotAllowed),
                 Rollback::WhileMixed if is_upgraded(self.upgraded) => return Err(SkipReason::NotAllowed),
-                _ => self.upgraded.iter().map(|id| in_turn(id.0, Task::Start(Version::RolledBack))).collect(),
+                _ => {
+                    let mut next: Vec<_> = self.upgraded.iter().map(|id| id.0).collect();
+                    next.sort_by_key(|id| Reverse(stage(*id)));
+                    next.into_iter().map(|id| in_turn(id, Task::Start(Version::RolledBack))).collect()
+                }
             },
             Named::RollingRestart {} => {
                 let hit = ReplicaSet::first(nodes).without(cluster.roster.exempt);
@@ -74,6 +82,9 @@ impl Operator {
             Named::LoseQuorum { .. } => Some("the recovery from a lost quorum"),
             _ => None,
         };
+        // The procedure counts on the single upgrades before it, so the end of the faults must not drop them.
+        let upgrades = self.steps.iter_mut().filter(|step| matches!(step.task, Task::Upgrade));
+        upgrades.for_each(|step| step.duty = Duty::Procedure);
         self.steps.extend(steps);
         Ok(())
     }

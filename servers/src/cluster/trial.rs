@@ -27,8 +27,11 @@ use super::shared::Shared;
 /// What is wrong with the cluster file, its commands or its client. A server that has served and then breaks an invariant is
 /// left to the search.
 pub fn try_out(cluster: &'static Cluster) -> Result<(), String> {
-    try_actions(cluster, operations(cluster))?;
-    procedures(cluster).into_iter().try_for_each(|actions| try_actions(cluster, actions))
+    let operations = operations(cluster);
+    let has_held = try_actions(cluster, operations.concat())?;
+    // A bug has ended that run, so it may not have come to the other commands, or to `healthy`.
+    let retries = if has_held || operations.is_empty() { Vec::new() } else { [vec![Vec::new()], operations].concat() };
+    retries.into_iter().chain(procedures(cluster)).try_for_each(|actions| try_actions(cluster, actions).map(drop))
 }
 
 /// The procedures that have commands of their own. They cannot share a run.
@@ -37,7 +40,9 @@ fn procedures(cluster: &Cluster) -> Vec<Vec<ActionKind>> {
     let survivor = (0..nodes).find(|id| cluster.role(*id, nodes).lost_quorum.is_some());
     let restore = cluster.backup().map(|_| Named::Restore { target: Target::Replica(ReplicaId(0)) });
     let lost_quorum = survivor.map(|id| Named::LoseQuorum { target: Target::Replica(ReplicaId(id)) });
-    restore.into_iter().chain(lost_quorum).map(|named| vec![named.into()]).collect()
+    let first = cluster.roster.upgraded_first.first().map(|id| Target::Replica(ReplicaId(*id)));
+    let upgrade = first.map(|target| Named::RollingUpgrade { target, count: nodes.into() });
+    [restore, lost_quorum, upgrade].into_iter().flatten().map(|named| vec![named.into()]).collect()
 }
 
 /// Finds out whether a command of `[admin]` always works in a healthy cluster: after the other commands, on each node,
@@ -64,7 +69,8 @@ pub(super) fn rehearse_command(cluster: &'static Cluster, name: &'static str) {
     cluster.rehearsals.repeatable().insert(name, is_done);
 }
 
-fn try_actions(cluster: &'static Cluster, actions: Vec<ActionKind>) -> Result<(), String> {
+/// Returns whether all invariants have held.
+fn try_actions(cluster: &'static Cluster, actions: Vec<ActionKind>) -> Result<bool, String> {
     let scenario = ScenarioType::Baseline.create_scenario().of_system::<Servers>().in_layout(cluster.layout());
     let mut case = scenario.random_case(Servers::NAME, &[], 0);
     (case.config.workload.clients, case.config.workload.requests, case.config.heal_at) = (2, 20, 600 * MILLISECOND);
@@ -74,7 +80,7 @@ fn try_actions(cluster: &'static Cluster, actions: Vec<ActionKind>) -> Result<()
     let site = Rc::new(site);
     let mut world = site.world::<Servers>();
     let Verdict::Violated(violation) = world.run(&case, false).verdict else {
-        return world.trace().cut_off().filter(|it| it.kind.fails()).map_or(Ok(()), |it| Err(it.to_string()));
+        return world.trace().cut_off().filter(|it| it.kind.fails()).map_or(Ok(true), |it| Err(it.to_string()));
     };
     let seen = violation.seen.split_once(" after the faults, ").map_or(&*violation.seen, |(_, rest)| rest);
     match violation.rule {
@@ -86,16 +92,16 @@ fn try_actions(cluster: &'static Cluster, actions: Vec<ActionKind>) -> Result<()
             let logs = site.run().last_words.excerpt(&cluster.roster);
             Err(format!("without any fault, {seen}{logs}{}", if done.is_empty() { "" } else { &note }))
         }
-        _ if violation.expected == sim::__private::PROVEN => Ok(()),
+        _ if violation.expected == sim::__private::PROVEN => Ok(false),
         // Steps alone can make a system hang.
-        _ if !site.recovery().checks.steps.unfinished.is_empty() => Ok(()),
+        _ if !site.recovery().checks.steps.unfinished.is_empty() => Ok(false),
         _ if violation.invariant == liveness::NAME && !cluster.keys.maelstrom && case.actions.is_empty() => {
             let trouble = std::mem::take(&mut site.run().client_trouble);
             let hint =
                 "the client has printed no reply\nhint: answer each type of request, and flush the standard output";
             Err(format!("without any fault, {seen}: {}", if trouble.is_empty() { hint } else { &trouble }))
         }
-        _ => Ok(()),
+        _ => Ok(false),
     }
 }
 
@@ -115,7 +121,8 @@ pub(super) fn first_leader(cluster: &'static Cluster, machines: u8) -> Result<Op
     setup.map(|setup| setup.leader.node()).map_err(|why| why.lines().next().unwrap_or_default().into())
 }
 
-fn operations(cluster: &Cluster) -> Vec<ActionKind> {
+/// The actions of each administrative operation.
+fn operations(cluster: &Cluster) -> Vec<Vec<ActionKind>> {
     let nodes = cluster.usual_nodes();
     let (target, all) = (Target::Replica(ReplicaId(nodes - 1)), ReplicaSet::first(nodes));
     let upgraded = (0..nodes).find(|id| cluster.role(*id, nodes).upgrade.is_some()).unwrap_or(0);
@@ -124,10 +131,9 @@ fn operations(cluster: &Cluster) -> Vec<ActionKind> {
         named => ActionKind::from(named),
     });
     let members = [ReplicaSet::first(nodes - 1), all].map(|members| ActionKind::Reconfigure { members });
-    let others =
-        [ActionKind::Transfer { target }].into_iter().chain(members).chain([ActionKind::Wipe { target, down: 0 }]);
+    let others = [vec![ActionKind::Transfer { target }], members.into(), vec![ActionKind::Wipe { target, down: 0 }]];
     let has = |fault: Fault| cluster.layout().operations.contains(&fault);
-    custom.chain(others).filter(|what| has(what.fault())).collect()
+    custom.map(|what| vec![what]).chain(others).filter(|actions| has(actions[0].fault())).collect()
 }
 
 /// The first system call at which two runs of a case differ, in words.

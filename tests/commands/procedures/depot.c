@@ -98,6 +98,9 @@ static void check_start(const State *own, int version) {
             fail_if(has("slow") && peer.is_loading, "a peer is still loading");
             upgraded_peers += peer.version > 1;
         }
+    for (int node = 0; node < NODES && has("standbys-first"); node++)
+        if (!node != !me && ask(node, &NOTHING, &peer))
+            fail_if(me ? peer.version > version : version > peer.version, "the primary is newer than a standby");
     fail_if(has("one-way") && version < own->version, "the data is from a later version");
     fail_if(has("format") && own->version > 1 && upgraded_peers == NODES - 1, "the final format is unreadable");
 }

@@ -108,6 +108,38 @@ fn an_upgrade_of_all_nodes_and_a_restart_are_completed_after_the_faults() {
     }
 }
 
+/// The compaction keeps the single upgrade waiting until the faults have ended.
+#[test]
+fn an_upgrade_of_all_nodes_includes_one_whose_single_upgrade_was_still_waiting() {
+    let lab = Lab::with("depot");
+    let keys = "upgrade = 'echo vopr sometimes 1 n{id}; {here}/depot serve 2'\nadmin.compact = './depot compact'";
+    let (compact, single) =
+        ("Admin = { name = 'compact', target = { Replica = 2 } }", "Upgrade = { target = { Replica = 0 } }");
+    lab.plan(&[(100, compact), (101, single), (102, ALL_UPGRADED)], 150).depot(&[WORKLOAD, keys], "none");
+    lab.shows(0, &["an upgrade of all nodes was carried out", "\"n0\"", "\"n1\"", "\"n2\""]);
+}
+
+/// Node 0 is the primary, and does not start with a later version than a standby has.
+#[test]
+fn roles_are_upgraded_in_their_order_and_rolled_back_in_the_opposite_one() {
+    let lab = Lab::with("depot");
+    let roles = |order: &str| {
+        let commands = "node = './depot serve 1'\nupgrade = './depot serve 2'";
+        let top = "rollback = true\nspeed = 1\ndisk_errors = false\nfunctions = false\ntimeout = '500ms'\n\
+                   environment = { ID = '{id}', DEFECT = 'standbys-first' }";
+        let roles = format!("[roles.primary]\n{commands}\n{order}\n[roles.standby]\nnodes = 2\n{commands}");
+        lab.write("cluster.toml", &format!("{WORKLOAD}{top}\n{roles}"));
+        &lab
+    };
+    let (order, skew) = ("upgrade_after = 'standby'", "the primary is newer than a standby");
+    lab.plan(&[(100, &ALL_UPGRADED.replace("= 1", "= 0")), (100, "RollBack = {}")], 500);
+    roles("").shows(1, &[skew]);
+    roles(order).shows(0, &["an upgrade of all nodes was carried out", "a rollback was carried out"]);
+    lab.plan(&[(100, "Upgrade = { target = { Replica = 0 } }")], 500).shows(1, &[PASSED, "took place in no run"]);
+    roles("").says(&format!("{FUZZ} --runs 60"), 1, &[skew]);
+    roles(order).says(&format!("{FUZZ} --runs 60 --output-dir ordered"), 0, &["an upgrade of all nodes was carried"]);
+}
+
 #[test]
 fn each_step_waits_until_all_nodes_are_healthy() {
     let lab = Lab::with("depot");
@@ -274,6 +306,14 @@ fn a_trial_in_which_a_node_is_never_healthy_names_its_operations() {
         2,
         &["without any fault, node ", "was not healthy", "note: before that, the trial had to upgrade", "| loading"],
     );
+}
+
+#[test]
+fn a_bug_in_the_trial_hides_no_mistake_in_another_command() {
+    let (lab, upgrade) = (Lab::with("depot"), "upgrade = 'echo panic: new code; exit 1'\n");
+    lab.plan(&[(100, CRASH)], 500).depot(&[WORKLOAD, upgrade], "none").shows(0, &[PASSED]);
+    lab.depot(&[WORKLOAD, upgrade, "healthy = 'false'"], "none").shows(2, &["without any fault", "was not healthy"]);
+    lab.depot(&[WORKLOAD, upgrade, "admin.replace = 'false'"], "none").shows(2, &["`replace`", "does not succeed"]);
 }
 
 #[test]

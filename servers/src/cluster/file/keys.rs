@@ -56,6 +56,11 @@ pub(crate) struct Role {
     pub join: Option<Command>,
     /// The command of a node after its upgrade.
     pub upgrade: Option<Command>,
+    /// The role whose nodes are all upgraded before the first of this one.
+    pub upgrade_after: Option<String>,
+    /// The length of that chain of roles.
+    #[serde(skip)]
+    pub upgrade_stage: usize,
     /// The command that fills an empty disk from a backup.
     pub restore: Option<Command>,
     /// The command that makes a stopped node the only member.
@@ -167,6 +172,19 @@ fn first_broken<const N: usize>(rules: [(bool, &str); N]) -> Result<(), String> 
     rules.into_iter().find(|(holds, _)| !holds).map_or(Ok(()), |(_, broken)| Err(broken.into()))
 }
 
+/// How many roles are upgraded, one after the other, before this one.
+fn upgrade_stage(own: &Role, roles: &[Role]) -> Result<usize, String> {
+    let mut role = own;
+    for stage in 0..roles.len() {
+        let Some(name) = &role.upgrade_after else { return Ok(stage) };
+        let earlier = roles.iter().find(|it| it.name == *name && it.upgrade.is_some() && role.upgrade.is_some());
+        role = earlier.ok_or_else(|| {
+            format!("role {}: `upgrade_after` has to name another role, and both need `upgrade`", role.name)
+        })?;
+    }
+    Err(format!("role {}: `upgrade_after` leads into a cycle of roles", own.name))
+}
+
 impl Keys {
     /// Reads the text of a file. Returns its roles in the order of the text.
     pub fn parse(text: &str) -> Result<(Keys, Vec<Role>), String> {
@@ -200,6 +218,9 @@ impl Keys {
         }
         keys.check(&roles)?;
         keys.check_procedures(&roles)?;
+        for role in 0..roles.len() {
+            roles[role].upgrade_stage = upgrade_stage(&roles[role], &roles)?;
+        }
         keys.observations.check()?;
         Ok((keys, roles))
     }
@@ -399,6 +420,28 @@ mod tests {
         let seen: Vec<_> =
             roles.iter().map(|it| (&*it.name, it.nodes, &*it.environment["A"], it.client.is_some())).collect();
         assert_eq!(seen, [("z", Some(2), "1", true), ("a", Some(1), "2", true)]);
+    }
+
+    #[test]
+    fn roles_are_upgraded_in_stages_that_have_no_cycle() {
+        let stages = |after: [&str; 3]| {
+            let role = |(name, after): (&str, &str)| {
+                let after = if after.is_empty() { String::new() } else { format!("upgrade_after = '{after}'") };
+                format!("[roles.{name}]\nnode = 'old'\nupgrade = 'new'\n{after}\n")
+            };
+            let text: String = ["a", "b", "c"].into_iter().zip(after).map(role).collect();
+            let (_, roles) = Keys::parse(&format!("{text}[roles.d]\nnode = 'old'"))?;
+            Ok::<Vec<_>, String>(roles.iter().map(|role| role.upgrade_stage).collect())
+        };
+        assert_eq!(stages(["c", "", "b"]), Ok(vec![2, 0, 1, 0]));
+        for (after, error) in [
+            (["b", "c", "b"], "role a: `upgrade_after` leads into a cycle"),
+            (["", "b", ""], "role b: `upgrade_after` leads into a cycle"),
+            (["b", "e", ""], "role b: `upgrade_after` has to name another role"),
+            (["d", "", ""], "role a: `upgrade_after` has to name another role"),
+        ] {
+            assert!(stages(after).unwrap_err().starts_with(error), "{after:?}");
+        }
     }
 
     #[test]

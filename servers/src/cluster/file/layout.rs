@@ -9,7 +9,7 @@ use sim::base::time::SECOND;
 use sim::protocol::observation::Fault;
 use sim::{ActionKind, ReplicaSet};
 
-use super::{Cluster, PowerLoss};
+use super::{Cluster, PowerLoss, Role};
 
 const NETWORK: [Fault; 9] = [
     Fault::Partition,
@@ -87,9 +87,12 @@ impl Cluster {
             let those = (0..self.roles.len()).filter(move |role| self.roles[*role].faults.unwrap_or(true) == is_hit);
             those.map(move |role| self.nodes_of(role, nodes))
         };
+        let has_order = self.roles.iter().any(|role| role.upgrade_stage > 0);
+        let is_first = |role: &Role| role.upgrade.is_some() && role.upgrade_stage == 0;
         Roster {
             commands: self.admin.custom.iter().map(|(name, _)| Label::of(name)).collect(),
             has_upgrade: self.roles.iter().any(|role| role.upgrade.is_some()),
+            upgraded_first: (0..nodes).filter(|id| has_order && is_first(self.role(*id, nodes))).collect(),
             rollback: keys.rollback.0,
             has_restore: self.backup().is_some(),
             survivors: (0..nodes).filter(|id| self.role(*id, nodes).lost_quorum.is_some()).collect(),
