@@ -4,7 +4,9 @@ use scenarios::__private::{admits, nodes_of, roster_of};
 use scenarios::{Draw, FAILOVER, Scenario};
 use sim::__private::{AtSite, Deed, Named, Site};
 use sim::base::time::{MICROSECOND, MILLISECOND};
-use sim::{Action, ActionKind, ReplicaSet, Target, Time};
+use sim::{Action, ActionKind, Target, Time};
+
+use super::risks::any_node;
 
 const NODE: Target = Target::Subject;
 const LEADER: Target = Target::Primary;
@@ -255,11 +257,8 @@ fn of_several_actions() -> [Column; 3] {
     let damage = |draw: &mut Draw, _: &Scenario| {
         vec![damage(NODE, draw.magnitude(1, 6) - 1, draw), ActionKind::Crash { target: NODE, down: short(draw) }]
     };
-    let removal = |draw: &mut Draw, scenario: &Scenario| {
-        let nodes = scenario.config.cluster.replicas;
-        let members = ReplicaSet::first(nodes).without(ReplicaSet(1 << draw.below(nodes.into())));
-        vec![ActionKind::Reconfigure { members }]
-    };
+    let removal =
+        |draw: &mut Draw, scenario: &Scenario| vec![Named::Readmit { target: any_node(scenario, draw) }.into()];
     [
         column("damage", Box::new(damage)),
         column("empty disk", Box::new(|draw, _| vec![ActionKind::Wipe { target: NODE, down: short(draw) }])),
