@@ -363,8 +363,16 @@ fn a_finding_of_the_night_fails_the_workflow_unless_the_accepted_commit_has_it()
     bash("git init -q && git add vopr.toml && git -c user.name=a -c user.email=a@example.com commit -qm first").code(0);
     let search = format!("baseline --runs 5 --seed 1 --no-minimize --bug {BUG}");
     bash(&script("Search for an hour").replace("--time 1h --jobs 4", &search)).code(0);
-    // Whatever flags the project's configuration has, the compiler gets those for edges.
-    bash("$RUNNER_TEMP/with-edges echo").code(0).stdout(contains("--cfg vopr_edges"));
+    // Cargo ignores `build.rustflags` if a target has flags. The compiler has to get both those and the ones for edges.
+    let small = here.path().join("small");
+    fs::create_dir_all(small.join(".cargo")).expect("a folder");
+    write(&small, "Cargo.toml", "[package]\nname = 'small'\n[[bin]]\nname = 'small'\npath = 'main.rs'\n[workspace]");
+    write(&small, ".cargo/config.toml", "[target.'cfg(all())']\nrustflags = ['--cfg', 'own']");
+    write(&small, "main.rs", "fn main() { print!(\"edges {}, own {}\", cfg!(vopr_edges), cfg!(own)) }");
+    let in_small = format!("(cd ../small && unset RUSTFLAGS && '{}' run --target-dir target)", env!("CARGO"));
+    bash(&script("Search for an hour").replace("cargo run -- fuzz --time 1h --jobs 4", &in_small))
+        .code(0)
+        .stdout("edges true, own true");
     bash(script("Build the earlier commit")).code(1).stdout(contains("the cache has no accepted commit"));
     bash(script("Accept this commit")).code(0);
     bash(script("Build the earlier commit")).code(0);

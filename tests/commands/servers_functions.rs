@@ -112,6 +112,16 @@ fn stats_names_the_functions_that_no_run_has_reached_until_the_program_changes()
 }
 
 #[test]
+fn stats_lists_the_packages_of_a_program_only_on_request() {
+    let here = directory();
+    let run = |arguments: &str| stdout(&mut vopr(here.path(), arguments), 0);
+    compile(here.path(), &["-Dnever_called=_ZN10dependency6unusedEv"]);
+    cluster(here.path(), "correct", "");
+    run("fuzz --system cluster.toml --scenario kill --seed 1 --runs 2");
+    assert!(run("stats --functions").contains(" dependency ") && !run("stats").contains("dependency"));
+}
+
+#[test]
 fn the_functions_of_a_stripped_program_are_named_by_their_addresses() {
     let here = directory();
     compile(here.path(), &[]);
