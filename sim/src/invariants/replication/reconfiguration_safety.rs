@@ -6,7 +6,8 @@
 //! 3. Two configurations in a row have a set of members in common, of which decisions need a quorum before and after. So a change
 //!    starts from the current members, and ends with the members that it was started for, is taken back, or is followed by the
 //!    next one. Each configuration is appended only after the previous one is committed.
-//!    A single member may also join or leave at once, if the quorums before and after have a replica in common.
+//!    The members may also change at once if each quorum before has a replica in common with each one after. With
+//!    majorities, that holds if a single member joins or leaves, or if one of an even number is replaced.
 //! 4. The members that a change adds have the committed log of the primary that starts it. Not owed where a configuration
 //!    is in force only once it is applied: the primary started the change earlier. Damage to their disks may have taken it since.
 //! 5. A replica that reports the n-th change of the membership names the members that this change has led to.
@@ -177,7 +178,7 @@ fn committed(context: &Context<'_>, cluster: &Cluster, op: u64) -> Option<Box<Vi
     )
 }
 
-/// Whether a single member joins or leaves at once, and each quorum before shares a replica with each one after.
+/// Whether the members change at once, and each quorum before shares a replica with each one after.
 fn at_once(cluster: &Cluster, next: &Configuration, before: &Configuration) -> bool {
     let (old, new) = (before.new, next.new);
     let quorums = |members: ReplicaSet| {
@@ -185,11 +186,7 @@ fn at_once(cluster: &Cluster, next: &Configuration, before: &Configuration) -> b
     };
     let ([commit, view], [next_commit, next_view]) = (quorums(old), quorums(new));
     let all = old.or(new).len();
-    !next.is_joint()
-        && !before.is_joint()
-        && old.without(new).or(new.without(old)).len() == 1
-        && commit + next_view > all
-        && view + next_commit > all
+    !next.is_joint() && !before.is_joint() && old != new && commit + next_view > all && view + next_commit > all
 }
 
 /// Rules 3 and 4.
@@ -461,6 +458,25 @@ mod tests {
                 script.ok(0, configured(2, new, new));
             } else {
                 script.caught(0, configured(2, new, new), NAME, rule);
+            }
+        }
+    }
+
+    #[test]
+    fn several_members_may_change_at_once_only_if_all_quorums_overlap() {
+        for (new, allowed) in [(0b10111, true), (0b00011, true), (0b11011, true), (0b11001, false), (0b00001, false)] {
+            let mut config = Config::default();
+            let cluster = &mut config.cluster;
+            (cluster.replicas, cluster.members, cluster.replication_quorum, cluster.view_change_quorum) = (5, 4, 3, 3);
+            let mut script = Script::with_config(&config);
+            script.ok(0, O::StatusChanged { status: Status::Normal, view: 0, primary: true });
+            everybody_holds(&mut script, 1, &[0, 1, 2, 4]);
+            script.commit(0, 1..=1);
+            script.ok(0, Script::appended(2, 0));
+            if allowed {
+                script.ok(0, configured(2, new, new));
+            } else {
+                script.caught(0, configured(2, new, new), NAME, "a configuration does not follow from the one before");
             }
         }
     }

@@ -10,7 +10,7 @@ use vopr::async_host::{Port, time};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError};
 use openraft::network::RPCOption;
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse,
     VoteRequest, VoteResponse,
 };
 use openraft::type_config::alias::SnapshotOf;
@@ -29,7 +29,7 @@ pub enum Message {
     /// Entries of the log, or none.
     Append(Arc<AppendEntriesRequest<Types>>),
     /// The answer.
-    Appended(AppendEntriesResponse<Types>),
+    Appended(AppendResult<Types>),
     /// A candidate asks for a vote.
     Vote(VoteRequest<Types>),
     /// The answer.
@@ -93,7 +93,7 @@ impl RaftNetworkV2<Types> for Peer {
         &mut self,
         request: AppendEntriesRequest<Types>,
         option: RPCOption,
-    ) -> Answer<AppendEntriesResponse<Types>> {
+    ) -> Answer<AppendResult<Types>> {
         match self.call(Message::Append(Arc::new(request)), option.soft_ttl()).await? {
             Message::Appended(answer) => Ok(answer),
             _ => unreachable!("the answer to another request"),

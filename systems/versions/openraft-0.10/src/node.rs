@@ -48,7 +48,7 @@ fn settings(cluster: &Cluster) -> Config {
         replication_lag_threshold: 0,
         // A replica that has not answered is called again after a heartbeat. By default, the leader waits longer each time, up
         // to a second.
-        backoff: format!("{heartbeat_interval}ms {heartbeat_interval}ms {heartbeat_interval}ms"),
+        backoff: Some(format!("{heartbeat_interval}ms {heartbeat_interval}ms {heartbeat_interval}ms")),
         ..Config::default()
     };
     config.validate().expect("valid settings")
@@ -134,7 +134,7 @@ impl Library for Node {
         let raft =
             Raft::new(vopr::host::node(id, disk), Arc::new(settings(&cluster)), network, storage.clone(), storage.clone())
                 .await;
-        let raft = raft.unwrap_or_else(|why| stopped(&why));
+        let raft = answered(raft).expect("valid settings");
         // One member founds the cluster, and the others hear of it. This has no effect on a node with a log. With a new disk,
         // the same replica would found another cluster.
         if cluster.initial().iter().next() == Some(id) && (disk == 0 || bugs.has(Planted::FoundedAgain as usize)) {

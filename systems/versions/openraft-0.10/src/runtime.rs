@@ -104,6 +104,14 @@ impl openraft::Instant for Moment {
     fn now() -> Self {
         Moment(now())
     }
+
+    fn checked_add(&self, span: Duration) -> Option<Self> {
+        self.0.checked_add(span.as_nanos().try_into().ok()?).map(Moment)
+    }
+
+    fn checked_sub(&self, span: Duration) -> Option<Self> {
+        self.0.checked_sub(span.as_nanos().try_into().ok()?).map(Moment)
+    }
 }
 
 /// The random numbers of the replica whose tasks are running.
