@@ -96,12 +96,8 @@ impl Roster {
     /// Each of its own operations, on this node.
     pub fn operations(&self, target: Target) -> Vec<Named> {
         let commands = self.commands.iter().map(|name| Named::Admin { name: *name, target });
-        commands.chain(self.has_single_upgrades().then_some(Named::Upgrade { target })).collect()
-    }
-
-    /// Whether any node may be upgraded at any time.
-    pub fn has_single_upgrades(&self) -> bool {
-        self.has_upgrade && self.upgraded_first.is_empty()
+        let has_single_upgrades = self.has_upgrade && self.upgraded_first.is_empty();
+        commands.chain(has_single_upgrades.then_some(Named::Upgrade { target })).collect()
     }
 
     /// Another target for a random fault, if that spreads the faults evenly over the roles or spares an exempt node.
