@@ -7,8 +7,7 @@ use sim::__private::Named;
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Plan};
 
-use super::pairs::menu::short;
-use super::pairs::risks::any_node;
+use super::pairs::menu::{any_node, short};
 use super::{any_seed, at};
 
 /// The percentage of plans in which random faults meet the operator. The first one of each kind has none.

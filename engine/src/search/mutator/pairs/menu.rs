@@ -4,9 +4,7 @@ use scenarios::__private::{admits, nodes_of, roster_of};
 use scenarios::{Draw, FAILOVER, Scenario};
 use sim::__private::{AtSite, Deed, Named, Site};
 use sim::base::time::{MICROSECOND, MILLISECOND};
-use sim::{Action, ActionKind, Target, Time};
-
-use super::risks::any_node;
+use sim::{Action, ActionKind, ReplicaId, Target, Time};
 
 const NODE: Target = Target::Subject;
 const LEADER: Target = Target::Primary;
@@ -84,6 +82,10 @@ pub fn long(draw: &mut Draw) -> Time {
 /// A time that no other node notices.
 pub fn short(draw: &mut Draw) -> Time {
     draw.between(10, 60) * MILLISECOND
+}
+
+pub fn any_node(scenario: &Scenario, draw: &mut Draw) -> Target {
+    Target::Replica(ReplicaId(draw.below(nodes_of(scenario).into()) as u8))
 }
 
 /// Damage to a write of a node, which is counted back from its last one.

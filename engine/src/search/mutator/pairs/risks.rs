@@ -2,15 +2,15 @@
 //! before further writes can hide a loss. After a send, the node just goes away.
 
 use scenarios::__private::{admits, nodes_of, roster_of};
-use scenarios::{Choice, Draw, FAILOVER, Scenario};
+use scenarios::{Choice, Draw, FAILOVER};
 use sim::__private::{AtSite, Deed, Named, Site};
 use sim::base::time::MILLISECOND;
 use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, ClientId, Plan, ReplicaId, Target, Time};
+use sim::{Action, ActionKind, ClientId, Plan, Target, Time};
 
 use super::super::any_seed;
 use super::super::at;
-use super::menu::Column;
+use super::menu::{Column, any_node};
 
 /// The time from the fault to the power failure, on the machine's clock.
 const UNTIL_CRASH: Time = 50 * MILLISECOND;
@@ -47,10 +47,6 @@ pub fn trunk(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
     }
     actions.push(at(now + FAILOVER / 2, ActionKind::Heal));
     Some(Plan { scenario: choice.byte(index), seed: any_seed(draw), bare: true, actions, ..Plan::default() })
-}
-
-pub fn any_node(scenario: &Scenario, draw: &mut Draw) -> Target {
-    Target::Replica(ReplicaId(draw.below(nodes_of(scenario).into()) as u8))
 }
 
 fn is_admitted(choice: &Choice, what: ActionKind) -> bool {
