@@ -1,7 +1,7 @@
 //! A system that a file describes at run time, such as a cluster of servers. This is all that commands know about such a system.
 
 use std::cell::RefCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -12,6 +12,9 @@ use sim::{ActionKind, Case, ReplicaId, Runner};
 
 use crate::__private::{Entered, Facts, Roster};
 use crate::Layout;
+
+/// What stands for a credential in a text.
+pub const MASK: &str = "***";
 
 /// The content of the file that describes a system. It answers what the constants of [`System`](sim::System) answer for others.
 pub trait Description: Debug + Send + Sync {
@@ -47,12 +50,14 @@ pub trait Description: Debug + Send + Sync {
     fn world_of_search(&'static self, _news: Sender<Entered>) -> Box<dyn Runner> {
         self.world(Inspection::default())
     }
-    /// Writes the files that the runs of this process have used into a folder. Returns the names in that folder, beginning
-    /// with that of a file which describes the system with only those files. This method is no API.
-    #[doc(hidden)]
-    fn pack(&'static self, _folder: &Path) -> std::io::Result<Vec<String>> {
-        Err(std::io::ErrorKind::Unsupported.into())
-    }
+    /// Writes the files that the runs of this process have used into a folder.
+    fn pack(&'static self, folder: &Path) -> std::io::Result<PackedRoots>;
+    /// A text with [`MASK`] for each credential. What its runs report is masked already.
+    fn masked(&self, text: &str) -> String;
+    /// Why no report may have the file at this path from the system's folder, if so. Also learns its credentials.
+    fn why_withheld(&self, name: &str) -> Option<&'static str>;
+    /// Overwrites the credentials in the copy of a file.
+    fn blank(&self, content: &mut [u8]) -> Option<Omission>;
     /// Its commands and settings for so many machines, as the script of a report reads them. The error names what that
     /// script cannot run. This method is no API.
     #[doc(hidden)]
@@ -90,6 +95,23 @@ pub trait Description: Debug + Send + Sync {
     }
 }
 
+/// What the copy of a file lacks, so that it can be sent to others.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Omission {
+    /// All of it, since it is such a file, for example "a key".
+    File(&'static str),
+    /// The values of the credentials with these names.
+    Values(BTreeSet<String>),
+}
+
+/// What [`Description::pack`] has written.
+pub struct PackedRoots {
+    /// The names in the folder, beginning with that of a file which describes the system with only those files.
+    pub written: Vec<String>,
+    /// By the path at which a replay looks for the file: from that folder, or else an absolute one.
+    pub omissions: BTreeMap<PathBuf, Omission>,
+}
+
 /// What a world shows of its nodes besides their observations. None of it changes a run.
 #[derive(Clone, Default)]
 pub struct Inspection {
@@ -108,6 +130,8 @@ pub struct NodeFiles {
     pub bytes: usize,
     /// The number of files for which there was no room.
     pub left_out: usize,
+    /// The paths within a copy of the files that no report may have, each with the reason.
+    pub withheld: BTreeMap<PathBuf, &'static str>,
     /// The files of the host that they have read.
     pub read: BTreeSet<PathBuf>,
 }

@@ -3,6 +3,7 @@
 //! | folder | contents |
 //! |---|---|
 //! | `process` | a real process under the loader (`loader/`); all unsafe code of this crate is in its `raw.rs` |
+//! | `secrets` | finds the credentials of a cluster, and masks them |
 //! | `root` | the files that a machine starts with: those of the host, of a folder or of an archive |
 //! | `model` | files, TCP and ports, without processes |
 //! | `functions` | the functions of executable files, whose entries are sites |
@@ -18,6 +19,7 @@ mod kernel;
 mod model;
 mod process;
 mod root;
+mod secrets;
 
 #[doc(hidden)]
 pub use cluster::released::{Cluster, choose, difference, is_blind, world};

@@ -7,7 +7,7 @@ use std::path::Path;
 use predicates::prelude::*;
 use predicates::str::contains;
 
-use super::applications::cluster;
+use super::applications::{cluster, says};
 use crate::support::{kmb_files, stdout, vopr};
 
 const RUN: &str = "run --system cluster.toml --scenario baseline -n 1 --seed 1";
@@ -84,4 +84,15 @@ fn a_cluster_file_may_end_in_capitals_and_says_how_many_nodes_a_scenario_has() {
         let done = vopr(here.path(), "run --system six.TOML --scenario-file last.toml -n 1").assert().code(code);
         _ = if code == 0 { done.stdout(contains("1 injected fault")) } else { done.stderr(contains("among the 6")) };
     }
+}
+
+/// vopr asks the real dynamic linker whether a program can be loaded.
+#[test]
+fn the_variables_of_a_node_make_the_linker_write_no_real_file() {
+    let real = crate::support::directory();
+    let variables =
+        format!("environment = {{ LD_DEBUG = 'libs', LD_DEBUG_OUTPUT = '{}/trace' }}", real.path().display());
+    let here = cluster(&format!("node = 'echo vopr always 1 up; exec sleep 9999'\n{variables}"));
+    says(here.path(), "run --scenario baseline -n 1 --seed 1", 0, &[]);
+    assert_eq!(real.path().read_dir().expect("a folder").count(), 0);
 }

@@ -1,6 +1,7 @@
 //! The names that earlier releases gave to the end of a process. They had the letters of its ids, and each item of its lists.
 
 use scenarios::__private::{CRASH_IN, without_ids, without_operands};
+use scenarios::described::MASK;
 use sim::invariants::ignored;
 use sim::invariants::process::no_panic;
 
@@ -35,10 +36,29 @@ pub(crate) fn without_function(rule: &str) -> Option<&str> {
     rule.split_once(CRASH_IN)?.0.strip_suffix("; ")
 }
 
+/// Whether a former name is this rule with a word in the place of each [`MASK`]. Either may have been cut off.
+fn has_credentials(former: &str, rule: &str) -> bool {
+    let Some((start, masked)) = rule.split_once(MASK) else { return false };
+    let Some(mut rest) = former.strip_prefix(start) else { return false };
+    let [is_former_cut, is_cut] = [former, rule].map(|it| it.chars().count() >= LETTERS_MAX - 1);
+    for piece in masked.split(MASK) {
+        let word = rest.find(' ').unwrap_or(rest.len());
+        // The longest credential that fits. The text ends within the piece only if it was cut off.
+        let fits = |length: &usize| {
+            let after = &rest[*length..];
+            after.starts_with(piece) || is_former_cut && piece.starts_with(after)
+        };
+        let lengths = || (1..=word).rev().filter(|length| rest.is_char_boundary(*length));
+        let Some(length) = lengths().find(fits) else { return is_former_cut && rest.is_empty() };
+        rest = rest[length..].strip_prefix(piece).unwrap_or_default();
+    }
+    rest.is_empty() || is_cut
+}
+
 /// Whether a stored `invariant: rule` is a former name of this rule.
 pub(crate) fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
     let former = entry.strip_prefix(invariant).and_then(|rest| rest.strip_prefix(": ")).map(without_operands);
-    if former.as_deref() == Some(rule) {
+    if former.as_deref().is_some_and(|former| former == rule || has_credentials(former, rule)) {
         return true;
     } else if let Some((name, error)) = failed_test(rule) {
         return former.is_some_and(|former| names_failed_test(&former, name, error));
@@ -89,6 +109,16 @@ mod tests {
             let is_covered = |error| covers(&format!("test: {former}"), "test", &format!("`a` failed with {error}"));
             assert!(is_covered(error) && !is_covered("AssertionError: lost"), "{former}");
         }
+    }
+
+    #[test]
+    fn a_former_name_with_a_password_covers_the_masked_error_and_no_other() {
+        let is_covered = |former: &str, rule| covers(&format!("no_panic: {former}"), "no_panic", rule);
+        assert!(is_covered("cannot reach db://app:hunter#@db/shop", "cannot reach db://app:***@db/shop"));
+        assert!(!is_covered("cannot reach db://app:hunter#@db/shop", "cannot reach db://app:***@db/bank"));
+        assert!(!is_covered("bad token and lost data", "bad ***"));
+        let long = format!("key {}", "Q".repeat(96));
+        assert!(is_covered(&long, "key *** is refused") && !is_covered(&long[..50], "key *** is refused"));
     }
 
     #[test]

@@ -15,6 +15,7 @@ use crate::kernel::{Effect, Ending, Machine, prepare};
 use crate::model::files::{Files, ROOT};
 use crate::process::Launch;
 use crate::root::Root;
+use crate::secrets::{FileKind, Secrets};
 
 /// The maximum size of all copies together.
 const BYTES_MAX: usize = 256 << 20;
@@ -22,22 +23,28 @@ const BYTES_MAX: usize = 256 << 20;
 const VERSION_TURNS: u32 = 2_000;
 const VERSION_TIME: sim::Time = 5 * SECOND;
 
-/// Copies the files of a node as a process would read them, if copies are wanted.
-pub(super) fn copy_files(inspection: &Inspection, files: &Files, node: ReplicaId, moment: &str) {
+/// Copies the files of a node as a process would read them, but without credentials, if copies are wanted.
+pub(super) fn copy_files(inspection: &Inspection, secrets: &Secrets, files: &Files, node: ReplicaId, moment: &str) {
     let Some(all) = &inspection.files else { return };
     let all = &mut *all.borrow_mut();
     let top = PathBuf::from(format!("node-{}/{moment}", node.0));
     let mut directories = vec![(ROOT, top.join("root"))];
     while let Some((directory, path)) = directories.pop() {
         for (name, inode) in files.list(directory) {
-            let (path, content) = (path.join(OsStr::from_bytes(name)), files.content(inode));
+            let (path, content) = (path.join(OsStr::from_bytes(&secrets.mask(name))), files.content(inode));
             match files.type_of(inode) {
                 S_IFDIR if directory == ROOT && name == b"vopr" => directories.push((inode, top.clone())),
                 S_IFDIR => directories.push((inode, path)),
                 S_IFREG if content.end_of_data() > BYTES_MAX - all.bytes => all.left_out += 1,
                 S_IFREG => {
-                    all.bytes += content.end_of_data();
-                    all.copies.push((path, content.read(0, content.end_of_data()), content.len() as u64));
+                    let mut bytes = content.read(0, content.end_of_data());
+                    if let Some(why) = FileKind::of_data(&name.escape_ascii().to_string(), &bytes) {
+                        all.withheld.insert(path.strip_prefix(&top).unwrap_or(&path).into(), why);
+                        continue;
+                    }
+                    secrets.blank(&mut bytes);
+                    all.bytes += bytes.len();
+                    all.copies.push((path, bytes, content.len() as u64));
                 }
                 _ => {}
             }
@@ -49,7 +56,7 @@ pub(super) fn copy_files(inspection: &Inspection, files: &Files, node: ReplicaId
 pub(super) fn copy_machine(inspection: &Inspection, machine: &mut Machine, node: ReplicaId, moment: &str) {
     let Some(all) = &inspection.files else { return };
     all.borrow_mut().read.extend(machine.host_files());
-    copy_files(inspection, machine.files(), node, moment);
+    copy_files(inspection, &machine.secrets(), machine.files(), node, moment);
 }
 
 /// Shows the processes of these commands to a debugger, if there is one.

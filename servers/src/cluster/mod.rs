@@ -84,7 +84,7 @@ use file::Cluster;
 pub use replica::Servers;
 use scenarios::__private::{Entered, Facts, Roster};
 use scenarios::Layout;
-use scenarios::described::{Description, Inspection};
+use scenarios::described::{Description, Inspection, Omission, PackedRoots};
 use sim::history::Clients;
 use sim::{ActionKind, Case, Runner};
 
@@ -139,11 +139,20 @@ impl Description for Cluster {
     fn facts(&'static self, case: &Case, broken: Option<(&str, &str)>) -> Facts {
         facts::of(self, case, broken)
     }
-    fn pack(&'static self, folder: &Path) -> std::io::Result<Vec<String>> {
+    fn pack(&'static self, folder: &Path) -> std::io::Result<PackedRoots> {
         // A replay may look at these files, and make the trial run.
         self.named_files();
         let _ = trial::try_out(self);
         Cluster::pack(self, folder)
+    }
+    fn masked(&self, text: &str) -> String {
+        self.secrets.text(text.as_bytes())
+    }
+    fn why_withheld(&self, name: &str) -> Option<&'static str> {
+        self.examine(name)
+    }
+    fn blank(&self, content: &mut [u8]) -> Option<Omission> {
+        self.secrets.blank(content)
     }
     fn resolved(&self, machines: u8) -> Result<serde_json::Value, String> {
         Cluster::resolved(self, machines)

@@ -519,7 +519,8 @@ impl Node {
     pub fn diagnosis(&self) -> String {
         let mut text = String::new();
         for (id, Process { command, printed, .. }) in &self.processes {
-            let words = command.words.join(" ").split_whitespace().collect::<Vec<_>>().join(" ");
+            let words = self.machine.text(command.words.join(" ").as_bytes());
+            let words = words.split_whitespace().collect::<Vec<_>>().join(" ");
             text.extend([format!("\n{} runs `{words:.100}`:", self.name()), printed.excerpt()]);
             text.extend(self.machine.waits_of(*id).iter().flat_map(|line| ["\n    ", line]));
         }
@@ -608,8 +609,9 @@ impl Node {
             self.read_assertions(events)?;
         }
         for line in std::mem::take(&mut self.machine.step_port().sdk.events) {
-            events.extend(event_of_sdk(&line, self.has_phases)?);
+            events.extend(event_of_sdk(&self.machine.text(&line), self.has_phases)?);
         }
+        let mut unmasked = None;
         for effect in effects {
             match effect {
                 Effect::Send(target, packet) => {
@@ -617,7 +619,10 @@ impl Node {
                     self.work.send(target, &packet, self.now);
                     events.push(Event::Send(target, Message::Packet(packet)));
                 }
-                Effect::Line(id, stream, line) => has_more |= self.printed(id, stream, line, events)?,
+                Effect::Unmasked(line) => unmasked = Some(line),
+                Effect::Line(id, stream, line) => {
+                    has_more |= self.printed(id, stream, line, unmasked.take(), events)?
+                }
                 Effect::Ended(id, _) => has_more |= self.ended(id, events)?,
                 other => events.push(Event::Kernel(other)),
             }
@@ -632,7 +637,14 @@ impl Node {
     }
 
     /// Returns whether a process has got new input.
-    fn printed(&mut self, id: Id, stream: u8, line: String, events: &mut Vec<Event>) -> Result<bool, String> {
+    fn printed(
+        &mut self,
+        id: Id,
+        stream: u8,
+        line: String,
+        unmasked: Option<String>,
+        events: &mut Vec<Event>,
+    ) -> Result<bool, String> {
         let follows_failed_call = self.has_call_failed();
         // A process that was killed may leave a part of a line.
         let Some(process) = self.processes.get_mut(&id) else { return Ok(false) };
@@ -652,8 +664,10 @@ impl Node {
         events.extend(Statement::in_log_line(&line).transpose()?.map(Event::Stated));
         let source = match (&mut process.job, &mut self.endpoint) {
             (Job::Server(0), Some(endpoint)) if stream == 1 => {
-                let routed = endpoint.route(&line, self.now);
-                return Ok(self.deliver(routed, line, events));
+                // Other nodes and the services get the true message.
+                let message = unmasked.unwrap_or(line);
+                let routed = endpoint.route(&message, self.now);
+                return Ok(self.deliver(routed, message, events));
             }
             (Job::Client(client), _) => match if stream == 1 { client.read(&line) } else { Said::Log } {
                 Said::Mistake(why) => return Err(why),
@@ -698,6 +712,7 @@ impl Node {
     /// Returns whether the node has got new input.
     fn deliver(&mut self, routed: Routed, line: String, events: &mut Vec<Event>) -> bool {
         self.counter += 1;
+        let shown = || self.machine.text(line.as_bytes());
         events.push(match routed {
             Routed::Handled => return false,
             Routed::Answer(answer) => {
@@ -705,11 +720,23 @@ impl Node {
                 return true;
             }
             Routed::ToNode(target) => Event::Send(target, Message::Line(self.counter, line)),
-            Routed::Reply(ticket, body) => Event::Reply(ticket, body),
-            Routed::Dropped => Event::Remark(format!("vopr: no client waits for {line:.300}")),
-            Routed::Invalid => Event::Invalid(line),
+            Routed::Reply(ticket, mut body) => {
+                self.mask_strings(&mut body);
+                Event::Reply(ticket, body)
+            }
+            Routed::Dropped => Event::Remark(format!("vopr: no client waits for {:.300}", shown())),
+            Routed::Invalid => Event::Invalid(shown()),
         });
         false
+    }
+
+    fn mask_strings(&self, value: &mut Value) {
+        match value {
+            Value::String(text) => *text = self.machine.text(text.as_bytes()),
+            Value::Array(items) => items.iter_mut().for_each(|item| self.mask_strings(item)),
+            Value::Object(fields) => fields.values_mut().for_each(|field| self.mask_strings(field)),
+            _ => {}
+        }
     }
 
     /// Returns whether another process has started.
@@ -741,9 +768,9 @@ impl Node {
 
     /// Reads the whole lines that processes have added to their files of Antithesis assertions.
     fn read_assertions(&mut self, events: &mut Vec<Event>) -> Result<(), String> {
-        let files = self.machine.files();
         for path in self.processes.values().map(|process| &*process.assertions).chain([SHARED_OUTPUT]) {
-            let Some((content, offset)) = content_of(files, path).zip(self.offsets.get_mut(path)) else { continue };
+            let content = content_of(self.machine.files(), path);
+            let Some((content, offset)) = content.zip(self.offsets.get_mut(path)) else { continue };
             // A child process has truncated the file.
             if content.len() < *offset {
                 *offset = 0;
@@ -751,14 +778,15 @@ impl Node {
             let bytes = content.read(*offset, content.len() - *offset);
             for line in bytes.split_inclusive(|byte| *byte == b'\n').filter(|line| line.ends_with(b"\n")) {
                 *offset += line.len();
-                events.extend(event_of_sdk(line, self.has_phases)?);
+                events.extend(event_of_sdk(&self.machine.text(line), self.has_phases)?);
             }
         }
         Ok(())
     }
 }
 
-fn event_of_sdk(line: &[u8], has_phases: bool) -> Result<Option<Event>, String> {
+fn event_of_sdk(line: &str, has_phases: bool) -> Result<Option<Event>, String> {
+    let line = line.as_bytes();
     let signal = || Signal::of_antithesis(line).filter(|_| has_phases).map(Event::Signal);
     Ok(Statement::of_antithesis(line).transpose()?.map(Event::Stated).or_else(signal))
 }

@@ -267,6 +267,7 @@ impl System for Servers {
             && self.site.cluster.duplicates()
             && !self.received.insert((from, *number))
         {
+            let line = self.node.machine.text(line.as_bytes());
             self.print(env, &format!("vopr: the network repeats a message: {line:.300}"));
         }
         self.handle(env, |this, _| {
@@ -317,7 +318,7 @@ pub(super) fn reboot(env: &mut World<'_>, site: &Site, id: ReplicaId, disk: Opti
         _ if is_replaced => "new-disk".into(),
         count => format!("crash-{count}-after"),
     };
-    inspection::copy_files(&site.inspection, disk.files(), id, &moment);
+    inspection::copy_files(&site.inspection, &site.cluster.secrets, disk.files(), id, &moment);
     let losses = disk.files().take_losses();
     run.needs_posix |= losses.needs_posix;
     remarks.extend(losses.lines);
@@ -325,7 +326,7 @@ pub(super) fn reboot(env: &mut World<'_>, site: &Site, id: ReplicaId, disk: Opti
         remarks.push("the crash was a kill, so the page cache has kept all that was written".into());
     }
     for line in remarks {
-        env.print(&format!("vopr: {line}"));
+        env.print(&format!("vopr: {}", site.cluster.secrets.text(line.as_bytes())));
     }
     Node::new(&site.shared, (place, run.machines), disk, env.random())
 }
@@ -423,7 +424,8 @@ impl Servers {
             self.deferred
                 .extend(events.extract_if(.., |it| matches!(it, Event::ServerEnded(..) | Event::CommandEnded(..))));
         }
-        let mut labels = if self.site.is_recorded.get() { wire::labels(&events) } else { BTreeMap::new() };
+        let mut labels =
+            if self.site.is_recorded.get() { wire::labels(&self.node.machine, &events) } else { BTreeMap::new() };
         for (place, event) in events.into_iter().enumerate() {
             if let Some(label) = labels.remove(&place) {
                 label_packet(env, label);
@@ -519,7 +521,7 @@ impl Servers {
                 }
             }
             // The node has turned these into other events.
-            Effect::Send(..) | Effect::Line(..) | Effect::Ended(..) => {}
+            Effect::Send(..) | Effect::Line(..) | Effect::Unmasked(_) | Effect::Ended(..) => {}
         }
     }
 

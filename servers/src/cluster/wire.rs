@@ -6,6 +6,7 @@ use serde_json::Value;
 use sim::__private::PacketLabel;
 
 use super::node::{Event, Message};
+use crate::kernel::Machine;
 use crate::model::network::{Body, EPHEMERAL, End, Packet};
 use crate::model::tcp::Segment;
 
@@ -17,7 +18,7 @@ const DUMP_MAX: usize = 24;
 
 /// The label for each of these events that sends something. TCP cuts what a process has written into pieces. The first piece gets
 /// the words for all of them, and the others get none.
-pub(super) fn labels(events: &[Event]) -> BTreeMap<usize, PacketLabel> {
+pub(super) fn labels(machine: &Machine, events: &[Event]) -> BTreeMap<usize, PacketLabel> {
     let sends = events
         .iter()
         .enumerate()
@@ -29,7 +30,7 @@ pub(super) fn labels(events: &[Event]) -> BTreeMap<usize, PacketLabel> {
             streams.insert((end, start + bytes.len() as u64));
             streams.contains(&(end, start))
         });
-        Some((place, label(messages[number], is_sequel, &messages[number + 1..])?))
+        Some((place, label(machine, messages[number], is_sequel, &messages[number + 1..])?))
     };
     places.into_iter().enumerate().filter_map(labelled).collect()
 }
@@ -54,28 +55,33 @@ fn joined(end: End, start: u64, bytes: &[u8], later: &[&Message]) -> Vec<u8> {
 }
 
 /// `None` for a mere acknowledgement.
-fn label(message: &Message, is_sequel: bool, later: &[&Message]) -> Option<PacketLabel> {
+fn label(machine: &Machine, message: &Message, is_sequel: bool, later: &[&Message]) -> Option<PacketLabel> {
     match message {
-        Message::Packet(packet) => of_packet(packet, is_sequel, later),
+        Message::Packet(packet) => of_packet(machine, packet, is_sequel, later),
         Message::Line(_, line) => {
             let body = serde_json::from_str::<Value>(line).ok()?.get("body")?.clone();
             let kind = body["type"].as_str().unwrap_or("message").replace(char::is_control, " ");
             Some(PacketLabel {
                 part: None,
                 channel: format!("{kind:.30}"),
-                words: payload(body.to_string().as_bytes()),
+                words: payload(&machine.masked(body.to_string().as_bytes())),
             })
         }
     }
 }
 
-fn of_packet(Packet { source, target, body }: &Packet, is_sequel: bool, later: &[&Message]) -> Option<PacketLabel> {
+fn of_packet(
+    machine: &Machine,
+    Packet { source, target, body }: &Packet,
+    is_sequel: bool,
+    later: &[&Message],
+) -> Option<PacketLabel> {
     let is_reply = match body {
         Body::Segment((_, has_opened), _) => *has_opened,
         _ => EPHEMERAL.contains(&target.port()),
     };
     let (part, words) = match body {
-        Body::Datagram(bytes, _) => (None, payload(bytes)),
+        Body::Datagram(bytes, _) => (None, payload(&machine.masked(bytes))),
         Body::Unreachable(..) => (None, "port closed".into()),
         Body::Segment(end, Segment::Open) => (Some((format!("{end:?}open"), 0..1)), "connect".into()),
         Body::Segment(end, Segment::Reset) => (Some((format!("{end:?}reset"), 0..1)), "connection reset".into()),
@@ -84,7 +90,7 @@ fn of_packet(Packet { source, target, body }: &Packet, is_sequel: bool, later: &
             let words = match bytes.len() {
                 0 => "close".into(),
                 _ if is_sequel => String::new(),
-                _ => payload(&joined(*end, *start, bytes, later)),
+                _ => payload(&machine.masked(&joined(*end, *start, bytes, later))),
             };
             (Some((format!("{end:?}"), range)), words)
         }

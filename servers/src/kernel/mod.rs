@@ -43,6 +43,7 @@ use crate::model::network::{Network, Packet};
 use crate::model::timer::Timer;
 use crate::process::{Call, Process, Space};
 use crate::root::{Account, Root, RootFile};
+use crate::secrets::Secrets;
 pub(crate) use calls::waits::{Link, Waiting};
 pub(crate) use faults::exact::{Exact, Hit};
 pub(crate) use faults::sites::cue_in;
@@ -82,6 +83,8 @@ pub enum Effect {
     Sync(Sync),
     /// A process has printed a line on descriptor 1 or 2. Descriptor 0 stands for a remark of the model.
     Line(Id, u8, String),
+    /// The next line, with the credentials that are masked there. It is only for passing a message to another process.
+    Unmasked(String),
     /// A process has ended, in these words.
     Ended(Id, String),
     /// A call has returned.
@@ -552,6 +555,21 @@ impl Machine {
 
     pub(crate) fn host_files(&self) -> impl Iterator<Item = PathBuf> {
         self.host_files.keys().cloned()
+    }
+
+    /// Bytes of a process as text for vopr's results, with the cluster's credentials masked. Every such text is made
+    /// here, before it is cut or reworded: lines, assertions, payloads, paths and traced calls.
+    pub(crate) fn text(&self, bytes: &[u8]) -> String {
+        self.root.secrets.text(bytes)
+    }
+
+    /// The same as bytes.
+    pub(crate) fn masked(&self, bytes: &[u8]) -> Vec<u8> {
+        self.root.secrets.mask(bytes).into_owned()
+    }
+
+    pub(crate) fn secrets(&self) -> Arc<Secrets> {
+        self.root.secrets.clone()
     }
 
     fn thread(&mut self) -> &mut Thread {

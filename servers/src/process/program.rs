@@ -49,7 +49,9 @@ fn check(path: &Path, environment: &[(String, String)], scripts_left: u32) -> Re
     }
     // Libraries may be named relative to the file that a link points to.
     let mut list = Command::new(linker);
-    list.arg("--list").arg(path.canonicalize().map_err(unreadable)?).env_clear().envs(environment.iter().cloned());
+    list.arg("--list").arg(path.canonicalize().map_err(unreadable)?).env_clear();
+    // The linker runs outside of the simulation, where `LD_DEBUG_OUTPUT` would write real files and `LD_AUDIT` run code.
+    list.envs(environment.iter().filter(|(name, _)| name == "LD_LIBRARY_PATH").cloned());
     let output = list.output().map_err(|error| wrong(&format!("has a dynamic linker that does not start: {error}")))?;
     let said = String::from_utf8_lossy(&output.stderr);
     let why = said.lines().next().unwrap_or("its dynamic linker fails");

@@ -15,6 +15,8 @@ use crate::process::file_in_memory;
 
 /// The comment of a file whose content was left out. Its size follows.
 pub(super) const NOT_READ: &str = "not read; bytes: ";
+/// The same for a file that no report may have.
+pub(super) const WITHHELD: &str = "withheld; bytes: ";
 /// The name of the owner of a packed file that belongs to whoever starts the commands.
 pub(super) const NO_OWNER: &str = "vopr-node";
 /// The most bytes that the index of an archive may take.
@@ -27,6 +29,7 @@ struct Entry {
     metadata: Metadata,
     /// Where its content begins, if the archive has that.
     position: Option<u64>,
+    is_withheld: bool,
 }
 
 #[derive(Debug)]
@@ -57,15 +60,21 @@ fn paths_to(name: &[u8]) -> io::Result<Vec<Vec<u8>>> {
 }
 
 fn regular(entry: &mut tar::Entry<'_, &File>) -> io::Result<Entry> {
-    let mut notes = entry.pax_extensions()?.into_iter().flatten().flatten();
-    let left_out: Option<u64> = notes.find_map(|note| note.value().ok()?.strip_prefix(NOT_READ)?.parse().ok());
+    let notes: Vec<_> = entry.pax_extensions()?.into_iter().flatten().flatten().flat_map(|note| note.value()).collect();
+    let size_after = |start| notes.iter().find_map(|note| note.strip_prefix(start)?.parse::<u64>().ok());
+    let withheld = size_after(WITHHELD);
+    let left_out = size_after(NOT_READ).or(withheld);
     let metadata = Metadata {
         mode: libc::S_IFREG | entry.header().mode()? & 0o7777,
         size: left_out.unwrap_or(entry.size()).min(i64::MAX as u64),
         modified: entry.header().mtime()?,
         ..Metadata::default()
     };
-    Ok(Entry { metadata, position: left_out.is_none().then(|| entry.raw_file_position()) })
+    Ok(Entry {
+        metadata,
+        position: left_out.is_none().then(|| entry.raw_file_position()),
+        is_withheld: withheld.is_some(),
+    })
 }
 
 fn owner(header: &tar::Header) -> Option<Owner> {
@@ -74,7 +83,7 @@ fn owner(header: &tar::Header) -> Option<Owner> {
 }
 
 fn index(file: &File) -> io::Result<BTreeMap<Vec<u8>, Entry>> {
-    let plain = |metadata| Entry { metadata, position: None };
+    let plain = |metadata| Entry { metadata, position: None, is_withheld: false };
     let length = file.metadata()?.len();
     let mut entries = BTreeMap::<_, Entry>::new();
     let mut bytes = 0;
@@ -137,6 +146,10 @@ impl Archive {
         self.entries.get(path).map(|entry| entry.metadata.clone())
     }
 
+    pub fn withholds(&self, path: &[u8]) -> bool {
+        self.entries.get(path).is_some_and(|entry| entry.is_withheld)
+    }
+
     pub fn list(&self, path: &[u8]) -> BTreeSet<Vec<u8>> {
         let prefix = join(path, b"");
         let below = self.entries.range(prefix.clone()..).map_while(|(path, _)| path.strip_prefix(&prefix[..]));
@@ -145,7 +158,7 @@ impl Archive {
 
     /// A regular file, with the name that Linux gives it.
     pub fn open(&self, path: &[u8]) -> Result<(Arc<File>, PathBuf), OpenError> {
-        let Some(&Entry { position: Some(position), ref metadata }) = self.entries.get(path) else {
+        let Some(&Entry { position: Some(position), ref metadata, .. }) = self.entries.get(path) else {
             return Err(OpenError::NotPacked);
         };
         let Contents { archive, in_memory } = &mut *self.contents.lock().unwrap_or_else(PoisonError::into_inner);

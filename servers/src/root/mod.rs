@@ -12,14 +12,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::fs::File;
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 pub(crate) use accounts::Account;
 use archive::Archive;
 use libc::{S_IFDIR, S_IFLNK, S_IFMT, S_IFREG};
+pub(crate) use pack::Packed;
 use rustix::io::Errno;
+
+use crate::secrets::{EXAMINED_MAX, FileKind, Moment, Secrets};
 
 /// Where programs see the folder of the cluster file. The folders above it stand for its parents, so that `..` works.
 pub(crate) const HERE: &str = "/vopr-host/_/_/_/_/here";
@@ -72,10 +75,34 @@ pub(crate) struct RootFile {
     pub real: PathBuf,
 }
 
+impl RootFile {
+    /// Learns its credentials, and returns what kind of file it is.
+    pub fn examine(&self, secrets: &Secrets, moment: Moment) -> FileKind {
+        let path = String::from_utf8_lossy(&self.path);
+        if FileKind::is_installed(&path, self.metadata.mode) {
+            return FileKind::default();
+        }
+        let start = self.start();
+        let kind = FileKind::of(&path, self.metadata.mode, &start);
+        secrets.learn_file(kind, &path, &start, moment);
+        kind
+    }
+
+    /// The bytes that are searched for credentials.
+    pub fn start(&self) -> Vec<u8> {
+        let mut start = vec![0; EXAMINED_MAX.min(self.metadata.size as usize)];
+        let length = self.file.read_at(&mut start, 0).unwrap_or(0);
+        start.truncate(length);
+        start
+    }
+}
+
 pub(crate) enum OpenError {
     Failed(Errno),
     /// The root was packed for a run that did not read this file.
     NotPacked,
+    /// A report has left it out of its packed root, and its reader has not supplied it.
+    NotSupplied,
 }
 
 #[derive(Clone, Debug)]
@@ -101,6 +128,10 @@ pub(crate) struct Root {
     base: Base,
     /// The real folder of the cluster file. A packed root has its own copy instead.
     here: Option<PathBuf>,
+    /// For a packed root: the host, on which its reader supplies the files that the report has left out.
+    supplier: Option<Arc<Root>>,
+    /// Those of the whole cluster. Each file that is opened adds to them.
+    pub secrets: Arc<Secrets>,
     used: Mutex<Used>,
 }
 
@@ -124,7 +155,7 @@ impl Root {
     /// The files of the host, with the folder of a cluster file if there is one.
     pub fn of_host(here: Option<&Path>) -> Root {
         let here = here.map(|here| here.canonicalize().unwrap_or_else(|_| here.into()));
-        Root { base: Base::Folder("/".into()), here, used: Mutex::default() }
+        Root { base: Base::Folder("/".into()), here, supplier: None, secrets: Arc::default(), used: Mutex::default() }
     }
 
     /// The files of a folder or of a tar archive, whose path is relative to `here`.
@@ -135,8 +166,17 @@ impl Root {
             return Ok(Root { base: Base::Folder(real), ..Root::of_host(Some(here)) });
         }
         let archive = Archive::read(real).map_err(wrong)?;
-        let here = archive.metadata(pack::PROGRAMS).is_none().then_some(here);
-        Ok(Root { base: Base::Archive(archive.into()), ..Root::of_host(here) })
+        let is_packed = archive.metadata(pack::PROGRAMS).is_some();
+        let (base, host) = (Base::Archive(archive.into()), Root::of_host(Some(here)));
+        Ok(if is_packed {
+            Root { base, supplier: Some(host.into()), ..Root::of_host(None) }
+        } else {
+            Root { base, ..host }
+        })
+    }
+
+    pub fn with_secrets(self, secrets: &Arc<Secrets>) -> Root {
+        Root { secrets: secrets.clone(), ..self }
     }
 
     fn is_host(&self) -> bool {
@@ -157,7 +197,13 @@ impl Root {
 
     /// Calls `work` with an equal root. Also returns the paths that it has looked up there.
     pub fn watch<T>(&self, work: impl FnOnce(Arc<Root>) -> T) -> (T, Vec<Vec<u8>>) {
-        let own = Arc::new(Root { base: self.base.clone(), here: self.here.clone(), used: Mutex::default() });
+        let own = Arc::new(Root {
+            base: self.base.clone(),
+            here: self.here.clone(),
+            supplier: self.supplier.clone(),
+            secrets: self.secrets.clone(),
+            used: Mutex::default(),
+        });
         let result = work(own.clone());
         let Used { paths, listed, .. } = std::mem::take(&mut *own.used());
         self.used().listed.extend(listed);
@@ -201,7 +247,10 @@ impl Root {
                 of_real(&real).map(|it| Metadata { owner: None, ..it })
             }
             (Some(real), _) => of_real(&real),
-            (None, Base::Archive(archive)) => archive.metadata(path),
+            (None, Base::Archive(archive)) => match self.supplier_of(path) {
+                Some(host) => host.metadata(path).ok().or_else(|| archive.metadata(path)),
+                None => archive.metadata(path),
+            },
             (None, Base::Folder(_)) => None,
         };
         let usual = || match path {
@@ -217,11 +266,22 @@ impl Root {
             (Some(real), _) if metadata.kind() == S_IFREG => {
                 (File::open(&real).map_err(|error| OpenError::Failed(host_error(&error)))?.into(), real)
             }
-            (None, Base::Archive(archive)) if metadata.kind() == S_IFREG => archive.open(path)?,
+            (None, Base::Archive(archive)) if metadata.kind() == S_IFREG => match self.supplier_of(path) {
+                Some(host) => host.open(path).map(|it| (it.file, it.real)).map_err(|_| OpenError::NotSupplied)?,
+                None => archive.open(path)?,
+            },
             _ => return Err(OpenError::Failed(Errno::ACCESS)),
         };
-        self.note(path, true);
-        Ok(RootFile { file, path: path.into(), metadata, real })
+        let file = RootFile { file, path: path.into(), metadata, real };
+        if self.used().paths.insert(path.into(), true) != Some(true) {
+            file.examine(&self.secrets, Moment::InRun);
+        }
+        Ok(file)
+    }
+
+    /// The host, if this is the path of a file that a report has left out of its packed root.
+    fn supplier_of(&self, path: &[u8]) -> Option<&Root> {
+        self.supplier.as_deref().filter(|_| matches!(&self.base, Base::Archive(archive) if archive.withholds(path)))
     }
 
     /// The names in a directory.

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::pack::PROGRAMS;
 use super::search_path::{FOLDERS, folder_of};
-use super::{HERE, Root, as_path, join};
+use super::{HERE, Root, RootFile, as_path, join};
 use crate::process::{Format, Program};
 
 const SCRIPT_BYTES_MAX: u64 = 1 << 16;
@@ -40,9 +40,14 @@ impl Root {
             .is_some_and(|(_, it)| it.kind() == libc::S_IFREG && it.mode & 0o111 != 0)
     }
 
+    /// The regular file at a path that may have links.
+    pub fn open_behind_links(&self, path: &Path) -> Option<RootFile> {
+        self.open(&self.resolve(path.as_os_str().as_bytes())?.0).ok()
+    }
+
     /// The text of a file, if it is a script for a shell.
     pub fn shell_script(&self, path: &Path) -> Option<String> {
-        let file = self.open(&self.resolve(path.as_os_str().as_bytes())?.0).ok()?;
+        let file = self.open_behind_links(path)?;
         let mut bytes = vec![0; file.metadata.size.min(SCRIPT_BYTES_MAX) as usize];
         file.file.read_exact_at(&mut bytes, 0).ok()?;
         let text = String::from_utf8_lossy(&bytes);
@@ -63,7 +68,7 @@ impl Root {
 
     fn check_format(&self, path: &[u8], interpreters_left: u32) -> Result<(), String> {
         let wrong = |why: &str| format!("{} {why}", path.escape_ascii());
-        let found = self.resolve(path).and_then(|(path, _)| self.open(&path).ok());
+        let found = self.open_behind_links(as_path(path));
         let file = found.and_then(|it| it.file.try_clone().ok()).ok_or_else(|| wrong("is no file of the root"))?;
         let interpreter = match Format::of(file).map_err(wrong)? {
             _ if !self.is_executable(as_path(path)) => return Err(wrong("is not executable")),

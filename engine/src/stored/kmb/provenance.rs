@@ -7,6 +7,7 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
+use scenarios::described::Description;
 use serde::{Deserialize, Serialize};
 use sim::__private::{STEP_LINE, STEPS_MAX, stored_steps};
 use sim::Case;
@@ -23,6 +24,28 @@ const TABLE_BYTES_MAX: usize = 64 << 10;
 const VALUE_BYTES_MAX: usize = 400;
 /// A larger file is recorded by its length.
 const HASHED_BYTES_MAX: u64 = 1 << 30;
+
+/// The keys that hold commands, variables or files, at the top of the file or in a role.
+const PRIVATE_KEYS: [&str; 17] = [
+    "admin",
+    "client",
+    "driver",
+    "environment",
+    "files",
+    "final",
+    "healthy",
+    "join",
+    "leader",
+    "lost_quorum",
+    "node",
+    "prepare",
+    "restore",
+    "setup",
+    "sidecars",
+    "test",
+    "upgrade",
+];
+const DIGEST: &str = "a text with the digest ";
 
 type Texts = BTreeMap<String, String>;
 
@@ -85,14 +108,17 @@ impl Provenance {
         let mut read: Vec<_> = facts.read.difference(&named).filter(|path| !path.starts_with("/proc")).collect();
         read.sort_by_key(|path| !path.starts_with(folder));
         let entry = |path: &PathBuf| {
-            Some((path.strip_prefix(folder).unwrap_or(path).to_string_lossy().into(), digest_of(path)?))
+            let name = path.strip_prefix(folder).unwrap_or(path).to_string_lossy();
+            // With the digest of a small file, a reader could try out passwords.
+            let digest = description.why_withheld(&name).map(String::from).or_else(|| digest_of(path))?;
+            Some((name.into(), digest))
         };
         let is_ruled_out = |place: &usize| description.layout().lacks(kmb.case.actions[*place].what.fault()).is_some();
         Some(Provenance {
             file: path.file_name()?.to_string_lossy().into(),
             folder: folder.to_string_lossy().into(),
             processor: processor(),
-            keys: keys_of(&path),
+            keys: without_texts(keys_of(description, &path)),
             programs: bounded(facts.named.iter().filter_map(entry)),
             read: bounded(read.into_iter().filter_map(entry)),
             conditions: bounded(facts.conditions.into_iter()),
@@ -104,12 +130,14 @@ impl Provenance {
     }
 
     pub(crate) fn in_notes(notes: &Notes) -> Result<Option<Provenance>, serde_json::Error> {
-        notes.get(NOTE).map(|note| serde_json::from_str(note)).transpose()
+        let stored: Option<Provenance> = notes.get(NOTE).map(|note| serde_json::from_str(note)).transpose()?;
+        // Files of 0.8.0 and before have their commands in plain text.
+        Ok(stored.map(|it| Provenance { keys: without_texts(it.keys), ..it }))
     }
 
     /// A sentence for each way in which today's cluster differs from this one.
     pub(crate) fn differences(&self, today: &Provenance) -> Vec<String> {
-        let mut lines = Vec::new();
+        let (mut lines, mut changed) = (Vec::new(), Vec::new());
         let mut compare = |name: &str, then: &str, now: &str| {
             lines.extend((then != now).then(|| format!("{name} was {then}, and is {now}")));
         };
@@ -118,8 +146,13 @@ impl Provenance {
         compare("the processor", &self.processor, &today.processor);
         for key in self.keys.keys().chain(today.keys.keys()).collect::<BTreeSet<_>>() {
             let [then, now] = [self, today].map(|it| it.keys.get(key).map_or("not set", String::as_str));
-            compare(&format!("`{key}`"), then, now);
+            if then != now && then.starts_with(DIGEST) && now.starts_with(DIGEST) {
+                changed.push(format!("`{key}` has changed"));
+            } else {
+                compare(&format!("`{key}`"), then, now);
+            }
         }
+        lines.append(&mut changed);
         for (path, then) in self.programs.iter().chain(&self.read) {
             match today.programs.get(path).or(today.read.get(path)) {
                 Some(now) if now != then => lines.push(format!("{path} has changed")),
@@ -142,9 +175,10 @@ pub(crate) fn notes(provenance: Option<&Provenance>) -> Notes {
 pub(crate) fn digest_of_cluster(system: &SystemEntry, case: &Case) -> Option<String> {
     /// These describe the machine, and each machine of a CI has its own.
     const OF_MACHINE: [&str; 4] = ["/etc", "/proc", "/run", "/sys"];
-    let facts = system.description()?.facts(case, Some(("", "")));
+    let description = system.description()?;
+    let facts = description.facts(case, Some(("", "")));
     let programs: BTreeSet<_> = facts.named.iter().filter_map(|path| digest_of(path)).collect();
-    let named = serde_json::to_vec(&(keys_of(&system_file::named()?), programs)).ok()?;
+    let named = serde_json::to_vec(&(keys_of(description, &system_file::named()?), programs)).ok()?;
     let read = facts.read.iter().filter(|path| !OF_MACHINE.iter().any(|folder| path.starts_with(folder)));
     let read = serde_json::to_vec(&read.filter_map(|path| digest_of(path)).collect::<BTreeSet<_>>()).ok()?;
     Some(format!("{:.16}-{:.16}", blake3::hash(&named).to_hex(), blake3::hash(&read).to_hex()))
@@ -162,10 +196,11 @@ pub(crate) struct Identity {
 
 impl Identity {
     pub fn of(system: &SystemEntry, case: &Case) -> Option<Identity> {
-        let facts = system.description()?.facts(&Case { actions: Vec::new(), ..case.clone() }, None);
+        let description = system.description()?;
+        let facts = description.facts(&Case { actions: Vec::new(), ..case.clone() }, None);
         let file = system_file::named()?.canonicalize().ok()?;
         let programs: BTreeSet<_> = facts.named.iter().filter_map(|path| path.canonicalize().ok()).collect();
-        let place = blake3::hash(format!("{:?}", (file.parent(), keys_of(&file), programs)).as_bytes());
+        let place = blake3::hash(format!("{:?}", (file.parent(), keys_of(description, &file), programs)).as_bytes());
         Some(Identity { place: place.to_string(), conditions: bounded(facts.conditions.into_iter()) })
     }
 }
@@ -179,8 +214,8 @@ fn bounded(entries: impl Iterator<Item = (String, String)>) -> Texts {
     entries.take_while(fits).collect()
 }
 
-/// The values of a cluster file by their dotted keys.
-fn keys_of(file: &Path) -> Texts {
+/// The values of a cluster file by their dotted keys, without credentials.
+fn keys_of(description: &dyn Description, file: &Path) -> Texts {
     let table = files::read_toml(file, "file of a cluster").ok().and_then(|text| toml::from_str::<Table>(&text).ok());
     let mut open: Vec<(String, Value)> = table.into_iter().flatten().collect();
     let mut keys = Texts::new();
@@ -189,20 +224,28 @@ fn keys_of(file: &Path) -> Texts {
             open.extend(table.into_iter().map(|(name, value)| (format!("{key}.{name}"), value)));
             continue;
         }
-        let text = serde_json::to_string(&value).unwrap_or_default();
-        // Failure files are passed around, and these tables may have passwords.
+        let text = description.masked(&serde_json::to_string(&value).unwrap_or_default());
         let is_hidden =
             key.split('.').any(|part| ["environment", "files"].contains(&part)) || text.len() > VALUE_BYTES_MAX;
-        keys.insert(
-            key,
-            if is_hidden {
-                format!("a text with the digest {:.8}", blake3::hash(text.as_bytes()).to_hex())
-            } else {
-                text
-            },
-        );
+        keys.insert(key, if is_hidden { digest_of_text(&text) } else { text });
     }
     bounded(keys.into_iter())
+}
+
+/// Failure files are passed around, so they have no command of the machine.
+fn without_texts(mut keys: Texts) -> Texts {
+    for (key, text) in &mut keys {
+        let in_role = key.strip_prefix("roles.").and_then(|rest| rest.split_once('.'));
+        let own = in_role.map_or(&**key, |(_, own)| own);
+        if own.split('.').next().is_some_and(|name| PRIVATE_KEYS.contains(&name)) && !text.starts_with(DIGEST) {
+            *text = digest_of_text(text);
+        }
+    }
+    keys
+}
+
+fn digest_of_text(text: &str) -> String {
+    format!("{DIGEST}{:.8}", blake3::hash(text.as_bytes()).to_hex())
 }
 
 /// Each file is hashed once in a process.

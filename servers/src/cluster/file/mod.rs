@@ -1,6 +1,7 @@
 //! The file that describes a cluster: its roles and commands, its workload, and what its nodes promise.
 
 mod admin;
+mod credentials;
 mod keys;
 mod layout;
 mod misplaced;
@@ -39,6 +40,7 @@ pub(crate) use values::{Command, PowerLoss};
 use crate::kernel::{DATA, Settings, TEMPORARY};
 use crate::process::{Launch, Program};
 use crate::root::Root;
+use crate::secrets::Secrets;
 
 /// The number of nodes if neither the file nor a scenario states one.
 const NODES: u8 = 3;
@@ -86,6 +88,7 @@ pub struct Cluster {
     programs: Mutex<BTreeMap<(Option<String>, String), Program>>,
     pub(crate) rehearsals: Rehearsals,
     pub(crate) templates: Templates,
+    pub(crate) secrets: Arc<Secrets>,
     used: Mutex<Used>,
 }
 
@@ -96,10 +99,12 @@ impl Cluster {
     /// One line that says what is wrong.
     pub fn parse(text: &str, file: &Path) -> Result<Cluster, String> {
         let here = file.parent().and_then(Path::to_str).ok_or("the name of its folder is not UTF-8")?;
-        let cluster = Cluster::read(text, here.into())?;
-        for (command, place) in cluster.commands() {
-            cluster.launch(command, place)?;
-        }
+        let checked = Cluster::read(text, here.into()).and_then(|cluster| {
+            cluster.commands().into_iter().try_for_each(|(command, place)| cluster.launch(command, place).map(drop))?;
+            Ok(cluster)
+        });
+        let cluster = checked.map_err(|why| credentials::masked_error(text, &why))?;
+        cluster.learn_credentials();
         Ok(cluster)
     }
 
@@ -108,9 +113,9 @@ impl Cluster {
         misplaced::check(text)?;
         let (keys, roles) = Keys::parse(text)?;
         let admin = Admin::read(&keys, text)?;
-        let (layout, roster, programs) = Default::default();
+        let (layout, roster, programs, secrets) = Default::default();
         let mut cluster = Cluster {
-            roots: roots::open(&keys, &roles, Path::new(&here))?,
+            roots: roots::open(&keys, &roles, Path::new(&here), &secrets)?,
             search_paths: BTreeMap::new(),
             settings: Vec::new(),
             text: text.into(),
@@ -123,6 +128,7 @@ impl Cluster {
             programs,
             rehearsals: Rehearsals::default(),
             templates: Templates::default(),
+            secrets,
             used: Mutex::default(),
         };
         cluster.settings = cluster.read_settings()?;

@@ -6,21 +6,37 @@ use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use scenarios::described::PackedRoots;
+
 use super::keys::{Keys, Role};
 use super::{Cluster, Place, shell};
 use crate::kernel::Settings;
-use crate::root::{HERE, PARENTS, Root};
+use crate::root::{HERE, PARENTS, Packed, Root};
+use crate::secrets::Secrets;
 
-pub(super) fn open(keys: &Keys, roles: &[Role], here: &Path) -> Result<BTreeMap<Option<String>, Arc<Root>>, String> {
+pub(super) fn open(
+    keys: &Keys,
+    roles: &[Role],
+    here: &Path,
+    secrets: &Arc<Secrets>,
+) -> Result<BTreeMap<Option<String>, Arc<Root>>, String> {
     let mut roots = BTreeMap::new();
     if keys.root.is_none() {
-        roots.insert(None, Root::of_host(Some(here)).into());
+        roots.insert(None, Root::of_host(Some(here)).with_secrets(secrets).into());
     }
     for name in roles.iter().flat_map(|role| &role.root).chain(&keys.root).map(toml::Spanned::get_ref) {
         let path = name.strip_prefix("{here}/").unwrap_or(name);
-        roots.insert(Some(name.clone()), Root::of(path, here)?.into());
+        roots.insert(Some(name.clone()), Root::of(path, here)?.with_secrets(secrets).into());
     }
     Ok(roots)
+}
+
+/// A path that programs see, from the folder of the cluster file if it is in the project.
+fn beside_cluster_file(path: &str) -> PathBuf {
+    let mut folders = Path::new(HERE).ancestors().take(PARENTS + 1).enumerate();
+    let relative =
+        folders.find_map(|(up, it)| Some(Path::new(&"../".repeat(up)).join(Path::new(path).strip_prefix(it).ok()?)));
+    relative.unwrap_or_else(|| path.into())
 }
 
 impl Cluster {
@@ -100,16 +116,20 @@ impl Cluster {
     }
 
     /// Writes an archive of what runs have used of each root, a cluster file with those roots, and a list of the files.
-    /// Returns the names of all three kinds, the cluster file first.
-    pub(crate) fn pack(&self, folder: &Path) -> io::Result<Vec<String>> {
+    pub(crate) fn pack(&self, folder: &Path) -> io::Result<PackedRoots> {
+        let mut omissions = BTreeMap::new();
         let mut written = vec!["cluster.toml".to_string(), "files.txt".into()];
         let mut list = Vec::new();
         let mut archives = BTreeMap::new();
         for (number, (name, root)) in self.roots.iter().enumerate() {
             let archive = format!("root-{number}.tar");
             writeln!(list, "{archive}:")?;
-            for (path, bytes) in root.pack(BufWriter::new(File::create_new(folder.join(&archive))?))? {
-                writeln!(list, "{bytes:>12} {}", path.escape_ascii())?;
+            for Packed { path, size, omission } in
+                root.pack(BufWriter::new(File::create_new(folder.join(&archive))?))?
+            {
+                let path = path.escape_ascii().to_string();
+                writeln!(list, "{size:>12} {path}")?;
+                omissions.extend(omission.map(|omission| (beside_cluster_file(&path), omission)));
             }
             archives.insert(name.as_ref(), format!("\"{archive}\""));
             written.push(archive);
@@ -123,7 +143,10 @@ impl Cluster {
         if let Some(archive) = archives.get(&None) {
             text = format!("root = {archive}\n{}", text.trim_start_matches('\u{FEFF}'));
         }
+        let mut text = text.into_bytes();
+        omissions.extend(self.secrets.blank(&mut text).map(|omission| (written[0].clone().into(), omission)));
         std::fs::write(folder.join(&written[0]), text)?;
-        std::fs::write(folder.join(&written[1]), list).map(|()| written)
+        std::fs::write(folder.join(&written[1]), list)?;
+        Ok(PackedRoots { written, omissions })
     }
 }

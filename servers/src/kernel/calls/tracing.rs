@@ -14,7 +14,9 @@ use syscalls::Sysno as S;
 use crate::kernel::{Answer, Id, Machine, Stop, Thread, Wait, name_of};
 
 /// The most bytes that are shown of a buffer.
-const SHOWN_MAX: u64 = 60;
+const SHOWN_MAX: usize = 60;
+/// So many are read, since only a whole credential is recognized.
+const READ_MAX: u64 = 4096;
 /// The most lines about the threads of one command.
 const LINES_MAX: usize = 40;
 
@@ -94,16 +96,24 @@ fn address_in_words(bytes: &[u8]) -> String {
 }
 
 impl Machine {
+    fn quoted(&self, bytes: &[u8], most: usize) -> String {
+        let mut shown = self.masked(bytes);
+        shown.truncate(most);
+        format!("\"{}\"", shown.escape_ascii())
+    }
+
     fn call_in_words(&self, thread: &Thread) -> String {
         let memory = &self.images[&self.tasks[&thread.process].image].space.process;
         let values = thread.call.arguments;
-        let quoted = |bytes: Vec<u8>| format!("\"{}\"", bytes.escape_ascii());
         let argument = |(place, letter): (usize, char)| {
             let value = values[place];
             let words = match letter {
                 'd' => Some(u32::try_from(value).map_or(value as i64, |it| (it as i32).into()).to_string()),
-                's' => memory.text(value).ok().map(quoted),
-                'b' => memory.read(value, values[place + 1].min(SHOWN_MAX) as usize).ok().map(quoted),
+                's' => memory.text(value).ok().map(|path| self.quoted(&path, usize::MAX)),
+                'b' => memory
+                    .read(value, values[place + 1].min(READ_MAX) as usize)
+                    .ok()
+                    .map(|it| self.quoted(&it, SHOWN_MAX)),
                 'a' => memory.read(value, usize::from(values[place + 1] as u8)).ok().map(|it| address_in_words(&it)),
                 _ => None,
             };
@@ -150,10 +160,8 @@ impl Machine {
     fn output_in_words(&self, length: i64) -> Option<String> {
         let call = self.threads.get(&self.current)?.call;
         let address = call.arguments[arguments_of(call.number).find('o')?];
-        Some(format!(
-            " \"{}\"",
-            self.memory().read(address, SHOWN_MAX.min(length as u64) as usize).ok()?.escape_ascii()
-        ))
+        let bytes = self.memory().read(address, READ_MAX.min(length as u64) as usize).ok()?;
+        Some(format!(" {}", self.quoted(&bytes, SHOWN_MAX)))
     }
 
     /// What the threads of a command wait for. Those of one name that wait in one kind of call share a line.

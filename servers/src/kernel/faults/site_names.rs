@@ -7,7 +7,7 @@ use crate::kernel::{DATA, TEMPORARY};
 /// The most words of a log line in a name.
 const WORDS_MAX: usize = 8;
 /// The longest word that is taken for the type of a message.
-pub(in crate::kernel) const WORD_MAX: usize = 24;
+const WORD_MAX: usize = 24;
 
 fn has_digit(word: &str) -> bool {
     word.bytes().any(|byte| byte.is_ascii_digit())
@@ -42,6 +42,7 @@ pub(in crate::kernel) fn of_line(line: &str) -> Option<String> {
 
 /// A send, with the first word of its bytes if they begin like a line of a text protocol.
 pub(in crate::kernel) fn of_send(bytes: &[u8]) -> String {
+    let bytes = &bytes[..bytes.len().min(WORD_MAX + 1)];
     let length = bytes.iter().take_while(|byte| byte.is_ascii_alphabetic() || b"_-".contains(byte)).count();
     match bytes.get(length) {
         Some(b' ' | b'\n' | b'\r') if length > 1 => format!("the send of `{}`", bytes[..length].escape_ascii()),

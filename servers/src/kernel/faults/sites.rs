@@ -22,6 +22,8 @@ use crate::root::names_of;
 
 /// So many bytes of a message are searched for its type.
 const PEEKED: usize = 1024;
+/// The first word of a send is shorter, but may be the start of a credential.
+const PEEKED_OF_SEND: usize = 128;
 /// So many steps of a thread after a log line count as parts of what the line announces, unless the thread waits in between.
 const STEPS_OF_A_LINE: u8 = 3;
 
@@ -126,6 +128,7 @@ impl Machine {
     }
 
     fn name_file(&mut self, path: &[u8]) -> Option<String> {
+        let path = &self.masked(path);
         let (own, call) = (kind_of_file(path)?, self.thread().call);
         let is_exclusive = call.number == libc::SYS_openat && call.arguments[2] as i32 & libc::O_EXCL != 0;
         let general = random_names::kind_of(path, is_exclusive, &mut self.files.random_names);
@@ -308,7 +311,7 @@ impl Machine {
             }
             _ => return None,
         };
-        let send = site_names::of_send(&self.peek(transfer, site_names::WORD_MAX + 1));
+        let send = site_names::of_send(&self.masked(&self.peek(transfer, PEEKED_OF_SEND)));
         let Some(end) = end else {
             let port = port.map(|(_, port, _)| port).filter(|port| !EPHEMERAL.contains(port));
             let from = port.map_or("in a datagram".into(), |port| format!("from UDP port {port}"));

@@ -21,6 +21,10 @@ impl Machine {
             Err(OpenError::NotPacked) => {
                 refused(format!(" (the packed root lacks the content of {})", origin.escape_ascii()))
             }
+            Err(OpenError::NotSupplied) => refused(format!(
+                " (the report has left out {}; its README says where to put it)",
+                origin.escape_ascii()
+            )),
         }
     }
 

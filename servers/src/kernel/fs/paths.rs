@@ -228,7 +228,7 @@ impl Machine {
 
     /// The error for a change of a file that the model makes up. Programs seldom say which path it was.
     pub(in crate::kernel) fn read_only<T>(&mut self, path: &[u8]) -> Answer<T> {
-        let (process, path) = (self.thread().process, path.escape_ascii());
+        let (process, path) = (self.thread().process, self.masked(path).escape_ascii().to_string());
         self.effects.push(Effect::Line(process, 0, format!("vopr: {path} cannot be changed")));
         Err(Errno::ROFS.into())
     }

@@ -338,7 +338,11 @@ impl Machine {
             if line.len() > LINE_MAX && stream == 1 {
                 return refused(" to print a line of more than 1 MiB");
             } else if line.pop_if(|last| *last == b'\n').is_some() || line.len() > LINE_MAX {
-                let line = String::from_utf8_lossy(&std::mem::take(line)).into_owned();
+                let bytes = std::mem::take(line);
+                let line = self.text(&bytes);
+                if stream == 1 && line.as_bytes() != bytes {
+                    self.effects.push(Effect::Unmasked(String::from_utf8_lossy(&bytes).into()));
+                }
                 self.visit_line(stream, &line);
                 self.stop_after_setup(&line);
                 self.effects.push(Effect::Line(process, stream, line));

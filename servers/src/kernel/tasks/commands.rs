@@ -234,7 +234,7 @@ impl Machine {
     fn flush_lines(&mut self, command: Id) {
         let lines = self.commands.get_mut(&command).map(|it| std::mem::take(&mut it.lines)).unwrap_or_default();
         for (stream, line) in (1..).zip(lines).filter(|(_, line)| !line.is_empty()) {
-            self.effects.push(Effect::Line(command, stream, String::from_utf8_lossy(&line).into_owned()));
+            self.effects.push(Effect::Line(command, stream, self.text(&line)));
         }
     }
 }

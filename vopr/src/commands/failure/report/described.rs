@@ -5,9 +5,12 @@ use std::fmt::Write;
 use std::path::{Component, Path, PathBuf};
 
 use engine::base::error::Error;
-use engine::base::{files, format, terminal};
+use engine::base::{files, format};
 use engine::systems::Engine;
+use scenarios::described::{Description, Omission};
 
+use super::CLUSTER;
+use super::omissions::Omissions;
 use crate::commands::failure::explain::escaped;
 
 /// The maximum size of a copied file. A larger one is a server's program, which the maintainer has.
@@ -15,6 +18,7 @@ const COPIED_BYTES_MAX: u64 = 4 << 20;
 
 /// The file that describes the system, and the programs of its nodes with their versions.
 pub(super) struct Described {
+    pub description: &'static dyn Description,
     pub file: PathBuf,
     pub programs: Vec<(PathBuf, Option<String>)>,
 }
@@ -46,8 +50,9 @@ impl Described {
         Ok(text + "\n")
     }
 
-    /// The file itself, and then the small files in its folder that it names or that a process has `read`.
-    pub fn files(&self, read: &BTreeSet<PathBuf>) -> Result<Vec<(String, Vec<u8>)>, Error> {
+    /// The file itself, and then the small files in its folder that it names or that a process has `read`, all
+    /// without credentials.
+    pub fn files(&self, read: &BTreeSet<PathBuf>, omissions: &mut Omissions) -> Result<Vec<(String, Vec<u8>)>, Error> {
         let (content, folder) = (files::read_toml(&self.file, "file of a cluster")?, self.folder());
         let words = content.split(|symbol: char| symbol.is_whitespace() || "\"'=,".contains(symbol));
         let mut names: BTreeSet<_> =
@@ -62,17 +67,35 @@ impl Described {
         let mut all = vec![(name.to_string(), content.clone().into())];
         for name in names.into_iter().filter(|other| *other != name) {
             let path = folder.join(name);
+            let copy = Path::new(CLUSTER).join(name);
             let is_inside = Path::new(name).components().all(|part| matches!(part, Component::Normal(_)));
-            if is_inside && path.symlink_metadata().is_ok_and(|file| file.is_file() && file.len() <= COPIED_BYTES_MAX) {
+            if let Some(why) = self.description.why_withheld(name) {
+                omissions.add(&copy, Omission::File(why));
+            } else if is_inside
+                && path.symlink_metadata().is_ok_and(|file| file.is_file() && file.len() <= COPIED_BYTES_MAX)
+            {
                 let bytes =
                     std::fs::read(&path).map_err(|error| Error::io("read", &path, &error, "check its rights"))?;
                 all.push((name.to_string(), bytes));
             } else if path.exists() {
-                let path = format::path(&path);
-                terminal::tell(&format!("note: the report has no copy of {path}, which the replay needs"));
+                omissions.add(
+                    &copy,
+                    Omission::File(if is_inside { "no small, regular file" } else { "outside of the folder" }),
+                );
             }
         }
+        // Only now are the credentials of all files known.
+        for (name, content) in &mut all {
+            self.blank(&Path::new(CLUSTER).join(name), content, omissions);
+        }
         Ok(all)
+    }
+
+    /// Overwrites the credentials in the file that has this path in the report.
+    pub fn blank(&self, path: &Path, content: &mut [u8], omissions: &mut Omissions) {
+        if let Some(omission) = self.description.blank(content) {
+            omissions.add(path, omission);
+        }
     }
 }
 

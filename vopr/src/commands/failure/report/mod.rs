@@ -2,6 +2,7 @@
 
 mod described;
 mod native;
+mod omissions;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -10,18 +11,20 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use clap::Args;
-use engine::__private::{Asker, Clock, MachineNames};
+use engine::__private::{Asker, Clock, MachineNames, Recorded};
 use engine::analysis::export::{Tool, export};
 use engine::analysis::timeline::Drawings;
 use engine::analysis::timeline::downsample::TOLD_APART;
 use engine::base::error::Error;
 use engine::base::{exit, files, format, printed, system_file, terminal};
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::{KmbError, KmbFile};
 use engine::systems::{Engine, SystemEntry};
 use scenarios::described::{Description, Inspection, NodeFiles};
 use serde_json::json;
+use sim::Verdict;
 
 use self::described::Described;
+use self::omissions::Omissions;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format};
 use crate::commands::failure::explain::{Report, escaped};
@@ -79,8 +82,9 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let kmb = read_kmb(&arguments.file)?;
     let (folder, system) = (arguments.folder(&kmb), SystemEntry::find(&kmb.case.system)?);
     let servers = system.description().expect("the report has refused a library");
-    let cluster = Described { file: system_file::named().unwrap_or_default(), programs: Vec::new() };
-    let results = native::trials::run(&folder, &cluster.folder(), servers, count)?;
+    let cluster =
+        Described { description: servers, file: system_file::named().unwrap_or_default(), programs: Vec::new() };
+    let results = native::trials::run(&folder, &cluster, kmb.case.config.cluster.replicas, count)?;
     let printed = match common.format {
         Format::Json => terminal::print_json(&json!({
             "version": terminal::JSON_VERSION, "command": "report", "folder": folder.to_string_lossy(), "native": results,
@@ -106,7 +110,8 @@ fn write(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             }
             let system = Engine::for_case(&kmb.case)?.system();
             let described = system.description().zip(system_file::named());
-            let described = described.map(|(description, file)| Described { file, programs: description.programs() });
+            let described =
+                described.map(|(description, file)| Described { description, file, programs: description.programs() });
             if arguments.pack && described.is_none() {
                 return Err(Error::usage(
                     "--pack is for failures of servers; a library is part of the program that replays it",
@@ -115,12 +120,13 @@ fn write(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             if arguments.native.is_some() && described.is_none() {
                 return Err(Error::usage("--native is for failures of servers; a library runs only in the simulator"));
             }
-            let files = contents(kmb, arguments, described.as_ref())?;
-            let mut names: Vec<_> = files.keys().cloned().collect();
-
-            if let Some(description) = system.description().filter(|_| arguments.pack) {
-                names.extend(pack(description, &folder)?);
-            }
+            let mut omissions = Omissions::default();
+            let (mut files, mut readme) = contents(kmb, arguments, described.as_ref(), &mut omissions)?;
+            let packing = system.description().filter(|_| arguments.pack);
+            let packed = packing.map(|description| pack(description, &folder, &mut omissions)).transpose()?;
+            readme += &omissions.section();
+            files.insert("README.md".into(), whole(readme.into()));
+            let names: Vec<_> = files.keys().cloned().chain(packed.into_iter().flatten()).collect();
             for (name, (bytes, length)) in &files {
                 let path = folder.join(name);
                 let written = std::fs::create_dir_all(path.parent().unwrap_or(&folder));
@@ -131,11 +137,13 @@ fn write(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             if let Some(described) = described {
                 keep_rights(&files, &folder, &described.folder())?;
             }
+            omissions.tell();
             match common.format {
                 _ if arguments.native.is_some() => {}
                 Format::Json => terminal::print_json(&json!({
                     "version": terminal::JSON_VERSION, "command": "report", "folder": folder.to_string_lossy(),
                     "files": names.iter().map(|name| name.to_string_lossy()).collect::<Vec<_>>(),
+                    "left_out": omissions.json(),
                 }))?,
                 Format::Human | Format::Compact => terminal::print(&format!("{}\n", format::path(&folder)))?,
             }
@@ -145,15 +153,18 @@ fn write(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
 }
 
 /// Returns the paths of the new files in the report.
-fn pack(description: &'static dyn Description, report: &Path) -> Result<Vec<PathBuf>, Error> {
+fn pack(
+    description: &'static dyn Description,
+    report: &Path,
+    omissions: &mut Omissions,
+) -> Result<Vec<PathBuf>, Error> {
     let folder = report.join(PACKED);
-    let names = std::fs::create_dir_all(&folder).and_then(|()| description.pack(&folder));
-    let names = names.map_err(|error| Error::io("write", &folder, &error, "choose another folder with --output"))?;
-    terminal::tell(&format!(
-        "note: read {} before you pass the report on; it lists the packed files",
-        format::path(&folder.join("files.txt"))
-    ));
-    Ok(names.iter().map(|name| Path::new(PACKED).join(name)).collect())
+    let packed = std::fs::create_dir_all(&folder).and_then(|()| description.pack(&folder));
+    let packed = packed.map_err(|error| Error::io("write", &folder, &error, "choose another folder with --output"))?;
+    for (path, omission) in packed.omissions {
+        omissions.add(&Path::new(PACKED).join(path), omission);
+    }
+    Ok(packed.written.iter().map(|name| Path::new(PACKED).join(name)).collect())
 }
 
 /// Gives the copies of a cluster's files the rights of their originals, so that scripts stay executable.
@@ -166,13 +177,43 @@ fn keep_rights(files: &Files, folder: &Path, origin: &Path) -> Result<(), Error>
     Ok(())
 }
 
-fn contents(kmb: &KmbFile, arguments: &Arguments, described: Option<&Described>) -> Result<Files, Error> {
+/// The failure file as today's vopr would save it. One of an earlier release may have commands, and credentials in
+/// the words of its violation.
+fn failure_file(file: &Path, engine: &Engine, outcome: &sim::Outcome) -> Result<Vec<u8>, Error> {
+    let original = std::fs::read(file).map_err(|error| Error::io("read", file, &error, "check the path"))?;
+    let Some(description) = engine.system().description() else { return Ok(original) };
+    let unusable = |error: KmbError| Error::usage(format!("{}: {error}", format::path(file)));
+    let (mut kmb, recorded) = Recorded::decode(&original).map_err(unusable)?;
+    if let Some(expected) = &mut kmb.expected {
+        match &outcome.verdict {
+            Verdict::Violated(today) if expected.matches(today) => {
+                (expected.rule, expected.seen) = (today.rule.into(), today.seen.clone());
+            }
+            _ => {
+                (expected.rule, expected.seen) =
+                    (description.masked(&expected.rule), description.masked(&expected.seen))
+            }
+        }
+    }
+    recorded.encode(&kmb).map_err(unusable)
+}
+
+/// The files but for the README, and the README.
+fn contents(
+    kmb: &KmbFile,
+    arguments: &Arguments,
+    described: Option<&Described>,
+    omissions: &mut Omissions,
+) -> Result<(Files, String), Error> {
     let file = &arguments.file;
     let of_nodes = Rc::<RefCell<NodeFiles>>::default();
     let inspection = Inspection { files: Some(of_nodes.clone()), process: None };
     let mut engine = Engine::inspected(SystemEntry::find(&kmb.case.system)?, inspection);
     let outcome = printed::recorded(|| engine.run(&kmb.case, true))?;
-    let NodeFiles { copies, left_out, read, .. } = of_nodes.take();
+    let NodeFiles { copies, left_out, withheld, read, .. } = of_nodes.take();
+    for (path, why) in withheld {
+        omissions.add_data(&path, why);
+    }
     if left_out > 0 {
         terminal::tell(&format!("note: {left_out} files of the nodes are too large for the report"));
     }
@@ -189,8 +230,11 @@ fn contents(kmb: &KmbFile, arguments: &Arguments, described: Option<&Described>)
         let _ = writeln!(index, "| {} | {about} |", escaped(name));
         files.insert(name.into(), whole(content));
     };
-    let original = std::fs::read(file).map_err(|error| Error::io("read", file, &error, "check the path"))?;
-    add(FAILURE, original, "the input of the run: its configuration, its seed and its faults");
+    add(
+        FAILURE,
+        failure_file(file, &engine, &outcome)?,
+        "the input of the run: its configuration, its seed and its faults",
+    );
     add("timeline.svg", drawings.svg().into(), "the picture above");
     add("timeline.html", complete.page().into(), "the same in a browser, with all operations and messages");
     add("history.edn", export(kmb, Tool::Elle)?.into(), "what the clients asked and got, as a Jepsen history");
@@ -206,7 +250,7 @@ fn contents(kmb: &KmbFile, arguments: &Arguments, described: Option<&Described>)
     }
     let mut replay = format!("{} repro {FAILURE}", engine::base::text::program_name());
     if let Some(described) = described {
-        for (number, (name, content)) in described.files(&read)?.into_iter().enumerate() {
+        for (number, (name, content)) in described.files(&read, omissions)?.into_iter().enumerate() {
             let name = format!("{CLUSTER}/{name}");
             if number == 0 {
                 let system = if arguments.pack { format!("./{PACKED}/cluster.toml") } else { format!("./{name}") };
@@ -227,10 +271,15 @@ fn contents(kmb: &KmbFile, arguments: &Arguments, described: Option<&Described>)
         files.extend(copies.into_iter().map(|(name, bytes, length)| (Path::new("data").join(name), (bytes, length))));
     }
     let plan = described.map(|_| native::Plan::of(&kmb.case, &engine, &outcome));
-    if let Some(plan) = &plan {
+    if let Some((plan, described)) = plan.as_ref().zip(described) {
         index += "| native/ | the plan of the run for real Linux, with a script if that can express it |\n";
-        let file = |(name, text): (&str, String)| (Path::new(native::FOLDER).join(name), whole(text.into()));
-        files.extend(plan.files().into_iter().map(file));
+        for (name, text) in plan.files() {
+            let (path, mut content) = (Path::new(native::FOLDER).join(name), text.into_bytes());
+            if name == native::PLAN {
+                described.blank(&path, &mut content, omissions);
+            }
+            files.insert(path, whole(content));
+        }
     }
     let readme = format!(
         "{}\n![The run](timeline.svg)\n\n{}\n{}{}## Files\n\n| file | content |\n| --- | --- |\n{index}",
@@ -239,8 +288,7 @@ fn contents(kmb: &KmbFile, arguments: &Arguments, described: Option<&Described>)
         plan.as_ref().map(native::Plan::section).unwrap_or_default(),
         described.map(|described| described.versions(&engine)).transpose()?.unwrap_or_default()
     );
-    files.insert("README.md".into(), whole(readme.into()));
-    Ok(files)
+    Ok((files, readme))
 }
 
 fn how_to_replay(kmb: &KmbFile, engine: &Engine, replay: &str) -> String {

@@ -20,7 +20,7 @@ use sim::{Case, Observation, Outcome, Time, Verdict, Violation};
 use crate::commands::failure::explain::escaped;
 
 pub(super) const FOLDER: &str = "native";
-const PLAN: &str = "plan.json";
+pub(super) const PLAN: &str = "plan.json";
 const SCRIPT: [(&str, &str); 9] = [
     ("reproduce.py", include_str!("script/reproduce.py")),
     ("trial.py", include_str!("script/trial.py")),

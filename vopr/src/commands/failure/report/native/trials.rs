@@ -1,13 +1,15 @@
 //! `vopr report --native`: runs the script of a report, and checks what its trials and controls have left.
 
 use std::fmt::{self, Write};
+use std::fs;
+use std::io::{self, BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
 use engine::__private::{Check, Doubt};
 use engine::analysis::check;
 use engine::base::error::Error;
-use engine::base::{files, format};
+use engine::base::{files, format, terminal};
 use scenarios::described::Description;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -15,6 +17,9 @@ use sim::history::Verdict;
 
 use super::{FOLDER, LIVENESS, NO_PANIC, PLAN, SCRIPT, items};
 use crate::commands::failure::explain::escaped;
+use crate::commands::failure::report::described::Described;
+
+const TRIALS: &str = "trials";
 
 /// The file `result.json` of a trial.
 #[derive(Deserialize)]
@@ -59,21 +64,20 @@ pub(crate) struct Results {
     controls: Vec<Trial>,
 }
 
-/// Runs so many trials and controls, with `here` as the folder of the cluster file. Adds the results to the report.
-pub(crate) fn run(report: &Path, here: &Path, servers: &dyn Description, count: u16) -> Result<Results, Error> {
+/// Runs so many trials and controls on so many machines. Adds the results to the report.
+pub(in super::super) fn run(report: &Path, cluster: &Described, machines: u8, count: u16) -> Result<Results, Error> {
+    let servers = cluster.description;
     let unusable = |error| Error::io("write", report, &error, "choose another folder with --output");
     let folder = std::path::absolute(report.join(FOLDER)).map_err(unusable)?;
-    let (plan, output): (Value, _) = (read(&folder.join(PLAN))?, folder.join("trials"));
+    let (plan, output): (Value, _) = (read(&folder.join(PLAN))?, folder.join(TRIALS));
     let cannot_express = items(&plan["cannot_express"]).iter().filter_map(Value::as_str).map(format::printable);
     let mut results = Results { cannot_express: cannot_express.collect(), ..Results::default() };
     if !results.cannot_express.is_empty() {
         return Ok(results);
     }
-    let mut script = Command::new("python3");
-    script.arg("-BEs").arg(folder.join(SCRIPT[0].0)).args(["--trials", &count.to_string()]);
-    let status = script.arg("--here").arg(here).arg("--output").arg(&output).stdin(Stdio::null()).status();
-    let status = status.map_err(|error| Error::usage(format!("cannot start python3: {error}; --native needs it")))?;
-    if !status.success() {
+    if !run_script(&folder, cluster, machines, count)
+        .map_err(|error| Error::usage(format!("cannot run python3: {error}; --native needs it")))?
+    {
         return Err(Error::usage(format!("{} is written, but has no result from real Linux", format::path(report))));
     }
     for number in 1..=count {
@@ -83,19 +87,52 @@ pub(crate) fn run(report: &Path, here: &Path, servers: &dyn Description, count: 
         }
     }
     let readme = report.join("README.md");
-    let mut text = std::fs::read_to_string(&readme).map_err(unusable)?;
+    let mut text = fs::read_to_string(&readme).map_err(unusable)?;
     let _ = write!(text, "\n## The reporter's trials\n\nTheir logs are in `{FOLDER}/trials`.\n\n");
     text.extend(results.to_string().lines().flat_map(|line| ["- ".into(), escaped(line), "\n".into()]));
     files::replace(&readme, text.as_bytes()).map_err(unusable)?;
     Ok(results)
 }
 
+/// Returns whether the script has succeeded. The real servers need their true credentials, which the report's plan
+/// lacks. So the script gets those on its standard input, and what it writes reaches the report only masked.
+fn run_script(folder: &Path, cluster: &Described, machines: u8, count: u16) -> io::Result<bool> {
+    let servers = cluster.description;
+    // A run shows which files the servers read, and so which credentials they have.
+    let _ = servers.try_out();
+    let scratch = files::temporary().tempdir()?;
+    let (raw, output) = (scratch.path().join(TRIALS), folder.join(TRIALS));
+    let mut script = Command::new("python3");
+    script.arg("-BEs").arg(folder.join(SCRIPT[0].0)).args(["--trials", &count.to_string(), "--cluster", "-"]);
+    script.arg("--here").arg(cluster.folder()).arg("--output").arg(&raw);
+    let mut script = script.stdin(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+    if let Some(input) = script.stdin.take() {
+        // A script that has ended early says why.
+        let _ = serde_json::to_writer(input, &servers.resolved(machines).map_err(io::Error::other)?);
+    }
+    for line in script.stderr.take().into_iter().flat_map(|errors| BufReader::new(errors).lines()) {
+        terminal::tell(&servers.masked(&line?.replace(&*raw.to_string_lossy(), &output.to_string_lossy())));
+    }
+    let status = script.wait()?;
+    for trial in raw.read_dir().into_iter().flatten() {
+        let trial = trial?;
+        let copies = output.join(trial.file_name());
+        fs::create_dir_all(&copies)?;
+        for file in trial.path().read_dir()? {
+            let file = file?;
+            let masked = servers.masked(&fs::read_to_string(file.path())?);
+            files::replace(&copies.join(file.file_name()), masked.as_bytes())?;
+        }
+    }
+    Ok(status.success())
+}
+
 fn read<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T, Error> {
-    let read = std::fs::read(path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+    let read = fs::read(path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
     read.map_err(unreadable(path))
 }
 
-fn unreadable(path: &Path) -> impl Fn(std::io::Error) -> Error {
+fn unreadable(path: &Path) -> impl Fn(io::Error) -> Error {
     move |error| Error::io("read", path, &error, "write the report again")
 }
 
@@ -131,7 +168,7 @@ fn judge(plan: &Value, servers: &dyn Description, folder: &Path) -> Result<Trial
         let (status, last) = (exit.status, exit.lines.last().map_or("", String::as_str));
         shown.push(failure(is_same, format!("{NO_PANIC}: a server ended with status {status} after `{last:.200}`")));
     }
-    let log = std::fs::read_to_string(folder.join("log.txt")).map_err(unreadable(&folder.join("log.txt")))?;
+    let log = fs::read_to_string(folder.join("log.txt")).map_err(unreadable(&folder.join("log.txt")))?;
     if let Some(report) = servers.inexcusable(&log.lines().map(String::from).collect::<Vec<_>>(), None) {
         shown.push(failure(is_expected(NO_PANIC) && seen.contains(&report), format!("{NO_PANIC}: {report}")));
     }

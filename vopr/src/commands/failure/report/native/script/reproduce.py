@@ -79,10 +79,14 @@ def main() -> None:
     parser.add_argument("--trials", type=int, default=1, help="the number of trials, and of controls (default: 1)")
     parser.add_argument("--here", type=Path, default=FOLDER.parent / "cluster", help="the folder of the cluster file")
     parser.add_argument("--output", type=Path, default=Path("trials"), help="a new folder for the results")
+    # vopr passes the cluster of the plan with its true credentials.
+    parser.add_argument("--cluster", type=argparse.FileType("rb"), help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.trials < 1:
         fail("--trials must be at least 1")
     plan, here = json.loads((FOLDER / "plan.json").read_bytes()), options.here.resolve()
+    if options.cluster:
+        plan["cluster"] = json.load(options.cluster)
     check(plan, here)
     # There is nothing to clean up: a trial ends with this process.
     signal.signal(signal.SIGINT, signal.SIG_DFL)

@@ -1,0 +1,203 @@
+//! Keeps the credentials of a cluster out of vopr's results, which are made to be sent to others.
+//!
+//! The values come from the cluster file, and from each file that a process opens. A node gets the true values. Its
+//! machine masks them where it turns the node's bytes into text (`Machine::text`), so no later reader sees them.
+//!
+//! Not found: a credential that is only compiled into a program, and one that a process has encrypted or hashed.
+
+mod files;
+mod looks;
+mod scan;
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::sync::{PoisonError, RwLock};
+
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD_NO_PAD;
+use memchr::memmem::{self, Finder};
+use scenarios::described::{MASK, Omission};
+
+pub(crate) use files::{CREDENTIALS, EXAMINED_MAX, FileKind};
+use scan::{Found, Syntax};
+
+/// Fills the place of a value in a copy of a file. It means nothing in any syntax, and the file keeps its size.
+const FILLER: u8 = b'X';
+/// From this length on, a value is also masked inside a longer word.
+const DISTINCT_LENGTH: usize = 8;
+
+/// When a file is examined.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Moment {
+    /// Before the first run, or after the last one.
+    OutsideOfRuns,
+    /// When a process opens it. Its values are masked in all later runs, too. So no plain word is learned, since
+    /// a node might print that by chance, and a run must not depend on the runs before it.
+    InRun,
+}
+
+/// The credentials that are known, by their values.
+#[derive(Debug, Default)]
+pub(crate) struct Secrets(RwLock<BTreeMap<Vec<u8>, Secret>>);
+
+#[derive(Debug)]
+struct Secret {
+    /// The variable, the option or the file that has it.
+    name: String,
+    finder: Finder<'static>,
+}
+
+impl Secrets {
+    /// Learns from a variable of the cluster file.
+    pub fn learn_variable(&self, name: &str, value: &str) {
+        if looks::is_credential(name, value) || looks::is_random(value) {
+            self.add(name, value.as_bytes());
+        }
+        for found in scan::credentials(value, Syntax::Shell) {
+            self.add(name, value[found.range].as_bytes());
+        }
+    }
+
+    /// Learns from the words of a command.
+    pub fn learn_command(&self, words: &[String]) {
+        // A word may have spaces and quotes, which would end a value in the joined text.
+        let assigned = words.iter().filter_map(|word| word.split_once('=')).filter(|(name, _)| !name.contains(' '));
+        let options = words.windows(2).map(|pair| (&*pair[0], &*pair[1]));
+        let options =
+            options.filter(|(name, value)| name.starts_with("--") && !name.contains('=') && !value.starts_with('-'));
+        let is_script = words.iter().any(|word| word == "-c");
+        for (name, value) in assigned.filter(|_| !is_script).chain(options) {
+            if looks::is_credential(name, value) {
+                self.add(name, value.as_bytes());
+            }
+        }
+        self.learn_script(&words.join(" "));
+    }
+
+    /// Learns from a text with commands.
+    pub fn learn_script(&self, text: &str) {
+        for Found { name, range } in scan::credentials(text, Syntax::Shell) {
+            self.add(name, text[range].as_bytes());
+        }
+    }
+
+    /// Learns from the content of a file, or from its first [`EXAMINED_MAX`] bytes.
+    pub fn learn_file(&self, kind: FileKind, path: &str, content: &[u8], moment: Moment) {
+        let name = path.rsplit('/').next().unwrap_or(path);
+        if kind.withheld == Some(files::KEY) && kind.syntax.is_none() {
+            // A node may copy a binary key to its disk.
+            self.add_as_is(name, content);
+        }
+        let Some(syntax) = kind.syntax else { return };
+        let text = String::from_utf8_lossy(content);
+        let mut all = scan::credentials(&text, syntax);
+        if syntax == Syntax::Private {
+            all.extend(scan::bare_values(&text, name));
+        }
+        for Found { name, range } in all {
+            if moment == Moment::OutsideOfRuns || !looks::is_plain_word(text[range.clone()].as_bytes()) {
+                self.add(name, text[range].as_bytes());
+            }
+        }
+    }
+
+    /// Adds a value in the forms in which programs print it.
+    fn add(&self, name: &str, value: &[u8]) {
+        let text = String::from_utf8_lossy(value);
+        let quoted = serde_json::Value::from(&*text).to_string();
+        self.add_as_is(name, value);
+        self.add_as_is(name, &quoted.as_bytes()[1..quoted.len() - 1]);
+        // A URL has its password escaped.
+        let decoded = Cow::from(percent_encoding::percent_decode(value));
+        self.add_as_is(name, &decoded);
+        let lines =
+            text.lines().map(str::trim).filter(|line| line.len() >= DISTINCT_LENGTH && !line.starts_with("-----"));
+        lines.for_each(|line| self.add_as_is(name, line.as_bytes()));
+        // Amid other bytes, base64 has one of three alignments. The groups at the ends depend on those other bytes.
+        for inner in (0..3).flat_map(|skipped| [value, &decoded].map(|it| it.get(skipped..))).flatten() {
+            let encoded = BASE64_STANDARD_NO_PAD.encode(&inner[..inner.len() / 3 * 3]);
+            if encoded.len() >= DISTINCT_LENGTH {
+                self.add_as_is(name, encoded.as_bytes());
+            }
+        }
+    }
+
+    fn add_as_is(&self, name: &str, value: &[u8]) {
+        if !value.is_empty() {
+            let new = || Secret { name: name.into(), finder: Finder::new(value).into_owned() };
+            self.0.write().unwrap_or_else(PoisonError::into_inner).entry(value.into()).or_insert_with(new);
+        }
+    }
+
+    /// Calls `found` with each place of a known value in these bytes.
+    fn find(&self, bytes: &[u8], mut found: impl FnMut(Range<usize>, &str)) {
+        let is_in_word =
+            |place: Option<usize>| place.and_then(|it| bytes.get(it)).is_some_and(u8::is_ascii_alphanumeric);
+        let known = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        for (value, secret) in known.iter().filter(|(value, _)| looks::stands_out(value)) {
+            for start in secret.finder.find_iter(bytes) {
+                let end = start + value.len();
+                if value.len() >= DISTINCT_LENGTH || !is_in_word(start.checked_sub(1)) && !is_in_word(Some(end)) {
+                    found(start..end, &secret.name);
+                }
+            }
+        }
+    }
+
+    /// These bytes of a node with [`MASK`] for each known value, and for each value that they call a password.
+    pub fn mask<'a>(&self, bytes: &'a [u8]) -> Cow<'a, [u8]> {
+        let mut ranges = scan::stated_passwords(bytes);
+        self.find(bytes, |range, _| ranges.push(range));
+        if ranges.is_empty() {
+            return bytes.into();
+        }
+        ranges.sort_by_key(|range| range.start);
+        let (mut masked, mut done) = (Vec::new(), 0);
+        for (number, range) in ranges.into_iter().enumerate() {
+            if number == 0 || range.start > done {
+                masked.extend(&bytes[done..range.start]);
+                masked.extend(MASK.bytes());
+            }
+            done = done.max(range.end);
+        }
+        masked.extend(&bytes[done..]);
+        masked.into()
+    }
+
+    /// The same as text.
+    pub fn text(&self, bytes: &[u8]) -> String {
+        String::from_utf8_lossy(&self.mask(bytes)).into_owned()
+    }
+
+    /// Overwrites the known values in the copy of a file. Returns their names, if it had any.
+    pub fn blank(&self, content: &mut [u8]) -> Option<Omission> {
+        let mut all = Vec::new();
+        // A plain word in a program is rather a part of its code than the password.
+        let is_program = content.starts_with(files::ELF);
+        self.find(content, |range, name| {
+            if !is_program || !looks::is_plain_word(&content[range.clone()]) {
+                all.push((range, name.to_string()));
+            }
+        });
+        // A short value is recognized only beside its name.
+        if let Ok(text) = str::from_utf8(&content[..content.len().min(EXAMINED_MAX)]) {
+            let known = self.0.read().unwrap_or_else(PoisonError::into_inner);
+            for Found { range, .. } in scan::credentials(text, Syntax::Settings) {
+                all.extend(known.get(&content[range.clone()]).map(|secret| (range, secret.name.clone())));
+            }
+        }
+        for (range, _) in &all {
+            content[range.clone()].fill(FILLER);
+        }
+        let names: BTreeSet<_> = all.into_iter().map(|(_, name)| name).collect();
+        (!names.is_empty()).then_some(Omission::Values(names))
+    }
+}
+
+fn contains(bytes: &[u8], part: &str) -> bool {
+    memmem::find(bytes, part.as_bytes()).is_some()
+}
+
+#[cfg(test)]
+mod tests;
