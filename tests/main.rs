@@ -2,7 +2,6 @@
 
 mod commands;
 mod interfaces;
-mod released;
 mod repository;
 mod runs;
 mod support;
