@@ -62,7 +62,7 @@ pub mod __private {
     pub use crate::search::regress::failures::compare_failures;
     pub use crate::search::regress::outcome::Compared;
     pub use crate::stored::built_in::{Inherited, inherited};
-    pub use crate::stored::by_system::{Owner, create_system_folder, system_folder};
+    pub use crate::stored::by_system::{Owner, create_system_folder, names_its_system, system_folder};
     pub use crate::stored::only::only_entry;
     pub use crate::stored::stalls::{UNMARKED_STALL, is_unmarked_stall};
     pub use crate::systems::described::{check_first_leader, is_kimberlite_cluster, misbehaviour};

@@ -50,6 +50,8 @@ mod rust_tests;
 mod sabotage;
 mod scenario_files;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod secrets;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_clock;
@@ -93,4 +95,5 @@ mod suites;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod test_templates;
 mod timeline;
+mod users_files;
 mod verdicts;

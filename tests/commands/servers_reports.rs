@@ -1,6 +1,6 @@
 //! What `fuzz`, `stats` and the dashboard say about the findings of servers.
 
-use super::applications::{cluster, says};
+use super::applications::{cluster, failure, says};
 use super::servers_faults::scenario;
 use crate::support::{stdout, vopr};
 
@@ -60,4 +60,18 @@ fn a_run_that_fails_after_its_test_does_not_say_that_the_test_passed() {
     scenario(here.path(), &[("At = '500ms'", "Restart = { target = { Replica = 0 } }")]);
     let report = says(here.path(), "run --scenario-file mine.toml -n 1 --seed 1", 1, &["does not listen again"]);
     assert!(!report.contains("the test passed"), "{report}");
+}
+
+#[test]
+fn the_last_words_of_a_server_are_no_markup_in_the_summary_or_in_the_report() {
+    let node = "test -e up && cat words && exit 1; touch up; sync; echo vopr always 1 up; exec sleep 9999";
+    let here = cluster(&format!("node = '{node}'\nfiles.words = \"Error: __init__ ~~a~~ &lt; in no_panic\\n\""));
+    scenario(here.path(), &[("At = '200ms'", "Restart = { target = { Replica = 0 } }")]);
+    let run = "run --scenario-file mine.toml -n 1 --seed 1 --save-failures --no-minimize --summary-output summary.md";
+    says(here.path(), run, 1, &[]);
+    says(here.path(), &format!("report {} --output report", failure(here.path())), 0, &[]);
+    for file in ["summary.md", "report/README.md"] {
+        let text = std::fs::read_to_string(here.path().join(file)).expect("a file");
+        assert!(text.contains(r"\_\_init\_\_ \~\~a\~\~ \&lt; in no_panic"), "{text}");
+    }
 }

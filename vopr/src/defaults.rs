@@ -10,6 +10,7 @@ use clap::{Arg, Command};
 use crate::line::Line;
 use crate::suites::{Suites, build, share};
 use crate::system_option;
+use engine::__private::Owner;
 use engine::base::error::Error;
 use engine::base::project::{self, Project};
 use engine::base::terminal::{DOUBTFUL, styled};
@@ -94,8 +95,8 @@ fn choose_system(line: &Line, suites: &Suites, chosen: Option<&str>, is_own: boo
     if line.needs_system || is_system_named() {
         engine::__private::name_tested(&system, chosen.is_some());
     }
-    let runs_programs = !line.has("here") && !line.is(&["stats", "scenarios", "bugs", "check"]);
-    if let Some(suite) = suites.of_system(&system).filter(|_| runs_programs && (is_own || project.command.is_none())) {
+    let has_code = is_own || project.command.is_none();
+    if let Some(suite) = suites.of_system(&system).filter(|_| has_code && needs_build(line, &system)) {
         build::run(suite, &project.file)?;
         if let (true, [before], Some(cluster)) = (suites.has_tables, &line.values("before")[..], system_file::named()) {
             build::earlier(before.as_ref(), &cluster)?;
@@ -115,6 +116,20 @@ fn choose_system(line: &Line, suites: &Suites, chosen: Option<&str>, is_own: boo
         }
     }
     Ok(system)
+}
+
+/// Whether the command runs anything that the `build` of this system's suite may make.
+fn needs_build(line: &Line, system: &str) -> bool {
+    if line.has("here") || line.is(&["stats", "scenarios", "bugs", "check", "new", "init", "completions", "man"]) {
+        return false;
+    } else if !line.is(&["show", "explain", "timeline", "export", "report"]) {
+        return true;
+    }
+    let replays = !line.is(&["show"]) || ["events", "coverage", "invariants", "detailed"].iter().any(|id| line.has(id));
+    // Any other system is a part of this program. A pipe can be read only once, so it may have any system.
+    let is_loaded = [system_file::SYSTEM, "c-library"].contains(&system);
+    let file = line.values("file").first().and_then(|file| Path::new(file).canonicalize().ok());
+    replays && is_loaded && file.and_then(|file| Owner::of_failure(&file)).is_none_or(|owner| owner.system == system)
 }
 
 /// Earlier releases wrote no `vopr.toml` for a cluster. There, a pass of the reference protocol would deceive.

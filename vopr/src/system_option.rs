@@ -7,6 +7,7 @@ use clap::builder::OsStringValueParser;
 use clap::{Arg, Command};
 
 use engine::base::error::Error;
+use engine::base::files::{self, Existing};
 use engine::base::system_file;
 use scenarios::__private::call_trace;
 
@@ -47,7 +48,7 @@ pub(crate) fn trace_calls(file: &Path) -> Result<(), Error> {
     if system_file::named().is_none() {
         return Err(Error::usage("--trace-calls is for servers; name their cluster file with --system"));
     } else if call_trace::file().is_none() {
-        let created = std::fs::File::create(file).and_then(|_| std::path::absolute(file));
+        let created = files::write(file, Existing::Output, b"").and_then(|()| std::path::absolute(file));
         let path = created.map_err(|error| Error::io("write", file, &error, "choose another file"))?;
         call_trace::OF_COMMAND_LINE.get_or_init(|| path);
     }

@@ -65,29 +65,71 @@ pub fn write_new(directory: &Path, stem: &str, extension: &str, bytes: &[u8]) ->
     Err(io::Error::new(io::ErrorKind::AlreadyExists, "every name is taken"))
 }
 
-/// Writes the file that the user named. An existing file is replaced as a whole.
-pub fn write_named(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    stream_named(path, |to| to.write_all(bytes))
+/// What [`write`] may do to a file that exists.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Existing {
+    /// Nothing. The error is [`io::ErrorKind::AlreadyExists`].
+    Keep,
+    /// The user has named it for a command's output. It is replaced, unless it is a failure file.
+    Output,
+    /// The command's job is to change this file of the user.
+    Edit,
+    /// It is vopr's own, in a folder that may come from somebody else. Even a link or a pipe is replaced.
+    Own,
+}
+
+/// The first bytes of every failure file.
+pub const FAILURE_MAGIC: [u8; 8] = *b"VOPRKMB\0";
+
+/// Writes a file completely or not at all. A file of the user keeps its permissions, a link stays a link, and a pipe or
+/// a device is written to.
+pub fn write(path: &Path, existing: Existing, bytes: &[u8]) -> io::Result<()> {
+    stream(path, existing, |to| to.write_all(bytes))
 }
 
 /// The same for content that is written piece by piece.
-pub fn stream_named(path: &Path, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
-    // A pipe or a device is written to and not replaced.
-    if path.metadata().is_ok_and(|metadata| !metadata.is_file()) {
-        return buffered(File::options().write(true).open(path)?, content);
+pub fn stream(
+    path: &Path,
+    existing: Existing,
+    content: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+) -> io::Result<()> {
+    let of_user = match existing {
+        Existing::Keep | Existing::Own => None,
+        Existing::Output => check_output(path).map(|()| path.metadata().ok())?,
+        Existing::Edit => path.metadata().ok(),
+    };
+    let path = match &of_user {
+        Some(metadata) if !metadata.is_file() => return buffered(File::options().write(true).open(path)?, content),
+        Some(_) => &path.canonicalize()?,
+        None => path,
+    };
+    let file = write_temporary(folder_of(path), content)?;
+    if let Some(metadata) = of_user {
+        file.as_file().set_permissions(metadata.permissions())?;
     }
-    replace_with(path, content)
+    let persisted = if existing == Existing::Keep { file.persist_noclobber(path) } else { file.persist(path) };
+    persisted.map_err(|error| error.error)?;
+    sync_directory(folder_of(path));
+    Ok(())
 }
 
-/// Writes a regular file in the place of whatever has its name, and never to a link or a pipe.
-pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    replace_with(path, |to| to.write_all(bytes))
+/// Whether a write with [`Existing::Keep`] has made the file, and has not found one.
+pub fn is_new(written: io::Result<()>) -> io::Result<bool> {
+    match written {
+        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Ok(false),
+        other => other.map(|()| true),
+    }
 }
 
-fn replace_with(path: &Path, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
-    let directory = folder_of(path);
-    write_temporary(directory, content)?.persist(path).map_err(|error| error.error)?;
-    sync_directory(directory);
+/// Fails if [`Existing::Output`] would refuse this path, so that a command can say so before hours of work.
+pub fn check_output(path: &Path) -> io::Result<()> {
+    let mut start = [0; FAILURE_MAGIC.len()];
+    if path.is_file()
+        && File::open(path).and_then(|mut file| file.read_exact(&mut start)).is_ok()
+        && start == FAILURE_MAGIC
+    {
+        return Err(io::Error::new(io::ErrorKind::AlreadyExists, "it is a failure file, which would be lost"));
+    }
     Ok(())
 }
 
@@ -105,19 +147,6 @@ pub fn lock_folder_of(path: &Path) -> io::Result<Option<File>> {
 fn buffered(file: impl Write, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
     let mut to = io::BufWriter::new(file);
     content(&mut to).and_then(|()| to.flush())
-}
-
-/// Writes a file of exactly this name. An existing file is left unchanged. Returns whether the file was written.
-pub fn write_absent(path: &Path, bytes: &[u8]) -> io::Result<bool> {
-    let directory = path.parent().unwrap_or(Path::new("."));
-    match write_temporary(directory, |to| to.write_all(bytes))?.persist_noclobber(path) {
-        Ok(_) => {
-            sync_directory(directory);
-            Ok(true)
-        }
-        Err(error) if error.error.kind() == io::ErrorKind::AlreadyExists => Ok(false),
-        Err(error) => Err(error.error),
-    }
 }
 
 /// Creates a folder if it is missing, and checks that it is writable. Otherwise the error ends with `next`.
@@ -350,25 +379,40 @@ mod tests {
     fn what_is_there_stays_where_only_an_absent_file_may_be_written() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("input");
-        assert!(write_absent(&path, b"one").unwrap());
-        assert!(!write_absent(&path, b"two").unwrap());
+        assert!(is_new(write(&path, Existing::Keep, b"one")).unwrap());
+        assert!(!is_new(write(&path, Existing::Keep, b"two")).unwrap());
         assert_eq!(std::fs::read(&path).unwrap(), b"one");
         assert_eq!(std::fs::read_dir(&directory).unwrap().count(), 1, "no temporary file is left");
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn an_edited_file_keeps_its_link_and_its_permissions() {
+        use std::os::unix::fs::PermissionsExt;
+        let here = tempfile::tempdir().unwrap();
+        let (file, link) = (here.path().join("file"), here.path().join("link"));
+        std::fs::write(&file, "one").unwrap();
+        std::fs::set_permissions(&file, std::fs::Permissions::from_mode(0o640)).unwrap();
+        std::os::unix::fs::symlink(&file, &link).unwrap();
+        write(&link, Existing::Edit, b"two").unwrap();
+        assert!(link.is_symlink() && file.metadata().unwrap().permissions().mode() & 0o777 == 0o640);
+        write(&link, Existing::Own, b"three").unwrap();
+        assert_eq!((link.is_symlink(), std::fs::read(&file).unwrap()), (false, b"two".to_vec()));
     }
 
     #[test]
     fn a_named_file_is_replaced_and_a_device_is_not() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("report.xml");
-        write_named(&path, b"one").unwrap();
-        write_named(&path, b"two").unwrap();
+        write(&path, Existing::Output, b"one").unwrap();
+        write(&path, Existing::Output, b"two").unwrap();
         assert_eq!(std::fs::read(&path).unwrap(), b"two");
-        let error = write_named(&directory.path().join("none/report.xml"), b"one").unwrap_err().to_string();
+        let error = write(&directory.path().join("none/report.xml"), Existing::Output, b"one").unwrap_err().to_string();
         assert!(!error.contains("none"), "the caller says where: {error}");
         if cfg!(target_os = "linux") {
-            let error = write_named(Path::new("/dev/full"), b"x").unwrap_err();
+            let error = write(Path::new("/dev/full"), Existing::Output, b"x").unwrap_err();
             assert_eq!(error.kind(), io::ErrorKind::StorageFull);
-            write_named(Path::new("/dev/null"), b"x").unwrap();
+            write(Path::new("/dev/null"), Existing::Output, b"x").unwrap();
             assert!(!Path::new("/dev/null").metadata().unwrap().is_file());
         }
     }

@@ -17,6 +17,10 @@ pub const FILE: &str = "vopr.toml";
 /// What stands for vopr's own list of known causes, wherever a file of them is named.
 pub const BUILT_IN: &str = "built-in";
 
+/// Names a folder below which the file may belong to another user.
+#[cfg(unix)]
+const TRUSTED_VARIABLE: &str = "VOPR_TRUSTED_DIR";
+
 /// The keys of the file.
 const KEYS: [&str; 5] = ["system", "known", "data-dir", "command", "suite"];
 const SUITE_KEYS: [&str; 11] =
@@ -48,6 +52,8 @@ impl Project {
         let Ok(here) = std::env::current_dir() else { return Ok(None) };
         let Some(levels) = here.ancestors().position(|folder| folder.join(FILE).is_file()) else { return Ok(None) };
         let file = std::iter::repeat_n("..", levels).collect::<PathBuf>().join(FILE);
+        #[cfg(unix)]
+        check_owner(&file)?;
         Project::parse(&files::read_toml(&file, FILE)?, &file).map(Some)
     }
 
@@ -79,6 +85,28 @@ impl Project {
         }
         Ok(project)
     }
+}
+
+/// Refuses the file of another user, since it can run commands and anybody can put one into a folder such as `/tmp`.
+#[cfg(unix)]
+fn check_owner(file: &Path) -> Result<(), Error> {
+    use std::os::unix::fs::MetadataExt;
+    let user = rustix::process::geteuid().as_raw();
+    let behind_sudo = std::env::var("SUDO_UID").ok().and_then(|id| id.parse().ok());
+    let is_trusted = |owner: u32| owner == user || owner == 0 || user == 0 && Some(owner) == behind_sudo;
+    let owners = [file.symlink_metadata(), file.metadata()].into_iter().flatten().map(|metadata| metadata.uid());
+    let Some(owner) = owners.into_iter().find(|owner| !is_trusted(*owner)) else { return Ok(()) };
+    // In a container, the checkout of a job belongs to the user of the runner.
+    let folder = file.with_file_name(".").canonicalize().unwrap_or_default();
+    let trusted = [TRUSTED_VARIABLE, "GITHUB_WORKSPACE", "CI_PROJECT_DIR"].into_iter().filter_map(std::env::var_os);
+    if trusted.flat_map(std::fs::canonicalize).any(|trusted| folder.starts_with(trusted)) {
+        return Ok(());
+    }
+    Err(Error::usage(format!(
+        "{} belongs to the user {owner}, and could run commands as you; if you trust it, set {TRUSTED_VARIABLE}={}",
+        text::path(&folder.join(FILE)),
+        text::quoted(&folder.to_string_lossy())
+    )))
 }
 
 type Value<'a> = Spanned<DeValue<'a>>;

@@ -23,6 +23,22 @@ pub fn printable(text: &str) -> String {
     text.chars().map(|symbol| if is_deceptive(symbol) { '\u{FFFD}' } else { symbol }).collect()
 }
 
+/// A text as one line of Markdown in which no character is markup, also on GitHub and in a table.
+pub fn markdown(text: &str) -> String {
+    let symbols: Vec<char> = printable(text).chars().collect();
+    let is_letter = |place: Option<usize>| place.and_then(|it| symbols.get(it)).is_some_and(|it| it.is_alphanumeric());
+    let mut escaped = String::new();
+    for (place, symbol) in symbols.iter().enumerate() {
+        // Names such as `no_panic` stay readable in the file: there, an underscore begins no emphasis.
+        let is_in_word = *symbol == '_' && is_letter(place.checked_sub(1)) && is_letter(Some(place + 1));
+        if "\\`*_{}[]<>#|!&~$@".contains(*symbol) && !is_in_word {
+            escaped.push('\\');
+        }
+        escaped.push(*symbol);
+    }
+    escaped
+}
+
 /// The words that start this program from the current folder.
 static PROGRAM: OnceLock<String> = OnceLock::new();
 

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use sim::invariants::process::no_panic;
 use sim::observers::cut_off::{CutOff, CutOffKind};
 
+use crate::base::files::Existing;
 use crate::base::terminal::count;
 use crate::base::{files, format};
 use crate::campaigns::evidence::Evidence;
@@ -56,7 +57,7 @@ impl CutOffRuns {
     pub fn save(&self, kmb: &KmbFile, directory: &Path) -> std::io::Result<PathBuf> {
         let (file, bytes) = (self.file(directory), kmb.encode().map_err(std::io::Error::other)?);
         std::fs::create_dir_all(system_folder(directory).join(FOLDER))?;
-        files::write_named(&file, &bytes).map(|()| file)
+        files::write(&file, Existing::Own, &bytes).map(|()| file)
     }
 
     /// The number of the runs and their reason, in words.

@@ -11,7 +11,7 @@ use sim::__private::{join_input, stored_steps, without_draws};
 use sim::{Case, Plan, Verdict, plan::codec};
 
 use crate::base::error::Error;
-use crate::base::files;
+use crate::base::files::{self, Existing};
 use crate::execute::tally::Slots;
 use crate::search::targets::Target;
 use crate::stored::by_system;
@@ -121,15 +121,25 @@ pub fn hash_name(bytes: &[u8]) -> String {
     blake3::hash(bytes).to_hex()[..40].to_string()
 }
 
-/// Writes an input into a corpus, under this name or else under a hash of its content, as libFuzzer does. Returns
-/// whether it is new there.
+/// Writes an input into a corpus, under this name or else under a hash of its content, as libFuzzer does. If
+/// another input has the name, this one becomes `NAME-2`. Returns whether it is new there.
 pub fn add(corpus: &Path, name: Option<&str>, bytes: &[u8]) -> std::io::Result<bool> {
-    let path = corpus.join(name.map_or_else(|| hash_name(bytes), str::to_string));
-    if read_bounded(&path).is_ok_and(|there| there == bytes) {
-        return Ok(false);
+    let is_there = |path: &Path| read_bounded(path).is_ok_and(|there| there == bytes);
+    let Some(name) = name else {
+        // Other content under its hash is what a full disk has left of it.
+        let path = corpus.join(hash_name(bytes));
+        return if is_there(&path) { Ok(false) } else { files::write(&path, Existing::Own, bytes).map(|()| true) };
+    };
+    let mut path = corpus.join(name);
+    for number in 2_u64.. {
+        if is_there(&path) {
+            break;
+        } else if files::is_new(files::write(&path, Existing::Keep, bytes))? {
+            return Ok(true);
+        }
+        path = corpus.join(format!("{name}-{number}"));
     }
-    files::write_named(&path, bytes)?;
-    Ok(true)
+    Ok(false)
 }
 
 /// The input that decodes to exactly this case, or the reason why there is none.

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use sim::observers::coverage::{EDGES, MAP_SIZE};
 
 use crate::base::error::Error;
-use crate::base::files;
+use crate::base::files::{self, Existing};
 use crate::stored::packed::{INPUT_BYTES_MAX, Packed};
 
 /// The number of inputs in a head.
@@ -88,7 +88,7 @@ impl Ranking {
             return Ok(());
         }
         file.parent().map_or(Ok(()), std::fs::create_dir_all)?;
-        files::replace(file, &head.encode().map_err(std::io::Error::other)?)
+        files::write(file, Existing::Own, &head.encode().map_err(std::io::Error::other)?)
     }
 }
 

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
+use crate::base::files::Existing;
 use crate::base::{files, system_file};
 use crate::stored::kmb::provenance::Provenance;
 use crate::stored::kmb::{KmbFile, read_stored};
@@ -88,6 +89,11 @@ pub(crate) fn is_foreign(file: &Path, directory: &Path) -> bool {
     Owner::of_failure(file).is_some_and(|owner| !owner.is_tested(directory))
 }
 
+/// Whether a data directory says which system its own corpora are for.
+pub fn names_its_system(directory: &Path) -> bool {
+    Owner::first(directory).is_some()
+}
+
 /// The folder for the corpora, the tables and the examples of the tested system.
 pub fn system_folder(directory: &Path) -> PathBuf {
     let is_further = |_: &Owner| Owner::first(directory).is_some_and(|first| !first.is_tested(directory));
@@ -104,7 +110,7 @@ pub fn system_folder(directory: &Path) -> PathBuf {
 pub fn create_system_folder(directory: &Path) -> io::Result<()> {
     let other = Owner::first(directory).filter(|first| !first.is_tested(directory));
     if let Some(first) = other.or_else(|| Owner::tested(directory)) {
-        files::write_absent(&directory.join(FIRST), &serde_json::to_vec(&first)?)?;
+        files::is_new(files::write(&directory.join(FIRST), Existing::Keep, &serde_json::to_vec(&first)?))?;
     }
     std::fs::create_dir_all(system_folder(directory))
 }

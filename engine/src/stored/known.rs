@@ -16,6 +16,7 @@ use toml::Spanned;
 use toml::value::{Date, Datetime};
 
 use crate::base::error::Error;
+use crate::base::files::Existing;
 use crate::base::project::BUILT_IN;
 use crate::base::terminal::tell;
 use crate::base::{files, format, text};
@@ -122,7 +123,7 @@ impl Entry {
     pub fn save(&self, kmb: &KmbFile, directory: &Path) -> std::io::Result<PathBuf> {
         let (file, bytes) = (self.file(directory), kmb.encode().map_err(std::io::Error::other)?);
         std::fs::create_dir_all(system_folder(directory).join(FOLDER))?;
-        files::write_named(&file, &bytes).map(|()| file)
+        files::write(&file, Existing::Own, &bytes).map(|()| file)
     }
 }
 

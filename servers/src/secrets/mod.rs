@@ -138,7 +138,8 @@ impl Secrets {
         for (value, secret) in known.iter().filter(|(value, _)| looks::stands_out(value)) {
             for start in secret.finder.find_iter(bytes) {
                 let end = start + value.len();
-                if value.len() >= DISTINCT_LENGTH || !is_in_word(start.checked_sub(1)) && !is_in_word(Some(end)) {
+                let is_whole = !is_in_word(start.checked_sub(1)) && !is_in_word(Some(end));
+                if (is_whole || value.len() >= DISTINCT_LENGTH) && !is_keyword(bytes, start..end) {
                     found(start..end, &secret.name);
                 }
             }
@@ -193,6 +194,14 @@ impl Secrets {
         let names: BTreeSet<_> = all.into_iter().map(|(_, name)| name).collect();
         (!names.is_empty()).then_some(Omission::Values(names))
     }
+}
+
+/// Whether these bytes are a part of the word after `vopr`, as in `vopr always`. A mask there would hide a failed check.
+fn is_keyword(bytes: &[u8], range: Range<usize>) -> bool {
+    let is_letter = |byte: &u8| byte.is_ascii_lowercase() || *byte == b'_';
+    let before = &bytes[..range.start];
+    let word = before.iter().rposition(|byte| !is_letter(byte)).map_or(0, |last| last + 1);
+    before[..word].ends_with(b"vopr ") && bytes[range].iter().all(is_letter)
 }
 
 fn contains(bytes: &[u8], part: &str) -> bool {

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use engine::base::error::Error;
+use engine::base::files::Existing;
 use engine::base::{files, terminal};
 use engine::cases::limits::IGNORED_MAX;
 use engine::process::subprocess::Limits;
@@ -265,5 +266,6 @@ pub(crate) struct DataDirectory {
 
 /// Writes the file given by `--output`, as a whole.
 pub(crate) fn write_output(path: &Path, bytes: &[u8]) -> Result<(), Error> {
-    files::write_named(path, bytes).map_err(|error| Error::io("write", path, &error, "choose another with --output"))
+    files::write(path, Existing::Output, bytes)
+        .map_err(|error| Error::io("write", path, &error, "choose another with --output"))
 }

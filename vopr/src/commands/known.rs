@@ -11,6 +11,7 @@ use crate::arguments::{Common, Printed};
 use crate::commands::failure::{kmb_files, read_kmb};
 use engine::__private::{UNMARKED_STALL, cause_of_file, is_unmarked_stall};
 use engine::base::error::Error;
+use engine::base::files::Existing;
 use engine::base::terminal::{DOUBTFUL, styled};
 use engine::base::{exit, files, format, terminal};
 use engine::cases::cause::Cause;
@@ -84,7 +85,7 @@ type Replayed = (PathBuf, &'static SystemEntry, Cause, Vec<String>);
 /// Appends the causes that the list lacks. Another `known add` waits meanwhile, or one would overwrite the other's entries.
 fn add<'a>(path: &'a Path, causes: Vec<Replayed>, arguments: &Add) -> Result<Report<'a>, Error> {
     let cannot = |error| Error::io("write", path, &error, "name another file with --known");
-    // A link to the list stays a link.
+    // All links to one list share a lock.
     let target = path.canonicalize().ok().filter(|it| it.is_file()).unwrap_or_else(|| path.to_path_buf());
     let _lock = files::lock_folder_of(&target).map_err(cannot)?;
     let mut text = if path.exists() { files::read_toml(path, "a list of known causes")? } else { String::new() };
@@ -108,7 +109,7 @@ fn add<'a>(path: &'a Path, causes: Vec<Replayed>, arguments: &Add) -> Result<Rep
         report.files.push((file, cause, is_new));
     }
     if report.added() > 0 {
-        files::write_named(&target, text.as_bytes()).map_err(cannot)?;
+        files::write(&target, Existing::Edit, text.as_bytes()).map_err(cannot)?;
     }
     Ok(report)
 }

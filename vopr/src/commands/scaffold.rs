@@ -7,7 +7,7 @@ use std::path::Path;
 
 use crate::commands::lock_file;
 use engine::base::error::Error;
-use engine::base::files;
+use engine::base::files::{self, Existing};
 
 /// The features of a program that contains vopr, in its manifest.
 pub(crate) const FEATURES: &str = "\
@@ -184,7 +184,7 @@ pub(crate) fn write(root: &Path, all: Files) -> Result<(Vec<String>, Vec<String>
     for (name, content) in all {
         let path = root.join(&name);
         let is_new = fs::create_dir_all(path.parent().unwrap_or(root))
-            .and_then(|()| files::write_absent(&path, content.as_bytes()))
+            .and_then(|()| files::is_new(files::write(&path, Existing::Keep, content.as_bytes())))
             .map_err(|error| Error::io("write", &path, &error, "make room for it"))?;
         #[cfg(unix)]
         if is_new && content.starts_with("#!") {

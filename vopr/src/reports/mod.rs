@@ -14,7 +14,7 @@ use crate::arguments::{Common, Format};
 use crate::suites::share;
 use engine::__private::Asker;
 use engine::base::error::Error;
-use engine::base::files;
+use engine::base::files::{self, Existing};
 use engine::base::terminal;
 use engine::base::terminal::{DOUBTFUL, styled, tell};
 use results::Results;
@@ -106,7 +106,7 @@ impl ReportArguments {
             let tried = if path.is_dir() {
                 Err(std::io::ErrorKind::IsADirectory.into())
             } else {
-                tempfile::tempfile_in(directory).map(drop)
+                files::check_output(path).and_then(|()| tempfile::tempfile_in(directory).map(drop))
             };
             tried.map_err(|error| cannot_write(path, &error, report))?;
         }
@@ -140,7 +140,7 @@ impl ReportArguments {
         }
         let write = |(path, report): (&Path, Report)| {
             let text = report.text(results)?;
-            files::write_named(path, text.as_bytes()).map_err(|error| cannot_write(path, &error, report))
+            files::write(path, Existing::Output, text.as_bytes()).map_err(|error| cannot_write(path, &error, report))
         };
         let copied = self.sarif_output.iter().map(|_| sarif::copy_files(results));
         copied.chain(self.files().map(write)).collect()

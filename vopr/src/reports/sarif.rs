@@ -12,6 +12,7 @@ use crate::reports::results::{Ending, Found, Part, Results};
 use crate::reports::unchecked::CutOffReport;
 use engine::__private::Asker;
 use engine::base::error::Error;
+use engine::base::files::Existing;
 use engine::base::{files, format};
 use sim::invariants::sentence;
 
@@ -117,7 +118,7 @@ pub(super) fn copy_files(results: &Results) -> Result<(), Error> {
         let copied = copy
             .parent()
             .map_or(Ok(()), std::fs::create_dir_all)
-            .and_then(|()| files::write_named(&copy, &std::fs::read(file)?));
+            .and_then(|()| files::write(&copy, Existing::Own, &std::fs::read(file)?));
         copied.map_err(|error| Error::io("write", &copy, &error, "make room"))?;
     }
     Ok(())

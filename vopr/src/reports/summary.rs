@@ -125,14 +125,7 @@ fn clipped(text: &str) -> String {
 
 /// A text as one line of plain Markdown: no letter of it is markup.
 fn cell(text: &str) -> String {
-    let mut plain = String::new();
-    for symbol in clipped(text).chars() {
-        if "\\`*{}[]<>#|!&~$@".contains(symbol) {
-            plain.push('\\');
-        }
-        plain.push(symbol);
-    }
-    plain
+    engine::base::text::markdown(&clipped(text))
 }
 
 /// A text as a block of code, fenced by more backticks than it has anywhere.

@@ -12,6 +12,7 @@ use engine::base::{exit, system_file, terminal, text};
 pub(crate) fn run(suite: &Suite, project: &Path) -> Result<(), Error> {
     let Some(build) = &suite.build else { return Ok(()) };
     kimberlite::prepare_server(suite, &project.with_file_name("."))?;
+    terminal::tell(&format!("{}: running `{}`", text::path(project), text::printable(build)));
     let mut shell = Command::new("sh");
     shell.args(["-c", build]).current_dir(project.with_file_name(".")).env_remove(share::VARIABLE);
     let status = shell.stdin(Stdio::null()).stdout(std::io::stderr()).status();

@@ -5,6 +5,7 @@ use std::path::Path;
 use super::supplied;
 use engine::__private::{Suite, suites_of};
 use engine::base::error::Error;
+use engine::base::files::Existing;
 use engine::base::project::Project;
 use engine::base::{files, system_file};
 
@@ -43,7 +44,7 @@ pub(super) fn prepare_server(suite: &Suite, root: &Path) -> Result<(), Error> {
     if lock.exists() {
         return Ok(());
     }
-    let written = files::write_absent(&lock, server_lock().as_bytes());
+    let written = files::is_new(files::write(&lock, Existing::Keep, server_lock().as_bytes()));
     written.map(drop).map_err(|error| Error::io("write", &lock, &error, "make room for it"))
 }
 

@@ -9,6 +9,7 @@ use std::path::Path;
 
 use super::{renames, server_files};
 use engine::base::error::Error;
+use engine::base::files::Existing;
 use engine::base::{files, text};
 
 pub(crate) const FOLDER: &str = "vopr/supplied";
@@ -110,7 +111,7 @@ pub(super) fn write(root: &Path) -> Result<(), Error> {
 
 fn replace(path: &Path, text: &str) -> std::io::Result<()> {
     path.parent().map(fs::create_dir_all).transpose()?;
-    files::replace(path, text.as_bytes())?;
+    files::write(path, Existing::Own, text.as_bytes())?;
     #[cfg(unix)]
     if text.starts_with("#!") {
         fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(0o755))?;

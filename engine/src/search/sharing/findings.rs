@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::base::files;
+use crate::base::files::{self, Existing};
 use crate::campaigns::data_dir::FILES_MAX;
 use crate::search::sharing::layout::{self, FINDINGS, MINIMIZED};
 use crate::search::sharing::skipped::Skipped;
@@ -144,7 +144,7 @@ impl Findings {
                 self.bytes_read += bytes.len() as u64;
                 let file = self.directory.join(layout::received(name));
                 if !self.own.contains_key(name) && kmb::read_stored(&file).ok().is_none_or(|there| there != bytes) {
-                    files::replace(&file, &bytes)
+                    files::write(&file, Existing::Own, &bytes)
                         .map_err(|error| io::Error::other(format!("cannot write {}: {error}", file.display())))?;
                     self.tally.1 += 1;
                 }

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use sim::observers::coverage::MAP_SIZE;
 
 use crate::base::error::Error;
-use crate::base::files;
+use crate::base::files::{self, Existing};
 use crate::base::terminal::{DOUBTFUL, grouped, styled};
 use crate::campaigns::campaign_log::{self, Counted, Record};
 use crate::campaigns::data_dir::FILES_MAX;
@@ -74,7 +74,7 @@ impl Fleet {
             for (object, got) in objects.iter().zip(self.read(objects, findings::read).map_err(away)?) {
                 let file = directory.join(&object.name);
                 match self.bytes_of(FINDINGS, object, got) {
-                    Some(bytes) => files::replace(&file, &bytes).map_err(no_room)?,
+                    Some(bytes) => files::write(&file, Existing::Own, &bytes).map_err(no_room)?,
                     None => drop(std::fs::remove_file(file)),
                 }
                 self.findings.insert(object.name.clone(), object.clone());
@@ -94,7 +94,7 @@ impl Fleet {
         let mut campaigns: Vec<_> = self.lines.values().collect();
         campaigns.sort_by_key(|(began, _)| *began);
         let log: Vec<&[u8]> = campaigns.iter().map(|(_, lines)| &lines[..]).collect();
-        files::replace(&directory.join(campaign_log::NAME), &log.concat()).map_err(no_room)?;
+        files::write(&directory.join(campaign_log::NAME), Existing::Own, &log.concat()).map_err(no_room)?;
         warnings.extend(self.skipped.warning(&url));
         Ok(warnings)
     }

@@ -12,7 +12,7 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use crate::base::files;
+use crate::base::files::{self, Existing};
 use crate::cases::seeds;
 use crate::search::corpus::hash_name;
 use crate::search::sharing::inbox::News;
@@ -270,7 +270,7 @@ impl Exchange {
 
     fn hand_over(&mut self, batch: &Packed, place: Place) -> io::Result<()> {
         let file = self.inbox.join((self.batch + 1).to_string());
-        files::write_named(&file, &batch.encode().map_err(io::Error::other)?)
+        files::write(&file, Existing::Own, &batch.encode().map_err(io::Error::other)?)
             .map_err(|error| io::Error::other(format!("cannot write {}: {error}", file.display())))?;
         (self.batch, self.pending) = (self.batch + 1, Some(place));
         self.tally.received += batch.inputs.len();

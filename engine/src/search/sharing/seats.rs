@@ -8,7 +8,7 @@ use std::num::NonZeroU16;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use crate::base::files;
+use crate::base::files::{self, Existing};
 use crate::cases::seeds;
 use crate::search::mutator::focus::{Focus, PARTS};
 use crate::search::sharing::layout::Seat;
@@ -48,7 +48,7 @@ impl Seats {
         let renewed = self.renew(target, store, skipped);
         let focus = renewed.as_ref().cloned().unwrap_or_default();
         if focus != self.focus {
-            files::replace(&self.file, &serde_json::to_vec(&focus)?)
+            files::write(&self.file, Existing::Own, &serde_json::to_vec(&focus)?)
                 .map_err(|error| io::Error::other(format!("cannot write {}: {error}", self.file.display())))?;
             self.focus = focus;
         }

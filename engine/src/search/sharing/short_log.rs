@@ -8,7 +8,7 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::base::files;
+use crate::base::files::{self, Existing};
 use crate::campaigns::campaign_log::{Counted, Record};
 use crate::search::sharing::layout::{self, LOGS};
 use crate::search::sharing::store::Store;
@@ -97,7 +97,7 @@ impl ShortLog {
     pub fn keep(&self) {
         if !self.is_sent {
             let _ = fs::create_dir_all(&self.unsent)
-                .and_then(|()| files::replace(&self.unsent.join(&self.name), &self.bytes()));
+                .and_then(|()| files::write(&self.unsent.join(&self.name), Existing::Own, &self.bytes()));
         }
     }
 

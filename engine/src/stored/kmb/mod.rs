@@ -26,7 +26,7 @@ use crate::cases::violation::Violation;
 use provenance::Provenance;
 
 /// The first bytes of every file.
-pub const MAGIC: [u8; 8] = *b"VOPRKMB\0";
+pub const MAGIC: [u8; 8] = files::FAILURE_MAGIC;
 /// The version of the format.
 pub const FORMAT_VERSION: u16 = 5;
 /// A file is written in the lowest version that holds its content, so that earlier versions of vopr read it, too.
@@ -248,6 +248,16 @@ impl KmbFile {
     /// The cause of the violation that it expects.
     pub fn cause(&self) -> Option<Cause> {
         self.expected.as_ref().map(|expected| Cause::new(&expected.invariant, &expected.rule, self.step.clone()))
+    }
+
+    /// Whether another file has the same failure, and so this one may take its place. The file of a crash has no cause.
+    pub fn has_failure_of(&self, other: &KmbFile) -> bool {
+        let is_same = match (self.cause(), other.cause()) {
+            (Some(own), Some(other)) => own.without_needs() == other.without_needs(),
+            (Some(_), None) => false,
+            (None, _) => self.origin == other.origin && self.case.bugs == other.case.bugs,
+        };
+        is_same && self.case.system == other.case.system
     }
 
     /// The kinds of faults that its failure needs, if it says.

@@ -16,6 +16,7 @@ use engine::analysis::explain::Explanation;
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, styled};
+use engine::base::text::markdown;
 use engine::base::{exit, format};
 use engine::cases::observed::with_all_replicas;
 use engine::cases::violation::Violation as Worded;
@@ -211,35 +212,24 @@ impl<'a> Report<'a> {
     pub fn steps_in_markdown(&self) -> String {
         let violation = self.worded();
         let mut text =
-            format!("# `{}`: {}\n\n{}\n\n", violation.invariant, escaped(&title(&violation)), escaped(&self.about()));
+            format!("# `{}`: {}\n\n{}\n\n", violation.invariant, markdown(&title(&violation)), markdown(&self.about()));
         for (number, step) in (1..).zip(&self.explanation.steps) {
             if let Some(gap) = self.gap_before(number).filter(|_| number > 1) {
                 let _ = writeln!(text, "    *{gap}*");
             }
-            let _ = writeln!(text, "{number}. ({}) {}", self.clock.moment(step.at), escaped(&step.text));
+            let _ = writeln!(text, "{number}. ({}) {}", self.clock.moment(step.at), markdown(&step.text));
         }
         if let Some(left_out) = self.left_out() {
             let _ = writeln!(text, "\n{left_out}");
         }
-        let _ = writeln!(text, "\n- Promised: {}", escaped(&format::printable(&violation.expected)));
-        let _ = writeln!(text, "- Seen: {}", escaped(&format::printable(&violation.seen)));
+        let _ = writeln!(text, "\n- Promised: {}", markdown(&format::printable(&violation.expected)));
+        let _ = writeln!(text, "- Seen: {}", markdown(&format::printable(&violation.seen)));
         for reason in self.reasons() {
-            let _ = writeln!(text, "- Why: {}", escaped(&reason));
+            let _ = writeln!(text, "- Why: {}", markdown(&reason));
         }
         for (name, breaks) in self.bugs() {
             let _ = writeln!(text, "- Planted bug: `{name}`, with which {breaks}");
         }
         text
     }
-}
-
-/// Escapes the characters that have a meaning in Markdown.
-pub(super) fn escaped(text: &str) -> String {
-    text.chars().fold(String::new(), |mut escaped, symbol| {
-        if matches!(symbol, '\\' | '`' | '*' | '_' | '<' | '>' | '[' | ']' | '#' | '|') {
-            escaped.push('\\');
-        }
-        escaped.push(symbol);
-        escaped
-    })
 }

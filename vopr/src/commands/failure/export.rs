@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use engine::analysis::export::{Tool, export, exporter};
 use engine::base::error::Error;
+use engine::base::files::Existing;
 use engine::base::{exit, files, format, terminal};
 
 use crate::arguments::Common;
@@ -31,7 +32,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     guard::run(common, &arguments.limits, &arguments.file, |kmb| {
         match &arguments.output {
             Some(path) => {
-                files::stream_named(path, exporter(kmb, arguments.to)?)
+                files::stream(path, Existing::Output, exporter(kmb, arguments.to)?)
                     .map_err(|error| Error::io("write", path, &error, "choose another with --output"))?;
                 terminal::print(&format!("{}\n", format::path(path)))?;
             }

@@ -10,6 +10,7 @@ use std::sync::atomic::Ordering;
 
 use clap::Args;
 use engine::base::error::Error;
+use engine::base::files::Existing;
 use engine::base::project::Project;
 use engine::base::table::Table;
 use engine::base::terminal::{self, tell};
@@ -105,7 +106,7 @@ impl LockFile {
 impl Drop for LockFile {
     fn drop(&mut self) {
         let restored = match &self.before {
-            Some(bytes) => files::write_named(&self.path, bytes),
+            Some(bytes) => files::write(&self.path, Existing::Edit, bytes),
             None => std::fs::remove_file(&self.path),
         };
         if let Err(error) = restored {

@@ -1,7 +1,7 @@
 //! `vopr minimize`: finds the smallest case that still breaks the same invariant.
 
 use std::fmt::Write;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
@@ -11,12 +11,13 @@ use sim::__private::{steps_of, stored_steps};
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::limits::parse_duration;
-use crate::arguments::{Common, Printed, write_output};
+use crate::arguments::{Common, Printed};
 use crate::commands::failure::guard;
 use crate::commands::search::run::{jobs_default, parse_jobs};
 use engine::__private::{Clock, MachineNames, minimized_file, sends_requests, without_needless_faults};
 use engine::analysis::minimize::{Minimizer, Shrunk, Strategy};
 use engine::base::error::Error;
+use engine::base::files::{self, Existing};
 use engine::base::terminal;
 use engine::base::terminal::{DOUBTFUL, GOOD, Progress, grouped, styled};
 use engine::base::{exit, format};
@@ -62,6 +63,23 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     guard::run_many(common, limits, file, |kmb, stop| run_here(common, arguments, output, kmb, stop))
 }
 
+fn cannot_write(path: &Path, error: &std::io::Error) -> Error {
+    Error::io("write", path, error, "choose another with --output")
+}
+
+/// What may become of the file at this path. Only an earlier result for the same failure is replaced without being named.
+fn check_output(path: &Path, is_named: bool, kmb: &KmbFile) -> Result<Existing, Error> {
+    if path.is_file() && KmbFile::read(path).is_ok_and(|there| kmb.has_failure_of(&there)) {
+        Ok(Existing::Edit)
+    } else if is_named {
+        files::check_output(path).map(|()| Existing::Output).map_err(|error| cannot_write(path, &error))
+    } else if path.exists() {
+        Err(cannot_write(path, &std::io::Error::other("it has something else than this failure, which would be lost")))
+    } else {
+        Ok(Existing::Keep)
+    }
+}
+
 fn run_here(
     common: &Common,
     arguments: &Arguments,
@@ -70,6 +88,7 @@ fn run_here(
     stop: &AtomicBool,
 ) -> Result<u8, Error> {
     let started = Instant::now();
+    let existing = check_output(&path, arguments.output.is_some(), kmb)?;
     let (total, limits) = (kmb.case.actions.len(), arguments.limits.of_a_run());
     let minimized = {
         let mut progress = Progress::new(0);
@@ -94,7 +113,7 @@ fn run_here(
     let system = SystemEntry::find(&kmb.case.system)?;
     let mut small = minimized.judged.kmb(minimized.case.clone(), system.version, kmb.origin.clone());
     let bytes = minimized_file(&mut small, kmb, minimized.minimal, limits)?;
-    write_output(&path, &bytes)?;
+    files::write(&path, existing, &bytes).map_err(|error| cannot_write(&path, &error))?;
     let elapsed = started.elapsed();
     let is_out_of_time = arguments.time.is_some_and(|time| elapsed >= time);
     let report = Report { before: kmb, after: &small, minimized: &minimized, path, elapsed, is_out_of_time };

@@ -19,6 +19,7 @@ use crate::commands::new::{self, Kind};
 use crate::commands::origin::OriginArguments;
 use crate::commands::scaffold::{self, Files, INCLUDE, NO_KNOWN, Scaffold};
 use engine::base::error::Error;
+use engine::base::files::Existing;
 use engine::base::project::{self, Project};
 use engine::base::{exit, files, terminal, text};
 
@@ -129,7 +130,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     done.write(root, all)?;
     for (name, text) in longer.into_iter().filter_map(|(name, text)| Some((name, text?))) {
         let path = root.join(name);
-        fs::write(&path, text)
+        files::write(&path, Existing::Edit, text.as_bytes())
             .map_err(|error| Error::io("write", &path, &error, "make it writable, and run this again"))?;
         done.extended.push(name.to_string());
     }

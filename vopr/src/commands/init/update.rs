@@ -11,6 +11,7 @@ use std::path::{Component, Path};
 use crate::commands::scaffold::Files;
 use crate::suites::{server_files, supplied};
 use engine::base::error::Error;
+use engine::base::files::Existing;
 use engine::base::{files, text};
 
 const RECORD: &str = "vopr/generated.txt";
@@ -125,7 +126,8 @@ fn redirect(root: &Path) -> Result<Vec<String>, Error> {
     for name in ["vopr.toml", "vopr/server/gate.toml", "vopr/server/cluster.toml"] {
         let Some(text) = read(root, name)?.filter(|text| supplied::moved(text) != *text) else { continue };
         let (path, text) = (root.join(name), supplied::moved(&text));
-        fs::write(&path, text).map_err(|error| Error::io("write", &path, &error, "make it writable"))?;
+        files::write(&path, Existing::Edit, text.as_bytes())
+            .map_err(|error| Error::io("write", &path, &error, "make it writable"))?;
         changed.push(name.into());
     }
     Ok(changed)

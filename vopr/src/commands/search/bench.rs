@@ -10,6 +10,7 @@ use crate::arguments::{Common, Format, stop_at_interrupt};
 use crate::commands::search::bench_options::{TrialArguments, progress_of};
 use crate::commands::search::{bench_blind, bench_canaries, bench_together};
 use engine::base::error::Error;
+use engine::base::files::Existing;
 use engine::base::terminal;
 use engine::base::{exit, files, format};
 use engine::measure::bench::report::Report;
@@ -107,7 +108,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let report = Report::new(&benchmark, &trials);
     let save = |name: &str, text: &str| {
         let path = directory.join(name);
-        files::write_named(&path, text.as_bytes()).map_err(|error| Error::io("write", &path, &error, next))
+        files::write(&path, Existing::Output, text.as_bytes()).map_err(|error| Error::io("write", &path, &error, next))
     };
     save("bugs.json", &format!("{}\n", without.named_in(report.json())))?;
     save("bugs.md", &report.markdown())?;

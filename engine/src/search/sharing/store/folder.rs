@@ -5,7 +5,7 @@ use std::io::{self, ErrorKind, Read};
 use std::path::PathBuf;
 
 use super::{Backend, Got, Listed};
-use crate::base::files;
+use crate::base::files::{self, Existing};
 
 pub(super) struct Folder(pub(super) PathBuf);
 
@@ -83,11 +83,11 @@ impl Backend for Folder {
     }
 
     fn create(&self, key: &str, bytes: &[u8]) -> io::Result<bool> {
-        files::write_absent(&self.path(key, true)?, bytes)
+        files::is_new(files::write(&self.path(key, true)?, Existing::Keep, bytes))
     }
 
     fn put(&self, key: &str, bytes: &[u8]) -> io::Result<()> {
-        files::replace(&self.path(key, true)?, bytes)
+        files::write(&self.path(key, true)?, Existing::Own, bytes)
     }
 
     fn delete(&self, key: &str) -> io::Result<()> {

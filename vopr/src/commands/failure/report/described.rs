@@ -5,13 +5,13 @@ use std::fmt::Write;
 use std::path::{Component, Path, PathBuf};
 
 use engine::base::error::Error;
+use engine::base::text::markdown;
 use engine::base::{files, format};
 use engine::systems::Engine;
 use scenarios::described::{Description, Omission};
 
 use super::CLUSTER;
 use super::omissions::Omissions;
-use crate::commands::failure::explain::escaped;
 
 /// The maximum size of a copied file. A larger one is a server's program, which the maintainer has.
 const COPIED_BYTES_MAX: u64 = 4 << 20;
@@ -39,8 +39,8 @@ impl Described {
             let mut hasher = blake3::Hasher::new();
             let read = std::fs::File::open(program).and_then(|file| hasher.update_reader(file));
             let hash = read.map_err(|error| Error::io("read", program, &error, "check its rights"))?.finalize();
-            let name = escaped(&format::path(program.strip_prefix(self.folder()).unwrap_or(program)));
-            let version = escaped(&format!("{:.200}", version.as_deref().unwrap_or("none printed")));
+            let name = markdown(&format::path(program.strip_prefix(self.folder()).unwrap_or(program)));
+            let version = markdown(&format!("{:.200}", version.as_deref().unwrap_or("none printed")));
             let _ = writeln!(text, "| {name} | {version} | {hash} |");
         }
         if let Some(note) = engine.notes().iter().find(|note| states_a_version(&note.line)) {

@@ -16,6 +16,8 @@ use engine::analysis::export::{Tool, export};
 use engine::analysis::timeline::Drawings;
 use engine::analysis::timeline::downsample::TOLD_APART;
 use engine::base::error::Error;
+use engine::base::files::Existing;
+use engine::base::text::markdown;
 use engine::base::{exit, files, format, printed, system_file, terminal};
 use engine::stored::kmb::{KmbError, KmbFile};
 use engine::systems::{Engine, SystemEntry};
@@ -27,7 +29,7 @@ use self::described::Described;
 use self::omissions::Omissions;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format};
-use crate::commands::failure::explain::{Report, escaped};
+use crate::commands::failure::explain::Report;
 use crate::commands::failure::{guard, read_kmb};
 
 /// The name of the failure file in the folder.
@@ -130,7 +132,7 @@ fn write(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             for (name, (bytes, length)) in &files {
                 let path = folder.join(name);
                 let written = std::fs::create_dir_all(path.parent().unwrap_or(&folder));
-                let written = written.and_then(|()| files::replace(&path, bytes));
+                let written = written.and_then(|()| files::write(&path, Existing::Own, bytes));
                 let written = written.and_then(|()| std::fs::File::options().write(true).open(&path)?.set_len(*length));
                 written.map_err(|error| Error::io("write", &path, &error, "choose another folder with --output"))?;
             }
@@ -227,7 +229,7 @@ fn contents(
     let mut files = Files::new();
     let mut index = String::new();
     let mut add = |name: &str, content: Vec<u8>, about: &str| {
-        let _ = writeln!(index, "| {} | {about} |", escaped(name));
+        let _ = writeln!(index, "| {} | {about} |", markdown(name));
         files.insert(name.into(), whole(content));
     };
     add(
@@ -296,14 +298,14 @@ fn how_to_replay(kmb: &KmbFile, engine: &Engine, replay: &str) -> String {
     let (tested, found) = if system.is_described() {
         ("the programs below".into(), "not recorded".into())
     } else {
-        (escaped(&format!("{} {}", system.name, system.version)), escaped(&kmb.system_version))
+        (markdown(&format!("{} {}", system.name, system.version)), markdown(&kmb.system_version))
     };
     let program = if system.is_described() {
         String::new()
     } else {
         format!(
             "The program is a build of vopr that contains the system {}; ask the reporter for its source.\n\n",
-            escaped(system.name)
+            markdown(system.name)
         )
     };
     format!(
@@ -313,7 +315,7 @@ fn how_to_replay(kmb: &KmbFile, engine: &Engine, replay: &str) -> String {
          with 1. Run it in this folder:\n\n    {replay}\n\n{program}\
          | | this report | when it was found |\n| --- | --- | --- |\n\
          | system | {tested} | {found} |\n| vopr | {version} | {} |\n",
-        escaped(&kmb.vopr_version)
+        markdown(&kmb.vopr_version)
     )
 }
 

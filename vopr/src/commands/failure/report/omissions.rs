@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::path::Path;
 
+use engine::base::text::markdown;
 use engine::base::{format, terminal};
 use scenarios::described::Omission;
 use serde_json::{Value, json};
-
-use crate::commands::failure::explain::escaped;
 
 /// By the paths at which a replay looks for the files, from the report's folder.
 #[derive(Default)]
@@ -52,7 +51,7 @@ impl Omissions {
              | path | left out |\n| --- | --- |\n",
         );
         for (path, words) in self.rows() {
-            let _ = writeln!(text, "| {} | {} |", escaped(path), escaped(&words));
+            let _ = writeln!(text, "| {} | {} |", markdown(path), markdown(&words));
         }
         text
     }

@@ -12,6 +12,7 @@ use super::{Arguments, attach};
 use crate::arguments::{Common, Printed};
 use engine::__private::{Recheck, Recorded, cause_of_replay};
 use engine::base::error::Error;
+use engine::base::files::Existing;
 use engine::base::{debugger, exit, files, printed, terminal};
 use engine::search::past_known;
 use engine::search::targets::Target;
@@ -114,7 +115,7 @@ fn write(kmb: &KmbFile, marked: Option<Recorded>, file: &Path) -> Result<(), Err
         None => kmb.encode(),
     };
     let bytes = bytes.map_err(|error| Error::Internal(error.to_string()))?;
-    files::write_named(file, &bytes).map_err(|error| Error::io("write", file, &error, "make room"))
+    files::write(file, Existing::Edit, &bytes).map_err(|error| Error::io("write", file, &error, "make room"))
 }
 
 /// An input does not say which release wrote it. Returns the case that a raw input was in an earlier release, if that one fails

@@ -11,7 +11,7 @@ use super::{Minimize, Resolved, Stats, read, write};
 use crate::arguments::{Common, Format};
 use crate::reports::campaign::replay_input;
 use crate::reports::unchecked::UncheckedReport;
-use engine::__private::{CorpusRuns, Policy, Ranking, head_file, read_head, system_folder};
+use engine::__private::{CorpusRuns, Policy, Ranking, head_file, names_its_system, read_head, system_folder};
 use engine::base::error::Error;
 use engine::base::files::prepare;
 use engine::base::format;
@@ -98,11 +98,19 @@ pub(super) fn minimize(common: &Common, arguments: &Minimize) -> Result<(), Erro
             "{folder} is packed and stays as it is; write the few elsewhere with --output"
         )));
     }
-    let measured = Measured::of(&corpus, &arguments.place.output_directory.path)?;
+    let data = &arguments.place.output_directory;
+    // An input that is redundant for one system may be the only one that reaches a state of another.
+    let is_of_system = corpus.folder.starts_with(data.corpora()) && names_its_system(&data.path);
+    if arguments.output.is_none() && !arguments.place.system.was_named() && !is_of_system {
+        return Err(Error::usage(format!(
+            "{} does not say which system its inputs are for; name it with --system, or write the few elsewhere with --output",
+            format::path(&corpus.folder)
+        )));
+    }
+    let measured = Measured::of(&corpus, &data.path)?;
     let Measured { inputs, runs: CorpusRuns { weighed, known, tally, .. }, unchecked, .. } = &measured;
     let states = tally.slots.count();
     let chosen = corpus::cover_past_known(weighed, known, arguments.bytes_max.unwrap_or(usize::MAX));
-    let data = &arguments.place.output_directory;
     if !corpus.target.system.is_described() && corpus.folder.starts_with(data.corpora()) {
         measured.rank(&head_file(&system_folder(&data.path), &corpus.target.name))?;
     }

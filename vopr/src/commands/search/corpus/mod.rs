@@ -92,7 +92,7 @@ pub(crate) struct Export {
 pub(crate) struct Minimize {
     #[command(flatten)]
     place: Place,
-    /// Write the remaining inputs to this folder [default: remove the others from the corpus]
+    /// Write the remaining inputs to this folder [default: remove the others from the corpus, if its system is known]
     #[arg(long, value_name = "DIR")]
     output: Option<PathBuf>,
     /// The size limit in bytes; inputs that reach the most states for their size are preferred, and named inputs always

@@ -7,7 +7,7 @@ use clap::Args;
 use serde_json::json;
 
 use engine::base::error::Error;
-use engine::base::files::{self, prepare};
+use engine::base::files::{self, Existing, prepare};
 use engine::base::terminal::{self, grouped};
 use engine::search::corpus::{self, Input, seeds_of};
 use engine::search::targets::Target;
@@ -97,7 +97,7 @@ pub(super) fn pack(common: &Common, arguments: &Pack) -> Result<(), Error> {
         return Err(Error::usage(format!("{}: no input to pack", from.display())));
     }
     let bytes = packed.encode().map_err(|error| Error::usage(format!("{}: {error}", from.display())))?;
-    let written = files::write_named(output, &bytes);
+    let written = files::write(output, Existing::Output, &bytes);
     written.map_err(|error| Error::io("write", output, &error, "choose another with --output"))?;
     let (inputs, input_bytes, file) = (packed.inputs.len(), packed.input_bytes(), output.display());
     let Counts { changed, merged, left_out } = counts;
@@ -163,7 +163,7 @@ pub(super) fn unpack(common: &Common, arguments: &Unpack) -> Result<(), Error> {
             known += 1;
             continue;
         }
-        let written = files::write_absent(&path, bytes);
+        let written = files::is_new(files::write(&path, Existing::Keep, bytes));
         let written = written.map_err(|error| Error::io("write", &path, &error, "choose another with --output"))?;
         if !written {
             return Err(other_content(&path));

@@ -11,13 +11,12 @@ use std::time::Duration;
 
 use engine::__private::Clock;
 use engine::base::format;
+use engine::base::text::markdown;
 use engine::systems::Engine;
 use serde_json::{Value, json};
 use sim::base::time::MILLISECOND;
 use sim::history::Described;
 use sim::{Case, Observation, Outcome, Time, Verdict, Violation};
-
-use crate::commands::failure::explain::escaped;
 
 pub(super) const FOLDER: &str = "native";
 pub(super) const PLAN: &str = "plan.json";
@@ -106,7 +105,7 @@ impl Plan {
     pub fn section(&self) -> String {
         let text = match &self.0 {
             Err(gaps) => {
-                let gaps = escaped(&format::printable(&gaps.join("; ")));
+                let gaps = markdown(&format::printable(&gaps.join("; ")));
                 format!("There is no script for real Linux, because it cannot express {gaps}.")
             }
             Ok(plan) => format!(

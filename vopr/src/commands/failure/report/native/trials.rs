@@ -9,6 +9,8 @@ use std::process::{Command, Stdio};
 use engine::__private::{Check, Doubt};
 use engine::analysis::check;
 use engine::base::error::Error;
+use engine::base::files::Existing;
+use engine::base::text::markdown;
 use engine::base::{files, format, terminal};
 use scenarios::described::Description;
 use serde::{Deserialize, Serialize};
@@ -16,7 +18,6 @@ use serde_json::Value;
 use sim::history::Verdict;
 
 use super::{FOLDER, LIVENESS, NO_PANIC, PLAN, SCRIPT, items};
-use crate::commands::failure::explain::escaped;
 use crate::commands::failure::report::described::Described;
 
 const TRIALS: &str = "trials";
@@ -89,8 +90,8 @@ pub(in super::super) fn run(report: &Path, cluster: &Described, machines: u8, co
     let readme = report.join("README.md");
     let mut text = fs::read_to_string(&readme).map_err(unusable)?;
     let _ = write!(text, "\n## The reporter's trials\n\nTheir logs are in `{FOLDER}/trials`.\n\n");
-    text.extend(results.to_string().lines().flat_map(|line| ["- ".into(), escaped(line), "\n".into()]));
-    files::replace(&readme, text.as_bytes()).map_err(unusable)?;
+    text.extend(results.to_string().lines().flat_map(|line| ["- ".into(), markdown(line), "\n".into()]));
+    files::write(&readme, Existing::Own, text.as_bytes()).map_err(unusable)?;
     Ok(results)
 }
 
@@ -121,7 +122,7 @@ fn run_script(folder: &Path, cluster: &Described, machines: u8, count: u16) -> i
         for file in trial.path().read_dir()? {
             let file = file?;
             let masked = servers.masked(&fs::read_to_string(file.path())?);
-            files::replace(&copies.join(file.file_name()), masked.as_bytes())?;
+            files::write(&copies.join(file.file_name()), Existing::Own, masked.as_bytes())?;
         }
     }
     Ok(status.success())

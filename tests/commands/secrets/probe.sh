@@ -1,0 +1,2 @@
+echo "> $2"
+exec sleep 9999
