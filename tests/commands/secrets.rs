@@ -218,7 +218,9 @@ fn no_command_passes_on_a_secret_of_an_application() {
         project.vopr(command, &[0]);
     }
     project.vopr("repro small.kmb --renew", &[1]);
-    project.vopr("regress --before ../project/cluster.toml --failures f.kmb --seed 1", &[0, 1, 6]);
+    let before = format!("slack = '2ms'\n{}", read(&project.path("project/cluster.toml")));
+    write(&project.path("project/before.toml"), 0o644, &before);
+    project.vopr("regress --before ../project/before.toml --failures f.kmb --seed 1", &[0, 1, 6]);
     project.assert_no_leak();
 }
 

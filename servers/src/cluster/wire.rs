@@ -90,7 +90,7 @@ fn of_packet(
             let words = match bytes.len() {
                 0 => "close".into(),
                 _ if is_sequel => String::new(),
-                _ => payload(&machine.masked(&joined(*end, *start, bytes, later))),
+                _ => payload(&machine.masked_piece(&joined(*end, *start, bytes, later))),
             };
             (Some((format!("{end:?}"), range)), words)
         }

@@ -568,6 +568,11 @@ impl Machine {
         self.root.secrets.mask(bytes).into_owned()
     }
 
+    /// The same for one write or one packet, which may have a part of a credential.
+    pub(crate) fn masked_piece(&self, bytes: &[u8]) -> Vec<u8> {
+        self.root.secrets.mask_piece(bytes).into_owned()
+    }
+
     pub(crate) fn secrets(&self) -> Arc<Secrets> {
         self.root.secrets.clone()
     }

@@ -177,7 +177,7 @@ fn is_place(value: &str) -> bool {
         || value.contains("://")
 }
 
-fn parts(value: &str) -> impl Iterator<Item = &str> {
+pub(super) fn parts(value: &str) -> impl Iterator<Item = &str> {
     value.split(|symbol: char| !symbol.is_ascii_alphanumeric())
 }
 

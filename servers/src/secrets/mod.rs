@@ -17,6 +17,7 @@ use std::sync::{PoisonError, RwLock};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD_NO_PAD;
 use memchr::memmem::{self, Finder};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode, percent_encode};
 use scenarios::described::{MASK, Omission};
 
 pub(crate) use files::{CREDENTIALS, EXAMINED_MAX, FileKind};
@@ -26,6 +27,10 @@ use scan::{Found, Syntax};
 const FILLER: u8 = b'X';
 /// From this length on, a value is also masked inside a longer word.
 const DISTINCT_LENGTH: usize = 8;
+/// From this length on, the start or the end of a value is masked where a stream is cut.
+const PIECE_LENGTH: usize = 4;
+/// What a part of a URL has to escape.
+const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// When a file is examined.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -109,8 +114,11 @@ impl Secrets {
         self.add_as_is(name, value);
         self.add_as_is(name, &quoted.as_bytes()[1..quoted.len() - 1]);
         // A URL has its password escaped.
-        let decoded = Cow::from(percent_encoding::percent_decode(value));
+        let decoded = Cow::from(percent_decode(value));
         self.add_as_is(name, &decoded);
+        self.add_as_is(name, percent_encode(&decoded, RESERVED).to_string().as_bytes());
+        // Other ways to escape it leave its letters and digits as they are.
+        looks::parts(&text).filter(|part| looks::is_opaque(part)).for_each(|it| self.add_as_is(name, it.as_bytes()));
         let lines =
             text.lines().map(str::trim).filter(|line| line.len() >= DISTINCT_LENGTH && !line.starts_with("-----"));
         lines.for_each(|line| self.add_as_is(name, line.as_bytes()));
@@ -148,7 +156,23 @@ impl Secrets {
 
     /// These bytes of a node with [`MASK`] for each known value, and for each value that they call a password.
     pub fn mask<'a>(&self, bytes: &'a [u8]) -> Cow<'a, [u8]> {
-        let mut ranges = scan::stated_passwords(bytes);
+        self.mask_with(bytes, Vec::new())
+    }
+
+    /// The same for a piece of a stream, such as one write. A value may begin before it, or end after it.
+    pub fn mask_piece<'a>(&self, bytes: &'a [u8]) -> Cow<'a, [u8]> {
+        let mut ranges = Vec::new();
+        for value in self.0.read().unwrap_or_else(PoisonError::into_inner).keys() {
+            let mut lengths = (PIECE_LENGTH..value.len().min(bytes.len() + 1)).rev();
+            let start = lengths.clone().find(|length| bytes.ends_with(&value[..*length]));
+            ranges.extend(start.map(|length| bytes.len() - length..bytes.len()));
+            ranges.extend(lengths.find(|length| bytes.starts_with(&value[value.len() - length..])).map(|end| 0..end));
+        }
+        self.mask_with(bytes, ranges)
+    }
+
+    fn mask_with<'a>(&self, bytes: &'a [u8], mut ranges: Vec<Range<usize>>) -> Cow<'a, [u8]> {
+        ranges.extend(scan::stated_passwords(bytes));
         self.find(bytes, |range, _| ranges.push(range));
         if ranges.is_empty() {
             return bytes.into();

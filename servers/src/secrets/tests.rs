@@ -153,3 +153,11 @@ fn a_run_learns_no_plain_word() {
     secrets.learn_file(FileKind::of("/etc/app.conf", 0o644, content), "app.conf", content, Moment::InRun);
     assert_eq!(secrets.text(b"leader hunter2"), "leader ***");
 }
+
+#[test]
+fn a_value_that_is_cut_between_two_writes_is_masked_in_both() {
+    let secrets = Secrets::default();
+    secrets.learn_variable("DB_PASSWORD", "OpenSesame");
+    let pieces = [&b"login OpenS"[..], b"esame ok", b"Ope", b"OpenS is no end"].map(|it| secrets.mask_piece(it));
+    assert_eq!(pieces, [&b"login ***"[..], b"*** ok", b"Ope", b"OpenS is no end"]);
+}

@@ -9,7 +9,7 @@ echo "the broker refuses app/${broker//%40/@}"
 echo "> Authorization: Basic $(printf 'ab:%s' "$WEB_PASSWORD" | base64)"
 echo "opening $MYSQL_DSN"
 echo "$SIGNING_KEY"
-for _ in 1 2 3 4 5 6 7 8; do
+for _ in {1..24}; do
     answer=
     exec 3<> /dev/tcp/n0/7000 && echo "AUTH $PAGE_PASSWORD" >&3 && read -r -t 1 answer <&3
     exec 3>&-

@@ -24,6 +24,9 @@ impl Cluster {
             self.secrets.learn_command(&self.words(command, place).unwrap_or_default());
             self.learn_tables(self.environment(place).unwrap_or_default(), self.files(place).unwrap_or_default());
         }
+        // An earlier password may have stayed as a comment.
+        let comments = self.text.lines().filter_map(|line| Some(line.split_once('#')?.1));
+        comments.for_each(|comment| self.secrets.learn_script(comment));
 
         let words = self.text.split(|symbol: char| symbol.is_whitespace() || "\"'=,;()".contains(symbol));
         for name in words.filter_map(|word| word.strip_prefix("./").or(word.strip_prefix("{here}/"))) {

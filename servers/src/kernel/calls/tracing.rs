@@ -96,9 +96,9 @@ fn address_in_words(bytes: &[u8]) -> String {
 }
 
 impl Machine {
-    fn quoted(&self, bytes: &[u8], most: usize) -> String {
-        let mut shown = self.masked(bytes);
-        shown.truncate(most);
+    fn quoted(&self, buffer: &[u8]) -> String {
+        let mut shown = self.masked_piece(buffer);
+        shown.truncate(SHOWN_MAX);
         format!("\"{}\"", shown.escape_ascii())
     }
 
@@ -109,11 +109,8 @@ impl Machine {
             let value = values[place];
             let words = match letter {
                 'd' => Some(u32::try_from(value).map_or(value as i64, |it| (it as i32).into()).to_string()),
-                's' => memory.text(value).ok().map(|path| self.quoted(&path, usize::MAX)),
-                'b' => memory
-                    .read(value, values[place + 1].min(READ_MAX) as usize)
-                    .ok()
-                    .map(|it| self.quoted(&it, SHOWN_MAX)),
+                's' => memory.text(value).ok().map(|path| format!("\"{}\"", self.masked(&path).escape_ascii())),
+                'b' => memory.read(value, values[place + 1].min(READ_MAX) as usize).ok().map(|it| self.quoted(&it)),
                 'a' => memory.read(value, usize::from(values[place + 1] as u8)).ok().map(|it| address_in_words(&it)),
                 _ => None,
             };
@@ -161,7 +158,7 @@ impl Machine {
         let call = self.threads.get(&self.current)?.call;
         let address = call.arguments[arguments_of(call.number).find('o')?];
         let bytes = self.memory().read(address, READ_MAX.min(length as u64) as usize).ok()?;
-        Some(format!(" {}", self.quoted(&bytes, SHOWN_MAX)))
+        Some(format!(" {}", self.quoted(&bytes)))
     }
 
     /// What the threads of a command wait for. Those of one name that wait in one kind of call share a line.
