@@ -42,6 +42,7 @@ mod recovery;
 mod regress;
 mod released_files;
 mod released_formats;
+mod released_samples;
 mod reports;
 mod rounds;
 mod running;

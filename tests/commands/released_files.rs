@@ -154,6 +154,7 @@ fn data_directories_are_read_whole() {
         ("ed1ae5b9/data", 4, 8),
         ("8eb6b042/data", 4, 8),
         ("6a66c5b8/data", 4, 8),
+        ("1711c503/data", 4, 12),
     ] {
         let files = kmb_files(&stored(folder));
         assert!(files.iter().all(|file| fs::read(file).unwrap()[8] == version), "{folder}");
@@ -208,7 +209,7 @@ fn each_command_has_the_json_keys_and_types_that_it_had() {
     let here = directory();
     fs::copy(stored("bedf03e/dvc-inflated-commit.kmb"), here.path().join("failure.kmb")).unwrap();
     let mut printed = std::collections::BTreeMap::new();
-    for release in ["bedf03e", "15afc60e", "ed1ae5b9", "8eb6b042", "6a66c5b8"] {
+    for release in ["bedf03e", "15afc60e", "ed1ae5b9", "8eb6b042", "6a66c5b8", "1711c503"] {
         let text = fs::read_to_string(stored(release).join("json-keys.txt")).unwrap();
         for part in text.split("$ ").skip(1) {
             let (command, wanted) = part.split_once('\n').expect("a command and its keys");

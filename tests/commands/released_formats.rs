@@ -17,7 +17,7 @@ use crate::support::{directory, json, vopr};
 
 const FUZZ: &str = "fuzz byzantine_dvc --bug dvc-inflated-commit --runs 30 --seed 1 --no-minimize --format json";
 
-fn copy(from: &Path, to: &Path) {
+pub(super) fn copy(from: &Path, to: &Path) {
     fs::create_dir_all(to).expect("a folder");
     for entry in from.read_dir().expect("a folder").map(|entry| entry.expect("an entry")) {
         let (from, to) = (entry.path(), to.join(entry.file_name()));
@@ -37,7 +37,7 @@ fn samples() -> tempfile::TempDir {
 }
 
 /// The value of a key in each object of a list.
-fn each(list: &Value, key: &str) -> Value {
+pub(super) fn each(list: &Value, key: &str) -> Value {
     list.as_array().expect("a list").iter().map(|item| item[key].clone()).collect()
 }
 

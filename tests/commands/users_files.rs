@@ -59,7 +59,7 @@ fn no_output_takes_the_place_of_another_failure() {
 #[test]
 fn inputs_of_one_name_are_all_imported_once() {
     let here = directory();
-    for (folder, input) in [("a", [1; 32]), ("b", [2; 48])] {
+    for (folder, input) in [("a", [1; 32]), ("b", [2; 32])] {
         fs::write(here.path().join("failure"), input).unwrap();
         vopr(here.path(), &format!("corpus export combined failure --output-dir {folder}")).assert().code(0);
     }

@@ -2,8 +2,8 @@
 
 use scenarios::__private::{CRASH_IN, without_ids, without_operands};
 use scenarios::described::MASK;
-use sim::invariants::ignored;
 use sim::invariants::process::no_panic;
+use sim::invariants::{diagnosis, ignored};
 
 const FINAL: &str = "the final command ended with ";
 const STARTS: [&str; 3] = ["a node ended with ", "a sidecar ended with ", FINAL];
@@ -57,6 +57,10 @@ fn has_credentials(former: &str, rule: &str) -> bool {
 
 /// Whether a stored `invariant: rule` is a former name of this rule.
 pub(crate) fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
+    if let (Some((diagnosis::NAME, former)), Some(found)) = (entry.split_once(": "), diagnosis::split(rule).1) {
+        return has_credentials(former, found)
+            || without_function(rule).is_some_and(|it| ignored::covers(entry, invariant, it));
+    }
     let former = entry.strip_prefix(invariant).and_then(|rest| rest.strip_prefix(": ")).map(without_operands);
     if former.as_deref().is_some_and(|former| former == rule || has_credentials(former, rule)) {
         return true;

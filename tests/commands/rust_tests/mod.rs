@@ -11,7 +11,7 @@ use crate::support::{command, directory, kmb_files, stdout, vopr};
 
 const FOLDER: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/rust-tests");
 
-fn cargo(package: &Path, arguments: &str) -> Command {
+pub(super) fn cargo(package: &Path, arguments: &str) -> Command {
     let mut cargo = command(Path::new(env!("CARGO")), package, arguments);
     cargo.env("VOPR_PROGRAM", env!("CARGO_BIN_EXE_vopr")).env("CARGO_TARGET_DIR", format!("{FOLDER}/target"));
     cargo.env("RUST_BACKTRACE", "0").env("CARGO_PROFILE_DEV_DEBUG", "false").env_remove("VOPR_TIME");
@@ -48,7 +48,7 @@ fn case(name: &str) -> Command {
 
 /// Returns the output, which has to have these words.
 #[track_caller]
-fn says(command: &mut Command, passes: bool, words: &[&str]) -> String {
+pub(super) fn says(command: &mut Command, passes: bool, words: &[&str]) -> String {
     let printed = stdout(command, if passes { 0 } else { 101 });
     assert!(printed.contains(if passes { "ok. 1 passed" } else { "0 passed; 1 failed" }), "{printed}");
     assert!(words.iter().all(|it| printed.contains(it)), "not all of {words:?} are in:\n{printed}");
