@@ -19,14 +19,8 @@ mod print;
 #[cfg(feature = "simulation")]
 pub mod simulation;
 #[cfg(feature = "simulation")]
-mod wrong_step;
-
-/// For vopr's own crates. It may change in any release.
-#[cfg(feature = "simulation")]
 #[doc(hidden)]
-pub mod __private {
-    pub use crate::wrong_step::{WrongStep, take_marks};
-}
+pub mod wrong_step;
 
 use core::fmt;
 

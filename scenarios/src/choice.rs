@@ -21,7 +21,7 @@ pub struct Choice {
     /// The index in `scenarios` that each byte selects.
     picks: [u8; BYTES],
     /// Whether the user has asked for one scenario, and not for a target.
-    pub(crate) is_one_scenario: bool,
+    pub is_one_scenario: bool,
 }
 
 impl Choice {

@@ -5,13 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
+use std::sync::Mutex;
 use std::sync::mpsc::Sender;
 
 use sim::history::Clients;
 use sim::{ActionKind, Case, ReplicaId, Runner};
 
-use crate::__private::{Entered, Facts, Roster};
 use crate::Layout;
+use crate::functions::Entered;
+use crate::roster::Roster;
 
 /// What stands for a credential in a text.
 pub const MASK: &str = "***";
@@ -41,12 +43,10 @@ pub trait Description: Debug + Send + Sync {
     fn programs(&self) -> Vec<(PathBuf, Option<String>)>;
     /// What a failure depends on, whose run has broken this invariant and rule. Both are empty for a run without a
     /// violation, and `None` stands for one that has not ended. This method is no API.
-    #[doc(hidden)]
     fn facts(&'static self, _case: &Case, _broken: Option<(&str, &str)>) -> Facts {
         Facts::default()
     }
     /// A world for a search, whose runs also report the functions that its programs enter. This method is no API.
-    #[doc(hidden)]
     fn world_of_search(&'static self, _news: Sender<Entered>) -> Box<dyn Runner> {
         self.world(Inspection::default())
     }
@@ -60,36 +60,29 @@ pub trait Description: Debug + Send + Sync {
     fn blank(&self, content: &mut [u8]) -> Option<Omission>;
     /// Its commands and settings for so many machines, as the script of a report reads them. The error names what that
     /// script cannot run. This method is no API.
-    #[doc(hidden)]
     fn resolved(&self, _machines: u8) -> Result<sim::history::Value, String> {
         Err("this kind of system".into())
     }
     /// The failure that no fault excuses in the output of a trial on real Linux, or in the last lines and the status of
     /// one server. This method is no API.
-    #[doc(hidden)]
     fn inexcusable(&self, _lines: &[String], _status: Option<i32>) -> Option<String> {
         None
     }
     /// The time that its latest recorded run has reached. Another thread may ask. This method is no API.
-    #[doc(hidden)]
     fn time_recorded(&self) -> sim::Time {
         0
     }
     /// The node that is known to lead after the set-up of so many machines. This method is no API.
-    #[doc(hidden)]
     fn first_leader(&'static self, _machines: u8) -> Result<Option<u8>, String> {
         Ok(None)
     }
     /// What this process has measured in runs without faults. This method is no API.
-    #[doc(hidden)]
     fn measured(&self) -> Vec<u8> {
         Vec::new()
     }
     /// Takes over what another process of this program has measured. This method is no API.
-    #[doc(hidden)]
     fn adopt(&self, _measured: &[u8]) {}
     /// Its roles and operations. This method is no API.
-    #[doc(hidden)]
     fn roster(&self) -> Option<&Roster> {
         None
     }
@@ -147,4 +140,22 @@ pub struct NodeProcess {
     pub id: i32,
     /// Its program and its libraries, each with the distance by which its addresses were moved.
     pub objects: Vec<(String, u64)>,
+}
+
+/// What a set-up of servers in this process waits for, while one goes on. No run depends on it.
+pub static SETUP_AWAITS: Mutex<Option<&'static str>> = Mutex::new(None);
+
+/// What a failure of a described system depends on besides its case.
+#[derive(Debug, Default)]
+pub struct Facts {
+    /// The settings that decide what the run checks, by their names. A replay with other values cannot show a fix.
+    pub conditions: BTreeMap<String, String>,
+    /// The programs and files that the system's commands name.
+    pub named: BTreeSet<PathBuf>,
+    /// The files of the host that its processes have read so far.
+    pub read: BTreeSet<PathBuf>,
+    /// Whether the broken rule is an assertion that the system also states when it holds.
+    pub has_held: bool,
+    /// How many times as fast as the case's time the system's clocks run; 0 if that is not known.
+    pub speed: u8,
 }

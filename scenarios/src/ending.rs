@@ -1,8 +1,9 @@
 //! Which runs of a scenario get the failover phase, and whether their stalls are confirmed.
 
-use sim::__private::{RunEnding, is_in_order};
 use sim::Case;
+use sim::plan::round::is_in_order;
 use sim::protocol::fault::FaultFamily;
+use sim::world::input::RunEnding;
 
 use crate::{Draw, Scenario};
 

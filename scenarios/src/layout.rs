@@ -1,21 +1,21 @@
 //! Fits a scenario to a deployment that the user has described, such as a cluster of servers. The scenario gets the size of the
 //! deployment, and no action aims at a machine, a fault or an event that the deployment lacks.
 
-use sim::__private::{AtSite, RunInput};
 use sim::config::spec::Cluster;
+use sim::plan::at_site::AtSite;
 use sim::plan::{Detail, Target};
 use sim::protocol::observation::Fault;
+use sim::world::input::RunInput;
 use sim::{Action, ActionKind, Case, Mark, MessageKind, ReplicaId, ReplicaSet, Trigger, When};
 
 use crate::neutral::{self, ADMINISTRATION, IDLE, KILL, MIXED, PAUSE, POWER_LOSS};
 use crate::script::at;
-use crate::{Scenario, Setup};
+use crate::{FileError, Scenario, Setup};
 
 /// A plan counts few events before an action. A deployment has many more packets and requests than, say, elections.
 const EVENTS_PER_COUNT: u8 = 9;
 
 /// What a deployment consists of, and what may be done to it.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default)]
 pub struct Layout {
     /// The number of nodes; `None` if each scenario decides that.
@@ -120,8 +120,13 @@ fn needed_for(mark: Mark) -> Option<Fault> {
 }
 
 impl Scenario {
+    /// Reads a scenario file for a deployment, which has said how many nodes there are and needs no quorums.
+    pub fn from_toml_for(text: &str, layout: &Layout) -> Result<Scenario, FileError> {
+        // The size decides what a seed draws, so a file that fits its own cluster keeps that.
+        Scenario::from_toml(text).or_else(|_| Scenario::read_for(text, Some(layout.nodes.unwrap_or(1))))
+    }
+
     /// The scenario as it is for this deployment. Call [`Scenario::of_system`] first.
-    #[doc(hidden)]
     #[must_use]
     pub fn in_layout(mut self, layout: &'static Layout) -> Scenario {
         let of_system = std::mem::take(&mut self.palette.system_faults);
@@ -148,7 +153,6 @@ impl Scenario {
     }
 
     /// Whether the scenario was fitted to a deployment.
-    #[doc(hidden)]
     pub fn has_layout(&self) -> bool {
         self.layout.is_some()
     }

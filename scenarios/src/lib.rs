@@ -8,44 +8,43 @@
 
 use std::path::PathBuf;
 
-use sim::__private::{Every, Round, ServerSettings, is_in_order};
+use sim::config::servers::ServerSettings;
 use sim::observers::coverage::Goal;
+use sim::plan::every::Every;
+use sim::plan::round::{Round, is_in_order};
 use sim::protocol::observation::Fault;
 use sim::{
     Action, ActionKind, Case, Config, Feature, Mark, MessageKind, Plan, Profile, ReplicaId, ReplicaSet, Trigger, When,
     plan::ACTIONS_MAX,
 };
 
-#[doc(hidden)]
-#[path = "private.rs"]
-pub mod __private;
 mod bft;
+pub mod call_trace;
 mod choice;
 mod derived;
-#[doc(hidden)]
 pub mod described;
 mod draw;
 mod earlier;
-mod ending;
+pub mod ending;
 mod entry;
-mod file;
-mod functions;
+pub mod file;
+pub mod functions;
 mod layout;
 mod lies;
-mod log_lines;
-mod neutral;
+pub mod log_lines;
+pub mod neutral;
 mod palette;
 mod phases;
-mod procedures;
-mod released;
-mod roster;
-mod rounds;
+pub mod procedures;
+pub mod remarks;
+pub mod roster;
+pub mod rounds;
 mod rule;
 mod script;
-mod settings;
+pub mod settings;
 mod standing;
 pub mod swarm;
-mod symptoms;
+pub mod symptoms;
 mod system_faults;
 mod targets;
 mod variant;
@@ -55,11 +54,9 @@ pub use draw::Draw;
 pub use earlier::Release;
 pub use entry::{Entry, add};
 pub use file::{FileError, PHASE_MAX, read_goal};
-#[doc(hidden)]
 pub use layout::Layout;
 pub use neutral::FAILOVER;
 pub use palette::Palette;
-#[doc(hidden)]
 pub use rule::time as read_time;
 pub use script::Setup;
 pub use targets::{FuzzTarget, TARGETS};
@@ -474,7 +471,7 @@ impl Scenario {
     ///   reason;
     /// - a change of the membership before the scenario's own, which then finds nothing to change;
     /// - damage to a disk before the scenario's own, which the damage budget then does not allow.
-    fn hides_a_mark(&self, action: &Action) -> bool {
+    pub fn hides_a_mark(&self, action: &Action) -> bool {
         let late = matches!(action.when, When::At(at) if at > self.config.heal_at / 2);
         self.marks.iter().any(|mark| match (mark, action.what) {
             (Mark::LieRefused(kind, ..), ActionKind::Lie(lie)) => *kind == lie.kind,

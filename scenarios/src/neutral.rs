@@ -2,10 +2,11 @@
 //!
 //! Their times suit a cluster that replaces its leader within [`FAILOVER`]. The clocks of a slower cluster of servers run faster.
 
-use sim::__private::{RunInput, ServerSettings};
+use sim::config::servers::ServerSettings;
 use sim::config::spec::Workload;
 use sim::plan::Target;
 use sim::protocol::observation::Fault;
+use sim::world::input::RunInput;
 use sim::{Action, ActionKind, ClientId, Config, Mark, MessageKind, ReplicaId, ReplicaSet, Time, Trigger};
 
 use crate::script::{after, at, ms};

@@ -1,6 +1,6 @@
 //! The procedures that a deployment has, as the actions of a run.
 
-use sim::__private::Named;
+use sim::plan::named::Named;
 use sim::{Action, ActionKind, ReplicaId, Target};
 
 use crate::neutral::ADMINISTRATION;

@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use sim::__private::{AtSite, Bounds, Label, Named};
+use sim::plan::at_site::AtSite;
 use sim::plan::detail::TIME_UNIT;
+use sim::plan::label::Label;
+use sim::plan::named::{Bounds, Named};
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, ReplicaId, ReplicaSet, Target, When};
 

@@ -1,13 +1,13 @@
-//! The case of a plan of [rounds](sim::__private::Round). It has the cluster and the palette of its scenario, but neither its
+//! The case of a plan of [rounds](sim::plan::round::Round). It has the cluster and the palette of its scenario, but neither its
 //! script nor its marks, which need times.
 //!
 //! Inputs are kept for years, so neither the tables nor the order of the draws may change.
 
 use std::borrow::Cow;
 
-use sim::__private::{Group, Round, is_in_order};
 use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
 use sim::config::spec::Cluster;
+use sim::plan::round::{Group, Round, is_in_order};
 use sim::protocol::observation::Fault;
 use sim::{Config, Feature, Plan, Time};
 

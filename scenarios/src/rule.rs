@@ -4,8 +4,9 @@
 //! a range (`{ between = ["60ms", "250ms"] }`), and any value can be a choice (`{ pick = ["Primary", "Subject"] }`).
 
 use serde::Deserialize;
-use sim::__private::{Named, View};
 use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
+use sim::plan::named::Named;
+use sim::plan::view::View;
 use sim::{Action, ActionKind, Target, Time, When};
 use toml::{Table, Value};
 

@@ -5,8 +5,8 @@
 
 use std::borrow::Cow;
 
-use sim::__private::Every;
 use sim::base::time::MILLISECOND;
+use sim::plan::every::Every;
 use sim::{Action, ActionKind, Config, Plan, Time};
 
 use crate::{Draw, Scenario};

@@ -4,9 +4,9 @@
 //! when the case is built, so failure files and the minimizer know nothing of rules. Inputs are kept for years, so neither the
 //! tables nor the order of the draws may change.
 
-use sim::__private::Every;
 use sim::base::time::MILLISECOND;
 use sim::plan::detail::TIME_UNIT;
+use sim::plan::every::Every;
 use sim::plan::{ACTIONS_MAX, Detail};
 use sim::{Action, ActionKind, ReplicaId, Target, Time, When};
 

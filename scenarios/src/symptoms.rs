@@ -1,7 +1,8 @@
 //! Which symptoms of long faults a run of servers gets.
 
-use sim::__private::{Named, Symptom, Symptoms};
 use sim::base::time::SECOND;
+use sim::config::symptoms::{Symptom, Symptoms};
+use sim::plan::named::Named;
 use sim::protocol::fault::FaultFamily;
 use sim::{Action, Case, Time};
 

@@ -21,8 +21,6 @@ mod process;
 mod root;
 mod secrets;
 
-#[doc(hidden)]
-pub use cluster::released::{Cluster, choose, difference, is_blind, world};
 pub use cluster::{Servers, describe};
 pub use kernel::{Effect, Ending, Machine, Returned, prepare};
 pub use model::files::{FileSystem, Files, Losses};

@@ -8,9 +8,12 @@ use std::sync::mpsc::channel;
 use door::Servers;
 use scenarios::Scenario;
 use scenarios::described::{Description, Inspection};
-use sim::__private::{AtSite, Deed, Label, Named, SiteVisit};
 use sim::base::time::MILLISECOND;
 use sim::observers::outcomes::ActionOutcome;
+use sim::observers::sites::{Deed, SiteVisit};
+use sim::plan::at_site::AtSite;
+use sim::plan::label::Label;
+use sim::plan::named::Named;
 use sim::{Action, ActionKind, Case, Plan, System, Target, When};
 
 /// Two nodes of `store.c`, which a shell starts.

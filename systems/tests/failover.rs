@@ -2,7 +2,8 @@
 
 use std::cell::Cell;
 
-use engine::__private::{Control, patient_verdict, patient_verdict_among};
+use engine::execute::patience::patient_verdict;
+use engine::measure::bench::control::Control;
 use engine::search::explore::Exploration;
 use engine::search::targets::Target;
 use engine::stored::kmb::Kmb;
@@ -10,8 +11,9 @@ use engine::stored::known::Known;
 use engine::systems::{Engine, SystemEntry};
 use host::{Act, Host, Library, Start};
 use scenarios::Scenario;
-use sim::__private::{RunInput, without_failover};
 use sim::base::time::SECOND;
+use sim::world::input::RunInput;
+use sim::world::input::encoding::without_failover;
 use sim::{Case, MessageKind, Observation, Profile, ReplicaId, ReplicaSet, Verdict};
 use textbook_raft::library::Replica;
 use textbook_raft::message::Message;
@@ -223,11 +225,11 @@ fn waiting_clears_a_row_of_split_votes_but_not_an_outage_that_ends_only_with_its
     assert_eq!(rule(engine().run(&unlucky, false).verdict), OUTAGE);
     // After the core has served, the returning replica meets finding 7.
     let known = Known::parse(engine().system(), include_str!("../raftbare/known.toml"), "known.toml").unwrap();
-    assert_eq!(rule(patient_verdict_among(known, engine(), &unlucky)), FINDING);
+    assert_eq!(rule(patient_verdict(engine(), known, &unlucky)), FINDING);
     unlucky.ignored.push(format!("needless_view_change: {FINDING}"));
-    assert_eq!(rule(patient_verdict(engine(), &unlucky)), "passed");
+    assert_eq!(rule(patient_verdict(engine(), Known::default(), &unlucky)), "passed");
     BUG.set("waits-for-zero");
-    assert_eq!(rule(patient_verdict(Engine::new(&FRAIL), &case("no-zero"))), OUTAGE);
+    assert_eq!(rule(patient_verdict(Engine::new(&FRAIL), Known::default(), &case("no-zero"))), OUTAGE);
 }
 
 #[test]

@@ -8,6 +8,7 @@
 use std::path::Path;
 
 use engine::stored::kmb::Kmb;
+use engine::stored::known::Known;
 use malachite_system::{EarlierMalachite, Malachite};
 use noraft_system::Noraft;
 use omnipaxos_system::{OmniPaxos, OmniPaxosStrict};
@@ -310,8 +311,13 @@ fn only_these_stalls_end_by_themselves() {
     ] {
         for (name, kmb) in files(folder) {
             let is_stall = kmb.expected.is_some_and(|it| sim::invariants::is_absence(&it.invariant));
-            let verdict =
-                || engine::__private::patient_verdict(engine::systems::Engine::for_case(&kmb.case).unwrap(), &kmb.case);
+            let verdict = || {
+                engine::execute::patience::patient_verdict(
+                    engine::systems::Engine::for_case(&kmb.case).unwrap(),
+                    Known::default(),
+                    &kmb.case,
+                )
+            };
             if is_stall && !matches!(verdict(), Verdict::Violated(_)) {
                 slow.push(name.rsplit('/').next().unwrap().to_string());
             }

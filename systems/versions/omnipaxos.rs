@@ -36,7 +36,7 @@ pub mod duties {
 
 use std::process::ExitCode;
 
-use vopr::systems::SystemEntry;
+use vopr::SystemEntry;
 
 /// The crate's version; the package has the same.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
@@ -48,7 +48,7 @@ type OmniPaxos = vopr::host::Host<adapter::Adapter>;
 /// The command line with this system.
 pub fn main() -> ExitCode {
     static SYSTEMS: [SystemEntry; 1] = [SystemEntry::of::<OmniPaxos>()];
-    vopr::systems::add(&SYSTEMS);
+    vopr::add_systems(&SYSTEMS);
     vopr::main()
 }
 

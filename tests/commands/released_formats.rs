@@ -8,8 +8,8 @@ use engine::stored::packed::Packed;
 use engine::systems::SYSTEMS;
 use predicates::str::contains;
 use serde_json::{Value, json};
-use sim::__private::Every;
 use sim::plan::codec;
+use sim::plan::every::Every;
 use sim::{Action, ActionKind};
 
 use super::released_files::{name, stored};

@@ -2,8 +2,9 @@
 
 use engine::systems::{Engine, SYSTEMS};
 use scenarios::{Draw, Scenario};
-use sim::__private::{Blocked, Group, Held, IN_ORDER, Named, Round, RoundStep};
 use sim::base::time::{MILLISECOND, SECOND};
+use sim::plan::named::Named;
+use sim::plan::round::{Blocked, Group, Held, IN_ORDER, Round, RoundStep};
 use sim::plan::{RECORD_BYTES, codec};
 use sim::{
     Action, ActionKind, Case, Config, MessageKind, Observation, Plan, ReplicaId, ReplicaSet, Seen, Target, Verdict,

@@ -1,8 +1,8 @@
 //! Standing rules and drawn settings in the inputs of a fuzzer.
 
 use scenarios::{Scenario, ScenarioType};
-use sim::__private::Every;
 use sim::base::time::{MILLISECOND, SECOND};
+use sim::plan::every::Every;
 use sim::plan::{RECORD_BYTES, codec};
 use sim::{Action, ActionKind, Case, Plan, Target, Trigger, When};
 

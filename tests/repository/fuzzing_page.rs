@@ -6,8 +6,8 @@ use std::fmt::Write;
 use std::path::Path;
 
 use scenarios::{Palette, TARGETS};
-use sim::__private::Named;
 use sim::plan::codec;
+use sim::plan::named::Named;
 
 const BEGIN: &str = "<!-- tables: begin -->\n";
 const END: &str = "<!-- tables: end -->\n";

@@ -109,12 +109,12 @@ fn reached(from: &String, edges: &BTreeSet<(String, String)>) -> BTreeSet<String
     reached
 }
 
-/// The modules of a crate with their code, without tests and without what only keeps the paths of earlier releases.
+/// The modules of a crate with their code, without tests.
 fn modules(source: &str) -> BTreeMap<Module, String> {
     let mut modules = BTreeMap::new();
     let mut tests = BTreeSet::new();
     for file in rust_files(source) {
-        let text = without_released_paths(&without_comments(&fs::read_to_string(&file).expect("text")));
+        let text = without_comments(&fs::read_to_string(&file).expect("text"));
         let relative = file.strip_prefix(root().join(source)).expect("in the crate").with_extension("");
         let mut module: Module = relative.iter().map(|part| part.to_string_lossy().into_owned()).collect();
         if matches!(module.last().map(String::as_str), Some("mod" | "lib" | "main")) {
@@ -124,19 +124,12 @@ fn modules(source: &str) -> BTreeMap<Module, String> {
         tests.extend(of_tests);
         modules.insert(module, code);
     }
-    modules.retain(|module, _| !tests.contains(module) && module != &["released"]);
+    modules.retain(|module, _| !tests.contains(module));
     modules
 }
 
 fn without_comments(text: &str) -> String {
     text.lines().map(|line| line.split("//").next().unwrap_or_default()).collect::<Vec<_>>().join("\n")
-}
-
-/// A hidden `pub use` keeps the path of an earlier release, and is no dependency.
-fn without_released_paths(text: &str) -> String {
-    let mut parts = text.split("#[doc(hidden)]\npub use ");
-    let first = parts.next().unwrap_or_default().to_string();
-    parts.fold(first, |code, part| code + part.split_once(';').map_or("", |(_, rest)| rest))
 }
 
 /// The code before the tests of a file, and the modules that are files of tests.

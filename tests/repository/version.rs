@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Command;
 
-use engine::__private::VERSION;
+use engine::base::version::VERSION;
 
 use crate::repository::tidy::root;
 use crate::support::{directory, stdout, vopr};

@@ -14,7 +14,7 @@ use sim::{
     Answer, Bug, Case, ClusterSpec, Env, IoId, IoResult, MessageKind, Observation, Operation, ReplicaId, Reply,
     Request, Status, System, TimerId, Zone,
 };
-use vopr::systems::SystemEntry;
+use vopr::SystemEntry;
 
 /// The only replica that serves requests.
 const SERVING: ReplicaId = ReplicaId(0);
@@ -188,6 +188,6 @@ impl System for Dying {
 
 fn main() -> ExitCode {
     static SYSTEMS: [SystemEntry; 1] = [SystemEntry::of::<Dying>()];
-    vopr::systems::add(&SYSTEMS);
+    vopr::add_systems(&SYSTEMS);
     vopr::main()
 }

@@ -158,7 +158,7 @@ fn start(is_own: bool) -> ExitCode {
 
 fn report(error: &Error) -> u8 {
     // vopr has written this set-up, and the published code passes it. So the checkout's code has broken it.
-    if let Some(what) = engine::__private::misbehaviour(error).filter(|_| kimberlite::is_server_named()) {
+    if let Some(what) = engine::systems::described::misbehaviour(error).filter(|_| kimberlite::is_server_named()) {
         terminal::tell(&text::printable(&format!(
             "FAILED: the server of this checkout does not work without faults: {what}"
         )));
@@ -171,9 +171,9 @@ fn report(error: &Error) -> u8 {
 /// Works for the parent, if this is a worker without options. Setting clap up would take as long as dozens of runs.
 fn serve() -> Option<Result<u8, Error>> {
     let serve: fn() -> Result<u8, Error> = match std::env::args_os().nth(1)?.to_str()? {
-        engine::search::explore_process::COMMAND => engine::__private::serve_batches,
+        engine::search::batches::COMMAND => engine::search::batches::child::serve,
         engine::process::judge::COMMAND => engine::process::judge::serve,
-        "worker-fuzz" => || engine::__private::serve_search(crate::libfuzzer::drive),
+        "worker-fuzz" => || engine::search::fuzzing::worker::serve(crate::libfuzzer::drive),
         _ => return None,
     };
     terminal::claim_output();
@@ -250,7 +250,7 @@ fn left_out(error: &clap::Error) -> Option<Error> {
 /// The version, with the commit if the build knew it.
 fn version() -> String {
     let commit = option_env!("VOPR_COMMIT").map(|commit| format!(" ({commit:.8})"));
-    format!("{}{}", engine::__private::VERSION, commit.unwrap_or_default())
+    format!("{}{}", engine::base::version::VERSION, commit.unwrap_or_default())
 }
 
 /// Reads the command line. A program with a system of its own says so in its version.

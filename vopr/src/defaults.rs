@@ -10,12 +10,12 @@ use clap::{Arg, Command};
 use crate::line::Line;
 use crate::suites::{Suites, build, share};
 use crate::system_option;
-use engine::__private::Owner;
 use engine::base::error::Error;
 use engine::base::project::{self, Project};
 use engine::base::terminal::{DOUBTFUL, styled};
 use engine::base::{system_file, terminal, text};
 use engine::process::subprocess::Limits;
+use engine::stored::by_system::Owner;
 use engine::systems::{SystemEntry, default_system};
 
 static NAMED: AtomicBool = AtomicBool::new(false);
@@ -37,7 +37,7 @@ pub(crate) fn apply(
     let project = &suites.project;
     let (has_system, has_file) = (line.needs_system, line.has("file") && !line.is(&["hunt"]));
     if is_own && (has_system || has_file) {
-        engine::__private::check_one_copy_of_properties()?;
+        engine::base::lock_file::check_one_copy_of_properties()?;
     }
 
     // Another vopr would test its own copy of a library, and pass whatever the project's code does.
@@ -93,7 +93,7 @@ fn choose_system(line: &Line, suites: &Suites, chosen: Option<&str>, is_own: boo
     }
     let system = named.unwrap_or_else(|| default_system().name.into());
     if line.needs_system || is_system_named() {
-        engine::__private::name_tested(&system, chosen.is_some());
+        engine::base::system_file::name_tested(&system, chosen.is_some());
     }
     let has_code = is_own || project.command.is_none();
     if let Some(suite) = suites.of_system(&system).filter(|_| has_code && needs_build(line, &system)) {

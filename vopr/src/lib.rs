@@ -94,8 +94,6 @@ pub use ::engine::entry::check::{check, check_bugs, check_ignoring, check_known}
 pub use ::engine::entry::fuzz_entry::Setup as FuzzSetup;
 #[doc(inline)]
 pub use ::engine::fuzz_target;
-#[doc(hidden)]
-pub use ::engine::systems;
 #[doc(inline)]
 pub use ::engine::systems::{SystemEntry, add as add_systems};
 #[doc(inline)]
@@ -108,7 +106,3 @@ pub use cli::{main, main_with};
 /// The built-in scenarios, and what a program needs to [add](scenarios::add) its own.
 #[doc(inline)]
 pub use scenarios;
-
-mod released;
-#[doc(hidden)]
-pub use released::*;

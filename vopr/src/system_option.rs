@@ -9,7 +9,7 @@ use clap::{Arg, Command};
 use engine::base::error::Error;
 use engine::base::files::{self, Existing};
 use engine::base::system_file;
-use scenarios::__private::call_trace;
+use scenarios::call_trace;
 
 /// Gives the option to the commands that do not declare it.
 pub(crate) fn add(command: Command) -> Command {

@@ -5,7 +5,6 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::process::ExitCode;
 use std::time::Duration;
 
-use engine::__private::{Control, patient_verdict};
 use engine::cases::cause::Cause;
 use engine::search::targets::Target;
 use engine::stored::kmb::Kmb;
@@ -13,6 +12,8 @@ use engine::stored::known::Known;
 use engine::systems::{Engine, SystemEntry, runs_ended};
 use sim::{Case, Verdict};
 use switches::{acting, choose, setting};
+use engine::measure::bench::control::Control;
+use engine::execute::patience::patient_verdict;
 
 const RANDOM_RUNS: u64 = 1_000;
 /// A mutant that acts in more of them is left out: it is either shallow or harmless, and would be tried in most runs.
@@ -58,7 +59,7 @@ impl Judge {
         let run = AssertUnwindSafe(|| {
             let cause = Cause::of(&self.engine.run_with_step(case, false))?;
             // A search confirms a new stall by waiting.
-            let verdict = || patient_verdict(Engine::without_coverage(self.target.system), case);
+            let verdict = || patient_verdict(Engine::without_coverage(self.target.system), Known::default(), case);
             (self.is_older(&cause) || matches!(verdict(), Verdict::Violated(_))).then_some(cause)
         });
         catch_unwind(run).unwrap_or_else(|_| Some(Cause::new("panic", "", None)))

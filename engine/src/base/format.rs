@@ -1,10 +1,12 @@
 //! Formats the parts of a case as text: actions, observations, marks, violations. Text from files is made safe for
 //! terminals.
 
-use sim::__private::{AtSite, CheckFilter, FilterEntry, View, WhenView};
 use sim::config::settings::Setting;
 use sim::config::spec::Workload;
+use sim::invariants::check_filter::{CheckFilter, FilterEntry};
 use sim::observers::trace::Note;
+use sim::plan::at_site::AtSite;
+use sim::plan::view::{View, WhenView};
 use sim::protocol::reason::SkipReason;
 use sim::{Action, Observation, Operation, OperationKind, ReplicaId, ReplicaSet, Seen, Time, When, Who};
 

@@ -42,7 +42,7 @@ pub struct Project {
     pub data_dir: Option<PathBuf>,
     /// How to start the program that contains the project's code. It is only ever printed.
     pub command: Option<String>,
-    pub(crate) suites: Vec<Suite>,
+    pub suites: Vec<Suite>,
 }
 
 impl Project {

@@ -6,7 +6,7 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-use scenarios::__private::call_trace;
+use scenarios::call_trace;
 
 /// The name of the system that such a file describes.
 pub const SYSTEM: &str = "servers";
@@ -18,6 +18,11 @@ static OF_COMMAND_LINE: OnceLock<PathBuf> = OnceLock::new();
 pub(crate) static TESTED: OnceLock<(String, bool)> = OnceLock::new();
 /// Names that system to workers.
 const TESTED_VARIABLE: &str = "VOPR_TESTED";
+
+/// Records the system that this process tests. With `hides_others`, a data directory shows only its results.
+pub fn name_tested(system: &str, hides_others: bool) {
+    TESTED.get_or_init(|| (system.into(), hides_others));
+}
 
 pub(crate) fn tested() -> Option<String> {
     TESTED.get().map(|(system, _)| system.clone()).or_else(|| std::env::var(TESTED_VARIABLE).ok())

@@ -89,12 +89,6 @@ pub fn system_file_option() -> Option<String> {
     system_file::named().map(|file| format!(" --system {}", path_argument(&file)))
 }
 
-// The names of an earlier release.
-#[doc(hidden)]
-pub use self::system_file_option as servers_option;
-#[doc(hidden)]
-pub use system_file::{VARIABLE as SERVERS_VARIABLE, named as servers_file};
-
 /// A path for people.
 pub fn path(path: &Path) -> String {
     printable(&path.to_string_lossy())

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use sim::__private::View;
+use sim::plan::view::View;
 use sim::{Action, ActionKind};
 
 use crate::campaigns::finding::Finding;
@@ -32,10 +32,6 @@ pub fn add_shapes(findings: &mut [Finding]) {
         finding.shape = Kmb::read_stored(file).ok().map(|kmb| shape(&kmb.case.actions));
     }
 }
-
-// Paths of earlier releases.
-#[doc(hidden)]
-pub use crate::released::groups;
 
 /// The findings by what they have in common, such as their cause.
 pub fn groups_by<K: PartialEq>(findings: &[Finding], common: impl Fn(&Finding) -> K) -> Vec<Group> {

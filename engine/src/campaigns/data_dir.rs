@@ -76,10 +76,6 @@ impl Failure {
     }
 }
 
-// Paths of earlier releases.
-#[doc(hidden)]
-pub use crate::released::Cause;
-
 /// Failures with one [cause](cause::Cause).
 #[derive(Clone, Debug)]
 pub struct OfCause {

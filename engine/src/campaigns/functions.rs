@@ -8,7 +8,7 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek, Write};
 use std::path::{Path, PathBuf};
 
-use scenarios::__private::{Entered, Functions};
+use scenarios::functions::{Entered, Functions};
 use serde::{Deserialize, Serialize};
 
 use crate::base::files::{append_to, open_regular};

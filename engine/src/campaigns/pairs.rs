@@ -9,7 +9,8 @@ use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use sim::__private::{Label, Situation};
+use sim::observers::sites::Situation;
+use sim::plan::label::Label;
 
 use crate::base::files::{append_to, open_regular};
 use crate::campaigns::data_dir::Data;

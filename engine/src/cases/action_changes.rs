@@ -1,8 +1,10 @@
 //! Small changes of an action: another time, another replica.
 
 use scenarios::Draw;
-use sim::__private::{AtSite, Every, is_in_order};
 use sim::plan::Target;
+use sim::plan::at_site::AtSite;
+use sim::plan::every::Every;
+use sim::plan::round::is_in_order;
 use sim::{Action, ActionKind, ReplicaId, When};
 
 /// A step of 1, or sometimes of much more, up or down.

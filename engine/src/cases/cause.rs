@@ -62,6 +62,11 @@ impl Cause {
         Needs::in_step(self.step.as_deref())
     }
 
+    /// The faults that a failure of servers is known to need, in words.
+    pub fn needed_faults(&self) -> Option<String> {
+        self.needs().map(|needs| if needs == Needs::NONE { "no fault".into() } else { needs.to_string() })
+    }
+
     pub(crate) fn needing(&self, needs: Needs) -> Cause {
         Cause { step: Some(needs.to_string()), ..self.clone() }
     }

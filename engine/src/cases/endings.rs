@@ -1,7 +1,8 @@
 //! The names that earlier releases gave to the end of a process. They had the letters of its ids, and each item of its lists.
 
-use scenarios::__private::{CRASH_IN, without_ids, without_operands};
 use scenarios::described::MASK;
+use scenarios::log_lines::{without_ids, without_operands};
+use scenarios::remarks::CRASH_IN;
 use sim::invariants::process::no_panic;
 use sim::invariants::{diagnosis, ignored};
 

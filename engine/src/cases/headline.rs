@@ -2,9 +2,9 @@
 //!
 //! A rule cannot do that: it has `#` for each number and is cut to a fixed length, so that all failures of a bug share it.
 
-use sim::__private::DEADLINE_WAS;
 use sim::invariants::diagnosis;
 use sim::invariants::process::{no_panic, property};
+use sim::recovery::deadline::DEADLINE_WAS;
 
 use crate::base::format::printable;
 use crate::cases::violation::Violation;

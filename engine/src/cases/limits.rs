@@ -1,11 +1,13 @@
 //! Whether a case from an untrusted file stays within bounds: `Case::check` looks at the configuration and at the numbers
 //! of things, this module at the names and at the numbers inside the actions.
 
-use sim::__private::{CheckFilter, Named, View};
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::SECOND;
+use sim::invariants::check_filter::CheckFilter;
 use sim::plan::Detail;
 use sim::plan::detail::BANDWIDTH_MIN;
+use sim::plan::named::Named;
+use sim::plan::view::View;
 use sim::{Action, BugSet, Case, Lie, ReplicaId, Target, Time, When};
 
 use crate::base::text::printable;
@@ -45,7 +47,7 @@ pub fn check_stored(case: &Case) -> Result<(), String> {
     if entries.len() > IGNORED_MAX {
         return Err(format!("{} ignored violations; at most {IGNORED_MAX} are allowed", entries.len()));
     }
-    sim::__private::check_steps(case)?;
+    sim::world::input::encoding::check_steps(case)?;
     entries.iter().try_for_each(|entry| check_ignored(&entry.to_string()))?;
     let replicas = case.config.cluster.replicas;
     if let Some(liar) = case.liars.iter().find(|liar| liar.0 >= replicas) {

@@ -5,7 +5,7 @@ pub mod cause;
 pub mod crash;
 pub(crate) mod endings;
 pub mod fault_classes;
-pub(crate) mod headline;
+pub mod headline;
 pub mod limits;
 pub(crate) mod needs;
 pub mod observed;
@@ -13,11 +13,3 @@ pub(crate) mod played;
 pub mod revision;
 pub mod seeds;
 pub mod violation;
-
-// Paths of earlier releases.
-#[doc(hidden)]
-pub use crate::{
-    process::subprocess,
-    stored::{comparison, description, ignored, kmb},
-    systems,
-};

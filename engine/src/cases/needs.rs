@@ -5,8 +5,8 @@
 
 use std::fmt;
 
-use sim::__private::Named;
 use sim::ActionKind;
+use sim::plan::named::Named;
 use sim::protocol::fault::{Fault, FaultFamily};
 
 /// A set of kinds of faults.

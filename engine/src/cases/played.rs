@@ -1,7 +1,7 @@
 //! A case as its run has played it.
 
-use sim::__private::Round;
 use sim::observers::outcomes::{ActionOutcome, Outcomes};
+use sim::plan::round::Round;
 use sim::{Case, Time};
 
 /// The case with the ids of replicas in the place of the roles that its rounds name. The run has to be a recorded one.

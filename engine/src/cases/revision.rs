@@ -8,9 +8,9 @@
 //!
 //! Raise the revision once between two releases. `scripts/released-failures` checks these lists against the files of each release.
 
-use sim::__private::RunInput;
 use sim::Outcome;
 use sim::invariants::ignored;
+use sim::world::input::RunInput;
 
 /// The revision of the behaviour of the simulator and its adapters. It grows whenever a case gets another trace; `just renew` then
 /// brings the kept files up to date.
@@ -40,10 +40,6 @@ const EVERY_SYSTEM: &str = "*";
 /// The mistakes that an adapter made before a revision. Each is a planted bug now, so that older files can be replayed on the
 /// course that they had.
 const FORMER_BUGS: &[(u32, &str, &str)] = &[(2, "openraft", "commit-index-not-durable")];
-
-// Paths of earlier releases.
-#[doc(hidden)]
-pub use crate::released::added_since;
 
 /// Whether a case of this system may run differently today than in this revision. Files of early releases have no revision.
 pub fn has_changed(system: &str, revision: Option<u32>) -> bool {

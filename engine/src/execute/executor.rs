@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sim::__private::RunInput;
+use sim::world::input::RunInput;
 use sim::{Branch, Verdict, Violation};
 
 use crate::cases::cause::{Cause, Stepped};

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 
 use scenarios::Scenario;
 use serde::{Deserialize, Serialize};
-use sim::__private::{Named, is_in_order};
 use sim::observers::outcomes::ActionOutcome;
+use sim::plan::named::Named;
+use sim::plan::round::is_in_order;
 use sim::{ActionKind, Case, Mark};
 
 use crate::base::format;

@@ -2,9 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use scenarios::__private::CRASH_IN;
-use sim::__private::{Named, RunInput, without_failover};
+use scenarios::remarks::CRASH_IN;
 use sim::observers::outcomes::ActionOutcome;
+use sim::plan::named::Named;
+use sim::world::input::RunInput;
+use sim::world::input::encoding::without_failover;
 use sim::{Action, Case};
 
 use crate::cases::cause::Cause;

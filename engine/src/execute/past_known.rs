@@ -4,10 +4,11 @@
 //! [local rules](sim::System::LOCAL_RULES) are the exception. So a case that ends at a known cause is run a second time: that run
 //! checks only the local rules that are not known, and goes on after every other violation.
 
-use sim::__private::{CheckFilter, RunInput};
 use sim::Case;
+use sim::invariants::check_filter::CheckFilter;
 use sim::invariants::ignored::covers;
 use sim::invariants::{diagnosis, liveness};
+use sim::world::input::RunInput;
 
 use crate::cases::cause::{Cause, Stepped};
 use crate::stored::known::Known;

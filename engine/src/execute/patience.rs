@@ -1,9 +1,12 @@
 //! The run that tells a slow system from a stalled one.
 
-use sim::__private::RunInput;
 use sim::invariants::{availability, diagnosis, liveness};
-use sim::{Action, ActionKind, Feature, Violation, When};
+use sim::world::input::RunInput;
+use sim::{Action, ActionKind, Case, Feature, Verdict, Violation, When};
 
+use crate::execute::executor::Executor;
+use crate::stored::kmb::Origin;
+use crate::stored::known::Known;
 use crate::stored::stalls::is_unmarked_stall;
 use crate::systems::Engine;
 
@@ -34,4 +37,12 @@ pub(super) fn longer(engine: &Engine, input: &RunInput, violation: &Violation) -
         longer.checks.ignore([format!("{}: {rule}", violation.invariant)]);
     }
     Some(longer)
+}
+
+/// The verdict on a case if its stall is confirmed by waiting, as in a search.
+pub fn patient_verdict(engine: Engine, known: Known, case: &Case) -> Verdict {
+    let mut input = RunInput::from(case);
+    input.ending.confirms_stall = true;
+    let origin = Origin::Run { seed: case.seed, scenario: case.scenario.clone() };
+    Executor::new(engine, known).run((input, origin)).outcome.outcome.verdict
 }

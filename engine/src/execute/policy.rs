@@ -1,6 +1,6 @@
 //! Makes a verdict of a tally. Sources of cases differ in how many of their runs may prove nothing.
 
-use scenarios::__private::{BEFORE_ANY_FAULT, RAN_AGAIN, REMARK};
+use scenarios::remarks::{BEFORE_ANY_FAULT, RAN_AGAIN, REMARK};
 
 use crate::base::verdict::{Check, Doubt};
 use crate::execute::tally::Tally;

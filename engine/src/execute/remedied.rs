@@ -1,6 +1,6 @@
 //! Repeats a case that has ended at a known cause with the [remedy](crate::stored::remedy) of that cause.
 
-use sim::__private::RunInput;
+use sim::world::input::RunInput;
 
 use crate::cases::cause::{Cause, Stepped};
 use crate::stored::known::Known;

@@ -8,7 +8,7 @@ use crate::stored::known::{Entry, Known};
 
 /// The result of a run that did not end its process.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum RunResult {
+pub enum RunResult {
     /// It showed all its marks, was checked to its end, and broke no rule.
     Held,
     /// It broke no rule, but it missed these marks, or was cut off, or both.

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use scenarios::__private::REMARK;
 use scenarios::Scenario;
+use scenarios::remarks::REMARK;
 use serde::{Deserialize, Serialize};
 use sim::observers::coverage::MAP_SIZE;
 use sim::observers::service::Service;
@@ -140,7 +140,7 @@ pub struct Tally {
     pub ignored_settings: Vec<String>,
     /// Whether the system has asked for steps.
     #[serde(default)]
-    pub(crate) has_steps: bool,
+    pub has_steps: bool,
     /// In how many of the vacuous runs a check decided nothing.
     pub(crate) undecided: u64,
     /// How often each invariant was checked, in the order of `sim::invariants::NAMES`.
@@ -388,8 +388,10 @@ mod tests {
         let mut whole = Tally::default();
         let mut parts = vec![Tally::default(), Tally::default(), Tally::default()];
         for iteration in 0..60 {
-            whole.add(iteration, iteration, outcome(iteration));
-            parts[(iteration * iteration % 3) as usize].add(iteration, iteration, outcome(iteration));
+            let outcome = Stepped { outcome: outcome(iteration), step: None };
+            let result = RunResult::of(&outcome, None, &crate::stored::known::Known::default());
+            whole.add_result(iteration, iteration, &outcome, &result);
+            parts[(iteration * iteration % 3) as usize].add_result(iteration, iteration, &outcome, &result);
         }
         let mut sum = Tally::default();
         while let Some(part) = parts.pop() {

@@ -96,7 +96,7 @@ impl Matrix {
 
     /// Runs all cells, or those that are done before `stop` is set. Calls `progress` with the number of completed cells
     /// and the total.
-    pub(crate) fn run_cells(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Vec<(Cell, Tally)> {
+    pub fn run_cells(&self, stop: &AtomicBool, progress: &(dyn Fn(usize, usize) + Sync)) -> Vec<(Cell, Tally)> {
         let cells = self.cells();
         let (next, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
         let results = vec![OnceLock::new(); cells.len()];

@@ -2,8 +2,8 @@
 
 pub mod crash;
 pub mod judge;
-pub(crate) mod needed;
+pub mod needed;
 pub(crate) mod pool;
-pub(crate) mod report;
+pub mod report;
 pub mod subprocess;
 pub(crate) mod worker;

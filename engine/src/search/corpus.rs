@@ -7,7 +7,9 @@
 use std::collections::BinaryHeap;
 use std::path::{Path, PathBuf};
 
-use sim::__private::{join_input, stored_steps, without_draws};
+use sim::plan::codec::steps::join_input;
+use sim::world::input::encoding::without_draws;
+use sim::world::input::stored_steps;
 use sim::{Case, Plan, Verdict, plan::codec};
 
 use crate::base::error::Error;

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use scenarios::__private::ending_of;
 use scenarios::Scenario;
+use scenarios::ending::ending_of;
 use serde::{Deserialize, Serialize};
-use sim::__private::RunInput;
 use sim::Case;
+use sim::world::input::RunInput;
 
 use crate::cases::fault_classes::{FaultClass, restrict};
 use crate::cases::seeds;

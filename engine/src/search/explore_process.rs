@@ -16,10 +16,6 @@ use crate::search::order::Order;
 use crate::search::tolerance::Tolerance;
 use crate::stored::kmb::Kmb;
 
-// Paths of earlier releases.
-#[doc(hidden)]
-pub use crate::{released::explore as work, search::batches::COMMAND};
-
 /// A setting of a scenario file is named if it changes none of so many runs.
 const SETTINGS_RUNS: u64 = 10;
 
@@ -54,7 +50,7 @@ impl Exploration {
 }
 
 /// As [`Exploration::explore_under`], for only the runs with these numbers.
-pub(crate) fn explore_runs(
+pub fn explore_runs(
     exploration: &Exploration,
     numbers: Range<u64>,
     tolerance: &Tolerance,

@@ -2,12 +2,13 @@
 
 use std::path::Path;
 
-use scenarios::__private::{ending_of, scenario_for};
+use scenarios::ending::ending_of;
 use scenarios::{
     Choice, FileError, FuzzTarget, PHASE_MAX, Release, Scenario, ScenarioFile, ScenarioType, TARGETS, swarm,
 };
-use sim::__private::{RunInput, join_input, split_input};
 use sim::observers::coverage::{Goal, WAYPOINTS};
+use sim::plan::codec::steps::{join_input, split_input};
+use sim::world::input::RunInput;
 use sim::{Case, Plan, plan::codec};
 
 use crate::base::error::{Error, suggestion};
@@ -45,7 +46,7 @@ pub fn scenario_file(path: &Path) -> Result<Scenario, Error> {
 /// The scenario that this text of a file describes.
 pub fn scenario_of(text: &str, path: &Path) -> Result<Scenario, Error> {
     let servers = system_file::named().and_then(|_| SystemEntry::find(system_file::SYSTEM).ok()?.description());
-    let read = servers.map_or_else(|| Scenario::from_toml(text), |it| scenario_for(text, it.layout()));
+    let read = servers.map_or_else(|| Scenario::from_toml(text), |it| Scenario::from_toml_for(text, it.layout()));
     let mut scenario = read.map_err(|FileError { line, message }| {
         Error::usage(format!("{}:{line}: {}", path.display(), with_nearest(&message)))
     })?;

@@ -1,8 +1,8 @@
 //! A case in words: its actions, and the command that it came from.
 
 use scenarios::Scenario;
-use sim::__private::{steps_of, stored_steps};
 use sim::observers::outcomes::ActionOutcome;
+use sim::world::input::{steps_of, stored_steps};
 use sim::{Case, Feature};
 
 use crate::base::clock::Clock;
@@ -16,7 +16,7 @@ pub fn actions(case: &Case, engine: Option<&Engine>) -> Vec<String> {
     actions_on(engine.map(Clock::of_run).unwrap_or_default(), case, engine)
 }
 
-pub(crate) fn actions_on(clock: Clock, case: &Case, engine: Option<&Engine>) -> Vec<String> {
+pub fn actions_on(clock: Clock, case: &Case, engine: Option<&Engine>) -> Vec<String> {
     let outcomes = engine.map_or(&[][..], |engine| engine.outcomes().actions());
     let in_words = |(index, action): (usize, &sim::Action)| {
         let words = clock.wording(&case.system).action(&action.resolved(&case.config));

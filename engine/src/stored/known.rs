@@ -243,6 +243,16 @@ impl Known {
         })
     }
 
+    /// What the bug of this entry keeps from ever working.
+    pub fn untested(&self, entry: &Entry) -> Option<&str> {
+        self.untested.get(&entry.to_string()).map(String::as_str)
+    }
+
+    /// Whether the list says what removes the bug of this entry.
+    pub fn has_remedy(&self, entry: &Entry) -> bool {
+        self.remedy(entry).is_some()
+    }
+
     pub(crate) fn remedy(&self, entry: &Entry) -> Option<&Remedy> {
         self.remedies.get(&entry.to_string())
     }

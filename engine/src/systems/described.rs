@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 
 use scenarios::Scenario;
 use scenarios::described::Description;
-use sim::__private::{Symptom, Symptoms};
+use sim::config::symptoms::{Symptom, Symptoms};
 
 use super::SystemEntry;
 use crate::base::error::Error;
@@ -74,7 +74,7 @@ pub fn is_kimberlite_cluster() -> bool {
 /// The symptoms of long faults that a case gets. The scenarios of Kimberlite's cluster keep a node away by `Suspend`, also
 /// in checkouts of earlier releases. Its event loop ends at `EINTR`, so they would test nothing else.
 pub(crate) fn symptoms(scenario: &Scenario, case: &sim::Case) -> Symptoms {
-    let drawn = scenarios::__private::symptoms_of(scenario, case);
+    let drawn = scenarios::symptoms::symptoms_of(scenario, case);
     let applies = |symptom: &Symptom| *symptom != Symptom::Interruption || !is_kimberlite_cluster();
     drawn.iter().map(|(symptom, _)| symptom).filter(applies).collect()
 }
@@ -83,7 +83,8 @@ pub(crate) fn symptoms(scenario: &Scenario, case: &sim::Case) -> Symptoms {
 pub fn check_first_leader(system: &SystemEntry, scenario: &Scenario) -> Result<(), Error> {
     let Some(file) = &scenario.file else { return Ok(()) };
     let about = |message: String| format!("{}: {message}", text::path(&file.path));
-    let checked = scenarios::__private::check_first_leader(&system.scenario(scenario.clone()), system.description());
+    let checked =
+        scenarios::file::first_leader::check_first_leader(&system.scenario(scenario.clone()), system.description());
     if let Some(warning) = checked.map_err(|why| Error::usage(about(why)))? {
         terminal::tell(&format!("{} {}", terminal::styled(terminal::DOUBTFUL, "warning:"), about(warning)));
     }

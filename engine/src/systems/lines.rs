@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sim::__private::{PacketLabel, SentPacket};
+use sim::observers::notes::{PacketLabel, SentPacket};
 use sim::observers::trace::Note;
 use sim::{Observation, Seen, Time, Who};
 

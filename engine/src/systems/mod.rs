@@ -1,16 +1,14 @@
 //! The registry of the systems under test, which gives all of them one type.
 
-pub(crate) mod described;
+pub mod described;
 #[cfg(vopr_edges)]
 pub mod edges;
 mod isolation;
-pub(crate) mod lines;
-pub(crate) mod names;
+pub mod lines;
+pub mod names;
 mod narrator;
 pub(crate) mod rules;
 mod running;
-#[doc(hidden)]
-pub mod servers;
 mod with_data;
 mod wording;
 
@@ -104,7 +102,7 @@ impl SystemEntry {
     pub fn scenario(&self, scenario: Scenario) -> Scenario {
         let scenario = (self.scenario)(scenario);
         match self.description() {
-            Some(it) => scenarios::__private::with_roster(scenario.in_layout(it.layout()), it.roster()),
+            Some(it) => scenarios::roster::with_roster(scenario.in_layout(it.layout()), it.roster()),
             None => scenario,
         }
     }
@@ -286,9 +284,9 @@ pub const SYSTEMS: &[SystemEntry] = &[
     #[cfg(feature = "kimberlite")]
     SystemEntry {
         name: "kimberlite+kernel",
-        local_rules: kimberlite::__private::LOCAL_TO_KERNEL,
+        local_rules: kimberlite::LOCAL_TO_KERNEL,
         supported: kimberlite::supported,
-        ..SystemEntry::built_in::<kimberlite::Kimberlite>(kimberlite::__private::kernel_world)
+        ..SystemEntry::built_in::<kimberlite::Kimberlite>(kimberlite::kernel_world)
     },
     #[cfg(feature = "primary-backup")]
     SystemEntry::built_in::<primary_backup::PrimaryBackup>(primary_backup::world),

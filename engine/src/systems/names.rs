@@ -1,6 +1,6 @@
 //! Names servers and their machines. The simulator's sentences only know numbered replicas.
 
-use scenarios::__private::Roster;
+use scenarios::roster::Roster;
 
 use crate::base::system_file;
 

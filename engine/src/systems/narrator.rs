@@ -46,7 +46,7 @@ impl<'a> Narrator<'a> {
 
     /// What an observation says.
     pub fn happening(&self, seen: &Seen) -> String {
-        if let Some(away) = sim::__private::staying_away(seen) {
+        if let Some(away) = sim::world::failover::staying_away(seen) {
             let names: Vec<_> = away.iter().map(|id| self.wording.node(id.0)).collect();
             let but = if names.is_empty() { "" } else { ", but the others have to serve without " };
             return format!("the faults end{but}{}", names.join(" and "));

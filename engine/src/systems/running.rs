@@ -3,15 +3,21 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, channel};
 
-use scenarios::__private::Entered;
 use scenarios::described::Inspection;
-use sim::__private::{Exercised, FactsAt, Named, RunInput, SentPacket, SiteTally, SiteVisit, Timing};
+use scenarios::functions::Entered;
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::cut_off::CutOff;
+use sim::observers::exercised::Exercised;
+use sim::observers::facts::FactsAt;
+use sim::observers::notes::SentPacket;
 use sim::observers::outcomes::{ActionOutcome, Outcomes, Passage};
+use sim::observers::sites::{SiteTally, SiteVisit};
+use sim::observers::timing::Timing;
 use sim::observers::trace::Note;
+use sim::plan::named::Named;
 use sim::protocol::fault::Fault;
 use sim::protocol::property::Met;
+use sim::world::input::RunInput;
 use sim::{Action, ActionKind, Branch, Case, Observation, Outcome, Runner, Seen, Verdict};
 
 #[cfg(vopr_edges)]
@@ -68,7 +74,7 @@ impl Engine {
     fn of(system: &'static SystemEntry, runner: impl FnOnce() -> Box<dyn Runner>) -> Self {
         // Here, since everything that could install a hook of its own (libFuzzer does) has done so by now.
         sim::base::panics::silence();
-        sim::__private::listen_to_checks(checking::mark);
+        sim::base::checking::listen_to_checks(checking::mark);
         Engine {
             system,
             runner: runner(),
@@ -224,8 +230,8 @@ impl Engine {
         SiteTally::of(self.runner.trace())
     }
 
-    pub(crate) fn journal(&self) -> &[sim::__private::JournalEntry] {
-        sim::__private::NodeStep::of(self.runner.trace())
+    pub fn journal(&self) -> &[sim::observers::journal::JournalEntry] {
+        sim::observers::journal::NodeStep::of(self.runner.trace())
     }
 
     /// The clocks and the timers of the servers in the last run.
@@ -234,8 +240,8 @@ impl Engine {
     }
 
     /// The steps of the last run, and what they reached.
-    pub(crate) fn step_feed(&self) -> &sim::__private::StepFeed {
-        sim::__private::StepFeed::of(self.runner.trace())
+    pub(crate) fn step_feed(&self) -> &sim::base::steps::StepFeed {
+        sim::base::steps::StepFeed::of(self.runner.trace())
     }
 
     /// The programs and the functions that runs have come to for the first time, since the last call.

@@ -1,11 +1,11 @@
 //! Describes runs and violations in the words of their system. What the system itself wrote stays as it is: the message of a
 //! panic, a property, an invariant of its own.
 
-use scenarios::__private::{Roster, has_clients};
 use scenarios::described::Description;
-use sim::__private::{View, WhenView};
+use scenarios::roster::{Roster, has_clients};
 use sim::invariants::diagnosis;
 use sim::invariants::process::{no_panic, property};
+use sim::plan::view::{View, WhenView};
 use sim::protocol::terms::stored_name;
 use sim::{Action, ActionKind, Case, Feature, MessageKind, Observation, Profile, Seen, Target, Terms, Time, Who};
 
@@ -94,22 +94,22 @@ impl Wording {
     }
 
     /// A text of the simulator with the names of the machines, if the system consists of servers.
-    pub(crate) fn named(self, text: &str) -> String {
+    pub fn named(self, text: &str) -> String {
         self.roster().map_or_else(|| text.into(), |roster| super::names::insert(roster, text))
     }
 
     /// What a replica is called, such as `replica 1` or `db`.
-    pub(crate) fn machine(self, id: u8) -> String {
+    pub fn machine(self, id: u8) -> String {
         self.named(&format!("replica {id}"))
     }
 
     /// The same from the view of a client, which knows no replicas.
-    pub(crate) fn node(self, id: u8) -> String {
+    pub fn node(self, id: u8) -> String {
         self.roster().map_or_else(|| format!("node {id}"), |roster| roster.name(id))
     }
 
     /// The size of a cluster, with the names of its machines if they have any.
-    pub(crate) fn cluster(self, machines: u8) -> String {
+    pub fn cluster(self, machines: u8) -> String {
         if self.roster().is_some_and(|roster| !roster.names.is_empty()) {
             return (0..machines).map(|id| self.machine(id)).collect::<Vec<_>>().join(", ");
         }

@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use serde::Deserialize;
-use sim::__private::ServerSettings;
 use sim::base::words;
+use sim::config::servers::ServerSettings;
 use sim::config::settings::Setting;
 use sim::plan::ACTIONS_MAX;
 use sim::protocol::lie::LieRule;
@@ -21,7 +21,7 @@ use crate::palette::Palette;
 use crate::rule::{Rule, time};
 use crate::{Own, Scenario, ScenarioFile, earlier, neutral};
 
-pub(crate) mod first_leader;
+pub mod first_leader;
 mod goal;
 
 use first_leader::FirstLeader;

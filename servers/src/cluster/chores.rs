@@ -1,8 +1,11 @@
 //! What a machine does besides serving: it restarts its servers, and runs the command that names the leader, the
 //! driver and the final check.
 
-use sim::__private::{RunPhase, give_up_preempted, moment, stays_dead, time_left};
 use sim::base::time::{MILLISECOND, SECOND};
+use sim::recovery::phase::RunPhase;
+use sim::world::failover::stays_dead;
+use sim::world::recovery::{moment, time_left};
+use sim::world::traffic::give_up_preempted;
 use sim::{Observation, ReplicaSet, Time};
 
 use super::deployment::Run;

@@ -2,10 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use sim::__private::{Missing, Moment, Reason, RunPhase, Service, Shortfall};
 use sim::Time;
 use sim::base::random::{below, prf};
 use sim::base::time::MILLISECOND;
+use sim::recovery::deadline::Reason;
+use sim::recovery::phase::RunPhase;
+use sim::recovery::service::{Missing, Moment, Service, Shortfall};
 
 use super::ending::rule_of;
 use super::file::{Cluster, Prefix, TestCommand};

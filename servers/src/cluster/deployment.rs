@@ -5,15 +5,19 @@ use std::cell::{Cell, RefCell, RefMut};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use scenarios::__private::server_settings;
 use scenarios::described::Inspection;
-use sim::__private::{CheckFilter, Named, RunInput, Symptoms, world_of_servers};
+use scenarios::neutral::server_settings;
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
+use sim::config::symptoms::Symptoms;
 use sim::history::Clients;
+use sim::invariants::check_filter::CheckFilter;
+use sim::plan::named::Named;
 use sim::protocol::observation::{Fault, SkipReason};
 use sim::world::deployment::{Deployment, Period};
+use sim::world::input::RunInput;
+use sim::world::recovery::world_of_servers;
 use sim::{ActionKind, Case, Config, Property, ReplicaId, ReplicaSet, Request, System, Target, Time, World};
 
 use super::backups::Backups;

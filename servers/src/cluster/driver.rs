@@ -1,11 +1,14 @@
 //! The driver's machine and the command `driver`, which is restarted whenever it ends. It fails by an assertion, an abort
 //! or an error that no fault explains.
 
-use scenarios::__private::without_ids;
-use sim::__private::{Moment, RunPhase, begin_plan, faults_so_far, is_confirming, moment, time_left};
+use scenarios::log_lines::without_ids;
 use sim::Invariant;
 use sim::base::words::time;
 use sim::invariants::process::no_panic;
+use sim::recovery::phase::RunPhase;
+use sim::recovery::service::Moment;
+use sim::world::plan_clock::{begin_plan, faults_so_far};
+use sim::world::recovery::{is_confirming, moment, time_left};
 
 use super::chores::AWAY;
 use super::ending::rule_of;

@@ -3,7 +3,7 @@
 
 use std::collections::VecDeque;
 
-use scenarios::__private::{error_in, without_ids};
+use scenarios::log_lines::{error_in, without_ids};
 use sim::Time;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::invariants::process::no_panic;

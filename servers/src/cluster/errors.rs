@@ -1,11 +1,11 @@
 //! Tells the errors that faults explain from those that are findings, and names the latter.
 
 use libc::{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP};
-use scenarios::__private::{without_ids, without_operands};
+use scenarios::log_lines::{without_ids, without_operands};
 use serde_json::Value;
-use sim::__private::faults_so_far;
 use sim::base::name::Name;
 use sim::invariants::process::no_panic;
+use sim::world::plan_clock::faults_so_far;
 use sim::{Invariant, Time};
 
 use super::ending::rule_of;

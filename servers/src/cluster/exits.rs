@@ -1,13 +1,13 @@
 //! Decides whether a server had the right to end.
 
 use libc::{SIGABRT, SIGTERM};
-use scenarios::__private::{CRASH_IN, EXCUSED_BY};
-use sim::__private::moment;
+use scenarios::remarks::{CRASH_IN, EXCUSED_BY};
 use sim::Time;
 use sim::base::name::Name;
 use sim::base::time::MILLISECOND;
 use sim::invariants::process::no_panic;
 use sim::invariants::{diagnosis, ignored};
+use sim::world::recovery::moment;
 
 use super::chores::AWAY;
 use super::ending::rule_of;

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use scenarios::__private::Facts;
-use sim::__private::{ActionView, View};
+use scenarios::described::Facts;
 use sim::invariants::process::no_panic;
+use sim::plan::action_kind::view::ActionView;
+use sim::plan::view::View;
 use sim::protocol::observation::Fault;
 use sim::{ActionKind, Case};
 

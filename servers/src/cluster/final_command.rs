@@ -1,8 +1,9 @@
 //! Runs the command `final`, and repeats it while the cluster may still be recovering.
 
-use sim::__private::{Shortfall, moment, time_left};
 use sim::Time;
 use sim::base::time::{MILLISECOND, SECOND};
+use sim::recovery::service::Shortfall;
+use sim::world::recovery::{moment, time_left};
 
 use super::invariants::{report_final_pass, words_of_exit};
 use super::node::{Ended, Purpose};

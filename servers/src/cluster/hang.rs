@@ -1,8 +1,8 @@
 //! Adds to the report of a hang in which call each process waits.
 
-use sim::__private::is_of_failover;
 use sim::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use sim::invariants::liveness;
+use sim::world::failover::is_of_failover;
 use sim::{Invariant, Violation};
 
 use super::file::Cluster;

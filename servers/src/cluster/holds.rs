@@ -1,6 +1,8 @@
 //! Passes the actions `HoldIn` and `WatchThreads` to all machines, including that of a test.
 
-use sim::__private::{Named, RunPhase, moment};
+use sim::plan::named::Named;
+use sim::recovery::phase::RunPhase;
+use sim::world::recovery::moment;
 use sim::{ActionKind, Case, When};
 
 use super::deployment::Run;

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use scenarios::__private::{Roster, error_in};
+use scenarios::log_lines::error_in;
+use scenarios::roster::Roster;
 use sim::ReplicaId;
 
 use super::ending::{LINE_MAX, untabbed};

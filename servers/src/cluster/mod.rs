@@ -56,7 +56,6 @@ mod recovering;
 mod recovery;
 mod refusals;
 mod rehearsal;
-pub(crate) mod released;
 mod replica;
 mod runner;
 mod sanitizer_reports;
@@ -82,9 +81,10 @@ use std::sync::mpsc::Sender;
 
 use file::Cluster;
 pub use replica::Servers;
-use scenarios::__private::{Entered, Facts, Roster};
 use scenarios::Layout;
-use scenarios::described::{Description, Inspection, Omission, PackedRoots};
+use scenarios::described::{Description, Facts, Inspection, Omission, PackedRoots};
+use scenarios::functions::Entered;
+use scenarios::roster::Roster;
 use sim::history::Clients;
 use sim::{ActionKind, Case, Runner};
 

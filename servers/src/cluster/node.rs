@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use serde_json::Value;
-use sim::__private::STEP_LINE;
+use sim::base::steps::STEP_LINE;
 use sim::{ReplicaId, ReplicaSet, Time};
 
 use super::assertion::Assertions;

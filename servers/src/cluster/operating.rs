@@ -1,12 +1,13 @@
 //! How a machine carries out the steps of the [operator](super::operator).
 
 use scenarios::FAILOVER;
-use sim::__private::{
-    Moment, RunPhase, begin_anew, has_workload_finished, hold_plan, is_between_calls, moment, rewind_history,
-};
 use sim::Time;
 use sim::base::random::{below, prf};
 use sim::base::time::{MILLISECOND, SECOND};
+use sim::recovery::phase::RunPhase;
+use sim::recovery::service::Moment;
+use sim::world::procedures::{begin_anew, has_workload_finished, hold_plan, is_between_calls, rewind_history};
+use sim::world::recovery::moment;
 
 use super::backups::{self, BACKUP};
 use super::chores::AWAY;

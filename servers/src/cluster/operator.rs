@@ -7,7 +7,7 @@
 
 use std::collections::VecDeque;
 
-use sim::__private::Named;
+use sim::plan::named::Named;
 use sim::protocol::observation::SkipReason;
 use sim::{ActionKind, ReplicaId, ReplicaSet, Time};
 

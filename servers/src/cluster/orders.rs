@@ -1,9 +1,11 @@
 //! The named actions that a machine carries out itself: kills, stops by `SIGTERM`, held threads, and the exact faults of calls.
 
-use sim::__private::{Named, RunPhase, moment};
 use sim::Observation;
 use sim::base::random::below;
 use sim::base::time::MILLISECOND;
+use sim::plan::named::Named;
+use sim::recovery::phase::RunPhase;
+use sim::world::recovery::moment;
 
 use super::file::GRACE_MIN;
 use super::inspection;

@@ -1,6 +1,9 @@
 //! The faults that a machine outlives: suspended servers, a stalled disk, a silent connection and a new address.
 
-use sim::__private::{RunPhase, Symptom, moment, out_of_reach, stalls};
+use sim::config::symptoms::Symptom;
+use sim::recovery::phase::RunPhase;
+use sim::world::recovery::moment;
+use sim::world::traffic::{out_of_reach, stalls};
 use sim::{IoId, Observation, ReplicaId, ReplicaSet};
 
 use super::node::Message;

@@ -1,12 +1,12 @@
 //! Measures how long a cluster takes to replace its leader. Paced cases then run the machines' clocks so much faster
 //! that their faults outlast an election.
 
-use scenarios::__private::server_settings;
 use scenarios::FAILOVER;
+use scenarios::neutral::server_settings;
 use serde_json::Value;
-use sim::__private::RunInput;
 use sim::Time;
 use sim::base::time::SECOND;
+use sim::world::input::RunInput;
 
 use super::file::{Cluster, Rehearsal};
 use super::rehearsal;

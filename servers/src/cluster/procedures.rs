@@ -5,8 +5,8 @@
 
 use std::cmp::Reverse;
 
-use scenarios::__private::Rollback;
-use sim::__private::Named;
+use scenarios::roster::Rollback;
+use sim::plan::named::Named;
 use sim::protocol::observation::SkipReason;
 use sim::{ReplicaId, ReplicaSet};
 

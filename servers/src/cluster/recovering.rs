@@ -1,7 +1,10 @@
 //! The [services](super::recovery) of a run: how the world reaches them, and what each machine tells them.
 
-use sim::__private::{Missing, Moment, Recovering, RunPhase, Service, Shortfall, moment, time_left, timing};
 use sim::base::time::{MILLISECOND, SECOND};
+use sim::recovery::phase::RunPhase;
+use sim::recovery::service::{Missing, Moment, Recovering, Service, Shortfall};
+use sim::world::recovery::{moment, time_left};
+use sim::world::traffic::timing;
 use sim::{ReplicaId, ReplicaSet, Time};
 
 use super::deployment::Site;

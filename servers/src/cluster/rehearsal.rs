@@ -1,8 +1,8 @@
 //! Runs without faults, outside of the world. They show where the set-up of a test, a driver or a program ends, and when
 //! it does its work. None depends on a seed, so workers take over the results that their command has when it starts them.
 
-use sim::__private::InputStep;
 use sim::base::ids::REPLICAS_MAX;
+use sim::base::steps::InputStep;
 use sim::base::time::SECOND;
 use sim::base::words::time;
 use sim::{ReplicaSet, Time};

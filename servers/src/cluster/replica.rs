@@ -6,14 +6,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use serde_json::Value;
-use sim::__private::{RunPhase, answered_in_setup, exercised, label_packet, moment, steered_steps, timing};
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
 use sim::devices::clock;
 use sim::history::Clients;
 use sim::observers::coverage::Signal;
 use sim::protocol::observation::Fault;
+use sim::recovery::phase::RunPhase;
 use sim::world::deployment::{Visit, WAKE};
+use sim::world::recovery::moment;
+use sim::world::stepping::steered_steps;
+use sim::world::traffic::{answered_in_setup, exercised, label_packet, timing};
 use sim::{
     ClusterSpec, Env, Feature, IoId, IoResult, Mark, Observation, OwnInvariant, Profile, ReplicaId, Request, System,
     Time, TimerId,

@@ -5,12 +5,13 @@ use std::rc::Rc;
 
 use properties::simulation::Report;
 use properties::{Kind, Property};
-use sim::__private::{RunInput, checking};
+use sim::base::checking::checking;
 use sim::invariants::liveness;
 use sim::observers::coverage::{Goal, Moment};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Trace;
 use sim::protocol::property::{Met, Properties};
+use sim::world::input::RunInput;
 use sim::{Branch, Case, Outcome, Runner, Verdict, World};
 
 use super::deployment::Site;

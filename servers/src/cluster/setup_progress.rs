@@ -7,7 +7,7 @@ use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use scenarios::__private::SETUP_AWAITS;
+use scenarios::described::SETUP_AWAITS;
 use sim::Time;
 use sim::base::words::time;
 

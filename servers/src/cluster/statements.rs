@@ -7,7 +7,7 @@ use std::sync::{LazyLock, Mutex, PoisonError};
 
 use properties::{Kind, Property};
 use regex_lite::Regex;
-use scenarios::__private::{CANARY, REMARK};
+use scenarios::remarks::{CANARY, REMARK};
 use serde_json::Value;
 use sim::base::random::prf;
 

@@ -1,8 +1,10 @@
 //! Gives the processes of a machine the steps of the case, each at its time. The end of the steps comes only after the
 //! faults, so the last checks of a process see what all faults have done.
 
-use sim::__private::{RunPhase, moment, renew_deadline, steered_steps, take_step, time_to_step};
 use sim::base::time::MILLISECOND;
+use sim::recovery::phase::RunPhase;
+use sim::world::recovery::{moment, renew_deadline};
+use sim::world::stepping::{steered_steps, take_step, time_to_step};
 use sim::{ReplicaSet, Time};
 
 use super::node::Ended;

@@ -1,9 +1,12 @@
 //! Runs the commands that the composer has chosen, and judges how they end.
 
-use sim::__private::{RunPhase, Service, Shortfall, end_faults, faults_so_far, moment, pause_plan, time_left};
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::base::words::time;
 use sim::invariants::liveness;
+use sim::recovery::phase::RunPhase;
+use sim::recovery::service::{Service, Shortfall};
+use sim::world::plan_clock::{end_faults, faults_so_far, pause_plan};
+use sim::world::recovery::{moment, time_left};
 use sim::{Invariant, Time};
 
 use super::composer::Stage;

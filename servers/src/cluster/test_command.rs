@@ -1,10 +1,13 @@
 //! The command `test`. It runs to its end, and fails by its exit code. If faults explain all of its errors, it has to
 //! pass when it runs again after them.
 
-use scenarios::__private::RAN_AGAIN;
-use sim::__private::{Moment, RunPhase, Service, Shortfall, end_faults, faults_so_far, moment};
+use scenarios::remarks::RAN_AGAIN;
 use sim::base::time::SECOND;
+use sim::recovery::phase::RunPhase;
+use sim::recovery::service::{Moment, Service, Shortfall};
 use sim::world::deployment::Deployment;
+use sim::world::plan_clock::{end_faults, faults_so_far};
+use sim::world::recovery::moment;
 use sim::{Invariant, Time};
 
 use super::ending::rule_of;

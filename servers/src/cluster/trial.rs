@@ -3,11 +3,11 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use scenarios::__private::UNHEALTHY;
+use scenarios::remarks::UNHEALTHY;
 use scenarios::{FAILOVER, Scenario, ScenarioType};
-use sim::__private::Named;
 use sim::base::time::MILLISECOND;
 use sim::invariants::liveness;
+use sim::plan::named::Named;
 use sim::protocol::observation::Fault;
 use sim::world::calls::MISFIT;
 use sim::{Action, ActionKind, Case, ReplicaId, ReplicaSet, System, Target, Verdict, When};
@@ -92,7 +92,7 @@ fn try_actions(cluster: &'static Cluster, actions: Vec<ActionKind>) -> Result<bo
             let logs = site.run().last_words.excerpt(&cluster.roster);
             Err(format!("without any fault, {seen}{logs}{}", if done.is_empty() { "" } else { &note }))
         }
-        _ if violation.expected == sim::__private::PROVEN => Ok(false),
+        _ if violation.expected == sim::history::proof::PROVEN => Ok(false),
         // Steps alone can make a system hang.
         _ if !site.recovery().checks.steps.unfinished.is_empty() => Ok(false),
         _ if violation.invariant == liveness::NAME && !cluster.keys.maelstrom && case.actions.is_empty() => {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
-use sim::__private::PacketLabel;
+use sim::observers::notes::PacketLabel;
 
 use super::node::{Event, Message};
 use crate::kernel::Machine;

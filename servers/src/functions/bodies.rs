@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 
 use iced_x86::{Decoder, DecoderOptions, Instruction, Mnemonic, OpKind, Register};
 use object::ReadCache;
-use sim::__private::Label;
+use sim::plan::label::Label;
 
 use super::go;
 use super::names::{self, Function};

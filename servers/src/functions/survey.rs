@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::mpsc::Sender;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use scenarios::__private::{Entered, Functions};
+use scenarios::functions::{Entered, Functions};
 
 use super::table::Table;
 

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use scenarios::__private::Functions;
-use sim::__private::Label;
+use scenarios::functions::Functions;
+use sim::plan::label::Label;
 
 use super::sections::Code;
 

@@ -5,7 +5,3 @@ mod cuts;
 pub mod damage_budget;
 pub mod derived;
 pub mod liars;
-
-// Paths of earlier releases.
-#[doc(hidden)]
-pub use active::{Effects, Faults, Misread};

@@ -19,7 +19,7 @@ pub mod import;
 pub(crate) mod linearizable;
 mod model;
 pub(crate) mod polygraph;
-pub(crate) mod proof;
+pub mod proof;
 pub(crate) mod recorder;
 pub(crate) mod sequential;
 pub(crate) mod subset_sum;

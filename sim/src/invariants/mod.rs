@@ -6,7 +6,7 @@
 //! is reported. So a more specific invariant precedes a more general one.
 
 pub mod bft;
-pub(crate) mod check_filter;
+pub mod check_filter;
 pub mod clients;
 pub mod clocks;
 pub mod diagnosis;
@@ -24,8 +24,6 @@ pub mod replication;
 mod support;
 mod wrong_steps;
 
-#[doc(hidden)]
-pub use Checkers as Judge;
 pub use own::OwnInvariant;
 pub use support::witness::{RequestId, witness};
 pub use support::{Context, Finish, Invariant, Violation};
@@ -42,26 +40,20 @@ use crate::observers::cluster_view::ClusterView;
 use crate::protocol::observation::{Fault, MessageKind, OBSERVATION_KINDS, Observation, Seen, Who};
 use crate::protocol::profile::{Feature, Features, Profile};
 use crate::protocol::terms::stored_name;
-#[doc(hidden)]
 pub use clients::{
     applied_position_monotonic, durability, exactly_once, kernel_command_validation, linearizability,
     message_deduplication, mvcc_visibility, session_eviction, tenant_isolation,
 };
-#[doc(hidden)]
 pub use clocks::{clock_offset_detection, commit_timestamp_order};
-#[doc(hidden)]
 pub use disks::{corruption_detection, scrub_completeness, scrub_rate, scrub_repair};
 use evidence::Evidence;
 use ignored::Ignored;
 use own::OwnInvariants;
-#[doc(hidden)]
 pub use process::{message_authentication, no_panic, property, resource_limits};
-#[doc(hidden)]
 pub use progress::{
     availability, keeping_up, livelock, liveness, needless_view_change, primary_abdication, repair_budget,
     repair_efficiency,
 };
-#[doc(hidden)]
 pub use replication::{
     commit_quorum, hash_chain, log_consistency, reconfiguration_safety, state_transfer, view_monotonic, view_quorum,
     vsr_agreement, vsr_prefix_property, vsr_recovery_safety, vsr_view_change_safety,

@@ -1,6 +1,6 @@
 //! The wrong steps of known bugs that have an effect at this point of a run, and the violations that they explain.
 
-use properties::__private::{WrongStep, take_marks};
+use properties::wrong_step::{WrongStep, take_marks};
 
 use crate::base::ids::ReplicaId;
 use crate::invariants::support::Violation;

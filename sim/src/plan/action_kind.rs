@@ -29,7 +29,7 @@ macro_rules! stored {
         $(#[$doc:meta] $slot:literal $name:ident { $($field:ident: $type:ty),* } => $class:ident, $($words:expr),+;)*
     ) => {
         // The module keeps the enum out of the public paths.
-        pub(crate) mod view {
+        pub mod view {
             use super::{ClientId, DerivedLie, Deserialize, Label, Lie, PackedRound, ReplicaSet, Serialize, Target, Time, Weights};
 
             /// An [`ActionKind`](super::ActionKind) in files, and to match on.

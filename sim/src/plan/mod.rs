@@ -3,23 +3,19 @@
 //! `plan/codec.rs` converts bytes to plans and back; a scenario adds a plan to its own faults.
 
 pub mod action_kind;
-pub(crate) mod at_site;
+pub mod at_site;
 pub(crate) mod clock;
 pub mod codec;
 pub mod detail;
-pub(crate) mod every;
-pub(crate) mod label;
-pub(crate) mod named;
-pub(crate) mod round;
+pub mod every;
+pub mod label;
+pub mod named;
+pub mod round;
 pub mod slots;
-pub(crate) mod view;
+pub mod view;
 
 pub use action_kind::ActionKind;
 pub use detail::Detail;
-
-// Paths of earlier releases.
-#[doc(hidden)]
-pub use {ActionKind as What, Trigger as Watch};
 
 use std::fmt;
 

@@ -10,6 +10,6 @@
 //! `world/recovery.rs` asks the services, and carries out what the course decides.
 
 pub(crate) mod course;
-pub(crate) mod deadline;
-pub(crate) mod phase;
-pub(crate) mod service;
+pub mod deadline;
+pub mod phase;
+pub mod service;

@@ -9,7 +9,8 @@ use std::task::{Context, Poll};
 use host::Disks;
 use host::chain::Outlet;
 use host::machine::{Asked, Said};
-use sim::__private::{Serialize, to_value};
+use serde::Serialize;
+use serde_json::to_value;
 use sim::history::{End, Value};
 use sim::{MessageKind, Observation, Options, ReplicaId, Request, Time};
 

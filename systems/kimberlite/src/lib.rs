@@ -61,10 +61,5 @@ mod world;
 pub use hermetic::supported;
 pub use parts::KimberliteParts;
 pub use replica::Kimberlite;
-pub use world::{parts_world, world};
-
-#[doc(hidden)]
-pub mod __private {
-    pub use crate::steps::rules::LOCAL_TO_KERNEL;
-    pub use crate::world::kernel_world;
-}
+pub use steps::rules::LOCAL_TO_KERNEL;
+pub use world::{kernel_world, parts_world, world};

@@ -96,5 +96,5 @@ fn only_the_system_with_the_kernel_has_commands_of_tenants_and_state_hashes() {
         [commands, count(|it| matches!(it, Observation::Custom { what } if what.name == "has a state hash"))]
     };
     assert_eq!(hashes(kimberlite::world()), [0, 0]);
-    assert!(hashes(kimberlite::__private::kernel_world()).iter().all(|count| *count > 100));
+    assert!(hashes(kimberlite::kernel_world()).iter().all(|count| *count > 100));
 }

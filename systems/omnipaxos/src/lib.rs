@@ -16,13 +16,9 @@ extern crate api as vopr;
 pub mod adapter;
 mod duties;
 mod links;
-mod released;
 pub mod storage;
 #[path = "since_0_2_3.rs"]
 pub mod version;
-
-#[doc(hidden)]
-pub use released::{library, store};
 
 /// The system's name.
 const NAME: &str = "omnipaxos";

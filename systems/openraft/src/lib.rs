@@ -11,7 +11,6 @@
 extern crate api as vopr;
 
 mod content;
-mod exempt;
 mod members;
 mod moment;
 pub mod network;
@@ -20,9 +19,6 @@ pub mod runtime;
 pub mod storage;
 mod store;
 mod types;
-
-#[doc(hidden)]
-pub use exempt::EXEMPT;
 
 const NAME: &str = "openraft";
 

@@ -47,31 +47,6 @@ fn logger() -> slog::Logger {
     }
 }
 
-/// For adapters of earlier releases, which have no profile: what `raft` does not promise.
-#[doc(hidden)]
-pub const EXEMPT: &[(&str, &str)] = &[
-    (
-        "message_deduplication",
-        "the crate puts into its log what is proposed, as often as it is; that a request takes effect once is up to the state \
-         machine",
-    ),
-    ("resource_limits", "the log grows until its user compacts it, which only some cases ask for"),
-    (
-        "recovered without the view that it acknowledged in",
-        "a replica's last normal view is the term of its last entry, and entries of earlier terms are acknowledged, too",
-    ),
-    (
-        "a vote does not say what its sender holds",
-        "a vote names the term of the last entry, which decides elections, and not the last term with a leader",
-    ),
-    ("availability", "the bound counts timeouts of the reference protocol; raft promises no time"),
-    ("keeping_up", "the bound is that of the reference protocol, and a primary that has much to write is slower"),
-    (
-        "primary_abdication",
-        "a leader without a quorum steps down after one or two election timeouts, not after a time of its own",
-    ),
-];
-
 /// A world of each system. The simulator is compiled for them here.
 pub mod worlds {
     use sim::{Runner, runner};

@@ -1,6 +1,6 @@
 //! What is particular to `raftbare`. Its successor `noraft` has a module with the same items, and shares all others.
 
-use properties::__private::WrongStep;
+use properties::wrong_step::WrongStep;
 use raftbare::{LogEntries, LogEntry, LogPosition, Message, Node, Term};
 use sim::Bug;
 

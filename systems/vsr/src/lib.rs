@@ -35,7 +35,3 @@ pub use replica::Vsr;
 pub fn world() -> Box<dyn sim::Runner> {
     sim::runner::<Vsr>()
 }
-
-mod released;
-#[doc(hidden)]
-pub use released::*;

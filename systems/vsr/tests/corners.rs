@@ -1,9 +1,9 @@
 //! Situations that random runs hardly reach.
 
 use scenarios::Scenario;
-use sim::__private::{Group, IN_ORDER, Round};
 use sim::base::time::MILLISECOND;
 use sim::config::spec::Cluster;
+use sim::plan::round::{Group, IN_ORDER, Round};
 use sim::plan::{Target, Trigger};
 
 use sim::{

@@ -139,7 +139,7 @@ impl ScenarioArguments {
         for path in files {
             selection.push(targets::scenario_file(path)?);
         }
-        selection.iter().try_for_each(|scenario| engine::__private::check_first_leader(system, scenario))?;
+        selection.iter().try_for_each(|scenario| engine::systems::described::check_first_leader(system, scenario))?;
         Ok(selection.into_iter().map(|scenario| system.scenario(scenario)).collect())
     }
 }
@@ -206,7 +206,7 @@ impl IgnoreArguments {
     /// All of them. An unknown invariant or an expired entry is an error.
     pub fn resolve(&self, system: &SystemEntry) -> Result<Vec<String>, Error> {
         let named = self.ignore.iter().map(|entry| ignored::stored(system, entry, "--ignore"));
-        let only = self.only.iter().map(|entry| engine::__private::only_entry(system, entry));
+        let only = self.only.iter().map(|entry| engine::stored::only::only_entry(system, entry));
         let mut all = named.chain(only).collect::<Result<Vec<_>, _>>()?;
         for file in &self.ignore_file {
             all.extend(ignored::read(system, file)?);
@@ -240,13 +240,13 @@ impl OutputDirectory {
     pub fn prepare(&self) -> Result<(), Error> {
         let next = "choose another with --output-dir";
         files::prepare(&self.path, next)?;
-        engine::__private::create_system_folder(&self.path)
+        engine::stored::by_system::create_system_folder(&self.path)
             .map_err(|error| Error::io("write to", &self.path, &error, next))
     }
 
     /// The folder with a corpus for each target of the tested system.
     pub fn corpora(&self) -> PathBuf {
-        engine::__private::system_folder(&self.path).join("corpus")
+        engine::stored::by_system::system_folder(&self.path).join("corpus")
     }
 }
 

@@ -3,13 +3,13 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use engine::__private::{Asker, Check, Doubt};
 use engine::analysis::check::{self, Checked, Counts};
 use engine::analysis::picture::{Heading, svg, text};
 use engine::analysis::timeline::page;
 use engine::base::error::Error;
 use engine::base::format;
 use engine::base::terminal::{self, count};
+use engine::base::verdict::{Asker, Check, Doubt};
 use serde_json::{Value, json};
 use sim::history::Verdict;
 use sim::workloads::{self, Named};

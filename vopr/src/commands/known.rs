@@ -9,7 +9,6 @@ use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed};
 use crate::commands::failure::{kmb_files, read_kmb};
-use engine::__private::{UNMARKED_STALL, cause_of_file, is_unmarked_stall};
 use engine::base::error::Error;
 use engine::base::files::Existing;
 use engine::base::terminal::{DOUBTFUL, styled};
@@ -17,7 +16,9 @@ use engine::base::{exit, files, format, terminal};
 use engine::cases::cause::Cause;
 use engine::cases::crash;
 use engine::process::judge::{Ended, Judge};
+use engine::process::needed::cause_of_file;
 use engine::stored::known::{self, Day, Entry, Known};
+use engine::stored::stalls::{UNMARKED_STALL, is_unmarked_stall};
 use engine::systems::SystemEntry;
 use sim::invariants::{diagnosis, guarantees, no_panic, property};
 

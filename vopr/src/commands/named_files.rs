@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use crate::suites::Suites;
-use engine::__private::Recorded;
 use engine::base::error::Error;
 use engine::base::format;
+use engine::execute::replay::recheck::Recorded;
 use engine::search::input_paths;
 use engine::stored::kmb::{KmbError, KmbFile, ReadError, read_bounded};
 

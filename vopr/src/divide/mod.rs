@@ -9,9 +9,9 @@ use std::path::Path;
 use crate::line::Line;
 use crate::suites::share::{self, Share};
 use crate::suites::{self, Suites, build, kimberlite};
-use engine::__private::Suite;
 use engine::base::error::Error;
 use engine::base::project::BUILT_IN;
+use engine::base::suite::Suite;
 use engine::base::{system_file, terminal, text};
 
 /// These options are about one system.

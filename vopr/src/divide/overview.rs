@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use crate::suites::rows::{self, Row};
 use crate::width;
-use engine::__private::Suite;
+use engine::base::suite::Suite;
 use engine::base::table::Table;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, grouped, styled};
 use engine::base::{exit, text};

@@ -11,10 +11,11 @@ use crate::line::Line;
 use crate::spellings;
 use crate::suites::share::Share;
 use crate::suites::{Suites, own_scenarios};
-use engine::__private::{Owner, Suite};
 use engine::base::error::Error;
+use engine::base::suite::Suite;
 use engine::base::{system_file, terminal, text};
 use engine::search::targets::{self, Target};
+use engine::stored::by_system::Owner;
 use engine::systems::{SystemEntry, default_system};
 
 /// The names of scenarios or targets, by the place of their suite.

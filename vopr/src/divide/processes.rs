@@ -14,8 +14,8 @@ use crate::line::Line;
 use crate::suites::rows::{self, Row};
 use crate::suites::share::{self, Share};
 use crate::width;
-use engine::__private::Suite;
 use engine::base::error::Error;
+use engine::base::suite::Suite;
 use engine::base::{exit, terminal, text};
 use engine::process::subprocess::this_program;
 

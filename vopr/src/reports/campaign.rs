@@ -7,8 +7,8 @@ use std::path::Path;
 use crate::reports::results::{Ending, Found, Own, Part, Results};
 use crate::reports::unchecked::UncheckedReport;
 use crate::reports::{known, notes};
-use engine::__private::{Check, Doubt, fates};
 use engine::base::format;
+use engine::base::verdict::{Check, Doubt};
 use engine::campaigns::finding::Smaller;
 use engine::search::fuzzing::campaign::{Campaign, Share, Summary};
 use engine::search::targets::Target;
@@ -106,9 +106,9 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
     let mut remarks = if broken {
         String::new()
     } else {
-        notes::idle_actions(&file, &fates(share).never()) + &vacuous(target, share)
+        notes::idle_actions(&file, &share.tally.fates.never()) + &vacuous(target, share)
     };
-    for (cause, violation) in engine::__private::unsaved(summary, share) {
+    for (cause, violation) in engine::search::fuzzing::campaign::unsaved(summary, share) {
         let (cause, violation) = (target.system.wording().cause(cause), target.system.wording().violation(violation));
         let [cause, expected, seen] =
             [&cause.to_string(), &violation.expected, &violation.seen].map(|it| format::printable(it));

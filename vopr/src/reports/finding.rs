@@ -2,10 +2,11 @@
 
 use std::fmt::{Display, Write};
 
-use engine::__private::{Clock, MachineNames, deadline, headline, needs_of, title};
+use engine::base::clock::Clock;
 use engine::base::format::{clipped, printable, replicas};
 use engine::base::terminal::{BAD, styled};
 use engine::cases::cause::Cause;
+use engine::cases::headline::{deadline, headline, title};
 use engine::cases::violation::Violation;
 use engine::systems::Wording;
 
@@ -26,7 +27,7 @@ pub(crate) fn text(cause: &Cause, violation: Option<&Violation>, wording: Wordin
     for (label, value) in [
         ("expected", expected),
         ("deadline", violation.as_ref().and_then(deadline)),
-        ("needs", needs_of(cause)),
+        ("needs", cause.needed_faults()),
         ("found", Some(found.into())),
         ("signature", Some(printable(&shown.to_string()))),
     ] {

@@ -2,10 +2,10 @@
 
 use std::fmt::Write;
 
-use engine::__private::{PackageReach, ProgramReach};
 use engine::base::format::printable;
 use engine::base::table::Table;
 use engine::base::terminal::grouped;
+use engine::campaigns::functions::{PackageReach, ProgramReach};
 use serde_json::{Value, json};
 
 /// How many functions of these packages were reached, and how many they have.

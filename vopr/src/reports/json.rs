@@ -9,11 +9,13 @@ use crate::reports::known::KnownReport;
 use crate::reports::results::{Own, Results};
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
 use crate::reports::unchecked::UncheckedReport;
-use engine::__private::{Ledger, ProgramReach, Rows};
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::rate;
 use engine::campaigns::finding::{Finding, WithStep};
+use engine::campaigns::functions::ProgramReach;
+use engine::campaigns::pairs::Ledger;
+use engine::execute::rows::Rows;
 use engine::search::fuzzing::campaign::{Campaign, Summary};
 
 /// The document, as one line.
@@ -93,7 +95,7 @@ fn fuzz(campaign: &Campaign, summary: &Summary) -> Value {
         });
         entry["pairs"] = json!(Ledger::read(&campaign.output_directory, &target.name).extent());
         let violation = |(cause, violation)| json!({ "cause": cause, "violation": violation });
-        let unsaved = engine::__private::unsaved(summary, share).into_iter().map(violation).collect();
+        let unsaved = engine::search::fuzzing::campaign::unsaved(summary, share).into_iter().map(violation).collect();
         for (key, list) in [("excused_exits", super::notes::excused_exits(&share.properties)), ("unsaved", unsaved)] {
             if !list.is_empty() {
                 entry[key] = list.into();

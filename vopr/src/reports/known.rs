@@ -33,14 +33,8 @@ pub(crate) struct KnownReport {
 pub(crate) fn reports(known: &Known, runs: &Counts, directory: Option<&Path>) -> Vec<KnownReport> {
     let report = |(entry, runs): (&Entry, u64)| {
         let file = directory.map(|directory| entry.file(directory)).filter(|file| runs > 0 && file.is_file());
-        let untested = engine::__private::untested(known, entry).map(str::to_string);
-        KnownReport {
-            entry: entry.clone(),
-            runs,
-            file,
-            untested,
-            has_remedy: engine::__private::has_remedy(known, entry),
-        }
+        let untested = known.untested(entry).map(str::to_string);
+        KnownReport { entry: entry.clone(), runs, file, untested, has_remedy: known.has_remedy(entry) }
     };
     known.counted(runs).map(report).collect()
 }

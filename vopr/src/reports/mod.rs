@@ -12,11 +12,11 @@ use clap::Args;
 
 use crate::arguments::{Common, Format};
 use crate::suites::share;
-use engine::__private::Asker;
 use engine::base::error::Error;
 use engine::base::files::{self, Existing};
 use engine::base::terminal;
 use engine::base::terminal::{DOUBTFUL, styled, tell};
+use engine::base::verdict::Asker;
 use results::Results;
 
 pub(crate) mod campaign;

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use scenarios::__private::{EXCUSED_BY, REMARK};
+use scenarios::remarks::{EXCUSED_BY, REMARK};
 use sim::invariants::ignored::ONLY;
 use sim::invariants::needs::NextStep;
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use engine::__private::{Extent, Ledger, Row};
 use engine::base::format::printable;
 use engine::base::table::Table;
 use engine::base::terminal::{count, grouped};
+use engine::campaigns::pairs::{Extent, Ledger, Row};
 use serde_json::{Value, json};
 
 /// Such as "412 of 1,100 pairs tried".

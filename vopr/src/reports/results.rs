@@ -4,21 +4,23 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use sim::__private::DEADLINE_WAS;
 use sim::Case;
+use sim::recovery::deadline::DEADLINE_WAS;
 
 use crate::reports::known::{self, KnownReport};
 use crate::reports::scenario::{self, ScenarioReport, ScenarioVerdict};
 use crate::reports::unchecked::UncheckedReport;
-use engine::__private::{Check, Clock, MachineNames, Recorded};
+use engine::base::clock::Clock;
 use engine::base::format;
 use engine::base::terminal::{BAD, count, grouped, styled};
+use engine::base::verdict::Check;
 use engine::campaigns::causes::shape;
 use engine::campaigns::finding::Smaller;
 use engine::cases::cause::Cause;
 use engine::cases::violation::Violation;
+use engine::execute::replay::recheck::Recorded;
+use engine::execute::tally::Tally;
 use engine::search::fuzzing::campaign::{Campaign, Summary};
-use engine::search::summary::Tally;
 use engine::stored::kmb::{Kmb, KmbFile};
 use engine::systems::SYSTEMS;
 use engine::systems::Wording;
@@ -69,7 +71,7 @@ impl Results<'_> {
     pub fn tally(&self) -> Tally {
         match self.own {
             Own::Run { scenarios, .. } => scenario::total(scenarios),
-            Own::Fuzz { summary, .. } => engine::__private::tally_of(summary),
+            Own::Fuzz { summary, .. } => summary.tally(),
         }
     }
 
@@ -95,7 +97,8 @@ impl Results<'_> {
         if self.check.is_green() {
             let recoveries = checked.recoveries(self.system.0);
             // The driver of Kimberlite's cluster judges failover itself.
-            let applies = |line: &&str| !(line.starts_with("failover") && engine::__private::is_kimberlite_cluster());
+            let applies =
+                |line: &&str| !(line.starts_with("failover") && engine::systems::described::is_kimberlite_cluster());
             recoveries.split_inclusive('\n').filter(applies).collect::<String>() + &checked.words() + "\n"
         } else if self.check == Check::Violated {
             String::new()

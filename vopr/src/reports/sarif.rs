@@ -10,9 +10,9 @@ use sim::invariants::NAMES;
 
 use crate::reports::results::{Ending, Found, Part, Results};
 use crate::reports::unchecked::CutOffReport;
-use engine::__private::Asker;
 use engine::base::error::Error;
 use engine::base::files::Existing;
+use engine::base::verdict::Asker;
 use engine::base::{files, format};
 use sim::invariants::sentence;
 
@@ -20,7 +20,7 @@ const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os
 
 /// The log.
 pub(super) fn log(results: &Results) -> Result<String, Error> {
-    let version = engine::__private::VERSION;
+    let version = engine::base::version::VERSION;
     let rules: Vec<_> = NAMES.iter().map(|name| rule(name)).collect();
     let found = results.parts.iter().flat_map(|part| part.findings.iter().map(move |found| result(part, found)));
     let died = results.parts.iter().flat_map(|part| part.deaths.iter().map(move |death| notification(part, death)));

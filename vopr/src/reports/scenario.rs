@@ -11,14 +11,15 @@ use serde::{Serialize, Serializer};
 use crate::reports::notes::excused_exits;
 use crate::reports::untested;
 use crate::suites::share;
-use engine::__private::{Check, Doubt, Policy};
 use engine::base::terminal::rate;
 use engine::base::text;
+use engine::base::verdict::{Check, Doubt};
 use engine::campaigns::finding::Smaller;
 use engine::cases::cause::Cause;
 use engine::cases::violation::Violation;
+use engine::execute::policy::Policy;
+use engine::execute::tally::Tally;
 use engine::search::explore::Exploration;
-use engine::search::summary::Tally;
 
 pub(super) const NOT_TESTED: &str = "not tested";
 

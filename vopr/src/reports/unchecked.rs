@@ -6,9 +6,10 @@ use std::path::{Path, PathBuf};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use engine::__private::{Check, Doubt, Evidence};
 use engine::base::terminal::{BAD, DOUBTFUL, styled};
+use engine::base::verdict::{Check, Doubt};
 use engine::base::{format, text};
+use engine::campaigns::evidence::Evidence;
 use engine::campaigns::unchecked::{CutOffRuns, Example, Unchecked};
 use engine::systems::{SystemEntry, wording};
 

@@ -1,6 +1,6 @@
 //! The scenarios whose runs are green although they do not test their subject in Kimberlite's code.
 
-use engine::__private::Check;
+use engine::base::verdict::Check;
 
 const HIDDEN: &str = "known bugs are in the way; `vopr/corrected` in a checkout tests them";
 const IN_MODULES: &str = "the replica's state does not show their subject; `--system kimberlite+parts` has it";

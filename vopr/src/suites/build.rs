@@ -4,8 +4,8 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use super::{Suites, is_same_file, kimberlite, share};
-use engine::__private::Suite;
 use engine::base::error::Error;
+use engine::base::suite::Suite;
 use engine::base::{exit, system_file, terminal, text};
 
 /// Runs the suite's `build` in the folder of this `vopr.toml`.

@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use super::supplied;
-use engine::__private::{Suite, suites_of};
 use engine::base::error::Error;
 use engine::base::files::Existing;
 use engine::base::project::Project;
+use engine::base::suite::Suite;
 use engine::base::{files, system_file};
 
 pub(crate) const SYSTEM: &str = "kimberlite";
@@ -53,7 +53,7 @@ pub(super) fn of_earlier_checkout(project: &Project) -> Result<Vec<Suite>, Error
     if project.system.as_deref() != Some(SYSTEM) || !project.file.with_file_name(CLUSTER).is_file() {
         return Ok(Vec::new());
     }
-    let mut all = suites_of(&Project::parse(TABLES, &project.file)?);
+    let mut all = Project::parse(TABLES, &project.file)?.suites;
     all.retain(|suite| !Path::new(&suite.system).ends_with(THREE_NODES));
     for lists in all.iter_mut().filter_map(|suite| suite.known.as_mut()) {
         lists.retain(|file| file.is_file());

@@ -12,11 +12,12 @@ use std::path::{Path, PathBuf};
 
 use scenarios::{Scenario, TARGETS, swarm};
 
-use engine::__private::{Owner, Suite, suites_of};
 use engine::base::error::Error;
 use engine::base::project::Project;
+use engine::base::suite::Suite;
 use engine::base::system_file;
 use engine::search::targets;
+use engine::stored::by_system::Owner;
 use engine::systems::default_system;
 
 pub(crate) struct Suites {
@@ -32,7 +33,7 @@ impl Suites {
     }
 
     fn of(project: Project) -> Result<Suites, Error> {
-        let mut all = suites_of(&project);
+        let mut all = project.suites.clone();
         if all.is_empty() {
             all = kimberlite::of_earlier_checkout(&project)?;
         }

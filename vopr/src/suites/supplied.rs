@@ -68,7 +68,7 @@ fn wanted(root: &Path) -> Result<BTreeMap<String, String>, Error> {
     for name in LISTS {
         let (path, wrong) = (own.join(name), |why| Error::usage(format!("{OWN}/{name}: {why}")));
         let list = read(&path)?.unwrap_or_default();
-        let inherited = engine::__private::inherited(&list).map_err(wrong)?;
+        let inherited = engine::stored::built_in::inherited(&list).map_err(wrong)?;
         all.insert(name.into(), list + &inherited.text);
     }
     Ok(all)

@@ -14,13 +14,15 @@ use sim::observers::cluster_view::{ClusterView, ReplicaView};
 use sim::protocol::reason::Status;
 use sim::{Observation, Verdict, Who};
 
-use engine::__private::{Clock, RunLine, report_on, run_lines};
+use engine::base::clock::Clock;
 use engine::base::error::Error;
 use engine::base::{format, printed};
 use engine::cases::cause::Stepped;
 use engine::cases::observed::with_all_replicas;
+use engine::process::report::report_on;
 use engine::stored::kmb::KmbFile;
 use engine::systems::Engine;
+use engine::systems::lines::{RunLine, run_lines};
 
 /// The number of steps that are kept. Of a longer run, these are the last ones.
 const STEPS_MAX: usize = 200_000;

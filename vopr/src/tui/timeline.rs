@@ -4,7 +4,6 @@ use ratatui::crossterm::event::KeyCode;
 
 use crate::tui::list::List;
 use crate::tui::steps::{Kind, Recording, State, Step};
-use engine::__private::MachineNames;
 use engine::systems::{self, SystemEntry};
 
 /// A run that is stepped through.

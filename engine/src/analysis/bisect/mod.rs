@@ -79,25 +79,13 @@ pub struct Bisecter<'a> {
 }
 
 impl Bisecter<'_> {
-    /// Bisects a case in this process. Returns `None` if the case breaks no invariant, or if it was stopped.
+    /// Bisects a case. With `limits`, that happens in other processes of this program, so that a branch may crash or
+    /// hang. If the case breaks no invariant, returns how its run ended instead. `estimate` is shown each early curve.
+    /// If the bisection was stopped, its curve is the last of those, which has no points before the first.
     ///
     /// # Errors
     /// If the case cannot be run.
-    pub fn bisect(&mut self, case: &Case) -> Result<Option<Bisected>, Error> {
-        Ok(self.bisect_in(case, None, &mut |_| ())?.ok().filter(|_| !self.stop.load(Ordering::Relaxed)))
-    }
-
-    /// Bisects a case in other processes of this program, each under these limits, so that a branch may crash or hang. If the
-    /// case breaks no invariant, returns how its run ended instead. If it was stopped, the curve is the last
-    /// estimate, which has no points before the first.
-    ///
-    /// # Errors
-    /// If the case cannot be run.
-    pub fn bisect_under(&mut self, case: &Case, limits: Limits) -> Result<Result<Bisected, Ended>, Error> {
-        self.bisect_in(case, Some(limits), &mut |_| ())
-    }
-
-    pub(crate) fn bisect_in(
+    pub fn bisect(
         &mut self,
         case: &Case,
         limits: Option<Limits>,
@@ -210,7 +198,7 @@ mod tests {
     fn bisect(case: &Case, jobs: usize) -> Bisected {
         let stop = AtomicBool::new(false);
         let mut bisecter = Bisecter { interval: None, samples: 20, seed: 1, jobs, stop: &stop, progress: &mut |_| () };
-        bisecter.bisect(case).expect("it can be run").expect("it fails")
+        bisecter.bisect(case, None, &mut |_| ()).expect("it can be run").expect("it fails")
     }
 
     #[test]
@@ -218,7 +206,7 @@ mod tests {
         let (case, stop, mut first) = (failing(), AtomicBool::new(false), None);
         let mut bisecter =
             Bisecter { interval: None, samples: 100, seed: 1, jobs: 1, stop: &stop, progress: &mut |_| () };
-        let result = bisecter.bisect_in(&case, None, &mut |curve| {
+        let result = bisecter.bisect(&case, None, &mut |curve| {
             first = Some(curve.points.clone());
             stop.store(true, Ordering::Relaxed);
         });
@@ -244,6 +232,6 @@ mod tests {
         let stop = AtomicBool::new(false);
         let mut bisecter =
             Bisecter { interval: None, samples: 1, seed: 1, jobs: 1, stop: &stop, progress: &mut |_| () };
-        assert!(bisecter.bisect(&case).expect("it can be run").is_none());
+        assert!(bisecter.bisect(&case, None, &mut |_| ()).expect("it can be run").is_err());
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use scenarios::__private::without_ids;
+use scenarios::log_lines::without_ids;
 use sim::Violation;
 
 use super::{OPERATIONS_MAX, OfMachines, REMARKS_MAX, Step};

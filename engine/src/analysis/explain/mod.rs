@@ -101,7 +101,7 @@ pub fn explain_with(
 
 /// Explains the engine's last run, which was recorded. The steps include what the machines sent and logged.
 /// Also returns, for each step, how many of their messages and lines are left out just before it.
-pub(crate) fn explain_run(case: &Case, engine: &Engine, violation: &Violation) -> (Explanation, Vec<usize>) {
+pub fn explain_run(case: &Case, engine: &Engine, violation: &Violation) -> (Explanation, Vec<usize>) {
     tell(
         &as_played(case, engine.outcomes()),
         engine.wording(),

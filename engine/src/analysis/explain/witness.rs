@@ -1,9 +1,9 @@
 //! The steps of an explanation that come from the witness of a violation: its calls, in the words of the workload, and its notes.
 //! A short history is told with all of its calls.
 
-use sim::__private::stored_steps;
 use sim::history::{Described, Moment, Transcript};
 use sim::world::calls::MISFIT;
+use sim::world::input::stored_steps;
 use sim::{Case, Observation, ReplicaId, Seen};
 
 use crate::analysis::explain::{OPERATIONS_MAX, Step, phrase};

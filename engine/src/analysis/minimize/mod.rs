@@ -16,8 +16,9 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use scenarios::Draw;
-use sim::__private::{RunInput, steps_of, without_failover};
 use sim::invariants::is_absence;
+use sim::world::input::encoding::without_failover;
+use sim::world::input::{RunInput, steps_of};
 use sim::{Case, Outcome};
 
 use crate::base::error::Error;
@@ -30,7 +31,7 @@ use crate::process::subprocess::{self, Ending, Limits};
 use crate::stored::kmb::read_bounded;
 use crate::systems::{Engine, SystemEntry};
 
-pub(crate) mod reductions;
+pub mod reductions;
 mod rounds;
 pub(crate) mod shrink;
 mod steps;

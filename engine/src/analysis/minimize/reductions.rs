@@ -1,9 +1,12 @@
 //! Reductions of a case: actions with smaller parameters, smaller configurations, and similar cases with fewer actions.
 
 use scenarios::Draw;
-use sim::__private::{AtSite, Named, Round, View, WhenView};
 use sim::base::time::MILLISECOND;
 use sim::plan::Detail;
+use sim::plan::at_site::AtSite;
+use sim::plan::named::Named;
+use sim::plan::round::Round;
+use sim::plan::view::{View, WhenView};
 use sim::{Action, ActionKind, Case, Lie, Seen, Target, Time, Trigger, When};
 
 use super::rounds;

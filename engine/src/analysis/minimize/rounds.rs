@@ -1,7 +1,7 @@
 //! Reductions of a plan of rounds.
 
-use sim::__private::{Blocked, Group, Held, Round, RoundStep};
 use sim::observers::outcomes::{ActionOutcome, Outcomes};
+use sim::plan::round::{Blocked, Group, Held, Round, RoundStep};
 use sim::{Case, Target};
 
 use crate::cases::played::as_played;

@@ -2,7 +2,8 @@
 
 use std::ops::Range;
 
-use sim::__private::{InputStep, STEP_BYTES, store_steps, stored_steps};
+use sim::base::steps::{InputStep, STEP_BYTES};
+use sim::world::input::{store_steps, stored_steps};
 use sim::{Case, When};
 
 use super::shrink::{Shrink, Test};

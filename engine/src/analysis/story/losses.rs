@@ -1,9 +1,10 @@
 //! Tells the losses of a power failure that may matter from the harmless ones. Most servers lose a pid file or the end of a log
 //! in each power failure.
 
-use sim::__private::{Deed, NodeStep};
 use sim::invariants::liveness;
 use sim::invariants::process::no_panic;
+use sim::observers::journal::NodeStep;
+use sim::observers::sites::Deed;
 use sim::{Action, ActionKind, Case, ReplicaId, ReplicaSet, Target, Verdict, Violation};
 
 use super::relevance::{AT_FAULT, NAMED};

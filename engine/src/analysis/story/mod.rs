@@ -11,8 +11,8 @@ mod relevance;
 
 use std::collections::BTreeMap;
 
-use scenarios::__private::error_in;
-use sim::__private::STEP_LINE;
+use scenarios::log_lines::error_in;
+use sim::base::steps::STEP_LINE;
 use sim::observers::trace::Note;
 use sim::{Case, Observation, ReplicaId, Seen, Time, Violation};
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use sim::__private::SentPacket;
 use sim::base::time::MILLISECOND;
+use sim::observers::notes::SentPacket;
 use sim::observers::trace::Note;
 use sim::{Case, Observation, ReplicaId, Time};
 

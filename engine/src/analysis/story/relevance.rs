@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use scenarios::__private::{error_in, without_ids};
-use sim::__private::is_of_failover;
+use scenarios::log_lines::{error_in, without_ids};
 use sim::base::time::MILLISECOND;
+use sim::world::failover::is_of_failover;
 use sim::{Observation, ReplicaId, Time, Violation};
 
 use super::{Entry, Kind};

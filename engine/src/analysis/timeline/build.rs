@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use sim::__private::{ActionView, View, staying_away};
 use sim::base::time::SECOND;
 use sim::history::{Described, Transcript};
 use sim::observers::outcomes::{ActionOutcome, Outcomes};
 use sim::observers::trace::Note;
+use sim::plan::action_kind::view::ActionView;
+use sim::plan::view::View;
+use sim::world::failover::staying_away;
 use sim::{ActionKind, Case, Observation, Outcome, ReplicaId, Seen, Status, Target, Time, Verdict, Violation, Who};
 
 use crate::analysis::timeline::model::{

@@ -6,8 +6,8 @@ use std::ops::Range;
 use std::path::PathBuf;
 
 use scenarios::Draw;
-use sim::__private::{join_input, split_input};
 use sim::plan::RECORD_BYTES;
+use sim::plan::codec::steps::{join_input, split_input};
 
 /// The file to be made shorter, if these are the arguments of such a step.
 pub(super) fn file(arguments: &[OsString]) -> Option<PathBuf> {
@@ -61,7 +61,7 @@ mod tests {
 
     #[test]
     fn whole_steps_are_left_out() {
-        let steps = sim::__private::InputStep::drawn(1, 5);
+        let steps = sim::base::steps::InputStep::drawn(1, 5);
         let input = join_input(Vec::new(), Some(&steps));
         for seed in 0..20 {
             let mut data = input.clone();

@@ -1,9 +1,11 @@
 //! Whether a run without a violation has put the stored bug to the test.
 
-use scenarios::__private::{CRASH_IN, UNHEALTHY};
-use sim::__private::{AtSite, NO_FAILOVER, RunInput};
+use scenarios::remarks::{CRASH_IN, UNHEALTHY};
 use sim::observers::outcomes::ActionOutcome;
+use sim::plan::at_site::AtSite;
 use sim::protocol::observation::{Fault, SkipReason};
+use sim::world::failover::NO_FAILOVER;
+use sim::world::input::RunInput;
 use sim::{Action, ActionKind, Case, Mark, Observation, When};
 
 use crate::base::format;

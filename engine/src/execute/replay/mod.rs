@@ -9,15 +9,16 @@
 
 mod fix_evidence;
 mod other_sites;
-pub(crate) mod recheck;
+pub mod recheck;
 mod similar;
 
 use std::time::Duration;
 
-use sim::__private::{Label, store_steps, stored_steps};
 use sim::invariants::ignored::covers;
 use sim::invariants::process::property;
 use sim::invariants::{diagnosis, has_panics};
+use sim::plan::label::Label;
+use sim::world::input::{store_steps, stored_steps};
 use sim::{Case, Verdict};
 
 use crate::base::verdict::{Asker, Check, Doubt};
@@ -100,7 +101,7 @@ pub struct Replay {
     /// The actions that were moved from a site that is gone, each with that site.
     moved: Vec<(usize, Label)>,
     persists_with_remedy: bool,
-    pub(crate) result: RunResult,
+    pub result: RunResult,
 }
 
 impl Replay {

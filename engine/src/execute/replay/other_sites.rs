@@ -3,9 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use sim::__private::{AtSite, Label};
 use sim::Case;
 use sim::base::random::{below, prf};
+use sim::plan::at_site::AtSite;
+use sim::plan::label::Label;
 
 use crate::systems::Engine;
 

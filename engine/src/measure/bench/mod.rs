@@ -22,17 +22,17 @@ use statistics::Time;
 use trial::{Arm, Found};
 
 pub mod blind;
-pub(crate) mod canaries;
-pub(crate) mod control;
+pub mod canaries;
+pub mod control;
 mod journal;
 pub mod needles;
 mod partial;
 pub mod plot;
 pub mod report;
 pub mod statistics;
-pub(crate) mod together;
+pub mod together;
 pub mod trial;
-pub(crate) mod without;
+pub mod without;
 
 /// What to measure.
 pub struct Benchmark {

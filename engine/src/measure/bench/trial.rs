@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use scenarios::__private::CANARY;
 use scenarios::Draw;
+use scenarios::remarks::CANARY;
 use serde::{Deserialize, Serialize};
-use sim::__private::RunInput;
 use sim::plan::RECORD_BYTES;
+use sim::world::input::RunInput;
 
 use crate::base::error::Error;
 use crate::base::{descendants, exit, terminal};

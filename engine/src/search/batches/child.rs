@@ -5,8 +5,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use scenarios::Scenario;
 use serde::{Deserialize, Serialize};
-use sim::__private::RunInput;
 use sim::Case;
+use sim::world::input::RunInput;
 
 use crate::base::error::Error;
 use crate::base::format;

@@ -3,7 +3,7 @@
 //! A worker gets a batch of cases and returns their tally. If it dies, a new process runs that batch one case at a time.
 //! That finds the deadly case, or shows that only the host had stalled.
 
-pub(crate) mod child;
+pub mod child;
 
 use std::ops::Range;
 use std::process::Stdio;

@@ -103,7 +103,7 @@ pub struct Share {
     /// Whether a worker has ended because it could not write a file.
     pub(super) lacks_a_file: bool,
     /// The totals of its runs. The public counts are copies, see [`Share::add`].
-    pub(crate) tally: Tally,
+    pub tally: Tally,
 }
 
 /// The results of all targets.
@@ -174,6 +174,13 @@ impl From<&Summary> for Check {
 }
 
 impl Summary {
+    /// The totals of all targets.
+    pub fn tally(&self) -> Tally {
+        let mut all = Tally::default();
+        self.shares.iter().for_each(|share| all.merge(share.tally.clone()));
+        all
+    }
+
     /// The step that broke the rule of the finding in this file.
     pub fn step(&self, file: &Path) -> Option<&str> {
         self.shares.iter().find_map(|share| share.steps.get(file)).map(String::as_str)
@@ -248,7 +255,7 @@ impl Summary {
 }
 
 /// A violation of each cause that the runs of a target have shown, and for which no file could be written.
-pub(crate) fn unsaved<'a>(summary: &Summary, share: &'a Share) -> BTreeMap<&'a Cause, &'a Violation> {
+pub fn unsaved<'a>(summary: &Summary, share: &'a Share) -> BTreeMap<&'a Cause, &'a Violation> {
     let again = summary.again.iter().map(|known| summary.cause_again(known));
     let saved: BTreeSet<_> = summary.findings.iter().map(|finding| summary.cause(finding)).chain(again).collect();
     let all = share.tally.failures_with_causes().into_iter().filter(|_| share.lacks_a_file);

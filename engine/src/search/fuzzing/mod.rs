@@ -53,10 +53,6 @@ pub trait Harness {
 /// the process.
 pub type Driver = fn(&[OsString], Box<dyn Harness>) -> i32;
 
-// Paths of earlier releases.
-#[doc(hidden)]
-pub use crate::released::Message;
-
 /// A line from a worker to its parent.
 #[derive(Serialize, Deserialize)]
 enum Report {
@@ -90,7 +86,7 @@ struct Status {
 /// The size of a header and 127 actions. Plans that find a violation have a handful of actions.
 pub(crate) const INPUT_BYTES_MAX: usize = 2048;
 /// The same with all steps that may follow.
-pub(crate) const WITH_STEPS_MAX: usize = INPUT_BYTES_MAX + sim::__private::STEPS_BYTES_MAX;
+pub(crate) const WITH_STEPS_MAX: usize = INPUT_BYTES_MAX + sim::plan::codec::steps::STEPS_BYTES_MAX;
 
 /// The number of violations saved for one cause, each of another scenario, because two bugs may share a cause.
 pub const SAVED_OF_A_RULE: usize = 3;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use scenarios::__private::SETUP_AWAITS;
+use scenarios::described::SETUP_AWAITS;
 use serde::{Deserialize, Serialize};
 use sim::observers::coverage::{GOAL, MET, slot_of_waypoint};
 
@@ -36,10 +36,6 @@ use crate::search::sharing::inbox::Inbox;
 use crate::search::targets::Target;
 use crate::stored::known::Known;
 use crate::systems::Engine;
-
-// Paths of earlier releases.
-#[doc(hidden)]
-pub use crate::released::{Judging, Options, run, work, work_sharing};
 
 /// The interval at which the worker reports its progress to the parent.
 pub(super) const STATUS_EVERY: Duration = Duration::from_millis(500);
@@ -106,7 +102,7 @@ struct Worker {
 }
 
 /// Runs the worker whose order arrives at the standard input.
-pub(crate) fn serve(driver: Driver) -> Result<u8, Error> {
+pub fn serve(driver: Driver) -> Result<u8, Error> {
     let frame = read_frame(&mut std::io::stdin()).map_err(|_| Error::usage("`vopr fuzz` starts this command"))?;
     let (order, mut search): (Order, Search) = order::decode(&frame)?.0;
     let inbox = |focus: OsString| {

@@ -3,7 +3,7 @@
 //! Redundancy hides what one node loses, so no single fault at a site shows it. Here, a minority of the nodes falls behind. Then one
 //! of the others loses power or has a file damaged, and the rest are cut off. The two sides that remain are a majority.
 
-use scenarios::__private::admits;
+use scenarios::roster::admits;
 use scenarios::{Choice, Draw, FAILOVER};
 use sim::{Action, ActionKind, Plan, ReplicaId, ReplicaSet, Target, When};
 
@@ -38,8 +38,8 @@ pub fn plan(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
 
 #[cfg(test)]
 mod tests {
-    use scenarios::__private::{Roster, with_roster};
     use scenarios::Layout;
+    use scenarios::roster::{Roster, with_roster};
 
     use super::*;
 

@@ -1,9 +1,10 @@
 //! Small changes of a plan, action by action.
 
-use scenarios::__private::drawn_settings;
+use scenarios::settings::drawn_settings;
 use scenarios::{Draw, Scenario};
-use sim::__private::{AtSite, Every};
+use sim::plan::at_site::AtSite;
 use sim::plan::codec;
+use sim::plan::every::Every;
 use sim::{Action, ActionKind, Plan};
 
 use super::stage::Stage;

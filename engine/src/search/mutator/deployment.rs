@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use scenarios::__private::{admits, roster_of};
+use scenarios::roster::{admits, roster_of};
 use scenarios::{Choice, Draw, Scenario};
-use sim::__private::{AtSite, Named};
 use sim::Plan;
+use sim::plan::at_site::AtSite;
+use sim::plan::named::Named;
 
 use super::budget::{Budget, Claim};
 use super::pairs::Pairs;

@@ -1,11 +1,11 @@
 //! Plans that go on from a run in which a change of the system has acted.
 
-use scenarios::__private::has_rounds;
 use scenarios::Draw;
-use sim::__private::{join_input, split_input};
+use scenarios::rounds::has_rounds;
 use sim::base::time::MILLISECOND;
 use sim::observers::coverage::Moment;
 use sim::plan::codec;
+use sim::plan::codec::steps::{join_input, split_input};
 use sim::plan::detail::TIME_UNIT;
 use sim::{Action, ActionKind, Plan, ReplicaId, ReplicaSet, Target, When};
 

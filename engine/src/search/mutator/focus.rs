@@ -6,8 +6,8 @@
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
-use sim::__private::Label;
 use sim::base::random::prf;
+use sim::plan::label::Label;
 
 /// The number of parts.
 pub const PARTS: u64 = 4;

@@ -1,7 +1,7 @@
 //! Fresh plans, which have nothing to do with earlier ones. No way to draw them suits all bugs, so there are several.
 
 use scenarios::{Draw, Scenario};
-use sim::__private::Named;
+use sim::plan::named::Named;
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target, When};
 

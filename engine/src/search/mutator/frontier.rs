@@ -11,7 +11,7 @@
 
 use std::rc::Rc;
 
-use sim::__private::PROPERTIES;
+use sim::observers::coverage::regions::PROPERTIES;
 use sim::observers::coverage::{GOAL, MAP_SIZE, MET, Moment, WAYPOINT_SLOTS, slot_of_waypoint};
 
 /// How many plans in a row go on from one place.

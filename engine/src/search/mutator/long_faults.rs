@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use scenarios::__private::{admits, nodes_of, roster_of};
+use scenarios::roster::{admits, nodes_of, roster_of};
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
-use sim::__private::{Named, Timing};
+use sim::observers::timing::Timing;
 use sim::plan::detail::TIME_UNIT;
+use sim::plan::named::Named;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time};
 
 use super::at;

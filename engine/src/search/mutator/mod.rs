@@ -17,11 +17,13 @@
 
 use std::rc::Rc;
 
-use scenarios::__private::{drawn_settings, has_rounds, last_heal};
+use scenarios::roster::last_heal;
+use scenarios::rounds::has_rounds;
+use scenarios::settings::drawn_settings;
 use scenarios::{Choice, Draw, Scenario, swarm};
 use serde::{Deserialize, Serialize};
-use sim::__private::{STEPS_BYTES_MAX, split_input};
 use sim::observers::coverage::Moment;
+use sim::plan::codec::steps::{STEPS_BYTES_MAX, split_input};
 use sim::plan::{RECORD_BYTES, codec};
 use sim::{Action, ActionKind, Plan, Time, When};
 

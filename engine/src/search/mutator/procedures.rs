@@ -1,9 +1,10 @@
 //! Plans that carry an operator's work through: each procedure in turn, and the replacement of a node. Probes then try
 //! the rare sites of such a run.
 
-use scenarios::__private::{Procedure, admits};
+use scenarios::procedures::Procedure;
+use scenarios::roster::admits;
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
-use sim::__private::Named;
+use sim::plan::named::Named;
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Plan};
 
@@ -89,8 +90,8 @@ fn replacement(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use scenarios::__private::{Roster, with_roster};
     use scenarios::Layout;
+    use scenarios::roster::{Roster, with_roster};
     use sim::Target;
 
     use super::*;

@@ -5,11 +5,14 @@
 
 use std::collections::BTreeMap;
 
-use scenarios::__private::{admits, nodes_of, roster_of};
+use scenarios::roster::{admits, nodes_of, roster_of};
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
-use sim::__private::{Label, Named, Sighting, SiteTally};
 use sim::base::time::MILLISECOND;
+use sim::observers::sites::SiteTally;
+use sim::observers::sites::concurrency::Sighting;
 use sim::plan::detail::TIME_UNIT;
+use sim::plan::label::Label;
+use sim::plan::named::Named;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target};
 
 use super::{any_seed, at, by_weight};

@@ -3,9 +3,9 @@
 //! A plan has few of them: where everything fails at once, the cluster does no work. `scenarios/src/standing.rs` expands them.
 
 use scenarios::{Draw, Scenario};
-use sim::__private::Every;
 use sim::base::time::MILLISECOND;
 use sim::plan::Detail;
+use sim::plan::every::Every;
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, MessageKind, ReplicaId, Target, Trigger};
 

@@ -3,7 +3,8 @@
 use std::borrow::Cow;
 use std::ops::Deref;
 
-use scenarios::__private::{exact_fault, roster_of, scenario_of};
+use scenarios::roster::{exact_fault, roster_of};
+use scenarios::settings::scenario_of;
 use scenarios::{Draw, Scenario};
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, MessageKind, Plan, Trigger, When};

@@ -12,10 +12,11 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use scenarios::__private::scenario_of;
+use scenarios::settings::scenario_of;
 use scenarios::{Choice, Draw};
-use sim::__private::{InputStep, STEP_BYTES, STEPS_MAX, join_input};
 use sim::Plan;
+use sim::base::steps::{InputStep, STEP_BYTES, STEPS_MAX};
+use sim::plan::codec::steps::join_input;
 use sim::plan::{RECORD_BYTES, codec};
 
 use super::variants::{Kind, Yields};

@@ -1,6 +1,5 @@
 //! Keeps the plans of a named target on its subject. A run without the marks of its scenario counts as no test of it.
 
-use scenarios::__private::hides_a_mark;
 use scenarios::{Draw, Scenario};
 use sim::{ActionKind, Mark, Plan, When};
 
@@ -24,7 +23,7 @@ pub fn keep(scenario: &Scenario, plan: &mut Plan, draw: &mut Draw) {
             {
                 true
             }
-            _ => hides_a_mark(scenario, action),
+            _ => scenario.hides_a_mark(action),
         };
         if is_in_the_way && !matches!(action.when, When::At(at) if at >= half) {
             action.when = When::At(draw.between(half + half / 8, half + half / 2));

@@ -2,10 +2,11 @@
 //!
 //! The last three make a run many times as costly. So they begin small, and grow with the campaign.
 
-use scenarios::__private::{admits, roster_of};
+use scenarios::roster::{admits, roster_of};
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
-use sim::__private::{Named, Timing};
 use sim::base::time::MILLISECOND;
+use sim::observers::timing::Timing;
+use sim::plan::named::Named;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time, When};
 
 use super::at;
@@ -78,7 +79,7 @@ impl Traffic {
     /// A plan that restarts the servers, and then waits for their slow recovery.
     pub fn recovery(&self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
         let (seconds, begin) = (self.slow_recovery?, draw.between(FAILOVER / 2, 2 * FAILOVER));
-        let nodes = scenarios::__private::nodes_of(&choice.scenarios()[0]);
+        let nodes = scenarios::roster::nodes_of(&choice.scenarios()[0]);
         let kill = |id| at(begin, Named::Restart { target: Target::Replica(ReplicaId(id)) });
         let crash = |id| at(begin, ActionKind::Crash { target: Target::Replica(ReplicaId(id)), down: MILLISECOND });
         let mut actions: Vec<_> =
@@ -203,9 +204,9 @@ pub fn varied(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
 
 #[cfg(test)]
 mod tests {
-    use scenarios::__private::{Roster, with_roster};
     use scenarios::Layout;
-    use sim::__private::Bounds;
+    use scenarios::roster::{Roster, with_roster};
+    use sim::plan::named::Bounds;
 
     use super::*;
 

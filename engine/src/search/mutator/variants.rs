@@ -4,7 +4,7 @@
 //! between generators, and a change of the others only repeats the step. So the search learns where to change steps.
 
 use scenarios::Draw;
-use sim::__private::{InputStep, STEP_BYTES};
+use sim::base::steps::{InputStep, STEP_BYTES};
 
 use super::by_weight;
 

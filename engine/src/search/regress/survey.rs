@@ -4,7 +4,9 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use sim::__private::{Named, is_in_order, without_draws};
+use sim::plan::named::Named;
+use sim::plan::round::is_in_order;
+use sim::world::input::encoding::without_draws;
 use sim::{Action, Case};
 
 use super::directed::Directed;

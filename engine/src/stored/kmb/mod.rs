@@ -13,8 +13,13 @@ use std::ops::{Deref, DerefMut};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use sim::__private::{ActionView, AtSite, Label, View, stored_steps, without_draws};
 use sim::plan::ACTIONS_MAX;
+use sim::plan::action_kind::view::ActionView;
+use sim::plan::at_site::AtSite;
+use sim::plan::label::Label;
+use sim::plan::view::View;
+use sim::world::input::encoding::without_draws;
+use sim::world::input::stored_steps;
 use sim::{Action, Case, Outcome, Verdict};
 
 use crate::base::files;

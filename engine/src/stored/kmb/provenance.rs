@@ -9,8 +9,9 @@ use std::sync::{Mutex, PoisonError};
 
 use scenarios::described::Description;
 use serde::{Deserialize, Serialize};
-use sim::__private::{STEP_LINE, STEPS_MAX, stored_steps};
 use sim::Case;
+use sim::base::steps::{STEP_LINE, STEPS_MAX};
+use sim::world::input::stored_steps;
 use toml::{Table, Value};
 
 use crate::base::{files, system_file};

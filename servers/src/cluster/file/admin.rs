@@ -1,6 +1,6 @@
 //! The administrative operations of a cluster file: the table `[admin]`.
 
-use sim::__private::Label;
+use sim::plan::label::Label;
 use toml::Value;
 
 use super::keys::{Keys, line_of};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use scenarios::__private::Rollback;
+use scenarios::roster::Rollback;
 use serde::Deserialize;
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::{MILLISECOND, SECOND};

@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use scenarios::__private::Roster;
 use scenarios::Layout;
-use sim::__private::{Bounds, Label};
+use scenarios::roster::Roster;
 use sim::base::time::SECOND;
+use sim::plan::label::Label;
+use sim::plan::named::Bounds;
 use sim::protocol::observation::Fault;
 use sim::{ActionKind, ReplicaSet};
 

@@ -20,8 +20,8 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use scenarios::__private::Roster;
 use scenarios::Layout;
+use scenarios::roster::Roster;
 use sim::Time;
 use sim::base::time::SECOND;
 use sim::history::Clients;

@@ -1,7 +1,7 @@
 //! The values of a cluster file, as people type them: commands, durations, and which nodes lose power.
 
 use regex_lite::Regex;
-use scenarios::__private::Rollback;
+use scenarios::roster::Rollback;
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 use sim::Time;

@@ -4,10 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use sim::__private::{Missing, Moment, Reason, RunPhase, Service, Shortfall};
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::invariants::liveness;
+use sim::recovery::deadline::Reason;
+use sim::recovery::phase::RunPhase;
+use sim::recovery::service::{Missing, Moment, Service, Shortfall};
 use sim::{ReplicaId, ReplicaSet, Time};
 
 use super::setting::Setting;

@@ -2,8 +2,10 @@
 
 use std::rc::Rc;
 
-use sim::__private::{Missing, Moment, Reason, RunPhase, Service, Shortfall};
 use sim::Time;
+use sim::recovery::deadline::Reason;
+use sim::recovery::phase::RunPhase;
+use sim::recovery::service::{Missing, Moment, Service, Shortfall};
 
 use super::setting::Setting;
 

@@ -3,11 +3,13 @@
 
 use std::rc::Rc;
 
-use scenarios::__private::UNHEALTHY;
-use sim::__private::{Missing, Moment, Reason, RunPhase, Service, Shortfall};
+use scenarios::remarks::UNHEALTHY;
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::SECOND;
 use sim::invariants::liveness;
+use sim::recovery::deadline::Reason;
+use sim::recovery::phase::RunPhase;
+use sim::recovery::service::{Missing, Moment, Service, Shortfall};
 use sim::{ReplicaId, Time};
 
 use super::setting::Setting;

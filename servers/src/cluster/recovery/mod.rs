@@ -1,4 +1,4 @@
-//! What a cluster has to show after its faults. Each file has one [`Service`](sim::__private::Service), without any
+//! What a cluster has to show after its faults. Each file has one [`Service`](sim::recovery::service::Service), without any
 //! process: the machines tell it what happens, and the world asks it what is missing.
 //!
 //! | file | what has to be shown |

@@ -1,8 +1,10 @@
 //! The operator has to finish the steps that are left after the faults, and their commands have to succeed.
 
-use sim::__private::{Missing, Moment, Reason, RunPhase, Service, Shortfall};
 use sim::Time;
 use sim::invariants::liveness;
+use sim::recovery::deadline::Reason;
+use sim::recovery::phase::RunPhase;
+use sim::recovery::service::{Missing, Moment, Service, Shortfall};
 
 use super::members::Members;
 use super::setting::Setting;

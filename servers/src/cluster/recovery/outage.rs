@@ -1,7 +1,7 @@
 //! Tells a client that is not served from one that is only busy.
 
-use sim::__private::{Missing, Moment};
 use sim::Time;
+use sim::recovery::service::{Missing, Moment};
 
 use crate::model::calls::CallNews;
 

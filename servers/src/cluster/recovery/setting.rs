@@ -1,8 +1,8 @@
 //! What the services of a run know of their cluster, and of its behaviour without faults.
 
-use sim::__private::Moment;
 use sim::base::time::SECOND;
 use sim::base::words::time;
+use sim::recovery::service::Moment;
 use sim::{ReplicaId, ReplicaSet, Time};
 
 use crate::cluster::file::{Habits, Rehearsal};
@@ -75,5 +75,5 @@ impl Setting {
 /// So many seconds into a heal phase that began at 0.
 #[cfg(test)]
 pub(super) fn healing_at(seconds: Time) -> Moment {
-    Moment { phase: sim::__private::RunPhase::Heal, now: seconds * SECOND, has_faults: true, ..Moment::default() }
+    Moment { phase: sim::recovery::phase::RunPhase::Heal, now: seconds * SECOND, has_faults: true, ..Moment::default() }
 }

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use sim::__private::Service;
 use sim::Time;
+use sim::recovery::service::Service;
 
 use super::checks::{self, Checks};
 use super::final_check::FinalCheck;

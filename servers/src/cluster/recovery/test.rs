@@ -2,9 +2,11 @@
 
 use std::rc::Rc;
 
-use sim::__private::{Missing, Moment, Reason, RunPhase, Service, Shortfall};
 use sim::Time;
 use sim::base::time::SECOND;
+use sim::recovery::deadline::Reason;
+use sim::recovery::phase::RunPhase;
+use sim::recovery::service::{Missing, Moment, Service, Shortfall};
 
 use super::outage::Outage;
 use super::setting::Setting;

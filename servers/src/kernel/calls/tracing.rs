@@ -22,7 +22,7 @@ const LINES_MAX: usize = 40;
 
 /// The command line has created the file, or has failed.
 static TRACE: LazyLock<Option<File>> =
-    LazyLock::new(|| File::options().append(true).open(scenarios::__private::call_trace::file()?).ok());
+    LazyLock::new(|| File::options().append(true).open(scenarios::call_trace::file()?).ok());
 
 /// A letter for each argument: decimal, hexadecimal, string, address of a socket, bytes, or room for output.
 #[rustfmt::skip]

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use sim::__private::Label;
+use sim::plan::label::Label;
 
 use crate::functions::{Executable, Round, Table};
 use crate::process::{BREAKPOINT, Patch, Process};

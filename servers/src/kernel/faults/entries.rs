@@ -6,7 +6,8 @@
 
 use std::sync::Arc;
 
-use sim::__private::{Deed, Label, Site};
+use sim::observers::sites::{Deed, Site};
+use sim::plan::label::Label;
 
 use super::breakpoints::Breakpoints;
 use crate::functions::{Round, Survey};

@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 use rustix::io::Errno;
-use sim::__private::Deed;
 use sim::Time;
+use sim::observers::sites::Deed;
 
 use super::sites::{Object, Step};
 use crate::kernel::mem::mapping::WHOLE;

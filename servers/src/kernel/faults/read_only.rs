@@ -1,7 +1,7 @@
 //! A fault: the disk is read-only for the servers, as ext4 is after it has failed to write its journal.
 
 use rustix::io::Errno;
-use sim::__private::Deed;
+use sim::observers::sites::Deed;
 use syscalls::Sysno as S;
 
 use super::sites::{Object, Step};

@@ -7,7 +7,8 @@ use std::collections::BTreeSet;
 use std::net::SocketAddrV4;
 use std::ops::Range;
 
-use sim::__private::{Deed, Label, Site};
+use sim::observers::sites::{Deed, Site};
+use sim::plan::label::Label;
 use syscalls::Sysno as S;
 
 use super::random_names;

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use sim::__private::Deed;
+use sim::observers::sites::Deed;
 
 use crate::kernel::Machine;
 use crate::model::files::Inode;

@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use sim::__private::{Label, Sighting};
 use sim::Time;
+use sim::observers::sites::concurrency::Sighting;
+use sim::plan::label::Label;
 
 use super::watch::Races;
 use super::{goroutines, lost};

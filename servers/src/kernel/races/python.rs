@@ -3,9 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use sim::__private::{Label, Sighting};
 use sim::Time;
 use sim::base::random::prf;
+use sim::observers::sites::concurrency::Sighting;
+use sim::plan::label::Label;
 
 use super::lost;
 use super::native::Loaded;

@@ -6,10 +6,10 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim::__private::Label;
 use sim::Time;
 use sim::base::random::{below, prf};
 use sim::base::time::{MICROSECOND, MILLISECOND};
+use sim::plan::label::Label;
 
 /// A visit costs a trap. So a point and a function each get a number of them at first, and some more in each epoch.
 const OF_POINT: (u64, u64) = (64, 8);

@@ -2,7 +2,8 @@
 
 use std::ops::ControlFlow::{self, Break, Continue};
 
-use sim::__private::{Label, Sighting};
+use sim::observers::sites::concurrency::Sighting;
+use sim::plan::label::Label;
 use syscalls::Sysno as S;
 
 use super::lost;

@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim::__private::{Concurrency, Label, Sighting};
 use sim::Time;
 use sim::base::words::time;
+use sim::observers::sites::concurrency::{Concurrency, Sighting};
+use sim::plan::label::Label;
 
 use super::rules::Rules;
 use crate::kernel::{Hit, Id, Kind, Machine, Thread, Wait};

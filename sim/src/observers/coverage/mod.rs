@@ -52,7 +52,7 @@ pub(crate) mod calls;
 pub mod edges;
 mod goal;
 mod logs;
-pub(crate) mod regions;
+pub mod regions;
 mod steps;
 mod waypoints;
 mod words;

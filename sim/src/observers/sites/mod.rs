@@ -16,7 +16,7 @@ use crate::protocol::observation::Fault;
 
 use steps::Steps;
 
-pub(crate) mod concurrency;
+pub mod concurrency;
 pub(crate) mod steps;
 
 /// A run keeps no more visits.

@@ -48,7 +48,7 @@
 //! Two further marks in bytes 0, 3 and 6 belong to plans of rounds. With one, the action is carried out in order, and has no time.
 //! With the other, the record is a round, whose fields are in the remaining bytes up to 14 (`plan/round/packed.rs`).
 
-pub(crate) mod steps;
+pub mod steps;
 
 use arbitrary::{Arbitrary, Unstructured};
 

@@ -2,7 +2,7 @@
 //!
 //! [`Case`] is a released struct, so it gets no further field. A new setting goes here, and into `encoding.rs`.
 
-pub(crate) mod encoding;
+pub mod encoding;
 
 use crate::base::random::{below, prf};
 use crate::base::steps::{InputStep, Recipe, STEPS_MAX, StepFeed};

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use kimberlite_vsr::clock::{CLOCK_OFFSET_TOLERANCE_MS, CLOCK_SYNC_WINDOW_MAX_MS, Clock as Kimberlites, ClockError};
-use properties::__private::WrongStep;
+use properties::wrong_step::WrongStep;
 use sim::base::time::MILLISECOND;
 use sim::config::spec::{Cluster, clock_quorum};
 use sim::{ReplicaId, ReplicaSet, Time};

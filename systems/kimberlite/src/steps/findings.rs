@@ -4,7 +4,7 @@
 //! whose only symptom is a rule of its own, or one panic, needs no mark. Lists store the diagnoses, so those never change.
 
 use kimberlite_vsr::{MessagePayload as Payload, OpNumber, ReplicaStatus};
-use properties::__private::WrongStep;
+use properties::wrong_step::WrongStep;
 
 use super::duties::Duties;
 use super::evidence::{Numbers, Received, Step};

@@ -3,7 +3,7 @@
 //! It has none of the faults that docs/findings/openraft.md lists, and so no kept failure files.
 
 use openraft_system::OpenRaft;
-use vopr::systems::SystemEntry;
+use vopr::SystemEntry;
 
 static SYSTEMS: [SystemEntry; 1] = {
     let mut entry = SystemEntry::of::<OpenRaft>();
@@ -14,7 +14,7 @@ static SYSTEMS: [SystemEntry; 1] = {
 };
 
 fn main() -> std::process::ExitCode {
-    vopr::systems::add(&SYSTEMS);
+    vopr::add_systems(&SYSTEMS);
     vopr::main()
 }
 

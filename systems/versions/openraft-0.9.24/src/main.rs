@@ -9,7 +9,7 @@
 mod kept;
 
 use openraft_system::OpenRaft;
-use vopr::systems::SystemEntry;
+use vopr::SystemEntry;
 
 static SYSTEMS: [SystemEntry; 1] = {
     let mut entry = SystemEntry::of::<OpenRaft>();
@@ -20,7 +20,7 @@ static SYSTEMS: [SystemEntry; 1] = {
 };
 
 fn main() -> std::process::ExitCode {
-    vopr::systems::add(&SYSTEMS);
+    vopr::add_systems(&SYSTEMS);
     vopr::main()
 }
 

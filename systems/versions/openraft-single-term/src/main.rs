@@ -1,12 +1,12 @@
 //! `vopr` with `openraft` and its feature `single-term-leader` in addition to its other systems.
 
 use openraft_system::OpenRaft;
-use vopr::systems::SystemEntry;
+use vopr::SystemEntry;
 
 static SYSTEMS: [SystemEntry; 1] = [SystemEntry::of::<OpenRaft>()];
 
 fn main() -> std::process::ExitCode {
-    vopr::systems::add(&SYSTEMS);
+    vopr::add_systems(&SYSTEMS);
     vopr::main()
 }
 

@@ -1,7 +1,7 @@
 //! `vopr` with a rolling upgrade from `openraft` 0.9.24 to 0.9.25 in addition to its other systems.
 
 use vopr::async_host::{Host, Upgrade, Versions};
-use vopr::systems::SystemEntry;
+use vopr::SystemEntry;
 
 struct ToNewest;
 
@@ -15,7 +15,7 @@ type Upgraded = Host<Upgrade<ToNewest>>;
 
 fn main() -> std::process::ExitCode {
     static SYSTEMS: [SystemEntry; 1] = [SystemEntry::of::<Upgraded>()];
-    vopr::systems::add(&SYSTEMS);
+    vopr::add_systems(&SYSTEMS);
     vopr::main()
 }
 

@@ -13,13 +13,14 @@ use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed, write_output};
 use crate::commands::failure::guard;
 use crate::commands::search::run::{jobs_default, parse_jobs};
-use engine::__private::{Clock, title};
 use engine::analysis::bisect::search::{Curve, Point, Shape, Step};
 use engine::analysis::bisect::{Bisected, Bisecter, draw};
+use engine::base::clock::Clock;
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, grouped, styled};
 use engine::base::{exit, format, system_file};
+use engine::cases::headline::title;
 use engine::process::judge::Ended;
 use engine::stored::kmb::Kmb;
 
@@ -93,7 +94,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, stop: &AtomicBool
                 progress.borrow_mut().set(asked, || format!("{asked} events asked about"));
             },
         };
-        engine::__private::bisect_with_estimates(&mut bisecter, &kmb.case, limits, &mut |curve| {
+        bisecter.bisect(&kmb.case, Some(limits), &mut |curve| {
             let runs = curve.points[0].runs;
             progress.borrow().tell(&format!("estimate from {runs} runs for each event: {}", verdict(curve)));
         })?

@@ -4,15 +4,16 @@
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
-use engine::__private::{Clock, Recorded};
+use engine::base::clock::Clock;
 use engine::base::error::Error;
 use engine::base::{exit, format, terminal};
 use engine::cases::revision::REVISION;
+use engine::execute::replay::Replayer;
+use engine::execute::replay::recheck::Recorded;
 use engine::process::crash::CrashFile;
 use engine::process::subprocess::{self, Excess, Limits};
 use engine::stored::kmb::KmbFile;
 use engine::stored::known::Known;
-use engine::stored::replay::Replayer;
 use engine::systems::Engine;
 
 use crate::arguments::limits::LimitArguments;

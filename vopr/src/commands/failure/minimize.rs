@@ -7,15 +7,16 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use serde_json::{Value, json};
-use sim::__private::{steps_of, stored_steps};
+use sim::world::input::{steps_of, stored_steps};
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Printed};
 use crate::commands::failure::guard;
 use crate::commands::search::run::{jobs_default, parse_jobs};
-use engine::__private::{Clock, MachineNames, minimized_file, sends_requests, without_needless_faults};
+use engine::analysis::minimize::reductions::sends_requests;
 use engine::analysis::minimize::{Minimizer, Shrunk, Strategy};
+use engine::base::clock::Clock;
 use engine::base::error::Error;
 use engine::base::files::{self, Existing};
 use engine::base::terminal;
@@ -23,6 +24,7 @@ use engine::base::terminal::{DOUBTFUL, GOOD, Progress, grouped, styled};
 use engine::base::{exit, format};
 use engine::cases::crash;
 use engine::process::judge::Ended;
+use engine::process::needed::{minimized_file, without_needless_faults};
 use engine::stored::kmb::KmbFile;
 use engine::systems::SystemEntry;
 

@@ -6,19 +6,23 @@ use std::sync::atomic::AtomicBool;
 
 use clap::Args;
 use serde_json::json;
-use sim::__private::{CheckFilter, stored_steps};
+use sim::invariants::check_filter::CheckFilter;
+use sim::world::input::stored_steps;
 use sim::{Action, ActionKind};
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format};
 use crate::commands::failure::{guard, read_recorded};
 use crate::reports::finding;
-use engine::__private::{Clock, MachineNames, actions_on};
+use engine::base::clock::Clock;
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::{exit, format, printed, system_file};
+use engine::execute::result::RunResult;
 use engine::stored::description;
+use engine::stored::description::actions_on;
 use engine::stored::kmb::{KmbFile, Origin};
+use engine::stored::known::Known;
 use engine::systems::{Engine, SystemEntry};
 
 /// The arguments of `vopr show`.
@@ -81,7 +85,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, stored: Clock
                 engine.run_with_step(&case, false)
             };
             is_vacuous = matches!(outcome.verdict, sim::Verdict::Vacuous(_));
-            has_held = engine::__private::has_held(&outcome, &engine);
+            has_held = RunResult::of(&outcome, engine.cut_off(), &Known::default()) == RunResult::Held;
             Some(engine)
         }
         // A file about a system that is not built in can be shown nevertheless.
@@ -120,7 +124,7 @@ fn human(kmb: &KmbFile, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_
     };
     line("name", kmb.name());
     line("scenario", case.scenario.clone());
-    line("system", engine::__private::system_title(&case.system, &kmb.system_version));
+    line("system", engine::systems::names::system_title(&case.system, &kmb.system_version));
     if !case.bugs.is_empty() {
         line("bugs", case.bugs.join(", "));
     }
@@ -128,7 +132,7 @@ fn human(kmb: &KmbFile, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_
     if !ignored.is_empty() {
         line("ignores", format::printable(&ignored.join(", ")));
     }
-    let symptoms: Vec<_> = sim::__private::RunInput::from(case).servers.symptoms.iter().map(|it| it.1).collect();
+    let symptoms: Vec<_> = sim::world::input::RunInput::from(case).servers.symptoms.iter().map(|it| it.1).collect();
     if !symptoms.is_empty() {
         line("symptoms", symptoms.join(", "));
     }

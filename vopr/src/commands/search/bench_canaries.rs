@@ -4,11 +4,11 @@ use std::path::Path;
 use std::time::Duration;
 
 use clap::Args;
-use engine::__private::Canaries;
 use engine::base::error::Error;
 use engine::base::terminal;
 use engine::base::{exit, files};
 use engine::measure::bench::blind::{Search, Settings};
+use engine::measure::bench::canaries::Canaries;
 
 use crate::arguments::limits::parse_duration;
 use crate::arguments::{Common, Format, stop_at_interrupt};

@@ -5,8 +5,8 @@ use std::sync::Mutex;
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use engine::__private::Without;
 use engine::base::terminal::Progress;
+use engine::measure::bench::without::Without;
 use engine::search::mutator::Change;
 
 use crate::commands::search::run::parse_jobs;

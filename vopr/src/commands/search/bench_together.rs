@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use clap::Args;
-use engine::__private::Together;
 use engine::base::error::Error;
 use engine::base::{exit, files, terminal};
 use engine::measure::bench::blind::HIDDEN;
 use engine::measure::bench::needles;
+use engine::measure::bench::together::Together;
 use engine::systems::{SystemEntry, default_system};
 
 use crate::arguments::limits::parse_duration;

@@ -13,14 +13,15 @@ use crate::arguments::{Common, Format, ScenarioArguments, stop_at_interrupt, wri
 use crate::commands::search::bench_options::progress_of;
 use crate::commands::search::run::{jobs_default, parse_jobs};
 use crate::reports::unchecked::UncheckedReport;
-use engine::__private::{Asker, Check, Doubt, Policy, run_matrix};
 use engine::base::error::Error;
 use engine::base::table::Table;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, grouped, styled};
+use engine::base::verdict::{Asker, Check, Doubt};
 use engine::cases::seeds;
+use engine::execute::policy::Policy;
+use engine::execute::tally::Tally;
 use engine::measure::matrix::{Caught, Cell, Matrix};
-use engine::search::summary::Tally;
 use engine::systems::{SystemEntry, default_system};
 
 /// The arguments of `vopr matrix`.
@@ -97,7 +98,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         jobs: arguments.jobs,
     };
     let stop = stop_at_interrupt()?;
-    let results = run_matrix(&matrix, &stop, &progress_of("cells"));
+    let results = matrix.run_cells(&stop, &progress_of("cells"));
     let interrupted = stop.load(Ordering::Relaxed);
     let cells: Vec<_> = results.iter().map(|(cell, _)| cell.clone()).collect();
     let mut checks = Vec::from_iter(interrupted.then_some(Check::Undecided(Doubt::Interrupted)));

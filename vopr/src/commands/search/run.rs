@@ -19,19 +19,19 @@ use crate::reports::results::Results;
 use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun, are_untested};
 use crate::suites::rows::{self, Row};
 use crate::suites::share;
-use engine::__private::{Check, explore_runs};
 use engine::analysis::minimize;
 use engine::base::error::Error;
 use engine::base::terminal::{Progress, grouped};
 use engine::base::text;
+use engine::base::verdict::Check;
 use engine::campaigns::unchecked::Example;
 use engine::cases::cause::Cause;
 use engine::cases::fault_classes::FaultClass;
 use engine::cases::{crash, seeds};
+use engine::execute::past_known;
+use engine::execute::tally::{Failure, Tally};
 use engine::search::explore::{Exploration, Explored};
-use engine::search::explore_process::Death;
-use engine::search::past_known;
-use engine::search::summary::{Failure, Tally};
+use engine::search::explore_process::{Death, explore_runs};
 use engine::search::tolerance::Tolerance;
 use engine::stored::kmb::{Kmb, KmbFile, Origin};
 use engine::stored::known::Known;
@@ -250,7 +250,8 @@ fn report(
             return KmbFile::of_this_revision(Kmb { digest: None, ..kmb(*seed, *digest) }, None);
         }
         let mut kmb = Kmb { expected: Some(violation.clone()), ..kmb(*seed, *digest) };
-        engine::__private::keep_steps(&tally, &mut kmb.case);
+        let steps = tally.has_steps.then(|| sim::world::input::steps_of(&kmb.case));
+        sim::world::input::store_steps(&mut kmb.case, steps.as_deref());
         if tally.behind_known.contains(seed) {
             kmb.case = past_known::checking_only(&kmb.case, &cause.to_string());
         }

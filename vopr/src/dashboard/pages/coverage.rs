@@ -6,12 +6,12 @@ use maud::{Markup, html};
 use sim::observers::coverage::REGIONS;
 
 use crate::dashboard::parts::{charts, frame, pairs, verdicts};
-use engine::__private::Ledger;
 use engine::base::terminal::{count, grouped};
 use engine::base::{format, system_file};
 use engine::campaigns::campaign_log::Progress;
 use engine::campaigns::compared;
 use engine::campaigns::data_dir::{Data, Directory, Past, date};
+use engine::campaigns::pairs::Ledger;
 
 /// The number of campaigns drawn.
 const CAMPAIGNS_SHOWN: usize = 6;

@@ -3,16 +3,18 @@
 use std::path::Path;
 
 use maud::{Markup, PreEscaped, html};
-use scenarios::__private::error_in;
+use scenarios::log_lines::error_in;
 
 use crate::dashboard::parts::frame;
 use crate::dashboard::sources::replay::{Explanation, Replay};
-use engine::__private::{Clock, MachineNames, Recorded, actions_on};
+use engine::base::clock::Clock;
 use engine::base::terminal::count;
 use engine::base::{format, system_file};
 use engine::campaigns::data_dir::{Directory, Failure, OfCause};
 use engine::cases::violation::Violation;
+use engine::execute::replay::recheck::Recorded;
 use engine::stored::description;
+use engine::stored::description::actions_on;
 use engine::stored::kmb::Kmb;
 
 /// The anchor of the failures of an invariant in the list.
@@ -53,7 +55,7 @@ fn of_cause(cause: &OfCause, data: &Directory) -> Markup {
 fn shape(cause: &OfCause, data: &Directory) -> String {
     let failures = cause.failures.iter().map(|number| &data.failures[*number]);
     let smallest = failures.min_by_key(|failure| failure.smallest().case.actions.len());
-    match cause.identity.as_ref().and_then(engine::__private::needs_of) {
+    match cause.identity.as_ref().and_then(engine::cases::cause::Cause::needed_faults) {
         Some(needs) => format!("needs {needs}"),
         None if smallest.is_some_and(|it| it.smallest_file().ends_with(".min.kmb")) => {
             format!("minimized to {}", cause.shape)
@@ -319,7 +321,7 @@ fn case(failure: &Failure, clock: Clock) -> Markup {
             dt { "Name" } dd { span.name { (failure.kmb.name()) } @if failure.minimized.is_some() { ", minimized " span.name { (kmb.name()) } } }
             @if kmb.expected.is_some() { dt { "Rule" } dd { (frame::sentence(&rule(kmb))) } }
             dt { "Scenario" } dd { (frame::scenario(&case.scenario)) }
-            dt { "System" } dd { (engine::__private::system_title(&case.system, &kmb.system_version)) }
+            dt { "System" } dd { (engine::systems::names::system_title(&case.system, &kmb.system_version)) }
             @if !case.bugs.is_empty() { dt { "Planted bugs" } dd { (frame::names(case.bugs.iter().map(String::as_str))) } }
             dt { "Cluster" } dd {
                 (engine::systems::wording(&case.system).cluster(cluster.replicas)) (engine::systems::wording(&case.system).text(&description::quorums(case)))

@@ -108,7 +108,7 @@ fn campaign(data: &Directory, past: &Past, now: u64) -> Markup {
         section.card {
             h3 {
                 span.badge.(class) { (state) }
-                " " (format::printable(&engine::__private::system_title(&started.system, &started.system_version)))
+                " " (format::printable(&engine::systems::names::system_title(&started.system, &started.system_version)))
                 @if !started.bugs.is_empty() { " with " (frame::names(started.bugs.iter().map(String::as_str))) }
             }
             p.muted {

@@ -55,7 +55,7 @@ pub fn page(section: Section, title: &str, content: &Markup) -> Markup {
                     }
                 }
                 main #content tabindex="-1" { (content) }
-                footer { "vopr " (engine::__private::VERSION) span #connection hidden {} }
+                footer { "vopr " (engine::base::version::VERSION) span #connection hidden {} }
             }
         }
     }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use engine::__private::{Extent, Ledger};
 use engine::base::format::printable;
+use engine::campaigns::pairs::{Extent, Ledger};
 use maud::{Markup, html};
 
 use crate::dashboard::parts::{charts, frame};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
-use scenarios::__private::{CANARY, REMARK};
+use scenarios::remarks::{CANARY, REMARK};
 use sim::invariants::diagnosis;
 use sim::invariants::process::property;
 

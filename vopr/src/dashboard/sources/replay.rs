@@ -11,16 +11,18 @@ use sim::Verdict;
 use tokio::sync::{Semaphore, watch};
 
 use super::progress;
-use engine::__private::{Clock, MachineNames, explain_run, report_on};
+use engine::analysis::explain::explain_run;
 use engine::analysis::timeline;
+use engine::base::clock::Clock;
 use engine::base::error::Error;
 use engine::base::{format, printed};
 use engine::campaigns::data_dir::Failure;
+use engine::execute::replay::{Replayed, Replayer};
+use engine::process::report::report_on;
 use engine::stored::comparison::Comparison;
 use engine::stored::description;
 use engine::stored::kmb::KmbFile;
 use engine::stored::known::Known;
-use engine::stored::replay::{Replayed, Replayer};
 use engine::systems::Engine;
 
 /// The maximum number of concurrent replays.

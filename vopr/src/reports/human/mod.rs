@@ -3,15 +3,15 @@
 
 use std::fmt::Write;
 
-use scenarios::__private::BEFORE_ANY_FAULT;
+use scenarios::remarks::BEFORE_ANY_FAULT;
 
 use crate::reports::notes;
 use crate::reports::results::{Own, Results};
 use crate::suites::share;
 use crate::width;
-use engine::__private::Rows;
 use engine::base::terminal::{DOUBTFUL, count, styled};
-use engine::search::summary::Tally;
+use engine::execute::rows::Rows;
+use engine::execute::tally::Tally;
 
 mod fuzz;
 mod next;

@@ -15,7 +15,7 @@ use crate::width;
 use engine::base::table::Table;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, grouped, shown_rate, styled};
 use engine::cases::cause::Cause;
-use engine::search::summary::Tally;
+use engine::execute::tally::Tally;
 use engine::systems::{SystemEntry, Wording, wording};
 
 /// All but the verdict.

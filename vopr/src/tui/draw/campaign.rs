@@ -63,7 +63,7 @@ fn heading(app: &App, past: &Past, theme: Theme) -> Vec<Line<'static>> {
     let bugs = if started.bugs.is_empty() { "no bugs".to_string() } else { started.bugs.join(", ") };
     let about = format!(
         "{}, {bugs}, jobs {}, seed {}",
-        engine::__private::system_title(&started.system, &started.system_version),
+        engine::systems::names::system_title(&started.system, &started.system_version),
         started.jobs,
         started.seed
     );

@@ -8,10 +8,12 @@ use ratatui::widgets::{Paragraph, Wrap};
 use crate::tui::app::App;
 use crate::tui::draw::{Theme, boxed, rows, split_in_two};
 use crate::tui::failures::Row;
-use engine::__private::{Clock, MachineNames, Recorded, system_title};
+use engine::base::clock::Clock;
 use engine::base::format::printable;
 use engine::base::{format, system_file};
 use engine::campaigns::data_dir::Failure;
+use engine::execute::replay::recheck::Recorded;
+use engine::systems::names::system_title;
 
 /// The length at which a text is truncated.
 const TEXT_MAX: usize = 2_000;

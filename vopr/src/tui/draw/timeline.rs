@@ -10,7 +10,6 @@ use crate::tui::app::App;
 use crate::tui::draw::{Theme, WIDE, boxed, rows};
 use crate::tui::steps::{Condition, Kind, State, Step};
 use crate::tui::timeline::{Timeline, servers, who};
-use engine::__private::MachineNames;
 use engine::base::format;
 use engine::base::terminal::grouped;
 

@@ -10,10 +10,14 @@ mod protocol;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use sim::__private::{ActionView, AtSite, Round, View, staying_away};
 use sim::invariants::RequestId;
 use sim::observers::cluster_view::ClusterView;
+use sim::plan::action_kind::view::ActionView;
+use sim::plan::at_site::AtSite;
+use sim::plan::round::Round;
+use sim::plan::view::View;
 use sim::protocol::fault::Fault;
+use sim::world::failover::staying_away;
 use sim::{
     ActionKind, Begun, Case, EntryHash, MessageKind, Observation, ReplicaId, Seen, Status, Target, Violation, Who,
 };

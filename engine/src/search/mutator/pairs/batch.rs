@@ -6,10 +6,12 @@
 
 use std::collections::BTreeSet;
 
-use scenarios::__private::nodes_of;
+use scenarios::roster::nodes_of;
 use scenarios::{Draw, FAILOVER, Scenario};
-use sim::__private::{AtSite, Deed, Label, Site, SiteTally};
 use sim::observers::outcomes::ActionOutcome;
+use sim::observers::sites::{Deed, Site, SiteTally};
+use sim::plan::at_site::AtSite;
+use sim::plan::label::Label;
 use sim::{Action, ReplicaId};
 
 use super::super::by_weight;

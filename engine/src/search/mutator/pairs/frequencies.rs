@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sim::__private::{Deed, Site, SiteTally};
+use sim::observers::sites::{Deed, Site, SiteTally};
 
 /// A probability of one.
 pub const CERTAIN: u64 = 1 << 10;

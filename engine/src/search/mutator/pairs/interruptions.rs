@@ -7,7 +7,8 @@
 use std::collections::BTreeMap;
 
 use scenarios::{Draw, Scenario};
-use sim::__private::{AtSite, Deed, SiteVisit, Situation};
+use sim::observers::sites::{Deed, SiteVisit, Situation};
+use sim::plan::at_site::AtSite;
 use sim::{Action, ActionKind};
 
 use super::super::by_weight;

@@ -1,9 +1,11 @@
 //! The faults that a search tries at a site: the columns of its table.
 
-use scenarios::__private::{admits, nodes_of, roster_of};
+use scenarios::roster::{admits, nodes_of, roster_of};
 use scenarios::{Draw, FAILOVER, Scenario};
-use sim::__private::{AtSite, Deed, Named, Site};
 use sim::base::time::{MICROSECOND, MILLISECOND};
+use sim::observers::sites::{Deed, Site};
+use sim::plan::at_site::AtSite;
+use sim::plan::named::Named;
 use sim::{Action, ActionKind, ReplicaId, Target, Time};
 
 const NODE: Target = Target::Subject;

@@ -11,9 +11,13 @@ pub(super) mod risks;
 use std::collections::BTreeMap;
 
 use scenarios::{Choice, FAILOVER};
-use sim::__private::{ActionView, AtSite, Deed, Named, Site, SiteHit, SiteTally, SiteVisit, Situation, View};
 use sim::observers::outcomes::ActionOutcome;
+use sim::observers::sites::{Deed, Site, SiteHit, SiteTally, SiteVisit, Situation};
+use sim::plan::action_kind::view::ActionView;
+use sim::plan::at_site::AtSite;
 use sim::plan::detail::TIME_UNIT;
+use sim::plan::named::Named;
+use sim::plan::view::View;
 use sim::{Action, Plan, Time, When};
 
 use super::focus::Focus;

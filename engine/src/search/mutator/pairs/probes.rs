@@ -6,9 +6,11 @@
 use std::collections::BTreeMap;
 
 use scenarios::{Choice, Draw, FAILOVER};
-use sim::__private::{AtSite, Deed, Named, SiteVisit, Situation};
 use sim::base::time::MILLISECOND;
 use sim::observers::outcomes::ActionOutcome;
+use sim::observers::sites::{Deed, SiteVisit, Situation};
+use sim::plan::at_site::AtSite;
+use sim::plan::named::Named;
 use sim::{Action, ActionKind, Plan, Time};
 
 use super::super::at;

@@ -1,10 +1,12 @@
 //! The probes of a serving node: a call on a file is held or fails, the power fails, and the cluster is checked at once,
 //! before further writes can hide a loss. After a send, the node just goes away.
 
-use scenarios::__private::{admits, nodes_of, roster_of};
+use scenarios::roster::{admits, nodes_of, roster_of};
 use scenarios::{Choice, Draw, FAILOVER};
-use sim::__private::{AtSite, Deed, Named, Site};
 use sim::base::time::MILLISECOND;
+use sim::observers::sites::{Deed, Site};
+use sim::plan::at_site::AtSite;
+use sim::plan::named::Named;
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, ClientId, Plan, Target, Time};
 

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use scenarios::__private::{Roster, with_roster};
+use scenarios::roster::{Roster, with_roster};
 use scenarios::{Draw, Layout, Scenario};
-use sim::__private::{AtSite, Label};
 use sim::base::time::MILLISECOND;
+use sim::plan::at_site::AtSite;
+use sim::plan::label::Label;
 use sim::protocol::observation::Fault;
 
 use super::probes::{Probe, Scope, Trunk};

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use scenarios::Draw;
-use sim::__private::{FACTS_MAX, Facts, FactsAt, each_fact};
+use sim::observers::facts::{FACTS_MAX, Facts, FactsAt, each_fact};
 
 use crate::search::mutator::focus::Focus;
 

@@ -1,9 +1,9 @@
 //! Draws rounds, and the crashes, damage and lies between them. Most faults hit the replica that has just acted.
 
 use scenarios::{Draw, Scenario};
-use sim::__private::{Blocked, Group, Held, IN_ORDER, Round, RoundStep};
 use sim::base::time::MILLISECOND;
 use sim::plan::Detail;
+use sim::plan::round::{Blocked, Group, Held, IN_ORDER, Round, RoundStep};
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Lie, MessageKind, Plan, ReplicaId, ReplicaSet, Target, Time};
 

@@ -1,4 +1,4 @@
-//! The search by [rounds](sim::__private::Round): it goes on from the steps after which rare facts held together.
+//! The search by [rounds](sim::plan::round::Round): it goes on from the steps after which rare facts held together.
 //!
 //! A continuation is an earlier input up to such a step, a branch, and a few new rounds. Several in a row go on from one
 //! step, so that they share a snapshot.
@@ -10,10 +10,13 @@ mod generator;
 
 use std::rc::Rc;
 
-use scenarios::__private::{drawn_settings, in_rounds, is_one_scenario, takes_rounds};
+use scenarios::rounds::{in_rounds, takes_rounds};
+use scenarios::settings::drawn_settings;
 use scenarios::{Choice, Draw, Scenario};
-use sim::__private::{Every, FactsAt, IN_ORDER, Round};
+use sim::observers::facts::FactsAt;
 use sim::plan::codec;
+use sim::plan::every::Every;
+use sim::plan::round::{IN_ORDER, Round};
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Plan};
 
@@ -103,7 +106,7 @@ impl LibraryStrategy for Rounds {
 
     fn share(&self, mutator: &Mutator, _: u64) -> u64 {
         // Who names one scenario or a goal wants runs of that.
-        let is_open = !is_one_scenario(&mutator.choice) && !mutator.frontier.has_goal();
+        let is_open = !mutator.choice.is_one_scenario && !mutator.frontier.has_goal();
         if is_open { 50 } else { 0 }
     }
 

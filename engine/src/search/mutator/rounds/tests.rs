@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use scenarios::__private::has_rounds;
-use sim::__private::{RoundStep, each_fact};
+use scenarios::rounds::has_rounds;
 use sim::observers::coverage::REGIONS;
+use sim::observers::facts::each_fact;
+use sim::plan::round::RoundStep;
 use sim::{Observation, Seen};
 
 use super::*;

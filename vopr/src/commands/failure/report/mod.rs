@@ -11,14 +11,16 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use clap::Args;
-use engine::__private::{Asker, Clock, MachineNames, Recorded};
 use engine::analysis::export::{Tool, export};
 use engine::analysis::timeline::Drawings;
 use engine::analysis::timeline::downsample::TOLD_APART;
+use engine::base::clock::Clock;
 use engine::base::error::Error;
 use engine::base::files::Existing;
 use engine::base::text::markdown;
+use engine::base::verdict::Asker;
 use engine::base::{exit, files, format, printed, system_file, terminal};
+use engine::execute::replay::recheck::Recorded;
 use engine::stored::kmb::{KmbError, KmbFile};
 use engine::systems::{Engine, SystemEntry};
 use scenarios::described::{Description, Inspection, NodeFiles};
@@ -294,7 +296,7 @@ fn contents(
 }
 
 fn how_to_replay(kmb: &KmbFile, engine: &Engine, replay: &str) -> String {
-    let (system, version) = (engine.system(), engine::__private::VERSION);
+    let (system, version) = (engine.system(), engine::base::version::VERSION);
     let (tested, found) = if system.is_described() {
         ("the programs below".into(), "not recorded".into())
     } else {

@@ -4,22 +4,22 @@ use std::path::Path;
 
 use scenarios::Release;
 use scenarios::described::Inspection;
-use sim::__private::without_draws;
+use sim::world::input::encoding::without_draws;
 use sim::{Case, Verdict};
 
 use super::report::Report;
 use super::{Arguments, attach};
 use crate::arguments::{Common, Printed};
-use engine::__private::{Recheck, Recorded, cause_of_replay};
 use engine::base::error::Error;
 use engine::base::files::Existing;
 use engine::base::{debugger, exit, files, printed, terminal};
-use engine::search::past_known;
+use engine::execute::past_known;
+use engine::execute::replay::recheck::{Recheck, Recorded};
+use engine::execute::replay::{Replay, Replayed, Replayer};
 use engine::search::targets::Target;
 use engine::stored::comparison::Comparison;
 use engine::stored::kmb::{Kmb, KmbFile, Origin};
 use engine::stored::known::Known;
-use engine::stored::replay::{Replay, Replayed, Replayer};
 use engine::systems::{Engine, SystemEntry};
 
 /// Replays the file, and prints the result. `record` is the file of a raw input, or one that may be rewritten.
@@ -102,7 +102,7 @@ fn to_store(arguments: &Arguments, kmb: &KmbFile, replay: &Replay, code: u8) -> 
         _ => false,
     };
     let file = KmbFile::new(replay.case.clone(), &kmb.system_version, kmb.origin.clone(), Some(&replay.outcome));
-    is_stored.then(|| KmbFile { step: cause_of_replay(replay).and_then(|cause| cause.step.clone()), ..file })
+    is_stored.then(|| KmbFile { step: replay.result.cause().and_then(|cause| cause.step.clone()), ..file })
 }
 
 /// A file that is `marked` as fixed keeps these notes, since it still describes the run that failed.

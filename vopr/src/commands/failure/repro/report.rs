@@ -8,17 +8,17 @@ use sim::{Outcome, Verdict, Violation};
 
 use crate::arguments::{Common, Format, Printed};
 use crate::reports::finding;
-use engine::__private::{Clock, cause_of_replay};
+use engine::base::clock::Clock;
 use engine::base::error::Error;
 use engine::base::format;
 use engine::base::terminal::{self, BAD, DOUBTFUL, GOOD, count, styled};
 use engine::cases::cause::Cause;
 use engine::cases::crash;
+use engine::execute::replay::{Replay, Replayed, has_changed};
 use engine::stored::comparison::Comparison;
 use engine::stored::description;
 use engine::stored::kmb::KmbFile;
 use engine::stored::known::Entry;
-use engine::stored::replay::{Replay, Replayed, has_changed};
 use engine::systems::Engine;
 
 /// Without `--verbose`, so many differences are listed. A new runtime changes hundreds of files.
@@ -78,7 +78,7 @@ impl Printed for Report<'_> {
     fn json(&self) -> Value {
         let Report { kmb, replay, .. } = *self;
         let outcome = &replay.outcome;
-        let cause = self.violation().and(cause_of_replay(replay));
+        let cause = self.violation().and(replay.result.cause());
         json!({
             "version": terminal::JSON_VERSION, "command": "repro", "name": kmb.name(), "result": self.result(),
             "file": self.file.map(Path::to_string_lossy), "digest": format!("{:016x}", outcome.digest),
@@ -139,7 +139,7 @@ impl Report<'_> {
         let Report { kmb, replay, .. } = *self;
         let wording = self.engine.system().wording();
         if let Some(violation) = self.violation() {
-            explain(violation, cause_of_replay(replay).and_then(|cause| cause.step.as_deref()), self.engine, text);
+            explain(violation, replay.result.cause().and_then(|cause| cause.step.as_deref()), self.engine, text);
             if let Some(entry) = self.known {
                 let _ = writeln!(text, "a known cause, so no failure: {}", format::printable(&entry.reason));
             }
@@ -225,8 +225,9 @@ fn versions(kmb: &KmbFile, engine: &Engine, text: &mut String) {
         let name = system.name;
         let _ = writeln!(text, "the file is about {name} {}; this is {name} {}", kmb.system_version, system.version);
     }
-    if kmb.vopr_version != engine::__private::VERSION {
-        let _ = writeln!(text, "the file is from vopr {}; this is {}", kmb.vopr_version, engine::__private::VERSION);
+    if kmb.vopr_version != engine::base::version::VERSION {
+        let _ =
+            writeln!(text, "the file is from vopr {}; this is {}", kmb.vopr_version, engine::base::version::VERSION);
     }
 }
 

@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 
 use super::Arguments;
 use crate::commands::failure::{kmb_files, read_recorded};
-use engine::__private::Recorded;
 use engine::base::error::Error;
 use engine::base::{format, terminal};
 use engine::entry::fuzz_entry;
+use engine::execute::replay::recheck::Recorded;
 use engine::search::corpus::{self, Input};
 use engine::search::input_paths;
 use engine::search::targets::Target;

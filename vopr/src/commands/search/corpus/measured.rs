@@ -11,13 +11,16 @@ use super::{Minimize, Resolved, Stats, read, write};
 use crate::arguments::{Common, Format};
 use crate::reports::campaign::replay_input;
 use crate::reports::unchecked::UncheckedReport;
-use engine::__private::{CorpusRuns, Policy, Ranking, head_file, names_its_system, read_head, system_folder};
 use engine::base::error::Error;
 use engine::base::files::prepare;
 use engine::base::format;
 use engine::base::table::Table;
 use engine::base::terminal::{self, BAD, grouped, styled};
+use engine::execute::policy::Policy;
 use engine::search::corpus::{self, Input};
+use engine::search::corpus_runs::CorpusRuns;
+use engine::search::ranking::{Ranking, head_file, read_head};
+use engine::stored::by_system::{names_its_system, system_folder};
 use engine::stored::packed::is_packed;
 
 /// The inputs of a corpus, and what their runs showed.

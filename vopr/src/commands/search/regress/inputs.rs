@@ -5,13 +5,14 @@ use std::collections::BTreeSet;
 use scenarios::swarm;
 
 use super::Arguments;
-use engine::__private::{head_file, read_head, system_folder};
 use engine::base::error::Error;
 use engine::base::format;
 use engine::base::terminal::{DOUBTFUL, grouped, styled, tell};
 use engine::search::corpus;
 use engine::search::fuzzing::seed_corpus;
+use engine::search::ranking::{head_file, read_head};
 use engine::search::targets::Target;
+use engine::stored::by_system::system_folder;
 use engine::systems::SystemEntry;
 
 /// The default limits, with a head and without one.

@@ -12,13 +12,14 @@ use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, OutputDirectory, Printed, ScenarioArguments, SystemArguments};
 use crate::commands::named_files::{kmb_files, read_kmb};
-use engine::__private::{Asker, Check, Compared, Doubt};
 use engine::base::error::Error;
 use engine::base::format;
 use engine::base::terminal::Progress;
+use engine::base::verdict::{Asker, Check, Doubt};
 use engine::cases::seeds;
 use engine::search::fuzzing::seed_corpus;
 use engine::search::regress::Regress;
+use engine::search::regress::outcome::Compared;
 use engine::search::targets::Target;
 use engine::stored::kmb::KmbFile;
 use engine::systems::SystemEntry;
@@ -105,7 +106,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let compared = if failures.is_empty() {
         Compared::of(&regress, &mut |doing| progress.set(0, || format::printable(doing)), &mut found)?
     } else {
-        engine::__private::compare_failures(&regress, &failures, &mut found)?
+        engine::search::regress::failures::compare_failures(&regress, &failures, &mut found)?
     };
     drop(progress);
     if compared.counts.cases == 0 {

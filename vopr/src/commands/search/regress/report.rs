@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value, json};
 
 use crate::arguments::Printed;
-use engine::__private::Compared;
 use engine::base::error::Error;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, grouped, styled};
 use engine::base::{files, format, terminal};
 use engine::cases::cause::Cause;
 use engine::process::judge::Ended;
+use engine::search::regress::outcome::Compared;
 use engine::search::regress::{Basis, Counts, Difference, Kind, Rates, Regress};
 use engine::stored::kmb::KmbFile;
 

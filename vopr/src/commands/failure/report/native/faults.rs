@@ -1,10 +1,14 @@
 //! Translates the actions that a run has carried out into faults of the script. Whatever is not named here is a gap.
 
-use engine::__private::{Clock, journal};
+use engine::base::clock::Clock;
 use serde_json::{Value, json};
-use sim::__private::{AtSite, Deed, Label, Named, NodeStep, Site};
 use sim::base::time::SECOND;
+use sim::observers::journal::NodeStep;
 use sim::observers::outcomes::ActionOutcome;
+use sim::observers::sites::{Deed, Site};
+use sim::plan::at_site::AtSite;
+use sim::plan::label::Label;
+use sim::plan::named::Named;
 use sim::{Action, ActionKind, Observation, ReplicaId, Seen, Target, Time, Trigger, When};
 
 use super::{Moment, Run, items};
@@ -169,7 +173,7 @@ fn of_network(what: ActionKind, target: ReplicaId, nodes: u8) -> Result<Value, G
 }
 
 fn visits<'a>(run: &Run<'a>) -> impl DoubleEndedIterator<Item = Visit> + use<'a> {
-    journal(run.engine).iter().enumerate().filter_map(|(place, &(moment, node, step))| match step {
+    run.engine.journal().iter().enumerate().filter_map(|(place, &(moment, node, step))| match step {
         NodeStep::Visited(site) => Some(Visit { place, moment, node, site, name: site.name }),
         _ => None,
     })

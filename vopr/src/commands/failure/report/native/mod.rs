@@ -9,7 +9,7 @@ pub(super) mod trials;
 
 use std::time::Duration;
 
-use engine::__private::Clock;
+use engine::base::clock::Clock;
 use engine::base::format;
 use engine::base::text::markdown;
 use engine::systems::Engine;
@@ -139,10 +139,10 @@ fn plan(case: &Case, engine: &Engine, violation: &Violation) -> Result<Value, Ve
     if owed.is_empty() && *invariant != NO_PANIC && description.clients().invariant() != Some(invariant) {
         gaps.push(format!("the check `{invariant}: {rule}`"));
     }
-    if sim::__private::stored_steps(case).is_some() {
+    if sim::world::input::stored_steps(case).is_some() {
         gaps.push("the steps of the case".into());
     }
-    if engine.recorded().iter().any(|seen| sim::__private::staying_away(seen).is_some()) {
+    if engine.recorded().iter().any(|seen| sim::world::failover::staying_away(seen).is_some()) {
         gaps.push("the failover phase".into());
     }
     if rule.contains("memory limit") {

@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::__private::journal;
 use serde_json::{Value, json};
-use sim::__private::{Named, NodeStep, Site};
+use sim::observers::journal::NodeStep;
+use sim::observers::sites::Site;
+use sim::plan::named::Named;
 use sim::{Observation, ReplicaId};
 
 use super::faults::{self, Fault, Visit};
@@ -92,7 +93,7 @@ fn in_order(run: &Run<'_>, faults: &[Fault]) -> Vec<(Moment, Step)> {
         }
     }
     let mut sent = BTreeMap::new();
-    for (place, &(moment, node, step)) in journal(run.engine).iter().enumerate() {
+    for (place, &(moment, node, step)) in run.engine.journal().iter().enumerate() {
         let step = match step {
             NodeStep::Visited(site) => Some(Step::Visit(place, node, site)),
             NodeStep::Asked(client, session, number) => {

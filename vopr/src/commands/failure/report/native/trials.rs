@@ -6,11 +6,11 @@ use std::io::{self, BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use engine::__private::{Check, Doubt};
 use engine::analysis::check;
 use engine::base::error::Error;
 use engine::base::files::Existing;
 use engine::base::text::markdown;
+use engine::base::verdict::{Check, Doubt};
 use engine::base::{files, format, terminal};
 use scenarios::described::Description;
 use serde::{Deserialize, Serialize};
