@@ -1,9 +1,8 @@
 //! Which runs of a scenario get the failover phase, and whether their stalls are confirmed.
 
-use sim::Case;
-use sim::plan::round::is_in_order;
 use sim::protocol::fault::FaultFamily;
 use sim::world::input::RunEnding;
+use sim::{Case, When};
 
 use crate::{Draw, Scenario};
 
@@ -19,7 +18,7 @@ pub fn ending_of(scenario: &Scenario, case: &Case) -> RunEnding {
     let is_promised = scenario.roster.is_none_or(|roster| roster.has_failover);
     let share = if scenario.roster.is_some() {
         FAILOVERS_OF_SERVERS
-    } else if case.actions.iter().any(|action| is_in_order(&action.when)) {
+    } else if case.actions.iter().any(|action| action.when == When::InOrder) {
         FAILOVERS_AFTER_ROUNDS
     } else {
         FAILOVERS

@@ -2,7 +2,6 @@
 //! deployment, and no action aims at a machine, a fault or an event that the deployment lacks.
 
 use sim::config::spec::Cluster;
-use sim::plan::at_site::AtSite;
 use sim::plan::{Detail, Target};
 use sim::protocol::observation::Fault;
 use sim::world::input::RunInput;
@@ -75,11 +74,13 @@ impl Layout {
     }
 
     /// An action that waits for an event which no server reports waits for a request or a packet instead.
-    fn when(&self, when: When, nodes: u8) -> When {
+    fn when(&self, mut when: When, nodes: u8) -> When {
+        if let Some(Some(id)) = when.replica_mut() {
+            id.0 %= nodes;
+        }
         let When::After { watch, replica, count, delay } = when else { return when };
         let (request, packet) = (Trigger::Delivered(MessageKind::Request), Trigger::Delivered(MessageKind::Other));
         let seen = match watch {
-            _ if AtSite::of(&when).is_some() => watch,
             Trigger::Wrote | Trigger::Synced | Trigger::Renamed if self.lacks(Fault::DiskSlow).is_none() => watch,
             Trigger::Crashed if self.lacks(Fault::Crash).is_none() => watch,
             _ if self.has_driver => packet,
@@ -89,7 +90,7 @@ impl Layout {
             _ => request,
         };
         let count = if seen == watch { count } else { count.saturating_mul(EVENTS_PER_COUNT) };
-        When::After { watch: seen, replica: replica.map(|id| ReplicaId(id.0 % nodes)), count, delay }
+        When::After { watch: seen, replica, count, delay }
     }
 
     /// The script with this name, if it has administrative operations of the deployment.
@@ -199,7 +200,7 @@ impl Scenario {
         let (spelled_out, kills) = (self.rule_actions(case.seed), self.own.script.is_some_and(|it| it.name == KILL));
         let fitted = |action: &Action| match action.what {
             _ if spelled_out.contains(&Some(*action)) => Some(*action),
-            ActionKind::Crash { target, .. } if kills && AtSite::of(&action.when).is_none() => {
+            ActionKind::Crash { target, .. } if kills && action.when.site().is_none() => {
                 let (when, target) = match action.when {
                     // A short test has too few packets for either kill of the script, so the later one gets a time.
                     When::After { watch: Trigger::Delivered(MessageKind::Request), count: count @ 30.., .. }

@@ -10,8 +10,7 @@ use std::path::PathBuf;
 
 use sim::config::servers::ServerSettings;
 use sim::observers::coverage::Goal;
-use sim::plan::every::Every;
-use sim::plan::round::{Round, is_in_order};
+use sim::plan::round::Round;
 use sim::protocol::observation::Fault;
 use sim::{
     Action, ActionKind, Case, Config, Feature, Mark, MessageKind, Plan, Profile, ReplicaId, ReplicaSet, Trigger, When,
@@ -411,10 +410,10 @@ impl Scenario {
         }
         let seed = plan.seed.into();
         let mut actions = if plan.bare { Vec::new() } else { self.own_actions(seed, self.liar(plan.liar)) };
-        let applies = |action: &&Action| self.own.has_rounds || !is_in_order(&action.when);
+        let applies = |action: &&Action| self.own.has_rounds || action.when != When::InOrder;
         for action in plan.actions.iter().filter(applies).filter(|action| settings::draws_of(action).is_none()) {
             let Some(what) = self.allow(action) else { continue };
-            match Every::of(&action.when) {
+            match action.when.every() {
                 Some(every) => self.expand(every, what, seed, &mut actions),
                 None => actions.push(Action { when: self.wrap(action.when), what }),
             }
@@ -617,7 +616,7 @@ impl Scenario {
             variant::tune(&actions, self.profile, &mut config.cluster);
         }
         // A lease relies on timers, which rounds stop.
-        if config.cluster.reads_past_log == 2 && actions.iter().any(|action| is_in_order(&action.when)) {
+        if config.cluster.reads_past_log == 2 && actions.iter().any(|action| action.when == When::InOrder) {
             config.cluster.reads_past_log = 1;
         }
         self.fit_to_layout(Case {

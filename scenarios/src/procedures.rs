@@ -1,6 +1,5 @@
 //! The procedures that a deployment has, as the actions of a run.
 
-use sim::plan::named::Named;
 use sim::{Action, ActionKind, ReplicaId, Target};
 
 use crate::neutral::ADMINISTRATION;
@@ -53,21 +52,21 @@ impl Procedure {
         let some = draw.between(1, nodes.max(2) - 1) as u32;
         let has_order = !roster.upgraded_first.is_empty();
         let first = if has_order { Target::Replica(ReplicaId(draw.pick(&roster.upgraded_first))) } else { target };
-        let upgrade = |count| Named::RollingUpgrade { target: first, count };
+        let upgrade = |count| ActionKind::RollingUpgrade { target: first, count };
         let mut all = match self {
             Procedure::Upgrade => vec![upgrade(nodes as u32)],
             Procedure::Halt => vec![upgrade(some)],
             Procedure::Rollback if roster.rollback == Rollback::Always && draw.chance(50) => {
-                vec![upgrade(nodes as u32), Named::RollBack {}]
+                vec![upgrade(nodes as u32), ActionKind::RollBack {}]
             }
-            Procedure::Rollback => vec![upgrade(some), Named::RollBack {}],
-            Procedure::Restore => vec![Named::Restore { target }],
+            Procedure::Rollback => vec![upgrade(some), ActionKind::RollBack {}],
+            Procedure::Restore => vec![ActionKind::Restore { target }],
             Procedure::LostQuorum => {
-                vec![Named::LoseQuorum { target: Target::Replica(ReplicaId(draw.pick(&roster.survivors))) }]
+                vec![ActionKind::LoseQuorum { target: Target::Replica(ReplicaId(draw.pick(&roster.survivors))) }]
             }
         };
         // A server reads what it has written only when it starts.
-        let restart = Named::RollingRestart {};
+        let restart = ActionKind::RollingRestart {};
         all.extend(
             ((self == Procedure::Upgrade || draw.chance(50)) && admits(scenario, &restart.into())).then_some(restart),
         );
@@ -102,8 +101,8 @@ mod tests {
         let scenario = with_roster(scenario, Some(Box::leak(Box::new(roster))));
         let count = |seed| {
             let actions = scenario.random_case("servers", &[], seed).actions;
-            match [0, 1].map(|place| Named::of(&actions[place].what)) {
-                [Some(Named::RollingUpgrade { count, .. }), Some(Named::RollBack {})] => Some(count),
+            match [0, 1].map(|place| actions[place].what) {
+                [ActionKind::RollingUpgrade { count, .. }, ActionKind::RollBack {}] => Some(count),
                 _ => None,
             }
         };

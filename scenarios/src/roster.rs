@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use sim::plan::at_site::AtSite;
 use sim::plan::detail::TIME_UNIT;
 use sim::plan::label::Label;
-use sim::plan::named::{Bounds, Named};
+use sim::plan::named::Bounds;
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, ReplicaId, ReplicaSet, Target, When};
 
@@ -81,25 +80,25 @@ impl Roster {
 
     /// The named action that an action means in a cluster of this many nodes. Plans and files of earlier releases have `Kill`,
     /// `Starve` and `Tune` in the place of such actions, and this is the only function that reads them.
-    pub fn named(&self, what: &ActionKind, nodes: u8) -> Option<Named> {
+    pub fn named(&self, what: &ActionKind, nodes: u8) -> Option<ActionKind> {
         match *what {
-            ActionKind::Kill { target } => Some(Named::Restart { target }),
-            ActionKind::Starve { target, duration } => Some(Named::HoldThreads { target, duration }),
+            ActionKind::Kill { target } => Some(ActionKind::Restart { target }),
+            ActionKind::Starve { target, duration } => Some(ActionKind::HoldThreads { target, duration }),
             // The tens count operations, and the last digit nodes.
             ActionKind::Tune { draws } => {
                 let target = Target::Replica(ReplicaId((draws % 10) as u8 % nodes));
                 let operations = self.operations(target);
                 operations.get(usize::from(draws / 10).checked_rem(operations.len())?).copied()
             }
-            _ => Named::of(what),
+            what => what.is_named().then_some(what),
         }
     }
 
     /// Each of its own operations, on this node.
-    pub fn operations(&self, target: Target) -> Vec<Named> {
-        let commands = self.commands.iter().map(|name| Named::Admin { name: *name, target });
+    pub fn operations(&self, target: Target) -> Vec<ActionKind> {
+        let commands = self.commands.iter().map(|name| ActionKind::Admin { name: *name, target });
         let has_single_upgrades = self.has_upgrade && self.upgraded_first.is_empty();
-        commands.chain(has_single_upgrades.then_some(Named::Upgrade { target })).collect()
+        commands.chain(has_single_upgrades.then_some(ActionKind::Upgrade { target })).collect()
     }
 
     /// Another target for a random fault, if that spreads the faults evenly over the roles or spares an exempt node.
@@ -142,23 +141,26 @@ pub fn admits(scenario: &Scenario, what: &ActionKind) -> bool {
     let (Some(layout), Some(roster)) = (scenario.layout, scenario.roster) else { return false };
     let faults = scenario.palette.faults;
     let only_kills = layout.only_kills.is_some() || scenario.own.script.is_some_and(|script| script.name == KILL);
-    match Named::of(what) {
-        Some(Named::NewAddress { .. }) if !roster.has_new_addresses => false,
-        Some(Named::SilenceConnection { .. }) if !(roster.has_connections && roster.has_endless_faults) => false,
-        Some(Named::Restart { .. } | Named::Terminate { .. } | Named::NewAddress { .. })
+    match *what {
+        ActionKind::NewAddress { .. } if !roster.has_new_addresses => false,
+        ActionKind::SilenceConnection { .. } if !(roster.has_connections && roster.has_endless_faults) => false,
+        ActionKind::Restart { .. } | ActionKind::Terminate { .. } | ActionKind::NewAddress { .. }
             if faults.contains(&Fault::Stranding) =>
         {
             true
         }
-        Some(Named::ResetConnection { .. }) if !roster.has_connections => false,
-        Some(named) if is_ruled_out(named.within(&roster.bounds)) => false,
-        None if only_kills && what.fault() == Fault::Crash => false,
+        ActionKind::ResetConnection { .. } if !roster.has_connections => false,
+        _ if is_ruled_out(what.within(&roster.bounds)) => false,
+        ActionKind::Crash { .. } if only_kills => false,
         _ => faults.contains(&what.fault()),
     }
 }
 
-fn is_ruled_out(bounded: Named) -> bool {
-    matches!(bounded, Named::Load { count: 0 } | Named::LargeValues { bytes: 0 } | Named::Linger { seconds: 0 })
+fn is_ruled_out(bounded: ActionKind) -> bool {
+    matches!(
+        bounded,
+        ActionKind::Load { count: 0 } | ActionKind::LargeValues { bytes: 0 } | ActionKind::Linger { seconds: 0 }
+    )
 }
 
 /// The action that ends the faults when they would end anyway, and lets the clients drop the rest of their requests. Those would
@@ -177,16 +179,16 @@ pub fn exact_fault(scenario: &Scenario, draw: &mut Draw) -> Option<Action> {
         return None;
     };
     let all = [
-        Named::Terminate { target },
-        Named::NoSpace { target },
-        Named::IoError { target },
-        Named::ShortWrite { target },
-        Named::HoldThread { target, duration },
-        Named::DropMessage { target },
-        Named::DelayMessage { target, duration },
-        Named::ResetConnection { target },
+        ActionKind::Terminate { target },
+        ActionKind::NoSpace { target },
+        ActionKind::IoError { target },
+        ActionKind::ShortWrite { target },
+        ActionKind::HoldThread { target, duration },
+        ActionKind::DropMessage { target },
+        ActionKind::DelayMessage { target, duration },
+        ActionKind::ResetConnection { target },
     ];
-    let admitted: Vec<_> = all.into_iter().map(ActionKind::from).filter(|what| admits(scenario, what)).collect();
+    let admitted: Vec<_> = all.into_iter().filter(|what| admits(scenario, what)).collect();
     (!admitted.is_empty()).then(|| Action { when, what: draw.pick(&admitted) })
 }
 
@@ -194,7 +196,7 @@ impl Scenario {
     /// Whether the palette is passed over for this action. A search tries the faults of all its scenarios at each site.
     pub(crate) fn is_at_a_site(&self, action: &Action) -> bool {
         let is_possible = self.layout.is_some_and(|layout| layout.lacks(action.what.fault()).is_none());
-        is_possible && AtSite::of(&action.when).is_some()
+        is_possible && action.when.site().is_some()
     }
 
     /// Whether a plan for servers says here when the silent clients of `idle` ask. Random runs draw no such action.
@@ -232,11 +234,9 @@ impl Scenario {
     pub(crate) fn as_written(&self, what: ActionKind) -> ActionKind {
         match what {
             ActionKind::DiskFull { target, duration } if self.roster.is_some() => {
-                Named::FillDisk { target, duration }.into()
+                ActionKind::FillDisk { target, duration }
             }
-            ActionKind::Pause { target, duration } if self.roster.is_some() => {
-                Named::Suspend { target, duration }.into()
-            }
+            ActionKind::Pause { target, duration } if self.roster.is_some() => ActionKind::Suspend { target, duration },
             what => what,
         }
     }
@@ -244,13 +244,13 @@ impl Scenario {
     /// An action of a plan, with its number within the bounds of the deployment.
     pub(crate) fn bounded(&self, what: ActionKind) -> ActionKind {
         let bounds = self.roster.map(|roster| roster.bounds).unwrap_or_default();
-        Named::of(&what).map_or(what, |named| named.within(&bounds).into())
+        what.within(&bounds)
     }
 
     /// The action under its name for the deployment, if it has one.
     pub(crate) fn with_name(&self, action: Action, nodes: u8) -> Action {
         let named = self.roster.and_then(|roster| roster.named(&action.what, nodes));
-        Action { what: named.map_or(action.what, ActionKind::from), ..action }
+        Action { what: named.unwrap_or(action.what), ..action }
     }
 }
 
@@ -294,13 +294,16 @@ mod tests {
 
     #[test]
     fn random_runs_get_the_exact_faults_that_their_scenario_is_about() {
-        let has = |name, is_it: fn(Named) -> bool| {
+        let has = |name, is_it: fn(ActionKind) -> bool| {
             let roster = Roster { has_connections: true, ..Roster::default() };
-            actions(&scenario(name, roster)).filter_map(|what| Named::of(&what)).any(is_it)
+            actions(&scenario(name, roster)).any(is_it)
         };
         let names = ["mixed", "partition", "kill"];
-        assert_eq!(names.map(|name| has(name, |it| matches!(it, Named::NoSpace { .. }))), [true, false, false]);
-        assert_eq!(names.map(|name| has(name, |it| matches!(it, Named::Terminate { .. }))), [true, false, true]);
-        assert_eq!(names.map(|name| has(name, |it| matches!(it, Named::ResetConnection { .. }))), [true, true, false]);
+        assert_eq!(names.map(|name| has(name, |it| matches!(it, ActionKind::NoSpace { .. }))), [true, false, false]);
+        assert_eq!(names.map(|name| has(name, |it| matches!(it, ActionKind::Terminate { .. }))), [true, false, true]);
+        assert_eq!(
+            names.map(|name| has(name, |it| matches!(it, ActionKind::ResetConnection { .. }))),
+            [true, true, false]
+        );
     }
 }

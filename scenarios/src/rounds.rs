@@ -7,9 +7,9 @@ use std::borrow::Cow;
 
 use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
 use sim::config::spec::Cluster;
-use sim::plan::round::{Group, Round, is_in_order};
+use sim::plan::round::{Group, Round};
 use sim::protocol::observation::Fault;
-use sim::{Config, Feature, Plan, Time};
+use sim::{Config, Feature, Plan, Time, When};
 
 use crate::{Draw, Own, Scenario, settings};
 
@@ -24,7 +24,7 @@ const SMALL_GROUPS: [(u8, u8); 6] = [(3, 1), (3, 2), (3, 3), (3, 3), (4, 2), (4,
 
 /// Whether a plan is one of rounds.
 pub fn has_rounds(plan: &Plan) -> bool {
-    plan.actions.iter().any(|action| is_in_order(&action.when))
+    plan.actions.iter().any(|action| action.when == When::InOrder)
 }
 
 /// Whether plans of rounds apply to a scenario. They need reports of views and logs, vopr's own clients, and partitions.

@@ -5,9 +5,7 @@
 
 use serde::Deserialize;
 use sim::base::time::{MICROSECOND, MILLISECOND, SECOND};
-use sim::plan::named::Named;
-use sim::plan::view::View;
-use sim::{Action, ActionKind, Target, Time, When};
+use sim::{Action, ActionKind, Target, Time};
 use toml::{Table, Value};
 
 use crate::draw::Draw;
@@ -57,7 +55,7 @@ impl Rule {
         for choice in (0..choices.max(1)).chain([u64::MAX]) {
             let action = rule.action(&mut |choices| choice.min(choices - 1));
             let action = action.map_err(|error| error.message().trim().replace('\n', " "))?;
-            Named::check(&action.what)?;
+            action.what.check_number()?;
             let named = match action.what {
                 ActionKind::Link { from, to, .. } => [Some(from), Some(to)],
                 what => [what.target(), None],
@@ -66,11 +64,7 @@ impl Rule {
                 Some(Target::Replica(replica)) => Some(replica),
                 _ => None,
             });
-            let watched = match action.when {
-                When::After { replica, .. } => replica,
-                When::At(_) => None,
-            };
-            if let Some(replica) = named.chain(watched).find(|replica| replica.0 >= replicas) {
+            if let Some(replica) = named.chain(action.when.replica()).find(|replica| replica.0 >= replicas) {
                 return Err(format!("there is no {replica} among the {replicas} replicas, which are numbered from 0"));
             }
         }
@@ -81,7 +75,7 @@ impl Rule {
     pub(crate) fn earliest(&self) -> Time {
         let choices = count_choices(&self.when).max(1) as u64;
         let actions = (0..choices).filter_map(|choice| self.action(&mut |choices| choice.min(choices - 1)).ok());
-        actions.map(|action| action.when.view().delay()).min().unwrap_or(0)
+        actions.map(|action| action.when.delay()).min().unwrap_or(0)
     }
 
     /// The action of the rule in one run, if it is carried out.
@@ -262,7 +256,7 @@ mod tests {
         let drawn: Vec<_> = actions.iter().flatten().collect();
         assert!((50..150).contains(&drawn.len()), "{} of 200", drawn.len());
         for action in &drawn {
-            let When::After { watch: Trigger::Committed, replica: None, count: 2..=4, delay: MILLISECOND } =
+            let sim::When::After { watch: Trigger::Committed, replica: None, count: 2..=4, delay: MILLISECOND } =
                 action.when
             else {
                 panic!("{action:?}")

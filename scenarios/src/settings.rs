@@ -19,7 +19,7 @@ pub fn drawn_settings(draw: &mut Draw) -> Action {
 /// The number that draws the settings, if the action is such a record.
 pub(crate) fn draws_of(action: &Action) -> Option<u16> {
     let ActionKind::Tune { draws } = action.what else { return None };
-    Every::of(&action.when).map(|_| draws)
+    action.when.every().map(|_| draws)
 }
 
 /// For `swarm`, the scenario with the cluster and the settings of a plan, and for any other itself.

@@ -2,9 +2,8 @@
 
 use sim::base::time::SECOND;
 use sim::config::symptoms::{Symptom, Symptoms};
-use sim::plan::named::Named;
 use sim::protocol::fault::FaultFamily;
-use sim::{Action, Case, Time};
+use sim::{Action, ActionKind, Case, Time};
 
 use crate::{Draw, Scenario};
 
@@ -15,18 +14,18 @@ const LONG: Time = 30 * SECOND;
 
 /// The symptoms of a case of this scenario.
 pub fn symptoms_of(scenario: &Scenario, case: &Case) -> Symptoms {
-    let has = |is_it: &dyn Fn(Named) -> bool| case.actions.iter().filter_map(|it| Named::of(&it.what)).any(is_it);
+    let has = |is_it: &dyn Fn(ActionKind) -> bool| case.actions.iter().any(|it| is_it(it.what));
     // A plan's fault may outlast the end of the faults only on paper.
     let is_long = |it: &Action| {
         let is_outage = matches!(it.what.fault().family(), FaultFamily::Network | FaultFamily::Crash);
         let lasts = it.what.duration().is_some_and(|span| span.min(case.config.heal_at) >= LONG);
-        lasts && is_outage && Named::of(&it.what).is_none()
+        lasts && is_outage && !it.what.is_named()
     };
-    let has_long_fault = has(&|it| matches!(it, Named::Linger { .. })) || case.actions.iter().any(is_long);
+    let has_long_fault = has(&|it| matches!(it, ActionKind::Linger { .. })) || case.actions.iter().any(is_long);
     let could_show = |symptom| match symptom {
         _ if !scenario.roster.is_some_and(|roster| roster.has_connections) => false,
-        Symptom::Interruption => has(&|it| matches!(it, Named::Suspend { .. })),
-        Symptom::NoRoute => has_long_fault || has(&|it| matches!(it, Named::NewAddress { .. })),
+        Symptom::Interruption => has(&|it| matches!(it, ActionKind::Suspend { .. })),
+        Symptom::NoRoute => has_long_fault || has(&|it| matches!(it, ActionKind::NewAddress { .. })),
         _ => has_long_fault,
     };
     let is_drawn = |(symptom, name): &(Symptom, &str)| could_show(*symptom) && Draw::new(case.seed, name).chance(SHARE);

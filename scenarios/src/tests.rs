@@ -96,7 +96,7 @@ fn planned_cases_contain_only_what_the_palette_allows() {
                 }
                 match action.when {
                     When::At(at) => assert!(at < scenario.config.heal_at),
-                    when @ When::After { .. } => assert_eq!(when, planned.when),
+                    when => assert_eq!(when, planned.when),
                 }
             }
             let full = scenario.planned_case("vsr", &[], &Plan { bare: false, ..plan.clone() });

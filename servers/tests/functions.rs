@@ -13,7 +13,6 @@ use sim::observers::outcomes::ActionOutcome;
 use sim::observers::sites::{Deed, SiteVisit};
 use sim::plan::at_site::AtSite;
 use sim::plan::label::Label;
-use sim::plan::named::Named;
 use sim::{Action, ActionKind, Case, Plan, System, Target, When};
 
 /// Two nodes of `store.c`, which a shell starts.
@@ -47,7 +46,7 @@ fn eventful(cluster: &'static dyn Description, number: u16) -> Case {
     ];
     let (name, count) = (Label::of("before the function `field`"), 1 + number as u8 / 2);
     let site = AtSite { name, replica: None, count, delay: u64::from(number % 2) * MILLISECOND };
-    let what = Named::HoldThread { target: Target::Subject, duration: MILLISECOND }.into();
+    let what = ActionKind::HoldThread { target: Target::Subject, duration: MILLISECOND };
     actions.extend(number.is_multiple_of(3).then_some(Action { when: site.into(), what }));
     case(cluster, actions)
 }
@@ -88,7 +87,7 @@ fn the_runs_of_a_search_equal_those_without_breakpoints() {
 fn an_action_that_waits_in_vain_changes_nothing_and_a_visit_leads_back_to_its_function() {
     let (_here, cluster) = cluster();
     let (mut searching, mut plain) = (cluster.world_of_search(channel().0), cluster.world(Inspection::default()));
-    let hold = Named::HoldThread { target: Target::Subject, duration: MILLISECOND }.into();
+    let hold = ActionKind::HoldThread { target: Target::Subject, duration: MILLISECOND };
     let [stepped, without] = ["add", "no_such_function"].map(|name| {
         let name = Label::of(&format!("before the function `{name}`"));
         let when = AtSite { name, replica: None, count: u8::MAX, delay: 0 }.into();

@@ -3,8 +3,7 @@
 use engine::systems::{Engine, SYSTEMS};
 use scenarios::{Draw, Scenario};
 use sim::base::time::{MILLISECOND, SECOND};
-use sim::plan::named::Named;
-use sim::plan::round::{Blocked, Group, Held, IN_ORDER, Round, RoundStep};
+use sim::plan::round::{Blocked, Group, Held, Round, RoundStep};
 use sim::plan::{RECORD_BYTES, codec};
 use sim::{
     Action, ActionKind, Case, Config, MessageKind, Observation, Plan, ReplicaId, ReplicaSet, Seen, Target, Verdict,
@@ -16,7 +15,7 @@ use crate::support::{directory, json, kmb_files, stdout, vopr};
 const ONE_REQUEST: Round = Round { requests: 1, ..Round::PLAIN };
 
 fn next(what: impl Into<ActionKind>) -> Action {
-    Action { when: IN_ORDER, what: what.into() }
+    Action { when: When::InOrder, what: what.into() }
 }
 
 fn replica(id: u8) -> Group {
@@ -141,14 +140,14 @@ fn after_the_rounds_new_requests_are_served_unless_the_plan_heals_a_cluster_that
 
 #[test]
 fn clients_come_late_or_miss_a_replica() {
-    let at_start = |what: Named| Action { when: When::At(0), what: what.into() };
-    let (seen, _) = run(&[at_start(Named::PauseClients { duration: SECOND })]);
+    let at_start = |what: ActionKind| Action { when: When::At(0), what: what.into() };
+    let (seen, _) = run(&[at_start(ActionKind::PauseClients { duration: SECOND })]);
     assert!((SECOND..2 * SECOND).contains(&requests(&seen)[0]));
-    let (before, all) = run(&[at_start(Named::PauseClients { duration: 100 * SECOND })]);
+    let (before, all) = run(&[at_start(ActionKind::PauseClients { duration: 100 * SECOND })]);
     assert_eq!((requests(&before).len(), requests(&all).len()), (0, 40));
 
     // Nobody can serve them, and that is no outage.
-    let (seen, _) = run(&[at_start(Named::CutClients { target: Target::Primary, duration: 2 * SECOND })]);
+    let (seen, _) = run(&[at_start(ActionKind::CutClients { target: Target::Primary, duration: 2 * SECOND })]);
     let is_request = |seen: &&Seen| matches!(seen.what, Observation::Delivered { kind: MessageKind::Request, .. });
     let first = |id| seen.iter().filter(is_request).find(|seen| seen.who == Who::Replica(ReplicaId(id))).unwrap().at;
     assert!(first(0) >= 2 * SECOND && first(1) < SECOND);
@@ -162,7 +161,7 @@ fn any_bytes_of_a_round_make_a_valid_case_that_never_changes() {
         let mut record = [(); RECORD_BYTES].map(|()| draw.below(256) as u8);
         (record[0], record[3], record[6]) = (0xA9, 0x1D, draw.pick(&[0x52, 0x52, 0xE4]));
         let action = codec::decode_action(&record);
-        assert_eq!((action.when, codec::decode_action(&codec::encode_action(&action))), (IN_ORDER, action));
+        assert_eq!((action.when, codec::decode_action(&codec::encode_action(&action))), (When::InOrder, action));
         let plan = Plan { seed: seed.wrapping_mul(0x9E37_79B9), actions: vec![action], ..Plan::default() };
         let case = SYSTEMS[0].scenario(Scenario::swarm()).planned_case("vsr", &[], &plan);
         assert_eq!(engine::cases::limits::check(&case), Ok(()));

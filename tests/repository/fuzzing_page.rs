@@ -6,8 +6,8 @@ use std::fmt::Write;
 use std::path::Path;
 
 use scenarios::{Palette, TARGETS};
+use sim::ActionKind;
 use sim::plan::codec;
-use sim::plan::named::Named;
 
 const BEGIN: &str = "<!-- tables: begin -->\n";
 const END: &str = "<!-- tables: end -->\n";
@@ -102,7 +102,7 @@ fn actions() -> String {
 
 /// The named actions with their fields, classes and meanings.
 fn named_actions(for_libraries: bool) -> String {
-    let row = |(name, fields, meaning): &(&str, &[&str], &str)| {
+    let row = |(_, name, fields, meaning): &(usize, &str, &[&str], &str)| {
         let value = |field: &str| match field {
             "target" => serde_json::json!("Subject"),
             "name" => serde_json::json!("compact"),
@@ -113,9 +113,9 @@ fn named_actions(for_libraries: bool) -> String {
         let what: sim::ActionKind = serde_json::from_value(serde_json::json!({ *name: values })).expect("an action");
         let fields: Vec<_> = fields.iter().map(|field| format!("`{field}`")).collect();
         let row = format!("| `{name}` | {} | `{:?}` |{meaning} |\n", fields.join(", "), what.fault());
-        (Named::of(&what)?.is_for_libraries() == for_libraries).then_some(row)
+        (what.is_for_libraries() == for_libraries).then_some(row)
     };
-    let rows: String = Named::TABLE.iter().filter_map(row).collect();
+    let rows: String = ActionKind::TABLE.iter().skip_while(|row| row.1 != "Restart").filter_map(row).collect();
     format!("\n| action | fields | class | meaning |\n| --- | --- | --- | --- |\n{rows}\n")
 }
 

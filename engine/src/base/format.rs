@@ -6,7 +6,6 @@ use sim::config::spec::Workload;
 use sim::invariants::check_filter::{CheckFilter, FilterEntry};
 use sim::observers::trace::Note;
 use sim::plan::at_site::AtSite;
-use sim::plan::view::{View, WhenView};
 use sim::protocol::reason::SkipReason;
 use sim::{Action, Observation, Operation, OperationKind, ReplicaId, ReplicaSet, Seen, Time, When, Who};
 
@@ -61,20 +60,20 @@ pub fn action(action: &Action) -> String {
 }
 
 pub(crate) fn when(when: When, clock: Clock) -> String {
-    match when.view() {
-        WhenView::At(at) => format!("at {}", clock.time(at)),
-        WhenView::Site(site) => {
+    match when {
+        When::At(at) => format!("at {}", clock.time(at)),
+        When::Site(site) => {
             let who = site.replica.map_or("any replica".to_string(), |id| id.to_string());
             format!("{} (visit {} of {who})", at_site(site, clock), site.count)
         }
-        WhenView::After { watch, replica, count, delay } => {
+        When::After { watch, replica, count, delay } => {
             let watch = format!("{watch:?}").replace('(', " ").replace(')', "");
             let who = replica.map_or("any replica".to_string(), |ReplicaId(id)| format!("replica {id}"));
             let delay = if delay == 0 { "just".to_string() } else { clock.time(delay) };
             format!("{delay} after {who}'s {watch} number {count}")
         }
-        WhenView::InOrder => "next".to_string(),
-        _ => "repeatedly".to_string(),
+        When::InOrder => "next".to_string(),
+        When::Every(_) => "repeatedly".to_string(),
     }
 }
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use sim::plan::view::View;
 use sim::{Action, ActionKind};
 
 use crate::campaigns::finding::Finding;
@@ -21,8 +20,7 @@ fn kind(what: &ActionKind) -> String {
     if let ActionKind::Lie(lie) = what {
         return format!("lie about {:?}.{:?}", lie.kind, lie.field);
     }
-    let text = format!("{:?}", what.view());
-    text.split(|letter: char| !letter.is_alphanumeric()).next().unwrap_or_default().to_string()
+    what.name().to_string()
 }
 
 /// Says of each finding what its plan looks like, by the smallest file that there is of it.

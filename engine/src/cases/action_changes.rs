@@ -2,9 +2,7 @@
 
 use scenarios::Draw;
 use sim::plan::Target;
-use sim::plan::at_site::AtSite;
 use sim::plan::every::Every;
-use sim::plan::round::is_in_order;
 use sim::{Action, ActionKind, ReplicaId, When};
 
 /// A step of 1, or sometimes of much more, up or down.
@@ -18,27 +16,25 @@ pub fn step(draw: &mut Draw, max: u64) -> i64 {
 pub fn shift(when: &mut When, draw: &mut Draw) {
     const UNIT: u64 = 100 * sim::base::time::MICROSECOND;
     let stepped = |span: &mut u64, by: i64, unit: u64| *span = span.saturating_add_signed(by * unit as i64);
-    let is_at_site = AtSite::of(when).is_some();
+    let recount = |count: &mut u8, draw: &mut Draw| *count = count.saturating_add_signed(step(draw, 4) as i8).max(1);
     match when {
-        _ if is_in_order(when) => {}
-        _ if let Some(every) = Every::of(when) => {
-            *when = Every { gap: every.gap.saturating_add_signed(step(draw, 8) as i8), ..every }.into();
+        When::InOrder => {}
+        When::Every(every) => {
+            *when = Every { gap: every.gap.saturating_add_signed(step(draw, 8) as i8), ..*every }.into()
         }
         When::At(at) => stepped(at, step(draw, 4_096), UNIT),
-        When::After { count, .. } if is_at_site || draw.chance(50) => {
-            *count = count.saturating_add_signed(step(draw, 4) as i8).max(1);
-        }
+        When::Site(site) => recount(&mut site.count, draw),
+        When::After { count, .. } if draw.chance(50) => recount(count, draw),
         When::After { delay, .. } => stepped(delay, step(draw, 1_024), UNIT / 10),
     }
 }
 
 /// At another replica, or after what is observed at another one.
 pub fn retarget(action: &mut Action, replicas: u64, draw: &mut Draw) {
-    if !is_in_order(&action.when)
-        && let When::After { replica, .. } = &mut action.when
-        && draw.chance(40)
-    {
-        *replica = draw.chance(50).then(|| ReplicaId(draw.below(replicas) as u8));
+    if !matches!(action.when, When::At(_) | When::InOrder) && draw.chance(40) {
+        let watched = draw.chance(50).then(|| ReplicaId(draw.below(replicas) as u8));
+        // A repeating fault watches all replicas, and stays as it is.
+        action.when.replica_mut().into_iter().for_each(|replica| *replica = watched);
         return;
     }
     let target = match draw.below(4) {

@@ -6,9 +6,7 @@ use sim::base::time::SECOND;
 use sim::invariants::check_filter::CheckFilter;
 use sim::plan::Detail;
 use sim::plan::detail::BANDWIDTH_MIN;
-use sim::plan::named::Named;
-use sim::plan::view::View;
-use sim::{Action, BugSet, Case, Lie, ReplicaId, Target, Time, When};
+use sim::{Action, BugSet, Case, Lie, ReplicaId, Target, Time};
 
 use crate::base::text::printable;
 
@@ -89,11 +87,11 @@ pub fn check_sentence(what: &str, sentence: &str) -> Result<(), String> {
 
 #[inline]
 fn check_action(action: &Action) -> Result<(), String> {
-    check_span(action.when.view().delay())?;
-    if let When::After { replica: Some(replica), .. } = action.when {
+    check_span(action.when.delay())?;
+    if let Some(replica) = action.when.replica() {
         check_replica(replica)?;
     }
-    let (mut what, mut checked) = (action.what, Named::check(&action.what));
+    let (mut what, mut checked) = (action.what, action.what.check_number());
     what.details(|detail| {
         if checked.is_ok() {
             checked = check_detail(&detail);

@@ -6,7 +6,6 @@
 use std::fmt;
 
 use sim::ActionKind;
-use sim::plan::named::Named;
 use sim::protocol::fault::{Fault, FaultFamily};
 
 /// A set of kinds of faults.
@@ -53,9 +52,11 @@ impl Needs {
 
     /// The kind of an action; none if it is no fault.
     pub fn of(what: &ActionKind) -> Needs {
-        match (Named::of(what), what.fault()) {
-            (Some(Named::Terminate { .. }), _) => Needs::SHUTDOWN,
-            (Some(Named::Restart { .. } | Named::NewAddress { .. } | Named::RollingRestart {}), _) => Needs::RESTART,
+        match (*what, what.fault()) {
+            (ActionKind::Terminate { .. }, _) => Needs::SHUTDOWN,
+            (ActionKind::Restart { .. } | ActionKind::NewAddress { .. } | ActionKind::RollingRestart {}, _) => {
+                Needs::RESTART
+            }
             _ if matches!(what, ActionKind::Kill { .. }) => Needs::RESTART,
             (_, Fault::Crash | Fault::CrashMidway | Fault::PowerLoss) => Needs::POWER,
             (_, Fault::Stranding) => Needs::NETWORK,

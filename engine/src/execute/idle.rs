@@ -6,9 +6,7 @@ use std::collections::BTreeMap;
 use scenarios::Scenario;
 use serde::{Deserialize, Serialize};
 use sim::observers::outcomes::ActionOutcome;
-use sim::plan::named::Named;
-use sim::plan::round::is_in_order;
-use sim::{ActionKind, Case, Mark};
+use sim::{ActionKind, Case, Mark, When};
 
 use crate::base::format;
 use crate::cases::limits;
@@ -30,13 +28,15 @@ impl Fate {
     pub(crate) fn of_actions(case: &Case, engine: &Engine) -> Vec<Fate> {
         // A `Lie` that the system has no code for becomes a `Falsify` of any field, without this mark.
         let is_untold = |field| case.marks.contains(&Mark::Falsified) && !engine.exercised().falsified.contains(field);
-        let lacks_function = |what| matches!(Named::of(what), Some(Named::HoldIn { name, .. }) if !engine.exercised().functions.contains(&name));
+        let lacks_function =
+            |what| matches!(*what, ActionKind::HoldIn { name, .. } if !engine.exercised().functions.contains(&name));
         // The first of these actions is due at once in a system that plays rounds.
-        let mut in_order = case.actions.iter().zip(engine.outcomes().actions()).filter(|(it, _)| is_in_order(&it.when));
+        let mut in_order =
+            case.actions.iter().zip(engine.outcomes().actions()).filter(|(it, _)| it.when == When::InOrder);
         let plays_no_rounds = in_order.next().is_some_and(|(_, outcome)| *outcome == ActionOutcome::NotDue);
         let fates = case.actions.iter().zip(engine.outcomes().actions()).map(|(action, outcome)| {
             match (outcome, &action.what) {
-                (ActionOutcome::NotDue, _) if plays_no_rounds && is_in_order(&action.when) => {
+                (ActionOutcome::NotDue, _) if plays_no_rounds && action.when == When::InOrder => {
                     Fate::Skipped("`InOrder` is only for a library without a workload of its own".into())
                 }
                 (ActionOutcome::NotDue, _) => Fate::NotDue,
@@ -110,7 +110,7 @@ pub fn ignored_settings(scenario: &Scenario, cases: &[Case], engine: &mut Engine
     // For servers, these follow from the cluster file.
     open.retain(|setting| !(engine.system().is_described() && setting.name.starts_with("cluster.")));
     // Each setting would take another such run.
-    if cases.iter().flat_map(|case| &case.actions).any(|action| Named::is_lengthy(&action.what)) {
+    if cases.iter().flat_map(|case| &case.actions).any(|action| action.what.is_lengthy()) {
         return Vec::new();
     }
     for case in cases {

@@ -4,10 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use scenarios::remarks::CRASH_IN;
 use sim::observers::outcomes::ActionOutcome;
-use sim::plan::named::Named;
 use sim::world::input::RunInput;
 use sim::world::input::encoding::without_failover;
-use sim::{Action, Case};
+use sim::{Action, ActionKind, Case};
 
 use crate::cases::cause::Cause;
 use crate::cases::needs::Needs;
@@ -62,7 +61,7 @@ pub(crate) fn reduced(case: &Case, kinds: Needs) -> Case {
 pub(crate) fn with_kills(case: &Case, kinds: Needs, replaced: &[Needs]) -> Case {
     let as_kill = |action: &Action| match (Needs::of(&action.what), action.what.target()) {
         (kind, Some(target)) if replaced.contains(&kind) && !kinds.has(kind) => {
-            Action { what: Named::Restart { target }.into(), ..*action }
+            Action { what: ActionKind::Restart { target }, ..*action }
         }
         _ => *action,
     };

@@ -14,7 +14,6 @@ use sim::observers::outcomes::{ActionOutcome, Outcomes, Passage};
 use sim::observers::sites::{SiteTally, SiteVisit};
 use sim::observers::timing::Timing;
 use sim::observers::trace::Note;
-use sim::plan::named::Named;
 use sim::protocol::fault::Fault;
 use sim::protocol::property::Met;
 use sim::world::input::RunInput;
@@ -168,7 +167,7 @@ impl Engine {
         #[cfg(vopr_edges)]
         let _turn = edges::turn();
         // The time limit is for an ordinary run, and must not blame the system for the length that a plan has asked for.
-        let is_lengthy = input.ending.waits_longer || case.actions.iter().any(|action| Named::is_lengthy(&action.what));
+        let is_lengthy = input.ending.waits_longer || case.actions.iter().any(|action| action.what.is_lengthy());
         if is_lengthy {
             checking::mark(true);
         }

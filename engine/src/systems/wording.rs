@@ -5,9 +5,8 @@ use scenarios::described::Description;
 use scenarios::roster::{Roster, has_clients};
 use sim::invariants::diagnosis;
 use sim::invariants::process::{no_panic, property};
-use sim::plan::view::{View, WhenView};
 use sim::protocol::terms::stored_name;
-use sim::{Action, ActionKind, Case, Feature, MessageKind, Observation, Profile, Seen, Target, Terms, Time, Who};
+use sim::{Action, ActionKind, Case, Feature, MessageKind, Observation, Profile, Seen, Target, Terms, Time, When, Who};
 
 use super::Engine;
 use crate::base::clock::Clock;
@@ -162,7 +161,7 @@ impl Wording {
         let when = format::when(action.when, self.clock);
         let mut what = action.what;
         // A time is about no replica, so "that replica" would refer to nothing.
-        let is_timed = matches!(action.when.view(), WhenView::At(_));
+        let is_timed = matches!(action.when, When::At(_));
         if let Some(target @ Target::Subject) = what.target_mut().filter(|_| is_timed) {
             *target = Target::Primary;
         }

@@ -13,7 +13,6 @@ use sim::base::time::MILLISECOND;
 use sim::config::symptoms::Symptoms;
 use sim::history::Clients;
 use sim::invariants::check_filter::CheckFilter;
-use sim::plan::named::Named;
 use sim::protocol::observation::{Fault, SkipReason};
 use sim::world::deployment::{Deployment, Period};
 use sim::world::input::RunInput;
@@ -97,7 +96,7 @@ pub(super) struct Run {
     pub backups: Backups,
     pub damage: Damage,
     /// The actions that machines still have to carry out.
-    pub orders: Vec<(ReplicaId, Named)>,
+    pub orders: Vec<(ReplicaId, ActionKind)>,
     pub lasting: super::lasting::Lasting,
     /// For each machine, how often it has crashed, and whether its next crash leaves the page cache.
     pub crashes: [(u64, bool); REPLICAS_MAX],
@@ -249,30 +248,34 @@ impl Site {
     fn act_by_name(
         &self,
         run: &mut Run,
-        named: Named,
+        named: ActionKind,
         (id, is_up): (ReplicaId, bool),
     ) -> Result<Option<Fault>, SkipReason> {
         match named {
-            Named::HoldThreads { .. }
-            | Named::DropMessage { .. }
-            | Named::DelayMessage { .. }
-            | Named::Clients { .. }
-            | Named::Load { .. }
-            | Named::StallDisk { .. }
-            | Named::Linger { .. } => return Ok(None),
+            ActionKind::HoldThreads { .. }
+            | ActionKind::DropMessage { .. }
+            | ActionKind::DelayMessage { .. }
+            | ActionKind::Clients { .. }
+            | ActionKind::Load { .. }
+            | ActionKind::StallDisk { .. }
+            | ActionKind::Linger { .. } => return Ok(None),
             // The world directs the clients, and the machine lets their requests pile up.
-            Named::Rush { .. } => {
+            ActionKind::Rush { .. } => {
                 run.orders.extend(is_up.then_some((id, named)));
                 return Ok(None);
             }
-            _ if named.is_procedure() => {
+            ActionKind::RollingUpgrade { .. }
+            | ActionKind::RollBack {}
+            | ActionKind::RollingRestart {}
+            | ActionKind::Restore { .. }
+            | ActionKind::LoseQuorum { .. } => {
                 let is_whole = run.damage.hit.is_empty() && !run.lasting.has_stranded;
                 run.operator.plan_procedure((self.cluster, run.nodes), (named, id.0), is_whole)?;
                 // The survivor of a lost quorum is no minority.
                 run.only_kills |= run.operator.is_rebuilt && self.cluster.keys.power_loss == PowerLoss::Minority;
             }
-            Named::Readmit { .. } if run.operator.outside.is_some() => return Err(SkipReason::NotAllowed),
-            Named::Readmit { .. } => {
+            ActionKind::Readmit { .. } if run.operator.outside.is_some() => return Err(SkipReason::NotAllowed),
+            ActionKind::Readmit { .. } => {
                 let (all, leader) = (ReplicaSet::first(run.nodes), run.leader.node());
                 for members in [all.without(ReplicaSet(1 << id.0)), all] {
                     run.operator.plan(
@@ -282,28 +285,32 @@ impl Site {
                     )?;
                 }
             }
-            _ if named.is_for_libraries() => return Err(SkipReason::NotAllowed),
-            Named::LargeValues { .. } if self.cluster.keys.maelstrom => return Err(SkipReason::NotAllowed),
-            Named::HoldIn { .. } | Named::WatchThreads {} => run.order_holds(named),
-            Named::LargeValues { bytes } => run.value_bytes = bytes,
-            Named::Admin { target, .. } | Named::Upgrade { target } => {
+            ActionKind::Play { .. } | ActionKind::PauseClients { .. } | ActionKind::CutClients { .. } => {
+                return Err(SkipReason::NotAllowed);
+            }
+            ActionKind::LargeValues { .. } if self.cluster.keys.maelstrom => return Err(SkipReason::NotAllowed),
+            ActionKind::HoldIn { .. } | ActionKind::WatchThreads {} => run.order_holds(named),
+            ActionKind::LargeValues { bytes } => run.value_bytes = bytes,
+            ActionKind::Admin { target, .. } | ActionKind::Upgrade { target } => {
                 // The world does not know the node of a `Tune`.
                 let node = if let Target::Replica(own) = target { own.0 % run.nodes } else { id.0 };
-                run.operator.plan((self.cluster, run.nodes), named.into(), (node, None))?;
+                run.operator.plan((self.cluster, run.nodes), named, (node, None))?;
             }
-            Named::Suspend { .. } if is_up => return Ok(None),
-            Named::NewAddress { .. } if !self.cluster.keys.new_addresses || run.lasting.moved.has(id) => {
+            ActionKind::Suspend { .. } if is_up => return Ok(None),
+            ActionKind::NewAddress { .. } if !self.cluster.keys.new_addresses || run.lasting.moved.has(id) => {
                 return Err(SkipReason::NotAllowed);
             }
-            Named::ResetConnection { .. } | Named::SilenceConnection { .. } if !self.cluster.roster.has_connections => {
+            ActionKind::ResetConnection { .. } | ActionKind::SilenceConnection { .. }
+                if !self.cluster.roster.has_connections =>
+            {
                 return Err(SkipReason::NotAllowed);
             }
-            _ if is_up || matches!(named, Named::FillDisk { .. } | Named::FailLookups { .. }) => {
-                run.orders.push((id, named));
-            }
-            _ => return Err(SkipReason::NoTarget),
+            ActionKind::FillDisk { .. } | ActionKind::FailLookups { .. } => run.orders.push((id, named)),
+            _ if !is_up => return Err(SkipReason::NoTarget),
+            // `orders.rs` carries out the others.
+            _ => run.orders.push((id, named)),
         }
-        Ok(Some(named.class()))
+        Ok(Some(named.fault()))
     }
 }
 

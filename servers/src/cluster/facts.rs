@@ -4,8 +4,6 @@ use std::collections::BTreeSet;
 
 use scenarios::described::Facts;
 use sim::invariants::process::no_panic;
-use sim::plan::action_kind::view::ActionView;
-use sim::plan::view::View;
 use sim::protocol::observation::Fault;
 use sim::{ActionKind, Case};
 
@@ -47,8 +45,8 @@ pub(super) fn of(cluster: &'static Cluster, case: &Case, broken: Option<(&str, &
     if case.config.network.duplication > 0 {
         require("`duplicates`", cluster.duplicates().to_string());
     }
-    let words = |what: &ActionKind| match what.view() {
-        ActionView::Admin { name, .. } if cluster.admin.command(name).is_none() => Some(format!("no `{name}`")),
+    let words = |what: &ActionKind| match what {
+        ActionKind::Admin { name, .. } if cluster.admin.command(*name).is_none() => Some(format!("no `{name}`")),
         _ => cluster.describe(what),
     };
     let operations: BTreeSet<_> = actions().filter(|what| what.fault() == Fault::Tuning).filter_map(words).collect();

@@ -1,6 +1,5 @@
 //! Passes the actions `HoldIn` and `WatchThreads` to all machines, including that of a test.
 
-use sim::plan::named::Named;
 use sim::recovery::phase::RunPhase;
 use sim::world::recovery::moment;
 use sim::{ActionKind, Case, When};
@@ -12,11 +11,11 @@ use super::shared::Shared;
 use crate::kernel::Orders;
 
 impl Run {
-    pub fn order_holds(&mut self, named: Named) {
+    pub fn order_holds(&mut self, named: ActionKind) {
         let orders = &mut self.lasting.holds;
         orders.version += u64::from(match named {
-            Named::HoldIn { name, duration } => orders.holds.insert(name, duration) != Some(duration),
-            Named::WatchThreads {} => !std::mem::replace(&mut orders.watches, true),
+            ActionKind::HoldIn { name, duration } => orders.holds.insert(name, duration) != Some(duration),
+            ActionKind::WatchThreads {} => !std::mem::replace(&mut orders.watches, true),
             _ => false,
         });
     }
@@ -24,9 +23,8 @@ impl Run {
     /// A test that never sleeps ends while its machine boots, before the world carries out the actions of time 0.
     pub fn order_first_holds(&mut self, case: &Case, shared: &Shared) {
         for action in case.actions.iter().take_while(|it| !matches!(it.what, ActionKind::Branch { .. })) {
-            if let Some(named) = Named::of(&action.what).filter(|_| action.when == When::At(0) && self.window.is_none())
-            {
-                self.order_holds(named);
+            if action.what.is_named() && action.when == When::At(0) && self.window.is_none() {
+                self.order_holds(action.what);
             }
         }
         let has_holds = self.lasting.holds.version > 0;

@@ -7,7 +7,6 @@
 
 use std::collections::VecDeque;
 
-use sim::plan::named::Named;
 use sim::protocol::observation::SkipReason;
 use sim::{ActionKind, ReplicaId, ReplicaSet, Time};
 
@@ -146,9 +145,9 @@ impl Operator {
         let on = |machine, target, task| Step::new(task, (machine, target), Duty::Attempt);
         let (target, tasks) = match (what, self.outside) {
             _ if self.is_overworked() => return Err(SkipReason::NotAllowed),
-            (_, outside) if let Some(named) = Named::of(&what) => {
-                let task = match named {
-                    Named::Admin { name, .. } => {
+            (_, outside) if what.is_named() => {
+                let task = match what {
+                    ActionKind::Admin { name, .. } => {
                         let (name, command) = admin.command(name).ok_or(SkipReason::NotAllowed)?;
                         Some(Task::Run(name, command))
                     }

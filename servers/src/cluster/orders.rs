@@ -1,11 +1,10 @@
 //! The named actions that a machine carries out itself: kills, stops by `SIGTERM`, held threads, and the exact faults of calls.
 
-use sim::Observation;
 use sim::base::random::below;
 use sim::base::time::MILLISECOND;
-use sim::plan::named::Named;
 use sim::recovery::phase::RunPhase;
 use sim::world::recovery::moment;
+use sim::{ActionKind, Observation, unnamed_action};
 
 use super::file::GRACE_MIN;
 use super::inspection;
@@ -14,42 +13,64 @@ use super::replica::{Chore, Servers, World};
 use crate::kernel::{Exact, Hit};
 
 impl Servers {
-    pub(super) fn obey(&mut self, env: &mut World<'_>, order: Named) {
+    pub(super) fn obey(&mut self, env: &mut World<'_>, order: ActionKind) {
         let speed = self.site.run().speed;
         let exact = match order {
-            Named::Restart { .. } => return self.kill(env),
-            Named::Terminate { .. } => return self.terminate(env),
-            Named::NewAddress { .. } => return self.change_address(env),
-            Named::SilenceConnection { .. } => return self.site.run().lasting.silencing.insert(self.id),
-            Named::FillDisk { duration, .. } | Named::FailLookups { duration, .. } => {
+            ActionKind::Restart { .. } => return self.kill(env),
+            ActionKind::Terminate { .. } => return self.terminate(env),
+            ActionKind::NewAddress { .. } => return self.change_address(env),
+            ActionKind::SilenceConnection { .. } => return self.site.run().lasting.silencing.insert(self.id),
+            ActionKind::FillDisk { duration, .. } | ActionKind::FailLookups { duration, .. } => {
                 let until = self.now(env) + duration * speed;
                 let Lasting { full_until, nameless_until, .. } = &mut self.site.run().lasting;
-                let ends = if matches!(order, Named::FillDisk { .. }) { full_until } else { nameless_until };
+                let ends = if matches!(order, ActionKind::FillDisk { .. }) { full_until } else { nameless_until };
                 ends[self.id.index()] = until.max(ends[self.id.index()]);
                 return;
             }
-            Named::ReadOnlyDisk { duration, .. } => {
+            ActionKind::ReadOnlyDisk { duration, .. } => {
                 let until = self.now(env) + duration * speed;
                 self.agenda.entry(Chore::Remount).and_modify(|due| *due = until.max(*due)).or_insert(until);
                 self.node.machine.exact_faults().is_read_only = true;
                 return self.print(env, "vopr: the disk turns read-only");
             }
-            Named::Preempt { duration, .. } => {
+            ActionKind::Preempt { duration, .. } => {
                 let until = self.now(env) + duration * speed;
                 return self.node.machine.preempt_threads(until);
             }
-            Named::Rush { .. } => {
+            ActionKind::Rush { .. } => {
                 let (servers, until) = (self.node.servers(), self.now(env) + self.site.run().delay_max * speed + 1);
                 return self.node.machine.hold_all_threads(&servers, until);
             }
-            Named::NoSpace { .. } => Exact::NoSpace,
-            Named::IoError { .. } => Exact::IoError,
-            Named::ReadError { .. } => Exact::ReadError,
-            Named::OpenError { .. } => Exact::OpenError,
-            Named::ShortWrite { .. } => Exact::ShortWrite,
-            Named::ResetConnection { .. } => Exact::Reset,
-            Named::HoldThread { duration, .. } => Exact::Hold(duration * speed),
-            _ => unreachable!("the operator or the world carries out {order:?}"),
+            ActionKind::NoSpace { .. } => Exact::NoSpace,
+            ActionKind::IoError { .. } => Exact::IoError,
+            ActionKind::ReadError { .. } => Exact::ReadError,
+            ActionKind::OpenError { .. } => Exact::OpenError,
+            ActionKind::ShortWrite { .. } => Exact::ShortWrite,
+            ActionKind::ResetConnection { .. } => Exact::Reset,
+            ActionKind::HoldThread { duration, .. } => Exact::Hold(duration * speed),
+            ActionKind::HoldThreads { .. }
+            | ActionKind::Admin { .. }
+            | ActionKind::Upgrade { .. }
+            | ActionKind::DropMessage { .. }
+            | ActionKind::DelayMessage { .. }
+            | ActionKind::Clients { .. }
+            | ActionKind::Load { .. }
+            | ActionKind::LargeValues { .. }
+            | ActionKind::Linger { .. }
+            | ActionKind::HoldIn { .. }
+            | ActionKind::WatchThreads {}
+            | ActionKind::Suspend { .. }
+            | ActionKind::StallDisk { .. }
+            | ActionKind::Play { .. }
+            | ActionKind::PauseClients { .. }
+            | ActionKind::CutClients { .. }
+            | ActionKind::RollingUpgrade { .. }
+            | ActionKind::RollBack {}
+            | ActionKind::RollingRestart {}
+            | ActionKind::Restore { .. }
+            | ActionKind::LoseQuorum { .. }
+            | ActionKind::Readmit { .. }
+            | unnamed_action!() => unreachable!("`Site::act_by_name` leaves {order:?} to the operator or the world"),
         };
         self.node.machine.exact_faults().waiting.push(exact);
     }

@@ -6,9 +6,8 @@
 use std::cmp::Reverse;
 
 use scenarios::roster::Rollback;
-use sim::plan::named::Named;
 use sim::protocol::observation::SkipReason;
-use sim::{ReplicaId, ReplicaSet};
+use sim::{ActionKind, ReplicaId, ReplicaSet};
 
 use super::file::Cluster;
 use super::node::Version;
@@ -29,7 +28,7 @@ impl Operator {
     pub fn plan_procedure(
         &mut self,
         (cluster, nodes): (&'static Cluster, u8),
-        (named, target): (Named, u8),
+        (named, target): (ActionKind, u8),
         is_whole: bool,
     ) -> Result<(), SkipReason> {
         if self.is_overworked() || self.outside.is_some() {
@@ -40,12 +39,12 @@ impl Operator {
         let is_upgraded = |upgraded: ReplicaSet| upgradable().all(|id| upgraded.has(ReplicaId(id)));
         let stage = |id| cluster.role(id, nodes).upgrade_stage;
         let mut steps: Vec<Step> = match named {
-            Named::RollingUpgrade { count, .. } => {
+            ActionKind::RollingUpgrade { count, .. } => {
                 let mut next: Vec<_> = upgradable().filter(|id| !self.upgraded.has(ReplicaId(*id))).collect();
                 next.sort_by_key(|id| stage(*id));
                 next.into_iter().take(count as usize).map(|id| in_turn(id, Task::Upgrade)).collect()
             }
-            Named::RollBack {} => match cluster.keys.rollback.0 {
+            ActionKind::RollBack {} => match cluster.keys.rollback.0 {
                 Rollback::Never => return Err(SkipReason::NotAllowed),
                 Rollback::WhileMixed if is_upgraded(self.upgraded) => return Err(SkipReason::NotAllowed),
                 _ => {
@@ -54,32 +53,32 @@ impl Operator {
                     next.into_iter().map(|id| in_turn(id, Task::Start(Version::RolledBack))).collect()
                 }
             },
-            Named::RollingRestart {} => {
+            ActionKind::RollingRestart {} => {
                 let hit = ReplicaSet::first(nodes).without(cluster.roster.exempt);
                 hit.iter().map(|id| in_turn(id.0, Task::Restart)).collect()
             }
             _ if !is_whole || self.has_other_version || self.is_rebuilt => return Err(SkipReason::TooMuchDamage),
-            Named::Restore { .. } => restore((cluster, nodes), target).ok_or(SkipReason::NotAllowed)?,
+            ActionKind::Restore { .. } => restore((cluster, nodes), target).ok_or(SkipReason::NotAllowed)?,
             _ => lost_quorum((cluster, nodes), target).ok_or(SkipReason::NotAllowed)?,
         };
         steps.first_mut().ok_or(SkipReason::NoTarget)?.waits = true;
         match named {
-            Named::RollingUpgrade { .. } => {
+            ActionKind::RollingUpgrade { .. } => {
                 for step in &steps {
                     self.upgraded.insert(ReplicaId(step.target));
                 }
                 (self.has_other_version, self.keeps_members) = (true, true);
             }
-            Named::RollBack {} => self.upgraded = ReplicaSet::default(),
-            Named::RollingRestart {} => {}
+            ActionKind::RollBack {} => self.upgraded = ReplicaSet::default(),
+            ActionKind::RollingRestart {} => {}
             _ => (self.is_rebuilt, self.keeps_members) = (true, true),
         }
         steps.last_mut().ok_or(SkipReason::NoTarget)?.completes = match named {
-            Named::RollingUpgrade { .. } if is_upgraded(self.upgraded) => Some("an upgrade of all nodes"),
-            Named::RollingUpgrade { .. } => Some("an upgrade of some nodes"),
-            Named::RollBack {} => Some("a rollback"),
-            Named::Restore { .. } => Some("a restore"),
-            Named::LoseQuorum { .. } => Some("the recovery from a lost quorum"),
+            ActionKind::RollingUpgrade { .. } if is_upgraded(self.upgraded) => Some("an upgrade of all nodes"),
+            ActionKind::RollingUpgrade { .. } => Some("an upgrade of some nodes"),
+            ActionKind::RollBack {} => Some("a rollback"),
+            ActionKind::Restore { .. } => Some("a restore"),
+            ActionKind::LoseQuorum { .. } => Some("the recovery from a lost quorum"),
             _ => None,
         };
         // The procedure counts on the single upgrades before it, so the end of the faults must not drop them.

@@ -7,7 +7,6 @@ use scenarios::remarks::UNHEALTHY;
 use scenarios::{FAILOVER, Scenario, ScenarioType};
 use sim::base::time::MILLISECOND;
 use sim::invariants::liveness;
-use sim::plan::named::Named;
 use sim::protocol::observation::Fault;
 use sim::world::calls::MISFIT;
 use sim::{Action, ActionKind, Case, ReplicaId, ReplicaSet, System, Target, Verdict, When};
@@ -38,11 +37,11 @@ pub fn try_out(cluster: &'static Cluster) -> Result<(), String> {
 fn procedures(cluster: &Cluster) -> Vec<Vec<ActionKind>> {
     let nodes = cluster.usual_nodes();
     let survivor = (0..nodes).find(|id| cluster.role(*id, nodes).lost_quorum.is_some());
-    let restore = cluster.backup().map(|_| Named::Restore { target: Target::Replica(ReplicaId(0)) });
-    let lost_quorum = survivor.map(|id| Named::LoseQuorum { target: Target::Replica(ReplicaId(id)) });
+    let restore = cluster.backup().map(|_| ActionKind::Restore { target: Target::Replica(ReplicaId(0)) });
+    let lost_quorum = survivor.map(|id| ActionKind::LoseQuorum { target: Target::Replica(ReplicaId(id)) });
     let first = cluster.roster.upgraded_first.first().map(|id| Target::Replica(ReplicaId(*id)));
-    let upgrade = first.map(|target| Named::RollingUpgrade { target, count: nodes.into() });
-    [restore, lost_quorum, upgrade].into_iter().flatten().map(|named| vec![named.into()]).collect()
+    let upgrade = first.map(|target| ActionKind::RollingUpgrade { target, count: nodes.into() });
+    [restore, lost_quorum, upgrade].into_iter().flatten().map(|named| vec![named]).collect()
 }
 
 /// Finds out whether a command of `[admin]` always works in a healthy cluster: after the other commands, on each node,
@@ -127,7 +126,7 @@ fn operations(cluster: &Cluster) -> Vec<Vec<ActionKind>> {
     let (target, all) = (Target::Replica(ReplicaId(nodes - 1)), ReplicaSet::first(nodes));
     let upgraded = (0..nodes).find(|id| cluster.role(*id, nodes).upgrade.is_some()).unwrap_or(0);
     let custom = cluster.roster.operations(Target::Replica(ReplicaId(0))).into_iter().map(|named| match named {
-        Named::Upgrade { .. } => Named::Upgrade { target: Target::Replica(ReplicaId(upgraded)) }.into(),
+        ActionKind::Upgrade { .. } => ActionKind::Upgrade { target: Target::Replica(ReplicaId(upgraded)) },
         named => ActionKind::from(named),
     });
     let members = [ReplicaSet::first(nodes - 1), all].map(|members| ActionKind::Reconfigure { members });

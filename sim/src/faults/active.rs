@@ -11,7 +11,6 @@ use crate::base::random::MILLION;
 use crate::base::time::Time;
 use crate::faults::cuts::{self, cut};
 use crate::plan::ActionKind;
-use crate::plan::named::Named;
 use crate::protocol::observation::Fault;
 
 /// The combined effects of all active faults.
@@ -106,17 +105,21 @@ impl Faults {
     }
 
     /// The named faults of a machine, which carries them out itself.
-    pub(crate) fn named(&self, id: ReplicaId) -> impl Iterator<Item = Named> {
-        self.active.iter().filter(move |active| active.target == id).filter_map(|active| Named::of(&active.what))
+    pub(crate) fn named(&self, id: ReplicaId) -> impl Iterator<Item = ActionKind> {
+        self.active
+            .iter()
+            .filter(move |active| active.target == id)
+            .map(|active| active.what)
+            .filter(ActionKind::is_named)
     }
 
     /// The named faults of all replicas.
-    pub(crate) fn all_named(&self) -> impl Iterator<Item = Named> {
-        self.active.iter().filter_map(|active| Named::of(&active.what))
+    pub(crate) fn all_named(&self) -> impl Iterator<Item = ActionKind> {
+        self.active.iter().map(|active| active.what).filter(ActionKind::is_named)
     }
 
     pub(crate) fn suspends(&self, id: ReplicaId) -> bool {
-        self.named(id).any(|named| matches!(named, Named::Suspend { .. }))
+        self.named(id).any(|named| matches!(named, ActionKind::Suspend { .. }))
     }
 
     /// Whether no fault is active.
@@ -154,7 +157,7 @@ impl Faults {
         let mut effects = Effects::default();
         let all = ReplicaSet::first(self.replicas);
         let per_million = |per_mille: u16| (u32::from(per_mille) * 1000).min(MILLION);
-        for Active { what, target, .. } in self.active.iter().filter(|active| Named::of(&active.what).is_none()) {
+        for Active { what, target, .. } in self.active.iter().filter(|active| !active.what.is_named()) {
             let at = target.index();
             let others = ReplicaSet(all.0 & !(1 << at));
             effects.impaired.0 |= match what {

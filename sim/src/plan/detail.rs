@@ -5,6 +5,8 @@
 
 use crate::base::ids::{CLIENTS_MAX, ClientId, REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::base::time::{MICROSECOND, MILLISECOND, Time};
+use crate::plan::label::Label;
+use crate::plan::round::PackedRound;
 use crate::plan::slots::{frozen, number, pick};
 use crate::plan::{RECORD_BYTES, Target};
 use crate::protocol::bft::Weights;
@@ -181,6 +183,43 @@ details! {
     Weights: Weights,
         |record| crate::protocol::bft::Weights(u32::from(get(record, 8)) | u32::from(get(record, 12)) << 16),
         |record, weights| [record[8], record[9], record[12], record[13]] = weights.0.to_le_bytes();
+}
+
+/// A field of a named action that is no detail, so that a mutation of details leaves it alone. It has 32 bits.
+pub(super) trait Word {
+    fn of_bits(bits: u32) -> Self;
+    fn bits(self) -> u32;
+}
+
+impl Word for u32 {
+    fn of_bits(bits: u32) -> Self {
+        bits
+    }
+
+    fn bits(self) -> u32 {
+        self
+    }
+}
+
+impl Word for Label {
+    fn of_bits(bits: u32) -> Self {
+        Label(bits)
+    }
+
+    fn bits(self) -> u32 {
+        self.0
+    }
+}
+
+/// A round has a record of its own.
+impl Word for PackedRound {
+    fn of_bits(_: u32) -> Self {
+        PackedRound::default()
+    }
+
+    fn bits(self) -> u32 {
+        0
+    }
 }
 
 fn decode_derived(record: &Record) -> DerivedLie {

@@ -1,13 +1,9 @@
 //! The moments of a standing rule: an action that repeats, such as "at about every third start of a view".
 //!
 //! Only a plan has rules. A scenario turns each into single actions when it builds the case (`scenarios/src/standing.rs`).
-//! [`When`] is a released enum, so this travels in a `When::After` whose delay is a tag.
 
 use crate::plan::slots::{frozen, number, pick};
 use crate::plan::{Trigger, When};
-
-/// The highest 8 bits of the delay. Its lowest 24 are those of the record.
-const TAG: u64 = 0xD6;
 
 /// When the action of a rule is carried out. Rules with equal values fire together, and roam to the same replicas.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -29,16 +25,6 @@ pub struct Every {
 }
 
 impl Every {
-    /// `None` for a single action.
-    pub fn of(when: &When) -> Option<Every> {
-        match *when {
-            When::After { delay, .. } if delay >> 56 == TAG => {
-                Some(Every::decode([0, 8, 16].map(|by| (delay >> by) as u8)))
-            }
-            _ => None,
-        }
-    }
-
     pub(super) fn decode([watch, gap, times]: [u8; 3]) -> Every {
         Every {
             watch: (watch & 63).checked_sub(1).map(|slot| pick(&Trigger::ALL, frozen::WATCHES, slot)),
@@ -66,8 +52,9 @@ impl Every {
     }
 }
 
+/// With the nearest values that an input can have.
 impl From<Every> for When {
     fn from(every: Every) -> Self {
-        When::After { watch: Trigger::Crashed, replica: None, count: 1, delay: TAG << 56 | every.bits() }
+        When::Every(Every::decode(every.encode()))
     }
 }

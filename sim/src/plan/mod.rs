@@ -12,7 +12,6 @@ pub mod label;
 pub mod named;
 pub mod round;
 pub mod slots;
-pub mod view;
 
 pub use action_kind::ActionKind;
 pub use detail::Detail;
@@ -24,6 +23,8 @@ use serde::{Deserialize, Serialize};
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::config::spec::Config;
+use crate::plan::at_site::AtSite;
+use crate::plan::every::Every;
 use crate::protocol::lie::Lie;
 use crate::protocol::observation::MessageKind;
 
@@ -33,7 +34,7 @@ pub const RECORD_BYTES: usize = 16;
 pub const ACTIONS_MAX: usize = 256;
 
 /// A decoded input: the scenario, the seed, and the actions that are added to the scenario's own.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Plan {
     /// The index of the scenario among those of the fuzz target (modulo their number).
     pub scenario: u8,
@@ -63,7 +64,7 @@ impl Action {
     pub fn resolved(mut self, config: &Config) -> Action {
         let replicas = config.cluster.replicas.max(1);
         let wrap = |id: &mut ReplicaId| id.0 %= replicas;
-        if let When::After { replica: Some(replica), .. } = &mut self.when {
+        if let Some(Some(replica)) = self.when.replica_mut() {
             wrap(replica);
         }
         self.what.details(|detail| match detail {
@@ -98,8 +99,10 @@ impl Action {
 }
 
 /// When an action is carried out.
+///
+/// Releases add variants, so end a `match` with a `_` arm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "at_site::Stored", into = "at_site::Stored")]
+#[serde(deny_unknown_fields)]
 pub enum When {
     /// At this virtual time.
     At(Time),
@@ -114,6 +117,57 @@ pub enum When {
         /// The time from the observation to the action.
         delay: Time,
     },
+    /// At a site of a server.
+    Site(AtSite),
+    /// As soon as the action before it in a plan of rounds is over.
+    InOrder,
+    /// Repeatedly. Only a plan has this, and no case.
+    #[serde(skip)]
+    Every(Every),
+}
+
+#[doc(hidden)]
+impl When {
+    /// The site that it waits for, if any.
+    #[inline]
+    pub fn site(self) -> Option<AtSite> {
+        if let When::Site(site) = self { Some(site) } else { None }
+    }
+
+    /// How it repeats, if it does.
+    pub fn every(self) -> Option<Every> {
+        if let When::Every(every) = self { Some(every) } else { None }
+    }
+
+    /// The fixed time, or the time from the trigger to the action. One that repeats has no such time, and is never due.
+    pub fn delay(self) -> Time {
+        match self {
+            When::At(delay) | When::After { delay, .. } | When::Site(AtSite { delay, .. }) => delay,
+            When::Every(_) => Time::MAX,
+            When::InOrder => 0,
+        }
+    }
+
+    /// The one replica that its trigger watches, if any.
+    pub fn replica(mut self) -> Option<ReplicaId> {
+        *self.replica_mut()?
+    }
+
+    /// Which replicas its trigger watches, if it has one.
+    pub fn replica_mut(&mut self) -> Option<&mut Option<ReplicaId>> {
+        match self {
+            When::After { replica, .. } | When::Site(AtSite { replica, .. }) => Some(replica),
+            When::At(_) | When::InOrder | When::Every(_) => None,
+        }
+    }
+
+    /// How many observations or visits its trigger waits for, if it has one.
+    pub fn count_mut(&mut self) -> Option<&mut u8> {
+        match self {
+            When::After { count, .. } | When::Site(AtSite { count, .. }) => Some(count),
+            When::At(_) | When::InOrder | When::Every(_) => None,
+        }
+    }
 }
 
 /// The observation that a trigger waits for.

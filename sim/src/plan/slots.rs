@@ -27,6 +27,8 @@ pub(super) mod frozen {
     pub const KINDS: usize = 32;
     /// The kinds of actions whose records have no mark.
     pub const UNMARKED: usize = 40;
+    /// The kinds before the named actions.
+    pub const UNNAMED: usize = 50;
     pub const WATCHES: usize = 36;
     pub const LIE_KINDS: usize = 12;
     pub const FIELDS: usize = 22;

@@ -7,7 +7,6 @@
 use crate::base::ids::{ClientId, ReplicaSet};
 use crate::base::words::time;
 use crate::invariants::{Violation, liveness};
-use crate::plan::named::Named;
 use crate::plan::{ActionKind, Target};
 use crate::protocol::custom::CustomKind;
 use crate::protocol::observation::{Observation, Seen, Who};
@@ -96,7 +95,7 @@ impl<S: System> Core<S> {
         for id in self.phase().away().without(self.recovery.dead).iter() {
             let (target, duration) = (Target::Replica(id), 0);
             if self.recovery.suspended.has(id) {
-                self.faults.begin(u16::MAX, Named::Suspend { target, duration }.into(), id);
+                self.faults.begin(u16::MAX, ActionKind::Suspend { target, duration }, id);
                 continue;
             }
             self.faults.begin(u16::MAX, ActionKind::Isolate { target, duration }, id);

@@ -15,9 +15,7 @@ use crate::observers::outcomes::ActionOutcome;
 use crate::observers::sites::Sites;
 use crate::plan::at_site::AtSite;
 use crate::plan::clock::PlanClock;
-use crate::plan::named::Named;
-use crate::plan::view::{View, WhenView};
-use crate::plan::{ActionKind, Target};
+use crate::plan::{ActionKind, Target, When};
 use crate::protocol::lie::How;
 use crate::protocol::observation::{Observation, SkipReason, Status, Who};
 use crate::protocol::options::Options;
@@ -87,15 +85,15 @@ impl<S: System> Core<S> {
         let mut timed = Vec::new();
         for (index, action) in (0_u16..).zip(&self.actions).skip(self.begun) {
             let wrap = |id: ReplicaId| ReplicaId(id.0 % self.config.cluster.replicas);
-            match action.when.view() {
-                WhenView::At(at) if self.plan_clock.due(at) < self.config.heal_at => {
+            match action.when {
+                When::At(at) if self.plan_clock.due(at) < self.config.heal_at => {
                     timed.push((self.plan_clock.due(at), index));
                 }
-                WhenView::At(_) | WhenView::Every(_) | WhenView::InOrder => {}
-                WhenView::After { watch, replica, count, delay } => {
+                When::At(_) | When::Every(_) | When::InOrder => {}
+                When::After { watch, replica, count, delay } => {
                     self.triggers.arm(index, watch, replica.map(wrap), count, delay);
                 }
-                WhenView::Site(site) => self.sites.arm(index, AtSite { replica: site.replica.map(wrap), ..site }),
+                When::Site(site) => self.sites.arm(index, AtSite { replica: site.replica.map(wrap), ..site }),
             }
             self.begun += 1;
             if matches!(action.what, ActionKind::Branch { .. }) {
@@ -167,7 +165,7 @@ impl<S: System> Core<S> {
         // Only actions that have a target use it.
         let target = target.unwrap_or(ReplicaId(0));
         match what {
-            _ if let Some(named) = Named::of(&what) => return self.attempt_named(action, named, target),
+            _ if what.is_named() => return self.attempt_named(action, what, target),
             ActionKind::Crash { down, .. } | ActionKind::Wipe { down, .. } => {
                 self.observe(who, injected);
                 let back = self.now.saturating_add(down.max(MILLISECOND));
@@ -260,41 +258,49 @@ impl<S: System> Core<S> {
     }
 
     /// Carries out a named action of a library, or one that the deployment has left to the world.
-    fn attempt_named(&mut self, action: u16, named: Named, id: ReplicaId) -> Result<Effect, (Who, SkipReason)> {
+    fn attempt_named(&mut self, action: u16, named: ActionKind, id: ReplicaId) -> Result<Effect, (Who, SkipReason)> {
         let not_allowed = Err((Who::Replica(id), SkipReason::NotAllowed));
         self.nodes[id.index()].next_message = Some(match named {
             _ if named.is_for_libraries() => return self.attempt_on_library(action, named, id),
             _ if self.deployment().is_none() => return not_allowed,
-            Named::HoldThreads { target, duration } => {
+            ActionKind::HoldThreads { target, duration } => {
                 return Ok(self.starve(action, ActionKind::Starve { target, duration }, id));
             }
-            Named::Rush { .. } | Named::Clients { .. } | Named::Load { .. } | Named::Linger { .. } => {
+            ActionKind::Rush { .. }
+            | ActionKind::Clients { .. }
+            | ActionKind::Load { .. }
+            | ActionKind::Linger { .. } => {
                 return self.change_traffic(named, id);
             }
             // As active faults, these last longer if the plan lingers, and end with all others.
-            Named::Suspend { .. } | Named::StallDisk { .. } => {
-                self.begin(action, named.into(), id, Who::Replica(id));
+            ActionKind::Suspend { .. } | ActionKind::StallDisk { .. } => {
+                self.begin(action, named, id, Who::Replica(id));
                 self.wake_deployment();
                 return Ok(Effect::Done);
             }
-            Named::DropMessage { .. } => Mishap::Lost,
-            Named::DelayMessage { duration, .. } => Mishap::Late(duration),
+            ActionKind::DropMessage { .. } => Mishap::Lost,
+            ActionKind::DelayMessage { duration, .. } => Mishap::Late(duration),
             _ => return not_allowed,
         });
-        self.observe(Who::Replica(id), Observation::Injected { fault: named.class() });
+        self.observe(Who::Replica(id), Observation::Injected { fault: named.fault() });
         Ok(Effect::Done)
     }
 
-    fn attempt_on_library(&mut self, action: u16, named: Named, id: ReplicaId) -> Result<Effect, (Who, SkipReason)> {
+    fn attempt_on_library(
+        &mut self,
+        action: u16,
+        named: ActionKind,
+        id: ReplicaId,
+    ) -> Result<Effect, (Who, SkipReason)> {
         let has_own_clients = self.callers.is_some() || self.deployment().is_some();
         let is_between_rounds = self.rounds.are_running && self.rounds.current.is_none();
         match named {
-            Named::Play { round } if is_between_rounds => {
-                self.observe(Who::World, Observation::Injected { fault: named.class() });
+            ActionKind::Play { round } if is_between_rounds => {
+                self.observe(Who::World, Observation::Injected { fault: named.fault() });
                 self.begin_round(action, round.into());
             }
-            Named::PauseClients { .. } if !has_own_clients => self.begin(action, named.into(), id, Who::World),
-            Named::CutClients { .. } if !has_own_clients => self.begin(action, named.into(), id, Who::Replica(id)),
+            ActionKind::PauseClients { .. } if !has_own_clients => self.begin(action, named, id, Who::World),
+            ActionKind::CutClients { .. } if !has_own_clients => self.begin(action, named, id, Who::Replica(id)),
             _ => return Err((Who::World, SkipReason::NotAllowed)),
         }
         Ok(Effect::Done)
@@ -513,8 +519,8 @@ impl<S: System> Core<S> {
     pub(crate) fn act_ends(&mut self, action: u16) {
         match self.faults.end(action) {
             Some((ActionKind::StaleRead { .. }, target)) => self.damage_budget.reads_right(target),
-            Some((what, _)) if matches!(Named::of(&what), Some(Named::PauseClients { .. })) => self.resume_clients(),
-            Some((what, _)) if Named::of(&what).is_some() => self.wake_deployment(),
+            Some((ActionKind::PauseClients { .. }, _)) => self.resume_clients(),
+            Some((what, _)) if what.is_named() => self.wake_deployment(),
             _ => {}
         }
         self.faults_changed();

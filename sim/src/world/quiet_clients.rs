@@ -1,14 +1,14 @@
 //! Clients that come late, pause, or do not reach a replica. Busy clients hide the stalls that only a request would end.
 
 use crate::base::ids::{ClientId, ReplicaId};
-use crate::plan::named::Named;
+use crate::plan::ActionKind;
 use crate::world::core::Core;
 use crate::world::system::System;
 
 impl<S: System> Core<S> {
     /// Whether no client sends a new request now.
     pub(super) fn are_clients_paused(&self) -> bool {
-        self.faults.all_named().any(|named| matches!(named, Named::PauseClients { .. }))
+        self.faults.all_named().any(|named| matches!(named, ActionKind::PauseClients { .. }))
     }
 
     /// A pause ends: each idle client plans its next request again.
@@ -18,11 +18,11 @@ impl<S: System> Core<S> {
 
     /// Whether the requests to this replica are lost.
     pub(super) fn misses_requests(&self, id: ReplicaId) -> bool {
-        self.faults.named(id).any(|named| matches!(named, Named::CutClients { .. }))
+        self.faults.named(id).any(|named| matches!(named, ActionKind::CutClients { .. }))
     }
 
     /// Whether that holds for any replica. It may be the primary, and the others cannot know, so none of them owes service.
     pub(super) fn are_clients_cut_off(&self) -> bool {
-        self.faults.all_named().any(|named| matches!(named, Named::CutClients { .. }))
+        self.faults.all_named().any(|named| matches!(named, ActionKind::CutClients { .. }))
     }
 }

@@ -6,8 +6,7 @@ use crate::observers::cut_off::{CutOff, CutOffKind};
 use crate::observers::exercised::Exercised;
 use crate::observers::notes::PacketLabel;
 use crate::observers::timing::Timing;
-use crate::plan::Action;
-use crate::plan::named::Named;
+use crate::plan::{Action, ActionKind};
 use crate::protocol::observation::{Observation, SkipReason, Who};
 use crate::recovery::deadline::Reason;
 use crate::world::core::Core;
@@ -40,7 +39,7 @@ pub fn exercised<'a, S: System>(env: &'a mut Env<'_, S>) -> &'a mut Exercised {
 /// Whether the servers of the machine are suspended, and whether its disk stalls.
 pub fn stalls<S: System>(env: &Env<'_, S>) -> (bool, bool) {
     let faults = &env.core.faults;
-    (faults.suspends(env.id), faults.named(env.id).any(|it| matches!(it, Named::StallDisk { .. })))
+    (faults.suspends(env.id), faults.named(env.id).any(|it| matches!(it, ActionKind::StallDisk { .. })))
 }
 
 /// The machines that are down, and those that are cut off from this one in either direction.
@@ -67,30 +66,30 @@ pub fn give_up_preempted<S: System>(env: &mut Env<'_, S>, details: &str) {
 
 /// How many events these actions may add to a run.
 pub(super) fn events_of(actions: &[Action]) -> u64 {
-    let events = |action: &Action| match Named::of(&action.what) {
-        Some(Named::Load { count } | Named::Rush { count, .. }) => u64::from(count) * EVENTS_PER_REQUEST,
-        Some(Named::Linger { seconds }) => u64::from(seconds) * EVENTS_PER_SECOND,
-        Some(Named::HoldIn { .. }) => EVENTS_PER_SECOND,
+    let events = |action: &Action| match action.what {
+        ActionKind::Load { count } | ActionKind::Rush { count, .. } => u64::from(count) * EVENTS_PER_REQUEST,
+        ActionKind::Linger { seconds } => u64::from(seconds) * EVENTS_PER_SECOND,
+        ActionKind::HoldIn { .. } => EVENTS_PER_SECOND,
         // The run may wait for the whole grace period.
-        Some(Named::Terminate { .. }) => 30 * EVENTS_PER_SECOND,
+        ActionKind::Terminate { .. } => 30 * EVENTS_PER_SECOND,
         // Each of its steps has the time of a phase.
-        Some(named) if named.is_procedure() => 120 * EVENTS_PER_SECOND,
+        named if named.is_procedure() => 120 * EVENTS_PER_SECOND,
         _ => 0,
     };
     actions.iter().map(events).sum()
 }
 
 impl<S: System> Core<S> {
-    pub(super) fn change_traffic(&mut self, named: Named, target: ReplicaId) -> Result<Effect, (Who, SkipReason)> {
+    pub(super) fn change_traffic(&mut self, named: ActionKind, target: ReplicaId) -> Result<Effect, (Who, SkipReason)> {
         let Some(callers) = &mut self.callers else { return Err((Who::World, SkipReason::NotAllowed)) };
         match named {
-            Named::Linger { seconds } => self.linger(Time::from(seconds) * SECOND / self.trace.timing.speed),
-            Named::Load { count } => {
+            ActionKind::Linger { seconds } => self.linger(Time::from(seconds) * SECOND / self.trace.timing.speed),
+            ActionKind::Load { count } => {
                 callers.load(count);
                 self.recovery.course.allow(Reason::Load, Time::from(count) * TIME_PER_REQUEST);
             }
-            Named::Rush { count, .. } if callers.settings.nodes.has(target) => callers.rush(target, count),
-            Named::Clients { count } => {
+            ActionKind::Rush { count, .. } if callers.settings.nodes.has(target) => callers.rush(target, count),
+            ActionKind::Clients { count } => {
                 callers.grow(count as u16);
                 let count = callers.count();
                 self.nodes.iter_mut().for_each(|node| node.replies.resize(count.into(), 0));
@@ -98,7 +97,7 @@ impl<S: System> Core<S> {
             }
             _ => return Err((Who::Replica(target), SkipReason::NoTarget)),
         }
-        self.observe(Who::World, Observation::Injected { fault: named.class() });
+        self.observe(Who::World, Observation::Injected { fault: named.fault() });
         (0..self.clients().0).for_each(|id| self.think(ClientId(id)));
         Ok(Effect::Done)
     }

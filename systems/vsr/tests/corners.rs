@@ -1,14 +1,14 @@
 //! Situations that random runs hardly reach.
 
 use scenarios::Scenario;
+use sim::When;
 use sim::base::time::MILLISECOND;
 use sim::config::spec::Cluster;
-use sim::plan::round::{Group, IN_ORDER, Round};
+use sim::plan::round::{Group, Round};
 use sim::plan::{Target, Trigger};
 
 use sim::{
-    Action, ActionKind, Case, Config, Field, How, Lie, MessageKind, Observation, ReplicaId, ReplicaSet, Verdict, When,
-    World,
+    Action, ActionKind, Case, Config, Field, How, Lie, MessageKind, Observation, ReplicaId, ReplicaSet, Verdict, World,
 };
 use vsr::Vsr;
 
@@ -168,7 +168,7 @@ fn a_scrubber_owes_no_tour_while_a_round_holds_its_disk_or_its_timers() {
     let waits = Round { wait: 300 * MILLISECOND, ..Round::PLAIN };
     let held = Group::Replicas(ReplicaSet(0b100));
     for round in [Round { stalled_disks: held, ..waits }, Round { stopped_timers: held, ..waits }] {
-        let actions = [Action { when: IN_ORDER, what: round.into() }; 8];
+        let actions = [Action { when: When::InOrder, what: round.into() }; 8];
         passes(&config(with_scrubber(), 1, 12, 1), &actions, |what| matches!(what, Observation::ScrubTourStarted));
     }
 }

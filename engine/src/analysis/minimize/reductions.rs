@@ -4,9 +4,7 @@ use scenarios::Draw;
 use sim::base::time::MILLISECOND;
 use sim::plan::Detail;
 use sim::plan::at_site::AtSite;
-use sim::plan::named::Named;
 use sim::plan::round::Round;
-use sim::plan::view::{View, WhenView};
 use sim::{Action, ActionKind, Case, Lie, Seen, Target, Time, Trigger, When};
 
 use super::rounds;
@@ -63,8 +61,7 @@ pub fn alike(case: &Case, draw: &mut Draw) -> Case {
 /// one request, so other faults may be needed only to make the count fit.
 pub fn early_visits(case: &Case) -> Vec<Case> {
     const EARLY: u8 = 8;
-    let late =
-        case.actions.iter().filter_map(|it| Some((AtSite::of(&it.when).filter(|at| at.count > EARLY)?, it.what)));
+    let late = case.actions.iter().filter_map(|it| Some((it.when.site().filter(|at| at.count > EARLY)?, it.what)));
     let early =
         late.flat_map(|(at, what)| (1..=EARLY).map(move |count| Action { when: AtSite { count, ..at }.into(), what }));
     early.map(|action| Case { actions: vec![action], ..case.clone() }).collect()
@@ -74,7 +71,7 @@ pub fn early_visits(case: &Case) -> Vec<Case> {
 /// about the site of another, such as the line of an error.
 pub fn at_sites_of_others(case: &Case) -> Vec<Case> {
     const FEW: usize = 4;
-    let places = (0..case.actions.len()).filter(|place| AtSite::of(&case.actions[*place].when).is_some());
+    let places = (0..case.actions.len()).filter(|place| case.actions[*place].when.site().is_some());
     let places: Vec<_> = places.filter(|_| case.actions.len() <= FEW).collect();
     let pairs = places.iter().flat_map(|gone| places.iter().map(move |moved| (*gone, *moved)));
     let shorter = pairs.filter(|(gone, moved)| gone != moved).map(|(gone, moved)| {
@@ -94,20 +91,15 @@ fn any(actions: &[Action], draw: &mut Draw) -> Option<usize> {
 /// Variants of an action with one parameter reduced, the largest reduction first.
 pub fn simpler(action: &Action) -> Vec<Action> {
     let mut all = Vec::new();
-    if let When::After { watch, replica, count, delay } = action.when {
-        let mut push = |count, delay| {
-            all.push(Action { when: When::After { watch, replica, count, delay }, what: action.what });
-        };
-        let has_delay = matches!(action.when.view(), WhenView::After { delay: 1.., .. });
-        if has_delay {
-            push(count, 0);
-        }
-        if has_delay && delay > MILLISECOND {
-            push(count, delay / 2);
-        }
-        if count > 1 {
-            push(1, delay);
-            push(count / 2, delay);
+    if let When::After { watch, replica, count, delay: delay @ 1.. } = action.when {
+        let delays = [0].into_iter().chain((delay > MILLISECOND).then_some(delay / 2));
+        all.extend(delays.map(|delay| Action { when: When::After { watch, replica, count, delay }, ..*action }));
+    }
+    for lower in [|_| 1, |count| count / 2] {
+        let mut sooner = *action;
+        if let Some(count @ 2..) = sooner.when.count_mut() {
+            *count = lower(*count);
+            all.push(sooner);
         }
     }
     all.extend(simpler_what(action.what).into_iter().map(|what| Action { when: action.when, what }));
@@ -121,7 +113,7 @@ fn simpler_what(what: ActionKind) -> Vec<ActionKind> {
     if let Some(round) = Round::of(&what) {
         return rounds::simpler(round).into_iter().map(Into::into).collect();
     }
-    let mut all = Vec::from_iter(Named::of(&what).map(|named| named.halved().into()).filter(|half| *half != what));
+    let mut all = Vec::from_iter(Some(what.halved()).filter(|half| *half != what));
     let mut with = |change: fn(Detail<'_>)| {
         let mut simpler = what;
         simpler.details(change);

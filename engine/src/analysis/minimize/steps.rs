@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
+use sim::Case;
 use sim::base::steps::{InputStep, STEP_BYTES};
 use sim::world::input::{store_steps, stored_steps};
-use sim::{Case, When};
 
 use super::shrink::{Shrink, Test};
 
@@ -22,7 +22,7 @@ pub(super) fn with_steps(case: &Case, steps: &[InputStep]) -> Case {
 /// The case whose triggers wait for so many observations less, as far as they can.
 fn sooner(mut case: Case, by: impl Fn(usize) -> usize) -> Case {
     for action in &mut case.actions {
-        if let When::After { count, .. } = &mut action.when {
+        if let Some(count) = action.when.count_mut() {
             *count = usize::from(*count).saturating_sub(by((*count).into())).max(1) as u8;
         }
     }

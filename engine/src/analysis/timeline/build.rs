@@ -6,8 +6,6 @@ use sim::base::time::SECOND;
 use sim::history::{Described, Transcript};
 use sim::observers::outcomes::{ActionOutcome, Outcomes};
 use sim::observers::trace::Note;
-use sim::plan::action_kind::view::ActionView;
-use sim::plan::view::View;
 use sim::world::failover::staying_away;
 use sim::{ActionKind, Case, Observation, Outcome, ReplicaId, Seen, Status, Target, Time, Verdict, Violation, Who};
 
@@ -110,8 +108,8 @@ fn finding(violation: &Violation, owed: bool) -> Finding {
 fn faults(case: &Case, engine: &Engine, healed: Time, has_primary: bool) -> Vec<Fault> {
     let outcomes = engine.outcomes();
     let wording = engine.wording();
-    let gap = |(action, fate): (&sim::Action, &ActionOutcome)| match (action.what.view(), *fate) {
-        (ActionView::Linger { seconds }, ActionOutcome::Done { at, .. }) => {
+    let gap = |(action, fate): (&sim::Action, &ActionOutcome)| match (action.what, *fate) {
+        (ActionKind::Linger { seconds }, ActionOutcome::Done { at, .. }) => {
             Some((at, Time::from(seconds) * SECOND / wording.clock.of(1)))
         }
         _ => None,

@@ -2,7 +2,6 @@
 
 use scenarios::remarks::{CRASH_IN, UNHEALTHY};
 use sim::observers::outcomes::ActionOutcome;
-use sim::plan::at_site::AtSite;
 use sim::protocol::observation::{Fault, SkipReason};
 use sim::world::failover::NO_FAILOVER;
 use sim::world::input::RunInput;
@@ -138,7 +137,7 @@ impl Demands<'_> {
     pub fn missed_sites(&self, engine: &Engine, actions: &[Action]) -> Vec<usize> {
         let is_missed = |place: &usize| {
             let has_come = engine.tally().hits.iter().any(|hit| usize::from(hit.action) == *place);
-            !has_come && AtSite::of(&actions[*place].when).is_some() && self.matters(*place, &actions[*place])
+            !has_come && actions[*place].when.site().is_some() && self.matters(*place, &actions[*place])
         };
         (0..actions.len()).filter(|_| engine.system().is_described()).filter(is_missed).collect()
     }

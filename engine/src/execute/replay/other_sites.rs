@@ -33,13 +33,13 @@ impl OtherSites {
             });
             (name, others)
         };
-        OtherSites(missed.iter().filter_map(|place| AtSite::of(&case.actions[*place].when)).map(ranked).collect())
+        OtherSites(missed.iter().filter_map(|place| case.actions[*place].when.site()).map(ranked).collect())
     }
 
     /// The case with those faults at other visits, or at other sites. Later rounds stray further.
     pub fn moved(&self, mut case: Case, missed: &[usize], round: u64) -> Case {
         for place in missed {
-            let Some(own) = AtSite::of(&case.actions[*place].when) else { continue };
+            let Some(own) = case.actions[*place].when.site() else { continue };
             let Some(others) = self.0.get(&own.name).filter(|others| !others.is_empty()) else { continue };
             let draw = |key, bound| below(prf(case.seed, own.count.into(), key, 0), bound);
             let reach = if round.is_multiple_of(2) { 1 } else { (round + 1).min(others.len() as u64) };
@@ -54,7 +54,7 @@ impl OtherSites {
 
 /// The position and the former site of each action that waits for another site in `moved`.
 pub(super) fn renamed(own: &Case, moved: &Case) -> Vec<(usize, Label)> {
-    let name = |case: &Case, place: usize| AtSite::of(&case.actions[place].when).map(|site| site.name);
+    let name = |case: &Case, place: usize| case.actions[place].when.site().map(|site| site.name);
     let places = (0..own.actions.len()).filter(|place| name(own, *place) != name(moved, *place));
     places.filter_map(|place| Some((place, name(own, place)?))).collect()
 }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use sim::base::random::{below, prf};
 use sim::base::time::MILLISECOND;
+use sim::plan::at_site::AtSite;
 use sim::{Case, Time, When};
 
 use crate::base::{descendants, run_time};
@@ -25,8 +26,10 @@ pub(super) fn case(own: &Case, number: u64) -> Case {
         match &mut action.when {
             // All times move together, so that the faults keep their order and their overlaps.
             When::At(at) if *at < heal_at => *at = moved(*at, reach, 0).min(heal_at - 1),
-            When::At(_) => {}
-            When::After { count, .. } => *count = moved((*count).into(), 1 + number % 8, place).clamp(1, 255) as u8,
+            When::At(_) | When::InOrder | When::Every(_) => {}
+            When::After { count, .. } | When::Site(AtSite { count, .. }) => {
+                *count = moved((*count).into(), 1 + number % 8, place).clamp(1, 255) as u8
+            }
         }
     }
     case

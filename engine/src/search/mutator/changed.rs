@@ -2,9 +2,7 @@
 
 use scenarios::settings::drawn_settings;
 use scenarios::{Draw, Scenario};
-use sim::plan::at_site::AtSite;
 use sim::plan::codec;
-use sim::plan::every::Every;
 use sim::{Action, ActionKind, Plan};
 
 use super::stage::Stage;
@@ -76,7 +74,7 @@ impl Mutator {
                 plan.actions.insert(at + 1, twin);
             }
             Change::Move => match random(draw) {
-                Some(other) if Every::of(&plan.actions[at].when).is_none() && draw.chance(30) => {
+                Some(other) if plan.actions[at].when.every().is_none() && draw.chance(30) => {
                     plan.actions[at].when = other.when;
                 }
                 _ => shift(&mut plan.actions[at].when, draw),
@@ -108,7 +106,7 @@ impl Mutator {
 }
 
 fn has_rules(plan: &Plan) -> bool {
-    plan.actions.iter().any(|action| Every::of(&action.when).is_some())
+    plan.actions.iter().any(|action| action.when.every().is_some())
 }
 
 /// Changes one of the meaningful numbers of a record by a small step, after the scenario has replaced the action if
@@ -117,7 +115,7 @@ fn tweak(scenario: &Scenario, action: &mut Action, draw: &mut Draw) {
     let Some(what) = scenario.allow(action) else { return };
     action.what = what;
     // A record does not have the name of a site.
-    if AtSite::of(&action.when).is_some() {
+    if action.when.site().is_some() {
         return shift(&mut action.when, draw);
     }
     let record = codec::encode_action(action);

@@ -5,9 +5,7 @@ use std::collections::BTreeMap;
 
 use scenarios::roster::{admits, roster_of};
 use scenarios::{Choice, Draw, Scenario};
-use sim::Plan;
-use sim::plan::at_site::AtSite;
-use sim::plan::named::Named;
+use sim::{ActionKind, Plan};
 
 use super::budget::{Budget, Claim};
 use super::pairs::Pairs;
@@ -54,7 +52,7 @@ impl Mutator {
     }
 
     fn claims(&self) -> Vec<Claim> {
-        let has_clients = self.choice.scenarios().iter().any(|it| admits(it, &Named::Clients { count: 1 }.into()));
+        let has_clients = self.choice.scenarios().iter().any(|it| admits(it, &ActionKind::Clients { count: 1 }));
         let claim = |&strategy: &Strategy| {
             let (share, first) = match strategy {
                 Strategy::Classic => (25, 0),
@@ -179,7 +177,7 @@ impl Mutator {
         let place = self.frontier.pick(|count| draw.below(count))?;
         // A branch, the new faults and an early heal phase have to fit behind the place.
         let actions = open_ended(&place.input).actions;
-        let of_batch = actions.iter().take_while(|action| AtSite::of(&action.when).is_some()).count();
+        let of_batch = actions.iter().take_while(|action| action.when.site().is_some()).count();
         let most = super::BRANCHED_MAX + of_batch;
         let has_room = actions.len() + super::FURTHER_OF_SERVERS + 2 <= most;
         (has_room && !actions.iter().any(traffic::is_costly)).then(|| self.continued(&place, most, draw))

@@ -1,7 +1,6 @@
 //! Fresh plans, which have nothing to do with earlier ones. No way to draw them suits all bugs, so there are several.
 
 use scenarios::{Draw, Scenario};
-use sim::plan::named::Named;
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target, When};
 
@@ -75,15 +74,15 @@ pub fn quiet_clients(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
     let (config, mut actions) = (&scenario.config, Vec::new());
     let long = |draw: &mut Draw| draw.magnitude(config.cluster.view_change_timeout, 3);
     if draw.chance(QUIET) {
-        actions.push(at(0, Named::PauseClients { duration: long(draw) }));
+        actions.push(at(0, ActionKind::PauseClients { duration: long(draw) }));
     }
     if draw.chance(QUIET) {
-        actions.push(at(draw.below(config.heal_at), Named::PauseClients { duration: long(draw) }));
+        actions.push(at(draw.below(config.heal_at), ActionKind::PauseClients { duration: long(draw) }));
     }
     if draw.chance(QUIET) {
         let target = Target::Replica(ReplicaId(draw.below(config.cluster.replicas.into()) as u8));
         let begin = if draw.chance(50) { 0 } else { draw.below(config.heal_at) };
-        actions.push(at(begin, Named::CutClients { target, duration: long(draw) }));
+        actions.push(at(begin, ActionKind::CutClients { target, duration: long(draw) }));
     }
     actions
 }

@@ -6,7 +6,6 @@ use scenarios::roster::{admits, nodes_of, roster_of};
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
 use sim::observers::timing::Timing;
 use sim::plan::detail::TIME_UNIT;
-use sim::plan::named::Named;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time};
 
 use super::at;
@@ -31,8 +30,7 @@ pub(super) struct LongFaults {
 impl LongFaults {
     pub fn saw(&mut self, plan: &Plan, events: u64, timing: &Timing) {
         self.timers.extend(&timing.timers);
-        let seconds =
-            |it: &Action| if let Named::Linger { seconds } = Named::of(&it.what)? { Some(seconds) } else { None };
+        let seconds = |it: &Action| if let ActionKind::Linger { seconds } = it.what { Some(seconds) } else { None };
         if let Some(seconds) = plan.actions.iter().filter_map(seconds).reduce(u32::saturating_add) {
             self.longest = self.longest.max((seconds, events));
         }
@@ -55,9 +53,9 @@ impl LongFaults {
         };
         let target = any_target(choice, draw);
         let kinds = [
-            Some(Named::Suspend { target, duration }.into()),
+            Some(ActionKind::Suspend { target, duration }),
             Some(ActionKind::Isolate { target, duration }),
-            Some(Named::StallDisk { target, duration }.into()),
+            Some(ActionKind::StallDisk { target, duration }),
             Some(ActionKind::Crash { target, down: duration }),
             Some(ActionKind::Cut { target, outgoing: draw.chance(50), duration }),
             Some(ActionKind::Pause { target, duration }),
@@ -74,18 +72,18 @@ impl LongFaults {
         let (_, (kind, seconds)) = least.expect("a calm period of the first length is always possible");
         *self.tries.entry((kind, seconds)).or_default() += 1;
         let mut actions = Vec::from_iter(kinds[kind].map(|fault| at(begin, fault)));
-        actions.push(at(begin + draw.between(1, FAILOVER), Named::Linger { seconds }));
+        actions.push(at(begin + draw.between(1, FAILOVER), ActionKind::Linger { seconds }));
         if is_double {
             // The clients are served between the two.
             let again = begin + duration + 5 * FAILOVER / 2;
             actions.extend(kinds[kind].map(|fault| at(again, fault)));
-            actions.push(at(again + draw.between(1, FAILOVER), Named::Linger { seconds }));
+            actions.push(at(again + draw.between(1, FAILOVER), ActionKind::Linger { seconds }));
             actions.push(at(again + duration + FAILOVER / 2, ActionKind::Heal));
             return actions;
         }
         // A replaced machine has another address, by which time its clients may have stopped looking for one.
         if matches!(kinds[kind], Some(ActionKind::Crash { .. })) && draw.chance(75) {
-            actions.push(at(begin + duration + 2 * TIME_UNIT, Named::NewAddress { target }));
+            actions.push(at(begin + duration + 2 * TIME_UNIT, ActionKind::NewAddress { target }));
         }
         actions.push(at(begin + duration + FAILOVER, ActionKind::Heal));
         actions
@@ -96,24 +94,24 @@ impl LongFaults {
 pub(super) fn endless(choice: &Choice, draw: &mut Draw) -> Vec<Plan> {
     let target = any_target(choice, draw);
     let plan = |what| alone(choice, what, 3 * FAILOVER, draw);
-    [Named::SilenceConnection { target }, Named::NewAddress { target }].into_iter().filter_map(plan).collect()
+    [ActionKind::SilenceConnection { target }, ActionKind::NewAddress { target }].into_iter().filter_map(plan).collect()
 }
 
 /// Plans that kill or suspend each node just as the faults end, so that the failover phase keeps it so. Nothing says which
 /// node a driver depends on. A workload gets probes instead.
 pub(super) fn losses(choice: &Choice, draw: &mut Draw) -> Vec<Plan> {
     let first = &choice.scenarios()[0];
-    let has_workload = choice.scenarios().iter().any(|it| admits(it, &Named::Clients { count: 1 }.into()));
+    let has_workload = choice.scenarios().iter().any(|it| admits(it, &ActionKind::Clients { count: 1 }));
     if has_workload || !roster_of(first).is_some_and(|roster| roster.has_failover) {
         return Vec::new();
     }
-    let ways = |target| [Named::Restart { target }, Named::Suspend { target, duration: FAILOVER }];
+    let ways = |target| [ActionKind::Restart { target }, ActionKind::Suspend { target, duration: FAILOVER }];
     let faults = targets(first).into_iter().map(Target::Replica).flat_map(ways);
     faults.filter_map(|what| alone(choice, what, 2 * TIME_UNIT, draw)).collect()
 }
 
 /// A plan whose only fault comes this long before the end of the faults.
-fn alone(choice: &Choice, what: Named, span: Time, draw: &mut Draw) -> Option<Plan> {
+fn alone(choice: &Choice, what: ActionKind, span: Time, draw: &mut Draw) -> Option<Plan> {
     let index = choice.scenarios().iter().position(|it| it.file.is_none() && admits(it, &what.into()))?;
     let begin = draw.between(FAILOVER / 2, 2 * FAILOVER);
     let actions = vec![at(begin, what), at(begin + span, ActionKind::Heal)];

@@ -4,7 +4,6 @@
 use scenarios::procedures::Procedure;
 use scenarios::roster::admits;
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
-use sim::plan::named::Named;
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, Plan};
 
@@ -58,7 +57,7 @@ impl Procedures {
                 // In every other round, it has to read a change of the members from the cluster's data.
                 let is_after_change = self.made / kinds % 2 == 1 && has(Fault::Reconfiguration);
                 let change =
-                    is_after_change.then(|| at(FAILOVER / 4, Named::Readmit { target: any_node(scenario, draw) }));
+                    is_after_change.then(|| at(FAILOVER / 4, ActionKind::Readmit { target: any_node(scenario, draw) }));
                 change.into_iter().chain(procedure.actions(scenario, draw)).collect()
             }
             None => replacement(scenario, draw),
@@ -80,9 +79,9 @@ fn replacement(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
     let first = if scenario.palette.faults.contains(&Fault::Wipe) {
         ActionKind::Wipe { target, down: short(draw) }
     } else {
-        Named::Readmit { target }.into()
+        ActionKind::Readmit { target }
     };
-    let kinds = [first, Named::RollingRestart {}.into()];
+    let kinds = [first, ActionKind::RollingRestart {}];
     kinds.into_iter().filter(|what| admits(scenario, what)).map(|what| at(begin, what)).collect()
 }
 
@@ -104,8 +103,8 @@ mod tests {
         let node = |seed| {
             let actions = replacement(&scenario, &mut Draw::new(seed, "test"));
             let case = scenario.planned_case("servers", &[], &Plan { bare: true, actions, ..Plan::default() });
-            match case.actions.iter().map(|it| Named::of(&it.what)).collect::<Vec<_>>()[..] {
-                [Some(Named::Readmit { target: Target::Replica(id) }), Some(Named::RollingRestart {})] => id.0,
+            match case.actions.iter().map(|it| it.what).collect::<Vec<_>>()[..] {
+                [Some(ActionKind::Readmit { target: Target::Replica(id) }), ActionKind::RollingRestart {}] => id.0,
                 _ => panic!("{:?}", case.actions),
             }
         };

@@ -12,7 +12,6 @@ use sim::observers::sites::SiteTally;
 use sim::observers::sites::concurrency::Sighting;
 use sim::plan::detail::TIME_UNIT;
 use sim::plan::label::Label;
-use sim::plan::named::Named;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target};
 
 use super::{any_seed, at, by_weight};
@@ -26,7 +25,7 @@ const FUNCTIONS_MAX: usize = 10_000;
 const PLANS_PER_WATCH: u64 = 24;
 
 pub fn is_of_races(action: &Action) -> bool {
-    matches!(Named::of(&action.what), Some(Named::HoldIn { .. } | Named::WatchThreads {}))
+    matches!(action.what, ActionKind::HoldIn { .. } | ActionKind::WatchThreads {})
 }
 
 struct Known {
@@ -68,7 +67,7 @@ impl Races {
             }
         }
         for action in &plan.actions {
-            if let Some(Named::HoldIn { name, .. }) = Named::of(&action.what)
+            if let ActionKind::HoldIn { name, .. } = action.what
                 && let Some(known) = self.known.get_mut(&name)
             {
                 (known.tries, known.cost) = (known.tries + 1, seen.functions.get(&name).map_or(0, |it| it.visits));
@@ -97,30 +96,30 @@ impl Races {
         if !self.has_company || self.runs < earliest {
             return None;
         }
-        let fits = |it: &Scenario| it.file.is_none() && admits(it, &Named::WatchThreads {}.into());
+        let fits = |it: &Scenario| it.file.is_none() && admits(it, &ActionKind::WatchThreads {});
         let fitting = choice.scenarios().iter().enumerate().filter(|(_, scenario)| fits(scenario));
         let (index, scenario) = fitting.max_by_key(|(_, scenario)| scenario.palette.faults.len())?;
-        let has_clients = admits(scenario, &Named::Clients { count: 1 }.into());
+        let has_clients = admits(scenario, &ActionKind::Clients { count: 1 });
         self.made += 1;
         let watches = self.known.is_empty() || [2, 8].contains(&self.made) || self.made.is_multiple_of(PLANS_PER_WATCH);
         let mut actions = self.holds(plain, draw);
-        actions.extend(watches.then(|| at(0, Named::WatchThreads {})));
+        actions.extend(watches.then(|| at(0, ActionKind::WatchThreads {})));
         let last = scenario.config.heal_at - TIME_UNIT;
         let end = if has_clients { draw.magnitude(FAILOVER, 2).min(last) } else { last };
         let (roster, nodes) = (roster_of(scenario)?, nodes_of(scenario));
         let any_node = |draw: &mut Draw| Target::Replica(ReplicaId(draw.below(nodes.into()) as u8));
         let target = if draw.chance(50) { Target::Primary } else { any_node(draw) };
-        actions.push(at(0, Named::Clients { count: draw.pick(&[4, 8, 8, 16]) }));
+        actions.push(at(0, ActionKind::Clients { count: draw.pick(&[4, 8, 8, 16]) }));
         for _ in 0..draw.between(2, 5) {
             let begin = draw.below(end * 3 / 4);
-            actions.push(at(begin, Named::Rush { target, count: draw.magnitude(2, 3) as u32 }));
+            actions.push(at(begin, ActionKind::Rush { target, count: draw.magnitude(2, 3) as u32 }));
             if !roster.commands.is_empty() && (watches || draw.chance(50)) {
-                actions.push(at(begin, Named::Admin { name: draw.pick(&roster.commands), target }));
+                actions.push(at(begin, ActionKind::Admin { name: draw.pick(&roster.commands), target }));
             }
         }
         // A program that checks itself may have done all its work during the set-up.
         if !has_clients && !roster.names.contains_key(&nodes) && self.made % 3 == 2 {
-            actions.push(at(0, Named::Restart { target }));
+            actions.push(at(0, ActionKind::Restart { target }));
         }
         actions.retain(|action| admits(scenario, &action.what));
         actions.push(at(end, ActionKind::Heal));
@@ -143,7 +142,7 @@ impl Races {
             let (name, cost, _) = left.swap_remove(index);
             // Long holds in a busy function would leave no time for the work.
             let least = (64 * MILLISECOND / (1 + cost / 8)).max(MILLISECOND / 2);
-            holds.push(at(0, Named::HoldIn { name, duration: draw.magnitude(least, 4).min(FAILOVER / 2) }));
+            holds.push(at(0, ActionKind::HoldIn { name, duration: draw.magnitude(least, 4).min(FAILOVER / 2) }));
             budget = budget.saturating_sub(cost);
             left.retain(|it| it.1 <= budget.max(16));
         }

@@ -243,11 +243,11 @@ fn rounds_and_timed_plans_get_equal_events_and_the_scripts_an_eighth() {
 
 #[test]
 fn some_timed_plans_have_clients_that_come_late_pause_or_miss_a_replica() {
-    use sim::plan::named::Named;
+    use sim::ActionKind;
     let scenario = Scenario::swarm();
     let actions: Vec<_> = (0..100).flat_map(|seed| fresh::quiet_clients(&scenario, &mut Draw::new(seed, ""))).collect();
-    let pauses = || actions.iter().filter(|it| matches!(Named::of(&it.what), Some(Named::PauseClients { .. })));
+    let pauses = || actions.iter().filter(|it| matches!(it.what, ActionKind::PauseClients { .. }));
     assert!(pauses().any(|it| it.when == When::At(0)) && pauses().any(|it| it.when != When::At(0)));
-    assert!(actions.iter().any(|it| matches!(Named::of(&it.what), Some(Named::CutClients { .. }))));
+    assert!(actions.iter().any(|it| matches!(it.what, ActionKind::CutClients { .. })));
     assert!(actions.iter().all(|it| scenario.allow(it) == Some(it.what)));
 }

@@ -6,7 +6,6 @@ use scenarios::roster::{admits, roster_of};
 use scenarios::{Choice, Draw, FAILOVER, Scenario};
 use sim::base::time::MILLISECOND;
 use sim::observers::timing::Timing;
-use sim::plan::named::Named;
 use sim::{Action, ActionKind, Plan, ReplicaId, Target, Time, When};
 
 use super::at;
@@ -38,10 +37,10 @@ pub(super) enum Costly {
 
 impl Costly {
     fn of(action: &Action) -> Option<Costly> {
-        match Named::of(&action.what)? {
-            Named::Linger { .. } => Some(Costly::Linger),
-            Named::Preempt { .. } => Some(Costly::Preempt),
-            Named::Load { .. } => Some(Costly::Load),
+        match action.what {
+            ActionKind::Linger { .. } => Some(Costly::Linger),
+            ActionKind::Preempt { .. } => Some(Costly::Preempt),
+            ActionKind::Load { .. } => Some(Costly::Load),
             _ => None,
         }
     }
@@ -80,12 +79,12 @@ impl Traffic {
     pub fn recovery(&self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
         let (seconds, begin) = (self.slow_recovery?, draw.between(FAILOVER / 2, 2 * FAILOVER));
         let nodes = scenarios::roster::nodes_of(&choice.scenarios()[0]);
-        let kill = |id| at(begin, Named::Restart { target: Target::Replica(ReplicaId(id)) });
+        let kill = |id| at(begin, ActionKind::Restart { target: Target::Replica(ReplicaId(id)) });
         let crash = |id| at(begin, ActionKind::Crash { target: Target::Replica(ReplicaId(id)), down: MILLISECOND });
         let mut actions: Vec<_> =
             if draw.chance(50) { (0..nodes).map(kill).collect() } else { (0..nodes).map(crash).collect() };
         // Its end then comes while the plan runs again, so faults at its last steps have their usual lengths.
-        actions.push(at(RECOVERY_AT, Named::Linger { seconds: seconds.saturating_sub(1).max(1) }));
+        actions.push(at(RECOVERY_AT, ActionKind::Linger { seconds: seconds.saturating_sub(1).max(1) }));
         fitted(choice, Costly::Linger, actions, draw)
     }
 
@@ -141,9 +140,9 @@ fn fitted(choice: &Choice, kind: Costly, mut actions: Vec<Action>, draw: &mut Dr
 /// Threads of one node are preempted while its requests overlap.
 fn preemptions(target: Target, draw: &mut Draw) -> Vec<Action> {
     let (begin, duration) = (draw.between(FAILOVER / 8, FAILOVER), draw.between(FAILOVER / 8, FAILOVER));
-    let mut actions = vec![at(begin, Named::Clients { count: draw.pick(&[4, 8]) })];
-    actions.push(at(begin, Named::Preempt { target, duration }));
-    actions.push(at(begin, Named::Rush { target, count: draw.between(2, 8) as u32 }));
+    let mut actions = vec![at(begin, ActionKind::Clients { count: draw.pick(&[4, 8]) })];
+    actions.push(at(begin, ActionKind::Preempt { target, duration }));
+    actions.push(at(begin, ActionKind::Rush { target, count: draw.between(2, 8) as u32 }));
     actions.push(at(begin + duration + FAILOVER / 2, ActionKind::Heal));
     actions
 }
@@ -159,9 +158,9 @@ fn load(
     let begin = draw.between(FAILOVER / 8, FAILOVER / 4);
     // An election may interrupt it.
     let lasts = (2 * FAILOVER + Time::from(count / clients) * REQUEST_TIME).min(9 * FAILOVER / 2);
-    let mut actions = vec![at(begin, Named::Clients { count: clients }), at(begin, Named::Load { count })];
+    let mut actions = vec![at(begin, ActionKind::Clients { count: clients }), at(begin, ActionKind::Load { count })];
     if let Some(bytes) = bytes {
-        actions.insert(0, at(begin, Named::LargeValues { bytes: bytes / count.max(1) }));
+        actions.insert(0, at(begin, ActionKind::LargeValues { bytes: bytes / count.max(1) }));
     }
     // By then, the new clients have their sessions at the node.
     let lag = begin + FAILOVER / 8;
@@ -176,7 +175,7 @@ fn load(
         _ => actions.push(at(amid, ActionKind::Crash { target: node, down })),
     }
     // The clients have left the node, and return when it has caught up.
-    actions.push(at(end + 2 * FAILOVER, Named::Rush { target: node, count: 4 }));
+    actions.push(at(end + 2 * FAILOVER, ActionKind::Rush { target: node, count: 4 }));
     actions.push(at(end + FAILOVER * 5 / 2, ActionKind::Heal));
     actions
 }
@@ -188,14 +187,14 @@ pub fn varied(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
     }
     let mut actions = Vec::new();
     if draw.chance(25) {
-        actions.push(at(0, Named::Clients { count: draw.between(5, 12) as u32 }));
+        actions.push(at(0, ActionKind::Clients { count: draw.between(5, 12) as u32 }));
     }
     if draw.chance(30) {
-        actions.push(at(0, Named::LargeValues { bytes: draw.magnitude(1 << 10, 7) as u32 }));
+        actions.push(at(0, ActionKind::LargeValues { bytes: draw.magnitude(1 << 10, 7) as u32 }));
     }
     while actions.len() < 4 && draw.chance(30) {
         let target = Target::Replica(ReplicaId(draw.below(scenario.config.cluster.replicas.into()) as u8));
-        let rush = Named::Rush { target, count: draw.between(1, 4) as u32 };
+        let rush = ActionKind::Rush { target, count: draw.between(1, 4) as u32 };
         actions.push(at(draw.below(scenario.config.heal_at), rush));
     }
     actions.retain(|action| admits(scenario, &action.what));
@@ -211,7 +210,7 @@ mod tests {
     use super::*;
 
     /// The actions of the cases of a campaign's costly plans. Each run takes as many events as its number says.
-    fn costly_actions(bounds: Bounds, timers: &[u32]) -> Vec<Named> {
+    fn costly_actions(bounds: Bounds, timers: &[u32]) -> Vec<ActionKind> {
         let layout = &*Box::leak(Box::new(Layout { nodes: Some(3), ..Layout::default() }));
         let roster = &*Box::leak(Box::new(Roster { bounds, ..Roster::default() }));
         let choice = Choice::of_neutral(|it| Some(with_roster(it.in_layout(layout), Some(roster)))).unwrap();
@@ -223,7 +222,7 @@ mod tests {
             let Some(plan) = traffic.costly(kind, &choice, &mut Draw::new(seed, "")) else { continue };
             traffic.saw(&plan, 2_000, &timing);
             let case = choice.pick(plan.scenario).planned_case("servers", &[], &plan);
-            all.extend(case.actions.iter().filter_map(|action| Named::of(&action.what)));
+            all.extend(case.actions.iter().map(|action| action.what).filter(ActionKind::is_named));
         }
         all
     }
@@ -232,9 +231,9 @@ mod tests {
     fn loads_and_long_faults_grow_up_to_their_bounds() {
         let all = costly_actions(Bounds::default(), &[]);
         let loads: Vec<_> =
-            all.iter().filter_map(|it| if let Named::Load { count } = it { Some(*count) } else { None }).collect();
+            all.iter().filter_map(|it| if let ActionKind::Load { count } = it { Some(*count) } else { None }).collect();
         assert!(loads[0] < 2_500 && loads.iter().max() == Some(&30_000), "{loads:?}");
-        assert!(all.contains(&Named::Linger { seconds: 180 }) && all.contains(&Named::Clients { count: 32 }));
+        assert!(all.contains(&ActionKind::Linger { seconds: 180 }) && all.contains(&ActionKind::Clients { count: 32 }));
     }
 
     #[test]
@@ -243,8 +242,8 @@ mod tests {
         let (mut bytes, mut written) = (0, Vec::new());
         for named in all {
             match named {
-                Named::LargeValues { bytes: size } => bytes = u64::from(size),
-                Named::Load { count } => written.push(std::mem::take(&mut bytes) * u64::from(count) / 3),
+                ActionKind::LargeValues { bytes: size } => bytes = u64::from(size),
+                ActionKind::Load { count } => written.push(std::mem::take(&mut bytes) * u64::from(count) / 3),
                 _ => {}
             }
         }
@@ -268,15 +267,18 @@ mod tests {
     #[test]
     fn a_bound_of_zero_rules_a_kind_out() {
         for named in costly_actions(Bounds { clients: 6, requests: 0, bytes: 0, seconds: 20 }, &[]) {
-            assert!(!matches!(named, Named::Load { .. } | Named::LargeValues { .. }), "{named}");
-            assert!(!matches!(named, Named::Clients { count: 7.. } | Named::Linger { seconds: 21.. }), "{named}");
+            assert!(!matches!(named, ActionKind::Load { .. } | ActionKind::LargeValues { .. }), "{named}");
+            assert!(
+                !matches!(named, ActionKind::Clients { count: 7.. } | ActionKind::Linger { seconds: 21.. }),
+                "{named}"
+            );
         }
     }
 
     #[test]
     fn a_long_fault_often_just_outlasts_a_timer_of_the_servers() {
         let outlasting = |timers| {
-            costly_actions(Bounds::default(), timers).into_iter().filter(|it| *it == Named::Linger { seconds: 6 })
+            costly_actions(Bounds::default(), timers).into_iter().filter(|it| *it == ActionKind::Linger { seconds: 6 })
         };
         assert!(outlasting(&[4]).count() > 20 && outlasting(&[]).count() == 0);
     }

@@ -4,10 +4,8 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use sim::plan::named::Named;
-use sim::plan::round::is_in_order;
 use sim::world::input::encoding::without_draws;
-use sim::{Action, Case};
+use sim::{Action, Case, When};
 
 use super::directed::Directed;
 use super::progress::Setback;
@@ -299,7 +297,7 @@ impl Survey {
 
     /// Whether the earlier build knows all actions of a case.
     fn can_be_read(&mut self, builds: &mut Builds<'_>, case: &Case) -> Result<bool, Error> {
-        let is_recent = |it: &Action| is_in_order(&it.when) || Named::of(&it.what).is_some_and(Named::is_for_libraries);
+        let is_recent = |it: &Action| it.when == When::InOrder || it.what.is_for_libraries();
         if !case.actions.iter().any(is_recent) {
             return Ok(true);
         }

@@ -14,13 +14,10 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 use sim::plan::ACTIONS_MAX;
-use sim::plan::action_kind::view::ActionView;
-use sim::plan::at_site::AtSite;
 use sim::plan::label::Label;
-use sim::plan::view::View;
 use sim::world::input::encoding::without_draws;
 use sim::world::input::stored_steps;
-use sim::{Action, Case, Outcome, Verdict};
+use sim::{Action, ActionKind, Case, Outcome, Verdict};
 
 use crate::base::files;
 use crate::cases::cause::{Cause, Stepped};
@@ -476,12 +473,12 @@ fn read_from(file: File) -> std::io::Result<Vec<u8>> {
 /// The note with the names of a case's sites and commands, if it has any.
 fn labels_of(case: &Case) -> Option<String> {
     let of_action = |action: &Action| {
-        let command = if let ActionView::Admin { name, .. } | ActionView::HoldIn { name, .. } = action.what.view() {
+        let command = if let ActionKind::Admin { name, .. } | ActionKind::HoldIn { name, .. } = action.what {
             Some(name)
         } else {
             None
         };
-        [AtSite::of(&action.when).map(|site| site.name), command]
+        [action.when.site().map(|site| site.name), command]
     };
     let texts: BTreeSet<_> = case.actions.iter().flat_map(of_action).flatten().filter_map(Label::text).collect();
     serde_json::to_string(&texts).ok().filter(|_| !texts.is_empty())

@@ -42,7 +42,7 @@
 //!
 //! Stored inputs have every value in byte 1. So a slot from 40 on counts only in a record with a mark in bytes 10, 11 and 15.
 //!
-//! A record with a second mark in these bytes is a named action (`plan/named.rs`), whose slot is in byte 1 and whose label or number is in
+//! A record with a second mark in these bytes is a named action (`plan/named.rs`), whose slot less 50 is in byte 1 and whose label or number is in
 //! bytes 8, 9, 12 and 13. With the slot 255 it is no action, but the site that the trigger of the next record waits for.
 //!
 //! Two further marks in bytes 0, 3 and 6 belong to plans of rounds. With one, the action is carried out in order, and has no time.
@@ -54,14 +54,13 @@ use arbitrary::{Arbitrary, Unstructured};
 
 use crate::base::time::{MICROSECOND, Time};
 use crate::plan::at_site::AtSite;
-use crate::plan::detail::{Record, TIME_UNIT, decode, decode_replica, encode_replica, put, units};
+use crate::plan::detail::{Record, TIME_UNIT, decode_replica, encode_replica, put, units};
 use crate::plan::every::Every;
 use crate::plan::label::Label;
-use crate::plan::named::{Named, Parts};
-use crate::plan::round::{IN_ORDER, PackedRound, Round, is_in_order};
+use crate::plan::round::{PackedRound, Round};
 use crate::plan::slots::{frozen, number, pick, slot};
-use crate::plan::view::View;
 use crate::plan::{ACTIONS_MAX, Action, ActionKind, Plan, RECORD_BYTES, Trigger, When};
+use crate::protocol::observation::MessageKind;
 
 /// The unit of a trigger's delay.
 const DELAY_UNIT: Time = 10 * MICROSECOND;
@@ -80,11 +79,14 @@ const MARK: [(usize, u8); 3] = [(10, 0xB7), (11, 0x5C), (15, 0xE9)];
 /// The same for a named action or a site.
 const NAMED_MARK: [(usize, u8); 3] = [(10, 0x4E), (11, 0xA3), (15, 0x6D)];
 const SITE_SLOT: u8 = 255;
+/// What an action waits for if a mutation deletes the record of its site. Every system has this observation.
+const WITHOUT_SITE: Trigger = Trigger::Delivered(MessageKind::Request);
 const LABEL_BYTES: [usize; 4] = [8, 9, 12, 13];
 
 /// An action with a name and a duration has no target, and leaves bytes 8 and 9 to the duration.
 fn label_bytes(slot: u8) -> [usize; 4] {
-    let has_both = Named::TABLE.get(usize::from(slot)).is_some_and(|row| row.1 == ["name", "duration"]);
+    let row = ActionKind::TABLE.get(frozen::UNNAMED + usize::from(slot));
+    let has_both = row.is_some_and(|(_, _, fields, _)| *fields == ["name", "duration"]);
     if has_both { [7, 14, 12, 13] } else { LABEL_BYTES }
 }
 
@@ -132,7 +134,7 @@ pub fn encode(plan: &Plan) -> Vec<u8> {
     header[4..8].copy_from_slice(&plan.seed.to_le_bytes());
     bytes.extend_from_slice(&header);
     for action in plan.actions.iter().take(ACTIONS_MAX) {
-        if let Some(site) = AtSite::of(&action.when) {
+        if let Some(site) = action.when.site() {
             let mut record = [0; RECORD_BYTES];
             put_named(&mut record, SITE_SLOT, site.name);
             bytes.extend_from_slice(&record);
@@ -163,9 +165,16 @@ impl<'a> Arbitrary<'a> for Plan {
                 continue;
             }
             let mut action = decode_action(&record);
-            if let (Some(name), When::After { replica, count, delay, .. }) = (site.take(), action.when) {
-                action.when = AtSite { name, replica, count, delay }.into();
-            }
+            action.when = match (site.take(), action.when) {
+                (Some(name), When::After { replica, count, delay, .. }) => {
+                    AtSite { name, replica, count, delay }.into()
+                }
+                // These records have no replica, count or delay.
+                (Some(name), When::InOrder | When::Every(_)) => {
+                    AtSite { name, replica: None, count: 1, delay: Time::MAX }.into()
+                }
+                (_, when) => when,
+            };
             plan.actions.push(action);
         }
         Ok(plan)
@@ -187,13 +196,13 @@ fn record(u: &mut Unstructured<'_>) -> arbitrary::Result<[u8; RECORD_BYTES]> {
 /// Decodes the record of an action.
 pub fn decode_action(record: &[u8; RECORD_BYTES]) -> Action {
     if has_mark(record, ROUND_MARK) {
-        return Action { when: IN_ORDER, what: Round::from(PackedRound(ROUND_BYTES.map(|at| record[at]))).into() };
+        return Action { when: When::InOrder, what: Round::from(PackedRound(ROUND_BYTES.map(|at| record[at]))).into() };
     }
     let word = |at: usize| u16::from_le_bytes([record[at], record[at + 1]]);
     let when = if has_mark(record, RULE_MARK) {
         Every::decode(RULE_BYTES.map(|at| record[at])).into()
     } else if has_mark(record, ORDER_MARK) {
-        IN_ORDER
+        When::InOrder
     } else if record[0] & 1 == 0 {
         When::At(Time::from(word(5)) * TIME_UNIT)
     } else {
@@ -204,48 +213,47 @@ pub fn decode_action(record: &[u8; RECORD_BYTES]) -> Action {
             delay: Time::from(word(5)) * DELAY_UNIT,
         }
     };
-    let parts = || Parts::new(decode::Target(record), decode::Duration(record), label_in(record));
-    if has_mark(record, NAMED_MARK)
-        && let Some(named) = Named::join(record[1], parts())
-        && !matches!(named, Named::Play { .. })
-    {
-        return Action { when, what: named.into() };
+    let named = frozen::UNNAMED + usize::from(record[1]);
+    if has_mark(record, NAMED_MARK) && named < ActionKind::TABLE.len() {
+        let what = ActionKind::decode(named, record, label_in(record).0);
+        if !matches!(what, ActionKind::Play { .. }) {
+            return Action { when, what };
+        }
     }
-    let kinds = if has_mark(record, MARK) { ActionKind::COUNT } else { frozen::UNMARKED };
-    Action { when, what: ActionKind::decode(slot(record[1], kinds, frozen::KINDS), record) }
+    let kinds = if has_mark(record, MARK) { frozen::UNNAMED } else { frozen::UNMARKED };
+    Action { when, what: ActionKind::decode(slot(record[1], kinds, frozen::KINDS), record, 0) }
 }
 
-/// An action of each kind, whose details are decoded from a record that is filled with this byte.
+/// An action of each kind that is not named, whose details are decoded from a record that is filled with this byte.
 pub fn each_kind(byte: u8) -> impl Iterator<Item = ActionKind> {
-    (0..ActionKind::COUNT).map(move |slot| ActionKind::decode(slot, &[byte; RECORD_BYTES]))
+    (0..frozen::UNNAMED).map(move |slot| ActionKind::decode(slot, &[byte; RECORD_BYTES], 0))
 }
 
 /// Encodes an action as a record; unused bytes are 0. The name of a site needs a record of its own, which [`encode`] adds.
 pub fn encode_action(action: &Action) -> [u8; RECORD_BYTES] {
     let mut record = [0; RECORD_BYTES];
-    if let Some(Named::Play { round }) = Named::of(&action.what) {
+    if let ActionKind::Play { round } = action.what {
         put_bytes(&mut record, ROUND_BYTES.into_iter().zip(round.0).chain(ROUND_MARK));
         return record;
     }
+    let mut put_trigger = |watch, replica, count: u8, delay| {
+        let numbered = Trigger::OF_FILES.into_iter().find(|pair| pair.1 == watch).map_or(watch, |pair| pair.0);
+        (record[0], record[2]) = (1, number(&Trigger::ALL, &numbered));
+        (record[3], record[4]) = (encode_replica(replica), count.saturating_sub(1));
+        put(&mut record, 5, units(delay, DELAY_UNIT));
+    };
     match action.when {
-        _ if is_in_order(&action.when) => put_bytes(&mut record, ORDER_MARK),
-        _ if let Some(every) = Every::of(&action.when) => {
-            put_bytes(&mut record, RULE_BYTES.into_iter().zip(every.encode()).chain(RULE_MARK));
-        }
+        When::After { watch, replica, count, delay } => put_trigger(watch, replica, count, delay),
+        When::Site(AtSite { replica, count, delay, .. }) => put_trigger(WITHOUT_SITE, replica, count, delay),
         When::At(at) => put(&mut record, 5, units(at, TIME_UNIT)),
-        When::After { watch, replica, count, .. } => {
-            record[0] = 1;
-            let numbered = Trigger::OF_FILES.into_iter().find(|pair| pair.1 == watch).map_or(watch, |pair| pair.0);
-            record[2] = number(&Trigger::ALL, &numbered);
-            record[3] = encode_replica(replica);
-            record[4] = count.saturating_sub(1);
-            put(&mut record, 5, units(action.when.view().delay(), DELAY_UNIT));
-        }
+        When::InOrder => put_bytes(&mut record, ORDER_MARK),
+        When::Every(every) => put_bytes(&mut record, RULE_BYTES.into_iter().zip(every.encode()).chain(RULE_MARK)),
     }
-    record[1] = action.what.slot();
-    if let Some((slot, parts)) = Named::of(&action.what).map(Named::split) {
-        put_named(&mut record, slot, parts.label());
-    } else if usize::from(record[1]) >= frozen::UNMARKED {
+    let slot = action.what.slot();
+    record[1] = slot as u8;
+    if let Some(named) = slot.checked_sub(frozen::UNNAMED) {
+        put_named(&mut record, named as u8, Label(action.what.word()));
+    } else if slot >= frozen::UNMARKED {
         put_bytes(&mut record, MARK);
     }
     let mut what = action.what;

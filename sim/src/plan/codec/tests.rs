@@ -6,7 +6,6 @@ use serde::de::{IntoDeserializer, value};
 
 use super::*;
 use crate::base::ids::{ClientId, ReplicaId};
-use crate::plan::action_kind::SLOTS;
 use crate::plan::detail::{FIELDS, HOWS, LIE_KINDS};
 use crate::protocol::lie::{Field, How, Lie};
 use crate::protocol::observation::{Fault, MessageKind};
@@ -88,7 +87,7 @@ fn the_numbers_of_all_entries_are_fixed() {
         table.chunks(6).map(line).collect::<Vec<_>>().join("\n")
     }
     // Slots are 0, 1, 2 ...; the order of the variants is that of `.kmb` files.
-    let mut kinds = SLOTS.to_vec();
+    let mut kinds: Vec<_> = ActionKind::TABLE[..frozen::UNNAMED].iter().map(|row| (row.0, row.1)).collect();
     let variants: Vec<&str> = kinds.iter().map(|(_, name)| *name).collect();
     kinds.sort_unstable();
     assert!(kinds.iter().zip(0..).all(|((slot, _), place)| *slot == place));

@@ -1,6 +1,6 @@
 //! Rounds: a plan that orders the protocol's steps, where other plans name times.
 //!
-//! Such a plan is a list of actions that are carried out [one after the other](IN_ORDER). A [`Round`] among them says who hears
+//! Such a plan is a list of actions that are carried out [one after the other](super::When::InOrder). A [`Round`] among them says who hears
 //! whom, whose timers and disks run, what the clients ask, and at which step of the protocol the list goes on. The others are
 //! ordinary crashes, damage and lies. `world/rounds` plays them.
 //!
@@ -15,21 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::ids::ReplicaSet;
 use crate::base::time::{MILLISECOND, Time};
-use crate::plan::{Trigger, When};
 use crate::protocol::observation::MessageKind;
-
-/// The highest 8 bits of the delay of [`IN_ORDER`].
-const TAG: u64 = 0xD7;
-
-/// As soon as the action before it is over. [`When`] is a released enum, so this travels in a `When::After` whose delay is a tag.
-pub const IN_ORDER: When =
-    When::After { watch: Trigger::Delivered(MessageKind::Request), replica: None, count: 1, delay: TAG << 56 };
-
-/// Whether an action is carried out [in order](IN_ORDER).
-#[inline]
-pub fn is_in_order(when: &When) -> bool {
-    matches!(when, When::After { delay, .. } if delay >> 56 == TAG)
-}
 
 /// One round. In the default one, all that is in flight arrives, and no time passes beyond that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -13,8 +13,8 @@ use crate::base::ids::ClientId;
 use crate::base::random::Domain;
 use crate::base::time::{MILLISECOND, Time};
 use crate::observers::facts::FactsAt;
-use crate::plan::ActionKind;
-use crate::plan::round::{RoundStep, is_in_order};
+use crate::plan::round::RoundStep;
+use crate::plan::{ActionKind, When};
 use crate::world::case::Case;
 use crate::world::core::Core;
 use crate::world::event::Event;
@@ -34,7 +34,7 @@ const COPIED: u64 = 4;
 /// share a snapshot.
 pub(super) fn has_rounds(case: &Case) -> bool {
     let first_part = case.actions.split_inclusive(|action| matches!(action.what, ActionKind::Branch { .. })).next();
-    first_part.unwrap_or_default().iter().any(|action| is_in_order(&action.when))
+    first_part.unwrap_or_default().iter().any(|action| action.when == When::InOrder)
 }
 
 impl<S: System> Core<S> {
@@ -131,7 +131,7 @@ impl<S: System> Core<S> {
     /// The event that follows a round: the next action, or after the last one the start of the heal phase.
     fn next_action(&mut self) -> Event<S::Message> {
         let first = self.rounds.next_action;
-        let Some(index) = (first..self.begun).find(|index| is_in_order(&self.actions[*index].when)) else {
+        let Some(index) = (first..self.begun).find(|index| self.actions[*index].when == When::InOrder) else {
             self.end_rounds(true);
             return Event::Heal;
         };

@@ -12,10 +12,7 @@ use std::fmt::Write;
 
 use sim::invariants::RequestId;
 use sim::observers::cluster_view::ClusterView;
-use sim::plan::action_kind::view::ActionView;
-use sim::plan::at_site::AtSite;
 use sim::plan::round::Round;
-use sim::plan::view::View;
 use sim::protocol::fault::Fault;
 use sim::world::failover::staying_away;
 use sim::{
@@ -319,7 +316,7 @@ impl<'a> Facts<'a> {
                 if let (Some(target), Some(id)) = (what.target_mut(), seen.who.replica()) {
                     *target = Target::Replica(id);
                 }
-                let lingers = |later: &Begun| matches!(what_of(later).view(), ActionView::Linger { .. });
+                let lingers = |later: &Begun| matches!(what_of(later), ActionKind::Linger { .. });
                 let clock = self.narrator.wording.clock;
                 let until = match what {
                     _ if self.begun.iter().any(lingers) => None,
@@ -329,7 +326,7 @@ impl<'a> Facts<'a> {
                 let until = until.map_or_else(String::new, |until| format!(" (until {until})"));
                 let what = clock.fault(what);
                 let what = self.narrator.wording.own_words(&what).unwrap_or_else(|| format!("{what}{until}"));
-                let site = AtSite::of(&self.case.actions[usize::from(begun.action)].when);
+                let site = self.case.actions[usize::from(begun.action)].when.site();
                 let what = site.map(|site| format!("{what}, {}", format::at_site(site, clock))).unwrap_or(what);
                 // Among many faults, one that was aimed at a site is more likely the cause.
                 let weight = if self.begun_in_all() > 8 { if site.is_some() { 73 } else { 72 } } else { 88 };

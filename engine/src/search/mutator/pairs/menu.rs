@@ -5,7 +5,6 @@ use scenarios::{Draw, FAILOVER, Scenario};
 use sim::base::time::{MICROSECOND, MILLISECOND};
 use sim::observers::sites::{Deed, Site};
 use sim::plan::at_site::AtSite;
-use sim::plan::named::Named;
 use sim::{Action, ActionKind, ReplicaId, Target, Time};
 
 const NODE: Target = Target::Subject;
@@ -114,8 +113,8 @@ pub(super) fn columns(scenarios: &[Scenario]) -> Vec<Column> {
     let Some(roster) = scenarios.iter().find_map(roster_of) else { return Vec::new() };
     let mut all: Vec<_> = of_calls().into_iter().chain(of_nodes()).chain(of_several_actions()).collect();
     for named in roster.operations(NODE) {
-        let name = if let Named::Admin { name, .. } = named { format!("`{name}`") } else { "upgrade".into() };
-        all.push(Column::new(&name, 2, Spot::After, Box::new(move |_, _| vec![named.into()])));
+        let name = if let ActionKind::Admin { name, .. } = named { format!("`{name}`") } else { "upgrade".into() };
+        all.push(Column::new(&name, 2, Spot::After, Box::new(move |_, _| vec![named])));
     }
     all.extend(of_environment());
     all.extend(endless());
@@ -133,31 +132,32 @@ fn of_calls() -> [Column; 8] {
     let before = Spot::Before;
     // On Linux, a write is mostly short because the disk has become full.
     let short_write = |draw: &mut Draw, _: &Scenario| {
-        let both = [Named::ShortWrite { target: NODE }, Named::NoSpace { target: NODE }].map(ActionKind::from);
+        let both =
+            [ActionKind::ShortWrite { target: NODE }, ActionKind::NoSpace { target: NODE }].map(ActionKind::from);
         both[..draw.between(1, 2) as usize].to_vec()
     };
     // If a node ignores the error, its next write often hides the loss.
     let error = |draw: &mut Draw, scenario: &Scenario| {
-        let (mut all, restart) = (vec![Named::IoError { target: NODE }.into()], Named::Restart { target: NODE }.into());
+        let (mut all, restart) = (vec![ActionKind::IoError { target: NODE }], ActionKind::Restart { target: NODE });
         all.extend((draw.chance(50) && admits(scenario, &restart)).then_some(restart));
         all
     };
     // The other threads need work in order to overtake it.
     let held = |draw: &mut Draw, scenario: &Scenario| {
-        let rush = Named::Rush { target: NODE, count: draw.between(1, 4) as u32 }.into();
-        let mut all = vec![Named::HoldThread { target: NODE, duration: any_time(draw) }.into()];
+        let rush = ActionKind::Rush { target: NODE, count: draw.between(1, 4) as u32 };
+        let mut all = vec![ActionKind::HoldThread { target: NODE, duration: any_time(draw) }];
         all.extend((draw.chance(50) && admits(scenario, &rush)).then_some(rush));
         all
     };
     // This shows what the other threads promise before the call is made.
     let held_until_crash = |draw: &mut Draw, _: &Scenario| {
         vec![
-            Named::HoldThread { target: NODE, duration: draw.magnitude(4 * MILLISECOND, 6) }.into(),
+            ActionKind::HoldThread { target: NODE, duration: draw.magnitude(4 * MILLISECOND, 6) },
             ActionKind::Crash { target: NODE, down: short(draw) },
         ]
     };
     [
-        column("ENOSPC", 8, before(&[Write, Create]), |_| Named::NoSpace { target: NODE }.into()),
+        column("ENOSPC", 8, before(&[Write, Create]), |_| ActionKind::NoSpace { target: NODE }),
         Column { is_staggered: true, ..Column::new("EIO", 8, before(&[Write, Sync, Create, Change]), Box::new(error)) },
         Column::new("short write", 8, before(&[Write]), Box::new(short_write)),
         Column::new(
@@ -171,11 +171,12 @@ fn of_calls() -> [Column; 8] {
             ..Column::new("held until a power failure", 6, before(&[Write, Sync, Change]), Box::new(held_until_crash))
         },
         // TCP would only send it again.
-        column("lost message", 4, before(&[Message]), |_| Named::DropMessage { target: NODE }.into()),
-        column("late message", 4, before(&[Message, Stream]), |draw| {
-            Named::DelayMessage { target: NODE, duration: any_time(draw) }.into()
+        column("lost message", 4, before(&[Message]), |_| ActionKind::DropMessage { target: NODE }),
+        column("late message", 4, before(&[Message, Stream]), |draw| ActionKind::DelayMessage {
+            target: NODE,
+            duration: any_time(draw),
         }),
-        column("reset", 4, before(&[Stream]), |_| Named::ResetConnection { target: NODE }.into()),
+        column("reset", 4, before(&[Stream]), |_| ActionKind::ResetConnection { target: NODE }),
     ]
 }
 
@@ -186,30 +187,31 @@ fn of_environment() -> [Column; 4] {
     // ext4 loses what was not synced when it turned read-only, as in a power failure.
     let read_only = |draw: &mut Draw, scenario: &Scenario| {
         let crash = ActionKind::Crash { target: NODE, down: short(draw) };
-        let mut all = vec![Named::ReadOnlyDisk { target: NODE, duration: any_time(draw) }.into()];
+        let mut all = vec![ActionKind::ReadOnlyDisk { target: NODE, duration: any_time(draw) }];
         all.extend((draw.chance(50) && admits(scenario, &crash)).then_some(crash));
         all
     };
     [
         // Most such sites lie in a recovery, where a try shows nothing before there is data to lose.
-        column("failed read", 16, before(&[Read]), |_| Named::ReadError { target: NODE }.into()),
-        column("failed open", 16, before(&[Open]), |_| Named::OpenError { target: NODE }.into()),
+        column("failed read", 16, before(&[Read]), |_| ActionKind::ReadError { target: NODE }),
+        column("failed open", 16, before(&[Open]), |_| ActionKind::OpenError { target: NODE }),
         Column {
             is_staggered: true,
             ..Column::new("read-only disk", 2, before(&[Write, Sync, Create, Change]), Box::new(read_only))
         },
-        column("failed lookup", 8, before(&[Lookup]), |draw| {
-            Named::FailLookups { target: NODE, duration: any_time(draw) }.into()
+        column("failed lookup", 8, before(&[Lookup]), |draw| ActionKind::FailLookups {
+            target: NODE,
+            duration: any_time(draw),
         }),
     ]
 }
 
 fn endless() -> [Column; 2] {
     [
-        column("silent connection", 2, Spot::Before(&[Deed::Stream]), |_| {
-            Named::SilenceConnection { target: NODE }.into()
+        column("silent connection", 2, Spot::Before(&[Deed::Stream]), |_| ActionKind::SilenceConnection {
+            target: NODE,
         }),
-        column("new address", 1, Spot::After, |_| Named::NewAddress { target: NODE }.into()),
+        column("new address", 1, Spot::After, |_| ActionKind::NewAddress { target: NODE }),
     ]
 }
 
@@ -225,15 +227,15 @@ fn of_nodes() -> [Column; 12] {
     [
         Column::new("power failure", 8, Spot::Anywhere, Box::new(crash)),
         column("power failure of all", 2, after, |draw| ActionKind::PowerLoss { down: short(draw) }),
-        column("kill", 2, after, |_| Named::Restart { target: NODE }.into()),
-        column("SIGTERM", 1, after, |_| Named::Terminate { target: NODE }.into()),
+        column("kill", 2, after, |_| ActionKind::Restart { target: NODE }),
+        column("SIGTERM", 1, after, |_| ActionKind::Terminate { target: NODE }),
         column("isolation", 4, Spot::Anywhere, |draw| ActionKind::Isolate { target: NODE, duration: long(draw) }),
         column("one-way cut", 1, after, |draw| ActionKind::Cut {
             target: NODE,
             outgoing: draw.chance(50),
             duration: long(draw),
         }),
-        column("pause", 2, after, |draw| Named::Suspend { target: NODE, duration: long(draw) }.into()),
+        column("pause", 2, after, |draw| ActionKind::Suspend { target: NODE, duration: long(draw) }),
         column("slow disk", 1, after, |draw| ActionKind::DiskSlow {
             target: NODE,
             extra: draw.magnitude(30 * MILLISECOND, 5),
@@ -261,8 +263,7 @@ fn of_several_actions() -> [Column; 3] {
     let damage = |draw: &mut Draw, _: &Scenario| {
         vec![damage(NODE, draw.magnitude(1, 6) - 1, draw), ActionKind::Crash { target: NODE, down: short(draw) }]
     };
-    let removal =
-        |draw: &mut Draw, scenario: &Scenario| vec![Named::Readmit { target: any_node(scenario, draw) }.into()];
+    let removal = |draw: &mut Draw, scenario: &Scenario| vec![ActionKind::Readmit { target: any_node(scenario, draw) }];
     [
         column("damage", Box::new(damage)),
         column("empty disk", Box::new(|draw, _| vec![ActionKind::Wipe { target: NODE, down: short(draw) }])),

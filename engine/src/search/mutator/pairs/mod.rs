@@ -13,12 +13,8 @@ use std::collections::BTreeMap;
 use scenarios::{Choice, FAILOVER};
 use sim::observers::outcomes::ActionOutcome;
 use sim::observers::sites::{Deed, Site, SiteHit, SiteTally, SiteVisit, Situation};
-use sim::plan::action_kind::view::ActionView;
-use sim::plan::at_site::AtSite;
 use sim::plan::detail::TIME_UNIT;
-use sim::plan::named::Named;
-use sim::plan::view::View;
-use sim::{Action, Plan, Time, When};
+use sim::{Action, ActionKind, Plan, Time, When};
 
 use super::focus::Focus;
 use super::is_branch;
@@ -83,18 +79,18 @@ impl Pairs {
         // These would make each later try costly. The steps of a slow recovery cannot be reached for less.
         let awaits_recovery = awaits_recovery(&plan.actions);
         let is_costly = |it: &Action| {
-            !awaits_recovery && matches!(it.what.view(), ActionView::Linger { .. } | ActionView::Preempt { .. })
+            !awaits_recovery && matches!(it.what, ActionKind::Linger { .. } | ActionKind::Preempt { .. })
                 || super::races::is_of_races(it)
         };
         // Runs with a branch share their first parts, and are shorter.
-        let is_whole = !plan.actions.iter().any(|it| is_branch(it) || Named::is_lengthy(&it.what) || is_costly(it));
+        let is_whole = !plan.actions.iter().any(|it| is_branch(it) || it.what.is_lengthy() || is_costly(it));
         if is_whole {
             self.frequencies.add(scenario.name, tally);
         }
         if plan.actions.iter().any(is_costly) {
             return Vec::new();
         }
-        let loads = plan.actions.iter().filter(|action| Named::is_lengthy(&action.what));
+        let loads = plan.actions.iter().filter(|action| action.what.is_lengthy());
         let load_at = loads.map(|load| if let When::At(at) = load.when { at } else { 0 }).min();
         let visits: Vec<_> = visits.filter(|visit| visit.since + AFTERMATH < scenario.config.heal_at).collect();
         // These kinds come in crowds of their own, which take no turns from the other sites.
@@ -164,15 +160,14 @@ impl Pairs {
 /// Removes the actions that still wait at their sites at this time of a run of servers. The run stays the same until then.
 pub fn drop_waiting(actions: &mut Vec<Action>, hits: &[SiteHit], time: Time) {
     let was_due = |when| hits.iter().any(|hit| hit.when == when && hit.at <= time);
-    actions.retain(|action| AtSite::of(&action.when).is_none() || was_due(action.when));
+    actions.retain(|action| action.when.site().is_none() || was_due(action.when));
 }
 
 /// Whether these actions restart the servers and then wait for their slow recovery.
 pub fn awaits_recovery(actions: &[Action]) -> bool {
     let is_over = |it: &Action| it.what.duration().is_none_or(|span| span < FAILOVER);
-    let wait = actions
-        .iter()
-        .position(|it| matches!(it.what.view(), ActionView::Linger { .. }) && it.when == When::At(RECOVERY_AT));
+    let wait =
+        actions.iter().position(|it| matches!(it.what, ActionKind::Linger { .. }) && it.when == When::At(RECOVERY_AT));
     wait.is_some_and(|wait| wait > 0 && actions[..wait].iter().all(is_over))
 }
 

@@ -9,8 +9,6 @@ use scenarios::{Choice, Draw, FAILOVER};
 use sim::base::time::MILLISECOND;
 use sim::observers::outcomes::ActionOutcome;
 use sim::observers::sites::{Deed, SiteVisit, Situation};
-use sim::plan::at_site::AtSite;
-use sim::plan::named::Named;
 use sim::{Action, ActionKind, Plan, Time};
 
 use super::super::at;
@@ -79,12 +77,12 @@ impl Pairs {
                 Scope::Risks => {
                     fault = risks::checked_at_once(fault[0], choice, trunk.speed, draw);
                     // This heal phase is for a site that does not come.
-                    let end = fault.last().and_then(|last| AtSite::of(&last.when)).map_or(0, |site| site.delay);
+                    let end = fault.last().and_then(|last| last.when.site()).map_or(0, |site| site.delay);
                     heal = visit.since + FAILOVER.max(end + FAILOVER / 2);
                 }
                 // What is left of the load would cost as much as the way to the site.
                 Scope::Lengthy => {
-                    fault.push(Action { when: visit.at_site.into(), what: Named::Load { count: 0 }.into() });
+                    fault.push(Action { when: visit.at_site.into(), what: ActionKind::Load { count: 0 } });
                 }
                 Scope::All | Scope::Rare => {}
             }

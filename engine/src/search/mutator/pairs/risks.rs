@@ -6,7 +6,6 @@ use scenarios::{Choice, Draw, FAILOVER};
 use sim::base::time::MILLISECOND;
 use sim::observers::sites::{Deed, Site};
 use sim::plan::at_site::AtSite;
-use sim::plan::named::Named;
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, ClientId, Plan, Target, Time};
 
@@ -22,7 +21,7 @@ const UNTIL_CRASH: Time = 50 * MILLISECOND;
 pub fn trunk(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
     let index = choice.scenarios().iter().position(|it| it.file.is_none() && it.name == "idle")?;
     let scenario = &choice.scenarios()[index];
-    let roster = roster_of(scenario).filter(|_| is_admitted(choice, Named::Clients { count: 1 }.into()))?;
+    let roster = roster_of(scenario).filter(|_| is_admitted(choice, ActionKind::Clients { count: 1 }))?;
     let (mut now, mut actions) = (0, Vec::new());
     for round in 0..draw.between(2, 4) {
         let isolation = ActionKind::Isolate { target: Target::Primary, duration: 3 * FAILOVER / 2 };
@@ -38,12 +37,13 @@ pub fn trunk(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
     // Some servers rotate or compact a file only after dozens of writes.
     if draw.chance(50) {
         let count = draw.magnitude(2, 3);
-        actions.push(at(now, Named::Rush { target: any_node(scenario, draw), count: count as u32 }));
+        actions.push(at(now, ActionKind::Rush { target: any_node(scenario, draw), count: count as u32 }));
         now += count * FAILOVER / 40;
     }
     if !roster.commands.is_empty() && draw.chance(60) {
         now += FAILOVER / 2;
-        actions.push(at(now, Named::Admin { name: draw.pick(&roster.commands), target: any_node(scenario, draw) }));
+        actions
+            .push(at(now, ActionKind::Admin { name: draw.pick(&roster.commands), target: any_node(scenario, draw) }));
         // A command commits its work at its end, so the trunk has to get there.
         now += 5 * FAILOVER / 2;
     }
@@ -76,13 +76,13 @@ pub(super) fn weight(column: &Column, site: &Site) -> u64 {
 
 /// The first action of a fault, and what follows it in a probe.
 pub(super) fn checked_at_once(mut first: Action, choice: &Choice, speed: Time, draw: &mut Draw) -> Vec<Action> {
-    let site = AtSite::of(&first.when).expect("a column waits at its site");
+    let site = first.when.site().expect("a column waits at its site");
     let after = |delay, what: ActionKind| Action { when: AtSite { delay, ..site }.into(), what };
     let (target, span) = (Target::Subject, (UNTIL_CRASH / speed.max(1)).max(8 * MILLISECOND));
-    let (mut rest, rush) = (Vec::new(), after(MILLISECOND, Named::Rush { target, count: 1 }.into()));
+    let (mut rest, rush) = (Vec::new(), after(MILLISECOND, ActionKind::Rush { target, count: 1 }));
     match first.what.fault() {
         Fault::Starvation => {
-            first.what = Named::HoldThread { target, duration: 2 * span }.into();
+            first.what = ActionKind::HoldThread { target, duration: 2 * span };
             // The other threads need requests in order to promise something meanwhile.
             rest.extend(draw.chance(50).then_some(rush));
         }
@@ -91,7 +91,7 @@ pub(super) fn checked_at_once(mut first: Action, choice: &Choice, speed: Time, d
         _ => return vec![first, after(2 * MILLISECOND, ActionKind::Heal)],
     }
     // A recovery that leaves a torn record in its log harms only the writes behind it, and only at the next start.
-    let restart = Named::Restart { target }.into();
+    let restart = ActionKind::Restart { target };
     let starts_twice = is_admitted(choice, restart) && draw.chance(25);
     // An input holds a delay of at most 655 ms, so the first outage has to be short.
     let (down, end) = if starts_twice { (FAILOVER / 10, 3 * FAILOVER / 2) } else { (FAILOVER, span) };
@@ -99,7 +99,7 @@ pub(super) fn checked_at_once(mut first: Action, choice: &Choice, speed: Time, d
     let crash = crashes.into_iter().skip(draw.below(2) as usize).find(|it| is_admitted(choice, *it));
     rest.extend(crash.map(|crash| after(span, crash)));
     if starts_twice {
-        rest.extend([after(FAILOVER, Named::Rush { target, count: 2 }.into()), after(end, restart)]);
+        rest.extend([after(FAILOVER, ActionKind::Rush { target, count: 2 }), after(end, restart)]);
     }
     [vec![first], rest, vec![after(end + 2 * MILLISECOND, ActionKind::Heal)]].concat()
 }

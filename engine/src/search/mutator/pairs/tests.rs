@@ -95,7 +95,7 @@ fn a_few_probes_crash_a_node_at_each_rare_change_of_its_files() {
     }
     let probes = [(); 2].map(|()| attempts(&mut pairs, &choice, &visits, (Scope::Rare, 0), DONE));
     let actions = probes.iter().flatten().flat_map(|it| &it.plan.actions);
-    let crashes: Vec<_> = actions.filter(|it| AtSite::of(&it.when).is_some()).collect();
+    let crashes: Vec<_> = actions.filter(|it| it.when.site().is_some()).collect();
     assert!(crashes.iter().all(|it| it.what.duration().is_none_or(|down| down < FAILOVER / 4)), "{crashes:?}");
     assert_eq!(crashes.iter().map(|it| name_of(it)).collect::<BTreeSet<_>>(), (13..=42).collect());
     assert_eq!((probes.iter().flatten().count(), pairs.ledger.extent().tried), (6, 30));
@@ -147,7 +147,7 @@ fn at_own_moment(name: u32) -> SiteVisit {
 }
 
 fn name_of(action: &Action) -> u32 {
-    AtSite::of(&action.when).unwrap().name.0
+    action.when.site().unwrap().name.0
 }
 
 #[test]

@@ -3,9 +3,9 @@
 use scenarios::{Draw, Scenario};
 use sim::base::time::MILLISECOND;
 use sim::plan::Detail;
-use sim::plan::round::{Blocked, Group, Held, IN_ORDER, Round, RoundStep};
+use sim::plan::round::{Blocked, Group, Held, Round, RoundStep};
 use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, Lie, MessageKind, Plan, ReplicaId, ReplicaSet, Target, Time};
+use sim::{Action, ActionKind, Lie, MessageKind, Plan, ReplicaId, ReplicaSet, Target, Time, When};
 
 /// A fresh plan has from so many rounds to eight times as many.
 const FRESH_ROUNDS_MIN: u64 = 6;
@@ -122,7 +122,7 @@ impl<'a> Generator<'a> {
         if draw.chance(REPEATING) {
             // What has led to a rare step may lead on from it.
             let is_branch = |action: &&Action| matches!(action.what, ActionKind::Branch { .. });
-            let earlier = actions.iter().rev().filter(|it| it.when == IN_ORDER && !is_branch(it));
+            let earlier = actions.iter().rev().filter(|it| it.when == When::InOrder && !is_branch(it));
             let mut again: Vec<Action> = earlier.take(draw.between(2, 5) as usize).copied().collect();
             again.reverse();
             actions.extend(again.repeat(draw.magnitude(1, 3) as usize));
@@ -315,7 +315,7 @@ impl<'a> Generator<'a> {
 }
 
 fn add(actions: &mut Vec<Action>, what: impl Into<ActionKind>) {
-    actions.push(Action { when: IN_ORDER, what: what.into() });
+    actions.push(Action { when: When::InOrder, what: what.into() });
 }
 
 fn any_pick(draw: &mut Draw) -> u8 {

@@ -15,10 +15,9 @@ use scenarios::settings::drawn_settings;
 use scenarios::{Choice, Draw, Scenario};
 use sim::observers::facts::FactsAt;
 use sim::plan::codec;
-use sim::plan::every::Every;
-use sim::plan::round::{IN_ORDER, Round};
+use sim::plan::round::Round;
 use sim::protocol::observation::Fault;
-use sim::{Action, ActionKind, Plan};
+use sim::{Action, ActionKind, Plan, When};
 
 use super::focus::Focus;
 use super::library_strategy::{LibraryStrategy, START_COST};
@@ -199,7 +198,7 @@ impl Rounds {
 /// The index in a plan of rounds of the action that has this index in its case.
 fn place_in_plan(plan: &Plan, action: u16) -> usize {
     // The case has no action for the record that draws its settings.
-    usize::from(action) + plan.actions.iter().filter(|it| Every::of(&it.when).is_some()).count()
+    usize::from(action) + plan.actions.iter().filter(|it| it.when.every().is_some()).count()
 }
 
 /// The plan without what follows a step, and with a last round that ends there. `None` if changed bytes have put a
@@ -216,7 +215,7 @@ fn up_to(mut plan: Plan, step: &FactsAt) -> Option<Plan> {
 fn continued(mut plan: Plan, scenario: &Scenario, is_rare: bool, draw: &mut Draw) -> Plan {
     let draws = draw.between(1, u16::MAX.into()) as u16;
     let mut generator = Generator::behind(&plan, scenario, is_rare, draw);
-    plan.actions.push(Action { when: IN_ORDER, what: ActionKind::Branch { draws } });
+    plan.actions.push(Action { when: When::InOrder, what: ActionKind::Branch { draws } });
     generator.go_on(&mut plan.actions, draw);
     plan
 }
@@ -227,7 +226,7 @@ impl Mutator {
         let scenario = in_rounds(self.choice.pick(plan.scenario), &plan);
         let late = plan.actions.len().saturating_sub(draw.magnitude(1, 5) as usize);
         let last = round.map_or(late, |round| place_in_plan(&plan, round));
-        let first = plan.actions.iter().position(|action| action.when == IN_ORDER).unwrap_or(0);
+        let first = plan.actions.iter().position(|action| action.when == When::InOrder).unwrap_or(0);
         plan.actions.truncate(last.max(first) + 1);
         continued(plan, &scenario, false, draw)
     }

@@ -8,7 +8,6 @@ use sim::observers::outcomes::ActionOutcome;
 use sim::observers::sites::{Deed, Site};
 use sim::plan::at_site::AtSite;
 use sim::plan::label::Label;
-use sim::plan::named::Named;
 use sim::{Action, ActionKind, Observation, ReplicaId, Seen, Target, Time, Trigger, When};
 
 use super::{Moment, Run, items};
@@ -75,31 +74,31 @@ fn translate(run: &Run<'_>, action: &Action, mut begins: Moment, target: Replica
     let mut visit = trigger(run, action.when, begins);
     let on_target = |kind: &str| json!({ "do": kind, "nodes": [target.0] });
     let mut keys = match roster.and_then(|roster| roster.named(&action.what, nodes)) {
-        Some(Named::Restart { .. }) => on_target("kill"),
-        Some(Named::Terminate { .. }) => on_target("terminate"),
-        Some(Named::Suspend { .. }) => on_target("pause"),
-        Some(Named::FillDisk { .. }) => on_target("fill disk"),
-        Some(Named::Admin { name, target: named }) => {
+        Some(ActionKind::Restart { .. }) => on_target("kill"),
+        Some(ActionKind::Terminate { .. }) => on_target("terminate"),
+        Some(ActionKind::Suspend { .. }) => on_target("pause"),
+        Some(ActionKind::FillDisk { .. }) => on_target("fill disk"),
+        Some(ActionKind::Admin { name, target: named }) => {
             let node = if let Target::Replica(node) = named { node.0 % nodes } else { target.0 };
             json!({ "do": "run", "nodes": [node], "name": name.text().ok_or(Gap)? })
         }
-        Some(named @ (Named::IoError { .. } | Named::NoSpace { .. } | Named::HoldThread { .. })) => {
+        Some(named @ (ActionKind::IoError { .. } | ActionKind::NoSpace { .. } | ActionKind::HoldThread { .. })) => {
             let Some(hit) = hit_by(run, named, visit, (begins, target)) else { return Ok(None) };
             (visit, begins) = (Some(hit), begins.max(hit.moment));
             on_target(match named {
-                Named::HoldThread { .. } => "hold thread",
-                Named::NoSpace { .. } => "fill disk for a call",
+                ActionKind::HoldThread { .. } => "hold thread",
+                ActionKind::NoSpace { .. } => "fill disk for a call",
                 _ if hit.site.deed == Deed::Sync => "fail device",
                 // Other calls do not wait for the device, and the script makes no error up.
                 _ => return Err(Gap),
             })
         }
         Some(
-            Named::Rush { .. }
-            | Named::Clients { .. }
-            | Named::Load { .. }
-            | Named::LargeValues { .. }
-            | Named::Linger { .. },
+            ActionKind::Rush { .. }
+            | ActionKind::Clients { .. }
+            | ActionKind::Load { .. }
+            | ActionKind::LargeValues { .. }
+            | ActionKind::Linger { .. },
         ) => return Ok(None),
         Some(_) => return Err(Gap),
         None => match action.what {
@@ -130,8 +129,8 @@ fn translate(run: &Run<'_>, action: &Action, mut begins: Moment, target: Replica
 
 /// The end of a fault, which each `Linger` postpones.
 fn lingered(run: &Run<'_>, begins: Moment, ends: Time) -> Time {
-    done(run).iter().fold(ends, |ends, (action, moment, _)| match Named::of(&action.what) {
-        Some(Named::Linger { seconds }) if begins < *moment && moment.0 < ends => {
+    done(run).iter().fold(ends, |ends, (action, moment, _)| match action.what {
+        ActionKind::Linger { seconds } if begins < *moment && moment.0 < ends => {
             ends.saturating_add(Time::from(seconds) * SECOND / Clock::of_run(run.engine).of(1))
         }
         _ => ends,
@@ -181,12 +180,13 @@ fn visits<'a>(run: &Run<'a>) -> impl DoubleEndedIterator<Item = Visit> + use<'a>
 
 /// The visit after which an action was due. Any other trigger counts as the time at which it fired.
 fn trigger(run: &Run<'_>, when: When, (at, event): Moment) -> Option<Visit> {
-    let When::After { watch, replica, delay, .. } = when else { return None };
+    let replica = when.replica();
     let mut earlier = visits(run).rev().filter(|it| it.moment.1 <= event && replica.is_none_or(|node| node == it.node));
-    if let Some(AtSite { name, delay, .. }) = AtSite::of(&when) {
+    if let When::Site(AtSite { name, delay, .. }) = when {
         let visit = earlier.find(|it| it.moment.0 + delay <= at && it.site.is_named(name))?;
         return Some(Visit { name, ..visit });
     }
+    let When::After { watch, delay, .. } = when else { return None };
     let deeds: &[Deed] = match watch {
         Trigger::Wrote => &[Deed::Write, Deed::Create, Deed::Change],
         Trigger::Synced => &[Deed::Sync],
@@ -197,10 +197,15 @@ fn trigger(run: &Run<'_>, when: When, (at, event): Moment) -> Option<Visit> {
 }
 
 /// The call that a fault of "the next call" has hit.
-fn hit_by(run: &Run<'_>, fault: Named, trigger: Option<Visit>, (begins, node): (Moment, ReplicaId)) -> Option<Visit> {
+fn hit_by(
+    run: &Run<'_>,
+    fault: ActionKind,
+    trigger: Option<Visit>,
+    (begins, node): (Moment, ReplicaId),
+) -> Option<Visit> {
     let fits = |Site { deed, is_before, .. }: Site| match fault {
-        Named::HoldThread { .. } => true,
-        Named::NoSpace { .. } => is_before && matches!(deed, Deed::Write | Deed::Create),
+        ActionKind::HoldThread { .. } => true,
+        ActionKind::NoSpace { .. } => is_before && matches!(deed, Deed::Write | Deed::Create),
         _ => is_before && matches!(deed, Deed::Write | Deed::Sync | Deed::Create | Deed::Change),
     };
     let later = visits(run).filter(|it| it.moment >= begins && it.site.is_before);

@@ -5,8 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Value, json};
 use sim::observers::journal::NodeStep;
 use sim::observers::sites::Site;
-use sim::plan::named::Named;
-use sim::{Observation, ReplicaId};
+use sim::{ActionKind, Observation, ReplicaId};
 
 use super::faults::{self, Fault, Visit};
 use super::{Moment, Run, items};
@@ -72,8 +71,8 @@ pub(super) fn of(run: &Run<'_>, mut faults: Vec<Fault>, is_stall: bool) -> (Vec<
 
 /// The size of values from each moment on.
 fn sizes(run: &Run<'_>) -> BTreeMap<Moment, u32> {
-    let sizes = faults::done(run).into_iter().filter_map(|(action, moment, _)| match Named::of(&action.what)? {
-        Named::LargeValues { bytes } => Some((moment, bytes)),
+    let sizes = faults::done(run).into_iter().filter_map(|(action, moment, _)| match action.what {
+        ActionKind::LargeValues { bytes } => Some((moment, bytes)),
         _ => None,
     });
     sizes.chain(run.healed().map(|healed| (healed, 0))).collect()

@@ -1,9 +1,14 @@
-//! What an action of a plan does: one entry of `action_kinds!` for each fault that can be injected.
+//! The table of all actions. A new entry goes to the end, with the next slot.
 //!
-//! From an entry follow the variant, its number in encoded plans, the fault's name in observations, the bytes of its
-//! details, and its words. Its effect on the cluster is in `faults/active.rs` (what lasts) or `world/inject.rs` (what
-//! is done once); a test of each names what is missing there. How it is drawn at random is in the palette of
-//! `scenarios`. This table is closed; a new action goes into that of `named.rs`.
+//! An entry is `slot lasts Variant { field: Type = Kind } => Fault, words;`.
+//!
+//! | part | meaning |
+//! |---|---|
+//! | slot | its number in a fuzzer's input. Failure files have the place of the entry instead, so no entry moves |
+//! | `lasts` or `once` | whether `faults/active.rs` applies its effect for a while |
+//! | `Kind` | the [`Detail`] that gives the field its bytes. One field may lack it, and is then a [`Word`] |
+//! | `Fault` | the fault that a palette or a cluster file has to allow, and as which the action is observed |
+//! | words | the arguments of a `format!` |
 
 use std::fmt;
 
@@ -13,200 +18,49 @@ use crate::base::ids::{ClientId, ReplicaSet};
 use crate::base::time::{MICROSECOND, Time};
 use crate::base::words::{replicas, time};
 use crate::plan::Target;
-use crate::plan::detail::{Detail, Record, decode};
+use crate::plan::detail::{Detail, Record, Word, decode};
 use crate::plan::label::Label;
-use crate::plan::named::{Named, with_named_actions};
 use crate::plan::round::PackedRound;
 use crate::protocol::bft::Weights;
 use crate::protocol::derived_lie::DerivedLie;
 use crate::protocol::lie::Lie;
 use crate::protocol::observation::Fault;
 
-/// Declares the form of an action in files: the variants in brackets, and the named actions behind them.
-macro_rules! stored {
-    (
-        [$($(#[$own_doc:meta])* $own:ident $({ $($own_field:ident: $own_type:ty,)* })? $(($value:ident: $value_type:ty))?;)*]
-        $(#[$doc:meta] $slot:literal $name:ident { $($field:ident: $type:ty),* } => $class:ident, $($words:expr),+;)*
-    ) => {
-        // The module keeps the enum out of the public paths.
-        pub mod view {
-            use super::{ClientId, DerivedLie, Deserialize, Label, Lie, PackedRound, ReplicaSet, Serialize, Target, Time, Weights};
-
-            /// An [`ActionKind`](super::ActionKind) in files, and to match on.
-            #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-            #[serde(rename = "ActionKind", deny_unknown_fields)]
-            #[allow(missing_docs, reason = "`ActionKind` and `Named` describe them")]
-            #[non_exhaustive]
-            pub enum ActionView {
-                $($(#[$own_doc])* $own $({ $($own_field: $own_type,)* })? $(($value_type))?,)*
-                $($name { $($field: $type),* },)*
-            }
-        }
-        use view::ActionView;
-
-        impl From<ActionKind> for ActionView {
-            fn from(what: ActionKind) -> Self {
-                match (Named::of(&what), what) {
-                    $((Some(Named::$name { $($field),* }), _) => ActionView::$name { $($field),* },)*
-                    $((None, ActionKind::$own $({ $($own_field),* })? $(($value))?) => {
-                        ActionView::$own $({ $($own_field),* })? $(($value))?
-                    })*
-                }
-            }
-        }
-
-        impl From<ActionView> for ActionKind {
-            fn from(stored: ActionView) -> Self {
-                match stored {
-                    $(ActionView::$own $({ $($own_field),* })? $(($value))? => {
-                        ActionKind::$own $({ $($own_field),* })? $(($value))?
-                    })*
-                    $(ActionView::$name { $($field),* } => Named::$name { $($field),* }.into(),)*
-                }
-            }
-        }
-    };
-}
-
-/// An entry is `slot lasts Variant { field: type = detail, ... } => fault, words;`, with `once` instead of `lasts` if
-/// the action has no duration. Slots are the numbers in encoded plans. No entry moves, since `.kmb` files store the
-/// index of the variant. `detail` is the kind of the field, which determines its
-/// bytes ([`Detail`]). The words are the arguments of a `format!`.
-macro_rules! action_kinds {
-    ($(
-        $(#[$doc:meta])*
-        $slot:literal $time:ident $name:ident
-        $({ $($(#[$field_doc:meta])* $field:ident: $type:ty = $detail:ident,)* })?
-        $(($value:ident: $value_type:ty = $value_detail:ident))?
-        => $fault:ident, $($words:expr),+;
-    )*) => {
-        /// The effect of an action. Durations count from the moment when it is carried out; the heal phase ends all
-        /// effects.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-        #[serde(from = "ActionView", into = "ActionView")]
-        pub enum ActionKind {
-            $($(#[$doc])* $name $({ $($(#[$field_doc])* $field: $type,)* })? $(($value_type))?,)*
-        }
-
-        with_named_actions!(stored! { [$($(#[$doc])* $name $({ $($field: $type,)* })? $(($value: $value_type))?;)*] });
-
-        impl ActionKind {
-            /// The number of kinds.
-            pub const COUNT: usize = [$($slot),*].len();
-
-            /// The fault's name in observations and in the palette of a scenario.
-            pub fn fault(&self) -> Fault {
-                match self {
-                    _ if let Some(named) = Named::of(self) => named.class(),
-                    $(ActionKind::$name { .. } => Fault::$fault,)*
-                }
-            }
-
-            /// Whether the effect lasts, so that `faults/active.rs` applies it; other actions take effect once.
-            pub(crate) fn lasts(&self) -> bool {
-                match self {
-                    _ if Named::of(self).is_some() => false,
-                    $(ActionKind::$name { .. } => action_kinds!(@ $time),)*
-                }
-            }
-
-            /// The number in an encoded plan.
-            pub(super) fn slot(&self) -> u8 {
-                match self {
-                    $(ActionKind::$name { .. } => $slot,)*
-                }
-            }
-
-            /// The kind with this number, below [`ActionKind::COUNT`], with the details from `record`.
-            pub(super) fn decode(slot: usize, record: &Record) -> ActionKind {
-                match slot {
-                    $($slot => ActionKind::$name
-                        $({ $($field: decode::$detail(record)),* })?
-                        $((decode::$value_detail(record)))?,)*
-                    _ => unreachable!("slots are looked up in a table of all kinds"),
-                }
-            }
-
-            /// Calls `each` with every detail, to read or change it.
-            pub fn details<'a>(&'a mut self, mut each: impl FnMut(Detail<'a>)) {
-                if let Some(named) = Named::of(self) {
-                    let ActionKind::Throttle { target, duration, .. } = self else { return };
-                    named.has("target").then_some(Detail::Target(target)).into_iter().for_each(&mut each);
-                    return named.has("duration").then_some(Detail::Duration(duration)).into_iter().for_each(each);
-                }
-                match self {
-                    $(ActionKind::$name $({ $($field),* })? $(($value))? => {
-                        $($(each(Detail::$detail($field));)*)?
-                        $(each(Detail::$value_detail($value));)?
-                    })*
-                }
-            }
-        }
-
-        impl fmt::Display for ActionKind {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                match *self {
-                    _ if let Some(named) = Named::of(self) => named.fmt(f),
-                    $(ActionKind::$name $({ $($field),* })? $(($value))? => write!(f, $($words),+),)*
-                }
-            }
-        }
-
-        /// The names of all kinds and their slots, in the order of the variants.
-        #[cfg(test)]
-        pub(super) const SLOTS: &[(usize, &str)] = &[$(($slot, stringify!($name))),*];
-    };
-    (@ lasts) => { true };
-    (@ once) => { false };
-}
-
 action_kinds! {
     /// Cuts the replicas of `side` off from the others, both ways.
     1 lasts Partition {
         /// One side of the partition; bits of replicas that do not exist are ignored.
         side: ReplicaSet = Replicas,
-        /// The duration.
         duration: Time = Duration,
     } => Partition, "cut {} off from the others for {}", replicas(side), time(duration);
     /// Cuts the target off from all others, both ways.
-    2 lasts Isolate {
-        /// The target.
-        target: Target = Target,
-        /// The duration.
-        duration: Time = Duration,
-    } => Partition, "isolate {target} for {}", time(duration);
+    2 lasts Isolate { target: Target = Target, duration: Time = Duration }
+        => Partition, "isolate {target} for {}", time(duration);
     /// Cuts the links from the target (`outgoing`) or to it, in one direction.
     3 lasts Cut {
-        /// The target.
         target: Target = Target,
         /// Whether messages from the target are cut; otherwise those to it.
         outgoing: bool = Outgoing,
-        /// The duration.
         duration: Time = Duration,
     } => Cut, "lose all that {target} {} for {}", sends(outgoing), time(duration);
     /// Holds all messages from the target (`outgoing`) or to it until the clog ends.
     4 lasts Clog {
-        /// The target.
         target: Target = Target,
         /// Whether messages from the target are held; otherwise those to it.
         outgoing: bool = Outgoing,
-        /// The duration.
         duration: Time = Duration,
     } => Clog, "hold back all that {target} {} for {}", sends(outgoing), time(duration);
     /// Loses messages.
     5 lasts Loss {
         /// The share of messages, per thousand.
         per_mille: u16 = PerMille,
-        /// The duration.
         duration: Time = Duration,
     } => Loss, "lose {per_mille} in 1000 messages for {}", time(duration);
     /// Adds up to `extra` to the delay of each message of the target, both ways.
     6 lasts Delay {
-        /// The target.
         target: Target = Target,
         /// The longest additional delay.
         extra: Time = Extra,
-        /// The duration.
         duration: Time = Duration,
     } => Delay, "delay the messages of {target} by up to {} for {}", time(extra), time(duration);
     /// Delivers messages twice, the second time up to a second later.
@@ -214,7 +68,6 @@ action_kinds! {
     7 lasts Duplicate {
         /// The share of messages, per thousand.
         per_mille: u16 = PerMille,
-        /// The duration.
         duration: Time = Duration,
     } => Duplication, "deliver {per_mille} in 1000 messages twice for {}", time(duration);
     /// Lets messages overtake earlier ones, and adds up to 20 ms to the delays.
@@ -222,12 +75,10 @@ action_kinds! {
     8 lasts Reorder {
         /// The share of messages, per thousand.
         per_mille: u16 = PerMille,
-        /// The duration.
         duration: Time = Duration,
     } => Reordering, "reorder {per_mille} in 1000 messages for {}", time(duration);
     /// Crashes the target.
     9 once Crash {
-        /// The target.
         target: Target = Target,
         /// The time until it restarts.
         down: Time = Duration,
@@ -238,15 +89,10 @@ action_kinds! {
         down: Time = Duration,
     } => PowerLoss, "crash all replicas for at least {}", time(down);
     /// Pauses the target; its messages and timers wait.
-    11 lasts Pause {
-        /// The target.
-        target: Target = Target,
-        /// The duration.
-        duration: Time = Duration,
-    } => Pause, "pause {target} for {}", time(duration);
+    11 lasts Pause { target: Target = Target, duration: Time = Duration }
+        => Pause, "pause {target} for {}", time(duration);
     /// Flips a bit of a durable record on the target's disk.
     12 once BitFlip {
-        /// The target.
         target: Target = Target,
         /// The zone of the disk (modulo the number of zones).
         zone: u8 = Zone,
@@ -257,7 +103,6 @@ action_kinds! {
     } => BitFlip, "flip bit {bit} of record {record} from the last in zone {zone} of {target}'s disk";
     /// Undoes the last write of a record, as if the disk had reported a write that it never made.
     13 once LostWrite {
-        /// The target.
         target: Target = Target,
         /// The zone of the disk.
         zone: u8 = Zone,
@@ -266,7 +111,6 @@ action_kinds! {
     } => LostWrite, "undo the last write of record {record} from the last in zone {zone} of {target}'s disk";
     /// Writes the record's content over another record, and restores its own earlier content: a misdirected write.
     14 once MisdirectedWrite {
-        /// The target.
         target: Target = Target,
         /// The zone of the disk.
         zone: u8 = Zone,
@@ -277,52 +121,37 @@ action_kinds! {
     } => MisdirectedWrite, "put record {record} from the last in zone {zone} of {target}'s disk {away} records before its place";
     /// Makes syncs and reads of the target fail.
     15 lasts DiskError {
-        /// The target.
         target: Target = Target,
         /// The share of syncs and reads, per thousand.
         per_mille: u16 = PerMille,
-        /// The duration.
         duration: Time = Duration,
     } => DiskError, "fail {per_mille} in 1000 syncs and reads of {target} for {}", time(duration);
     /// Adds up to `extra` to each sync and read of the target.
     16 lasts DiskSlow {
-        /// The target.
         target: Target = Target,
         /// The longest additional time.
         extra: Time = Extra,
-        /// The duration.
         duration: Time = Duration,
     } => DiskSlow, "slow the disk of {target} by up to {} for {}", time(extra), time(duration);
     /// Makes the target's disk full: syncs after writes fail.
-    17 lasts DiskFull {
-        /// The target.
-        target: Target = Target,
-        /// The duration.
-        duration: Time = Duration,
-    } => DiskFull, "fill the disk of {target} for {}", time(duration);
+    17 lasts DiskFull { target: Target = Target, duration: Time = Duration }
+        => DiskFull, "fill the disk of {target} for {}", time(duration);
     /// Sets the target's wall clock forward or back.
     18 once ClockStep {
-        /// The target.
         target: Target = Target,
         /// The step in microseconds.
         micros: i32 = Step,
     } => ClockStep, "set the wall clock of {target} {} by {}", side_of(micros, "back", "forward"), microseconds(micros);
     /// Makes the target's clocks run too slow or too fast.
     19 lasts ClockDrift {
-        /// The target.
         target: Target = Target,
         /// The additional drift in parts per million.
         ppm: i32 = Drift,
-        /// The duration.
         duration: Time = Duration,
     } => ClockDrift, "let the clocks of {target} drift by {ppm} ppm for {}", time(duration);
     /// Stops the target's clocks: its timers wait.
-    20 lasts ClockFreeze {
-        /// The target.
-        target: Target = Target,
-        /// The duration.
-        duration: Time = Duration,
-    } => ClockFreeze, "freeze the clocks of {target} for {}", time(duration);
+    20 lasts ClockFreeze { target: Target = Target, duration: Time = Duration }
+        => ClockFreeze, "freeze the clocks of {target} for {}", time(duration);
     /// Makes a client send its next requests without a pause.
     0 once Burst {
         /// The client (modulo the number of clients).
@@ -346,21 +175,17 @@ action_kinds! {
     24 lasts NoNtp {
         /// The replicas concerned.
         side: ReplicaSet = Replicas,
-        /// The duration.
         duration: Time = Duration,
     } => NoNtp, "keep the time service from {} for {}", replicas_or_all(side), time(duration);
     /// Makes the time service send the target a wrong time.
     25 lasts WrongNtp {
-        /// The target.
         target: Target = Target,
         /// The error in microseconds.
         micros: i32 = Step,
-        /// The duration.
         duration: Time = Duration,
     } => WrongNtp, "tell {target} a time that is {} {} for {}", microseconds(micros), side_of(micros, "behind", "ahead"), time(duration);
     /// Flips several bits of one durable record.
     26 once FlippedBits {
-        /// The target.
         target: Target = Target,
         /// The zone of the disk.
         zone: u8 = Zone,
@@ -373,7 +198,6 @@ action_kinds! {
     } => FlippedBits, "flip {count} bits from {bit} on of record {record} from the last in zone {zone} of {target}'s disk";
     /// Truncates a durable record.
     27 once TruncatedRecord {
-        /// The target.
         target: Target = Target,
         /// The zone of the disk.
         zone: u8 = Zone,
@@ -384,7 +208,6 @@ action_kinds! {
     } => TruncatedRecord, "cut record {record} from the last in zone {zone} of {target}'s disk off at byte {keep}";
     /// Inserts bytes into a durable record, so that the bytes after them are shifted.
     28 once ShiftedRecord {
-        /// The target.
         target: Target = Target,
         /// The zone of the disk.
         zone: u8 = Zone,
@@ -397,7 +220,6 @@ action_kinds! {
     } => ShiftedRecord, "push {by} bytes in at byte {from} of record {record} from the last in zone {zone} of {target}'s disk";
     /// Makes some reads of the target return older content or another record. The disk itself stays correct.
     29 lasts StaleRead {
-        /// The target.
         target: Target = Target,
         /// The zone of the disk.
         zone: u8 = Zone,
@@ -406,7 +228,6 @@ action_kinds! {
         away: u8 = Away,
         /// The share of records that are read, per thousand.
         per_mille: u16 = PerMille,
-        /// The duration.
         duration: Time = Duration,
     } => StaleRead, "let reads in zone {zone} of {target}'s disk bring {} for {per_mille} in 1000 records for {}", older(away), time(duration);
     /// Asks for a change of the membership. The administrator repeats the request to the primary until the members are
@@ -419,18 +240,15 @@ action_kinds! {
     /// Flips bits in messages from and to the target: up to 32 adjacent bits in each damaged message.
     #[serde(alias = "Garbling")]
     31 lasts Garble {
-        /// The target.
         target: Target = Target,
         /// The share of messages, per thousand.
         per_mille: u16 = PerMille,
-        /// The duration.
         duration: Time = Duration,
     } => Garbling, "damage {per_mille} in 1000 messages of {target} for {}", time(duration);
     /// Crashes the target while it handles its next event: after a number of effects (messages, replies, writes),
     /// the rest of the event does not happen. If a trigger without a delay observes the target while it handles an
     /// event, this is the event.
     32 once CrashMidway {
-        /// The target.
         target: Target = Target,
         /// The number of effects that still happen.
         effects: u8 = Effects,
@@ -440,18 +258,15 @@ action_kinds! {
     /// Limits how many bytes the links of the target carry. What does not fit into their queues is lost.
     #[serde(alias = "Throttling")]
     33 lasts Throttle {
-        /// The target.
         target: Target = Target,
         /// The limit for each link and direction, in bytes per second.
         bandwidth: u64 = Bandwidth,
-        /// The duration.
         duration: Time = Duration,
     } => Throttling, "limit the links of {target} to {} kB/s for {}", bandwidth / 1000, time(duration);
     /// Runs the first liar twice under one identity, and in a BFT system each liar (`world/twins.rs`).
     34 lasts Twins {
         /// The replicas that exchange messages with the second instance only.
         side: ReplicaSet = Replicas,
-        /// The duration.
         duration: Time = Duration,
     } => Twins, "run the liar twice, once for {} only, for {}", replicas(side), time(duration);
     /// Asks the primary once to hand its leadership over to the target. Only for systems that can (`System::FAULTS`).
@@ -462,18 +277,13 @@ action_kinds! {
     /// Stops the target, if it runs, and replaces its disk by an empty one. Only for systems that survive it
     /// (`System::FAULTS`).
     36 once Wipe {
-        /// The target.
         target: Target = Target,
         /// The time until it starts with the new disk.
         down: Time = Duration,
     } => Wipe, "give {target} an empty disk, {} later", time(down);
     /// One of the target's tasks gets no processor time. Only for systems that have tasks (`System::FAULTS`).
-    37 lasts Starve {
-        /// The target.
-        target: Target = Target,
-        /// The duration.
-        duration: Time = Duration,
-    } => Starvation, "starve a task of {target} for {}", time(duration);
+    37 lasts Starve { target: Target = Target, duration: Time = Duration }
+        => Starvation, "starve a task of {target} for {}", time(duration);
     /// Begins the next part of the plan. The actions behind this one wait for it: their triggers count from here, and none of
     /// them happens earlier. All random decisions from here on are drawn anew, so that plans which are the same up to here are
     /// the same run up to here (`world/branch.rs`).
@@ -489,14 +299,12 @@ action_kinds! {
         from: Target = Target,
         /// The receiver.
         to: Target = Peer,
-        /// The duration.
         duration: Time = Duration,
     } => Link, "lose all that {from} sends to {to} for {}", time(duration);
     /// Cuts all links but those of the target.
     41 lasts Star {
         /// The center.
         target: Target = Target,
-        /// The duration.
         duration: Time = Duration,
     } => Link, "cut all links but those of {target} for {}", time(duration);
     /// Cuts the replicas of `side` off from the others, but none from the target.
@@ -505,24 +313,19 @@ action_kinds! {
         target: Target = Target,
         /// One side.
         side: ReplicaSet = Replicas,
-        /// The duration.
         duration: Time = Duration,
     } => Link, "cut {} off from all others but {target} for {}", replicas(side), time(duration);
     /// Puts the replicas in a row, by their ids from the target on, and cuts all links but those between neighbours.
     43 lasts Chain {
         /// The first of the row.
         target: Target = Target,
-        /// The duration.
         duration: Time = Duration,
     } => Link, "link the replicas in a chain that begins at {target} for {}", time(duration);
     /// Crashes the target for good. The others have to be a quorum, and to serve without it. Servers restart at once.
-    44 once Kill {
-        /// The target.
-        target: Target = Target,
-    } => Stranding, "crash {target} for good";
+    44 once Kill { target: Target = Target }
+        => Stranding, "crash {target} for good";
     /// Cuts links of the target for good. The others have to be a quorum, and to serve whatever it does.
     45 lasts Strand {
-        /// The target.
         target: Target = Target,
         /// The replicas whose messages still reach it.
         hears: ReplicaSet = Replicas,
@@ -543,36 +346,103 @@ action_kinds! {
         /// The weight of each replica.
         weights: Weights = Weights,
     } => Weighing, "give the validators the weights {weights:?}";
-}
 
-impl ActionKind {
-    /// The replica that the action targets, if any.
-    pub fn target(&self) -> Option<Target> {
-        let mut kind = *self;
-        kind.target_mut().map(|target| *target)
-    }
-
-    /// The same, mutable.
-    pub fn target_mut(&mut self) -> Option<&mut Target> {
-        let mut found = None;
-        self.details(|detail| {
-            if let Detail::Target(target) = detail {
-                found = Some(target);
-            }
-        });
-        found
-    }
-
-    /// The duration, if the effect lasts.
-    pub fn duration(&self) -> Option<Time> {
-        let (mut kind, mut found) = (*self, None);
-        kind.details(|detail| {
-            if let Detail::Duration(duration) = detail {
-                found = Some(*duration);
-            }
-        });
-        found
-    }
+    // The named actions.
+    /// Kills the processes of the target, and starts them again. The machine keeps running.
+    50 once Restart { target: Target = Target } => Crash, "kill the processes of {target}, and restart them";
+    /// Holds random threads of the target between their system calls.
+    51 once HoldThreads { target: Target = Target, duration: Time = Duration }
+        => Starvation, "hold threads of {target} between their system calls, for {}", time(duration);
+    /// Runs the command of `[admin]` with this name.
+    52 once Admin { name: Label, target: Target = Target } => Tuning, "run `{name}` on {target}";
+    /// Restarts the target with its command `upgrade`.
+    53 once Upgrade { target: Target = Target } => Tuning, "upgrade {target}";
+    /// Sends `SIGTERM` to the processes of the target, and starts them again when they have ended.
+    54 once Terminate { target: Target = Target }
+        => Crash, "stop the processes of {target} with SIGTERM, and restart them";
+    /// The target's next write or creation of a file fails with `ENOSPC`.
+    55 once NoSpace { target: Target = Target } => DiskFull, "fail the next write of {target} with ENOSPC";
+    /// The target's next write, sync or other change of a file fails with `EIO`.
+    56 once IoError { target: Target = Target } => DiskError, "fail the next call of {target} on a file with EIO";
+    /// The target's next write to a file takes half of its bytes. Within a file, it ends at a page boundary, if it has one.
+    57 once ShortWrite { target: Target = Target } => DiskFull, "cut the next write of {target} short";
+    /// Each call of the target that creates a file, appends to one or fills a hole fails with `ENOSPC`.
+    58 once FillDisk { target: Target = Target, duration: Time = Duration }
+        => DiskFull, "fill the disk of {target} for {}", time(duration);
+    /// Holds the thread that is at a site, or comes to the next one. The other threads go on.
+    59 once HoldThread { target: Target = Target, duration: Time = Duration }
+        => Starvation, "hold one thread of {target} for {}", time(duration);
+    /// Loses the target's next packet or message to another machine.
+    60 once DropMessage { target: Target = Target } => Loss, "lose the next message of {target}";
+    /// Delays the target's next packet or message to another machine. Later ones overtake it.
+    61 once DelayMessage { target: Target = Target, duration: Time = Duration }
+        => Delay, "delay the next message of {target} by {}", time(duration);
+    /// Resets the TCP connection to another machine on which the target sends next.
+    62 once ResetConnection { target: Target = Target } => Cut, "reset the connection on which {target} sends next";
+    /// Stops threads of the target between two instructions, and holds them while the others go on.
+    63 once Preempt { target: Target = Target, duration: Time = Duration }
+        => Starvation, "preempt threads of {target} between two instructions, for {}", time(duration);
+    /// Each client sends `count` more requests to the target, whose servers get the first ones at the same instant.
+    64 once Rush { target: Target = Target, count: u32 }
+        => Burst, "let all clients send to {target} at once, {count} each";
+    /// Raises the number of clients to `count`.
+    65 once Clients { count: u32 } => Burst, "raise the number of clients to {count}";
+    /// The clients send `count` more requests without a pause, mostly writes. This ends an earlier load.
+    66 once Load { count: u32 } => Burst, "send {count} requests without a pause, mostly writes";
+    /// From now on, half of the requests ask their client to pad the value to this size.
+    67 once LargeValues { bytes: u32 } => Burst, "pad values to {bytes} bytes";
+    /// So many seconds pass on the machines' clocks. Faults last that much longer, clients are silent, and the plan waits.
+    68 once Linger { seconds: u32 }
+        => Pause, "let {seconds} s pass, in which the faults go on, and a workload is silent";
+    /// The target's next read of a file or listing of a folder fails with `EIO`.
+    69 once ReadError { target: Target = Target } => DiskError, "fail the next read of {target} with EIO";
+    /// The target's next opening of a file fails with `EMFILE`.
+    70 once OpenError { target: Target = Target }
+        => DiskError, "fail the next opening of a file by {target} with EMFILE";
+    /// Each change of a file fails with `EROFS`. In the end, the servers are restarted on a writable disk.
+    71 once ReadOnlyDisk { target: Target = Target, duration: Time = Duration }
+        => DiskError, "make the disk of {target} read-only for {}", time(duration);
+    /// The target cannot look up the names of other machines, as if the name server were down.
+    72 once FailLookups { target: Target = Target, duration: Time = Duration }
+        => Cut, "fail the name lookups of {target} for {}", time(duration);
+    /// From now on, threads on all machines are held at random points in this function, each time for at most `duration`.
+    73 once HoldIn { name: Label, duration: Time = Duration }
+        => Starvation, "hold threads in `{name}`, each time for up to {}", time(duration);
+    /// From now on, tells a campaign which functions the threads run. It holds none.
+    74 once WatchThreads {} => Starvation, "watch which functions the threads run";
+    /// Stops the servers of the target, as `SIGSTOP` does. Its kernel still accepts connections and data.
+    75 once Suspend { target: Target = Target, duration: Time = Duration }
+        => Pause, "pause {target} for {}, but not its kernel", time(duration);
+    /// No sync of the target returns until this is over.
+    76 once StallDisk { target: Target = Target, duration: Time = Duration }
+        => DiskSlow, "stall the syncs of {target} for {}", time(duration);
+    /// Loses all packets of the TCP connection on which the target sends next, for good. New connections work.
+    77 once SilenceConnection { target: Target = Target }
+        => Cut, "silence the connection on which {target} sends next, for good";
+    /// Kills the processes of the target, and starts them at a new address, under the same host names.
+    78 once NewAddress { target: Target = Target } => Crash, "restart {target} at a new address";
+    /// Plays one round. The next action `InOrder` waits for its end.
+    79 once Play { round: PackedRound } => Partition, "{round}";
+    /// The clients send no new requests. At time 0, they come late.
+    80 once PauseClients { duration: Time = Duration } => Burst, "let the clients pause for {}", time(duration);
+    /// Loses the requests of all clients to the target. The other replicas still reach it.
+    81 once CutClients { target: Target = Target, duration: Time = Duration }
+        => Loss, "lose the requests of clients to {target} for {}", time(duration);
+    /// Upgrades `count` nodes, beginning with the target. Each waits until all nodes are healthy.
+    82 once RollingUpgrade { target: Target = Target, count: u32 }
+        => Tuning, "upgrade {count} of the nodes in turn, beginning with {target}";
+    /// Restarts the upgraded nodes with their command `node`. Each waits until all nodes are healthy.
+    83 once RollBack {} => Tuning, "roll the upgraded nodes back in turn";
+    /// Stops and restarts all nodes. Each waits until all nodes are healthy.
+    84 once RollingRestart {} => Crash, "restart all nodes in turn";
+    /// Takes a backup on the target, and then restores the cluster from it onto empty disks.
+    85 once Restore { target: Target = Target } => Tuning, "back up {target}, and restore the cluster onto empty disks";
+    /// Destroys the other nodes of the target's role, runs `lost_quorum` on the target, and adds new members.
+    86 once LoseQuorum { target: Target = Target }
+        => Tuning, "destroy the peers of {target}, and rebuild the cluster from it";
+    /// Removes the target from the members, and adds it again with an empty disk.
+    87 once Readmit { target: Target = Target }
+        => Reconfiguration, "remove {target} from the cluster, and add it again";
 }
 
 fn sends(outgoing: bool) -> &'static str {
